@@ -1,8 +1,11 @@
-/** How long a client writes a block to all its copies: one transfer, and a packet's time for each further copy. */
+/**
+ * Write time of a replication pipeline, as in HDFS and GFS. The write takes one block transfer, plus one
+ * packet time and one hop for each additional replica.
+ */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Time to write a block through a chain of nodes that pass each packet on at once.
+ * Predicts the time to write a block through a pipeline of replicas that forward each packet immediately.
  *
  * @example
  * models.blockPipeline({ blockBytes: "125 MB", packetBytes: "125 kB", bandwidth: "1 Gbit/s", hop: 0 }).writeTime; // => 1.002

@@ -1,4 +1,7 @@
-/** How long blocks lack copies after a data node died: the least time that orders, disks and streams allow. */
+/**
+ * Lower bound on re-replication time after a data node fails. The bottleneck is the name node's scheduling
+ * rate, the disks, or the replication streams.
+ */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
 const count = (tex: string, fallback: number, meaning: string) =>
@@ -9,7 +12,7 @@ const bandwidth = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "bandwidth", above: 0, default: fallback, meaning }) as const satisfies NumberInput;
 
 /**
- * Bound on the time in which a block store copies the blocks of a dead node again.
+ * Gives a lower bound on the time a block store needs to re-replicate the blocks of a failed node.
  *
  * @example
  * // GFS, in minutes: 15,000 chunks of 40 MB by 91 streams of 6.25 MB/s.

@@ -1,13 +1,14 @@
 /**
- * Consumers that stood still: what has gathered, and when they are up to date again.
+ * Consumer lag after a pause, and the time to catch up.
  *
- * This is a fluid model: the backlog λP shrinks at the rate μ − λ. Each partition has one consumer, so the consumer with the
- * most partitions, ⌈p/c⌉ of p, is the last to catch up. The group is as fast as p/⌈p/c⌉ equally loaded consumers.
+ * This is a fluid model: the backlog λP shrinks at the rate μ − λ. Each partition has one consumer, so the
+ * consumer with the most partitions, ⌈p/c⌉ of p, is the last to catch up. The group is as fast as p/⌈p/c⌉
+ * equally loaded consumers.
  */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Backlog of a group of consumers after a pause, and the time until it is gone.
+ * Predicts the lag of a consumer group after a pause, and the time it needs to catch up.
  *
  * @example
  * models.consumerCatchUp({ arrivalRate: 500, pause: 45, workTime: ms(1) }).catchUpTime; // => 45

@@ -1,13 +1,14 @@
 /**
- * Chance that no task of a job waits for a slot, by how its scheduler looks for free ones.
+ * Probability that no task of a job waits for a slot, under three scheduling strategies.
  *
- * Source: Ousterhout, Wendell, Zaharia and Stoica, "Sparrow", SOSP 2013, §3.
+ * Source: Ousterhout, Wendell, Zaharia, and Stoica, "Sparrow", SOSP 2013, §3.
  */
 import { incompleteBeta } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Jobs that start at once: one random worker per task, the best of some, and as many for all tasks together.
+ * Computes the probability that all tasks of a job start immediately under random placement, per-task
+ * sampling, and batch sampling.
  *
  * @example
  * models.freeSlots({ tasks: 2, utilisation: 0.5 }).randomStart; // => 0.25

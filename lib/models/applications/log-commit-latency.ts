@@ -1,11 +1,14 @@
 /**
- * A log whose producer gathers records into batches, and whose followers fetch.
+ * Produce latency of a Kafka-style log, in which the producer batches records and followers fetch from the
+ * leader.
  *
- * The wait for the batch is exact for Poisson arrivals (`../consensus/batching.ts`). A batch is committed when all in-sync replicas
- * have it, so that the farthest one counts: a maximum, where consensus waits for a majority.
+ * The batching delay is exact for Poisson arrivals (`../consensus/batching.ts`). A batch commits when all
+ * in-sync replicas have it, so the farthest replica determines the latency. Consensus, in contrast, waits
+ * only for a majority.
  *
- * Two more waits appear under load. A follower that is in the middle of a round trip fetches the batch half a round trip later, on
- * average. A batch also waits while the producer has `inFlight` batches outstanding, which is approximated with Erlang's loss formula.
+ * Two more delays appear under load. A follower that is in the middle of a round trip fetches the batch half
+ * a round trip later, on average. A batch also waits while the producer has `inFlight` batches outstanding,
+ * which is approximated with Erlang's loss formula.
  */
 
 import { allFeaturesBut } from "../../core/features.ts";
@@ -19,7 +22,7 @@ const count = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "one", integer: true, min: 1, max: 1e6, default: fallback, meaning }) as const;
 
 /**
- * Produce latency of a replicated log, and requests per batch.
+ * Predicts the produce latency and the mean batch size of a replicated log.
  *
  * @example
  * models.logCommitLatency({ arrivalRate: 1, linger: 0, leaderTrip: ms(1), followerTrips: [ms(1), ms(3)] }).commitLatency.toFixed(4); // => "0.0040"

@@ -1,18 +1,22 @@
-/** Reads the inputs of `logCommitLatency` from a system and its workload. */
+/** Derives the inputs of `logCommitLatency` from a system and a workload. */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 
 export const WHERE = "logCommitLatency";
 
-/** The time from one node to another and back. */
+/** Returns the mean round-trip time between two nodes. */
 function tripBetween({ oneWay, placement }: SystemSpec["network"], from: number, to: number): number {
   if (from === to) return 0;
   const way = (a: number, b: number): number => distributionFrom(oneWay[placement[a]][placement[b]]).mean;
   return way(from, to) + way(to, from);
 }
 
-/** @throws DomainError where the model does not apply */
+/**
+ * Returns the model's inputs for a `log` system.
+ *
+ * @throws DomainError if the model does not apply to the system or the workload
+ */
 export function fromSystem({ protocol, settings, network }: SystemSpec, workload: WorkloadSpec) {
   if (protocol !== "log") throw new DomainError(`${WHERE}: protocol must be log, got ${show(protocol)}`);
   const { arrivals, clients, reads, payload, keys } = workload;

@@ -9,7 +9,9 @@
 
 /** Probabilities below this are dropped. */
 const NEGLIGIBLE = 1e-13;
-/** After this many waves, plus three slow tasks' time, further waves only add their work. */
+/**
+ * After this many waves, plus the duration of three slow tasks, each further wave only adds its mean length.
+ */
 const SETTLED_WAVES = 50;
 
 /** A time, and the probability that a slot starts a task then. */
@@ -17,7 +19,7 @@ type Start = readonly [time: number, probability: number];
 /** A time, and the probability that a slot's last task ends then. */
 type End = Start;
 
-/** Lists the times up to `until` at which a slot that never runs out of tasks may start one, in order. */
+/** Returns the times up to `until` at which a slot may start a task, in order, if tasks never run out. */
 function startsOf(slow: number, factor: number, until: number): Start[] {
   const starts = new Map<number, number>();
   // Maps k to the probability that k of the slot's first `done` tasks were slow.
@@ -36,7 +38,10 @@ function startsOf(slow: number, factor: number, until: number): Start[] {
   return [...starts].sort(([a], [b]) => a - b);
 }
 
-/** Returns the mean of the latest end among groups of independent slots. Each group's ends are scaled to sum to 1. */
+/**
+ * Returns the mean of the latest end time among groups of independent slots. The probabilities of each group
+ * are normalized to sum to 1.
+ */
 function meanLatest(groups: readonly { readonly ends: readonly End[]; readonly slots: number }[]): number {
   const totals = groups.map(({ ends }) => ends.reduce((sum, [, probability]) => sum + probability, 0));
   const steps = groups.flatMap(({ ends }, group) =>
@@ -58,8 +63,11 @@ function meanLatest(groups: readonly { readonly ends: readonly End[]; readonly s
 }
 
 /**
- * @param slow fraction of the attempts that take `factor` instead of 1
- * @param limit age at which a task gets a second attempt once a slot is free; `factor` for none
+ * Returns the mean completion time of a stage, in units of a normal task's length.
+ *
+ * @param slow fraction of attempts that take `factor` instead of 1
+ * @param limit running time after which a task gets a speculative attempt, once a slot is free. Pass `factor`
+ *   to disable speculation.
  */
 export function stageEnd(tasks: number, slots: number, slow: number, factor: number, limit: number): number {
   const mean = 1 + slow * (factor - 1);
@@ -84,7 +92,7 @@ export function stageEnd(tasks: number, slots: number, slow: number, factor: num
       { ends: endsOf([emptyAt, 1]), slots: count },
       { ends: others, slots: slots - count },
     ]);
-  // The expected number of tasks that start last need not be whole.
+  // The expected number of tasks in the last wave may be fractional, so interpolate.
   const whole = Math.min(slots, Math.floor(waiting + 1e-9));
   const part = whole < slots ? Math.max(0, waiting - whole) : 0;
   return skipped * mean + (1 - part) * withLast(whole) + (part > 0 ? part * withLast(whole + 1) : 0);

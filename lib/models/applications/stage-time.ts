@@ -1,7 +1,8 @@
 /**
- * How long a stage of a job takes: waves of tasks over the slots, the slowest task, and what second attempts save.
+ * Completion time of one stage of a batch job, with stragglers and speculative execution.
  *
- * Source: Dean and Ghemawat, "MapReduce", OSDI 2004, §3.6, for second attempts; their limit as in Spark's configuration.
+ * Source: Dean and Ghemawat, "MapReduce", OSDI 2004, §3.6 (backup tasks). The speculation threshold follows
+ * Spark's configuration.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 import { stageEnd } from "./stage-end.ts";
@@ -10,7 +11,7 @@ const count = (tex: string, meaning: string) =>
   ({ tex, dimension: "one", integer: true, min: 1, max: 1e6, meaning }) as const satisfies NumberInput;
 
 /**
- * Time of a stage with and without second attempts of slow tasks.
+ * Predicts the completion time of a stage with and without speculative execution of stragglers.
  *
  * @example
  * models.stageTime({ tasks: 30, slots: 10, taskTime: 5, slowTasks: 0 }).stageTime; // => 15

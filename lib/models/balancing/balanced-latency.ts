@@ -1,7 +1,8 @@
 /**
- * Response time behind a load balancer, by kind of policy: the mean and any percentile.
+ * Mean and percentiles of the response time behind a load balancer, for each class of policy.
  *
- * Source: Erlang 1917; Kleinrock 1975, §6.3; Mitzenmacher 2001, §3; Allen 1990, §5.3.4 (`balanced-wait.ts` says which law is whose).
+ * Source: Erlang 1917; Kleinrock 1975, §6.3; Mitzenmacher 2001, §3; Allen 1990, §5.3.4. See
+ * `balanced-wait.ts` for the model that each policy uses.
  */
 import {
   type Distribution,
@@ -32,7 +33,7 @@ const SERVICE: StructuredInput<Distribution, DistributionInput> = {
   },
 };
 
-/** How a balancer's policies choose, as far as waits go. */
+/** Maps each balancer policy to the class that models its waiting time. Unlisted policies use "shortest". */
 const KIND_OF: Readonly<Record<string, Balancing>> = {
   random: "random",
   "hash-affinity": "random",
@@ -41,7 +42,9 @@ const KIND_OF: Readonly<Record<string, Balancing>> = {
   "d-choices": "shortest of some",
 };
 
-/** What a mean takes besides the wait and the service: the way to the server and back, and the processors' work. */
+/**
+ * Returns the mean latency outside queueing and service: the network round trip, transmission, and CPU time.
+ */
 function besides({ network, cpu }: SystemSpec, { payload }: WorkloadSpec): number {
   const { placement, oneWay } = network;
   const last = placement.length - 1;
@@ -49,7 +52,7 @@ function besides({ network, cpu }: SystemSpec, { payload }: WorkloadSpec): numbe
     law === undefined ? 0 : distributionFrom(law).mean;
   const ways = mean(oneWay[placement[0]][placement[last]]) + mean(oneWay[placement[last]][placement[0]]);
   const work = mean(cpu.request ?? cpu.receive) + mean(cpu.reply ?? cpu.send);
-  // The value goes one way: to the server when it is written, back when it is read.
+  // The payload travels in one direction only: in the request for a write, and in the reply for a read.
   const perByte = (port: number | null): number => (port === null ? 0 : 8 / port);
   const passed = perByte(network.egress) + perByte(network.ingress);
   const value = mean(payload) * (passed + 2 * cpu.perByte);
@@ -76,7 +79,7 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
 }
 
 /**
- * Response time behind a load balancer: wait, service and the way to the server and back.
+ * Predicts the response time behind a load balancer, including queueing, service, and the network round trip.
  *
  * @example
  * models.balancedLatency({ arrivalRate: 70, service: "exponential(mean=40 ms)", servers: 1, workers: 4, policy: "random" }).waitProbability.toFixed(3); // => "0.429"

@@ -1,16 +1,17 @@
 /**
- * What a request meets behind a load balancer: the wait of each kind of policy, and the wait and the service together.
+ * Waiting-time distributions behind a load balancer.
  *
- * Who finds all workers of its server busy waits for those before it. How many they are depends on the policy:
+ * A request waits if all w workers of its server are busy. Each class of policy has its own model:
  *
- * - at random: each server is an M/M/w queue (Erlang 1917);
- * - in turn: each server hears every n-th request, so that times between its arrivals are Erlang: a GI/M/w queue, whose number found
- *   falls by the root σ of σ = A*((1 − σ)·w/S) (Kleinrock 1975, §6.3);
- * - the shortest of d queues: the fixed point of very many servers, with the arrivals that a queue of each length gets (Mitzenmacher
- *   2001, §3, for one worker);
- * - the shortest queue of all: taken as one queue for all workers, which no such policy beats.
+ * - "random": each server is an M/M/w queue (Erlang 1917).
+ * - "in turn" (round robin): each server receives every n-th request, so its interarrival times are Erlang
+ *   distributed. This is a GI/M/w queue. The queue length that an arrival sees is geometric with ratio σ, the
+ *   root of σ = A*((1 − σ)·w/S) (Kleinrock 1975, §6.3).
+ * - "shortest of some" (power of d choices): the mean-field fixed point for many servers (Mitzenmacher 2001,
+ *   §3, which covers one worker per server).
+ * - "shortest" (join the shortest queue): one queue shared by all workers, which gives a lower bound.
  *
- * Service other than exponential scales the wait by (1 + C²)/2 (Allen 1990, §5.3.4).
+ * Non-exponential service scales the wait by (1 + C²)/2 (Allen 1990, §5.3.4).
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { incompleteGammaP } from "../../core/special.ts";
@@ -20,24 +21,29 @@ import { erlangC } from "../queueing/station-wait.ts";
 export const BALANCING = ["random", "in turn", "shortest of some", "shortest"] as const;
 export type Balancing = (typeof BALANCING)[number];
 
-/** Waits in units of S/w, the time in which a busy server ends one service. */
+/**
+ * A waiting-time distribution. Times are in units of S/w, the mean time between completions at a busy server.
+ */
 export interface Waits {
-  /** Chance to wait. */
+  /** Probability that a request has to wait. */
   readonly chance: number;
-  /** Mean wait of all requests. */
+  /** Mean wait over all requests, including those that do not wait. */
   readonly mean: number;
-  /** Share of the requests that wait longer. */
+  /** Returns the fraction of requests that wait longer than `time`. */
   readonly survival: (time: number) => number;
 }
 
-/** Who waits does so for an exponential time: M/M/c and GI/M/c. */
+/** Builds the distribution for M/M/c and GI/M/c queues, in which a nonzero wait is exponential. */
 const exponentialWait = (chance: number, rate: number): Waits => ({
   chance,
   mean: chance / rate,
   survival: (time) => chance * Math.exp(-rate * time),
 });
 
-/** The waits under a policy; `load` is the mean number of busy workers of one server, below `workers`. */
+/**
+ * Returns the waiting-time distribution under a policy. `load` is the mean number of busy workers per server
+ * and must be below `workers`.
+ */
 export function waitsOf(
   policy: Balancing,
   servers: number,
@@ -46,7 +52,7 @@ export function waitsOf(
   choices: number,
 ): Waits {
   const rho = load / workers;
-  // All servers together end a service in an n-th of the time of one.
+  // A shared queue drains n times as fast as the queue of a single server.
   if (policy === "shortest")
     return exponentialWait(erlangC(servers * workers, servers * load), servers * (1 - rho));
   if (policy === "in turn") {
@@ -58,7 +64,10 @@ export function waitsOf(
     : shortestOfSome(workers, load, choices);
 }
 
-/** σ = (1 + (1 − σ)/(nρ))^−n, the root below 1: Newton's method from ρ, where the function is convex. */
+/**
+ * Solves σ = (1 + (1 − σ)/(nρ))^−n for the root below 1. The function is convex, so Newton's method converges
+ * to that root from 0.
+ */
 function rootInTurn(stages: number, rho: number): number {
   let sigma = 0;
   for (let i = 0; i < 200; i++) {
@@ -71,13 +80,16 @@ function rootInTurn(stages: number, rho: number): number {
   return sigma;
 }
 
-/** Shares of servers with fewer requests than this count as none. */
+/** Fractions of servers below this value are treated as zero. */
 const NEGLIGIBLE = 1e-12;
 const MOST_ROUNDS = 10_000;
 
 /**
- * Very many servers, each request to the shortest of d queues. A server with k requests gets λ(s_k^d − s_{k+1}^d)/(s_k − s_{k+1}) of them
- * a second, s_k being the share of servers with at least k; it ends min(k, w). Both are found together, round by round.
+ * Returns the waiting-time distribution for the power of d choices, in the limit of many servers.
+ *
+ * Let s_k be the fraction of servers with at least k requests. A server with k requests receives new ones at
+ * the rate λ(s_k^d − s_{k+1}^d)/(s_k − s_{k+1}) and has min(k, w) busy workers. The s_k are found by
+ * fixed-point iteration.
  */
 function shortestOfSome(workers: number, load: number, d: number): Waits {
   let shares = geometric(load / workers);
@@ -87,7 +99,7 @@ function shortestOfSome(workers: number, load: number, d: number): Waits {
     shares = next;
     if (change < 1e-12) break;
   }
-  // A request finds k where the shortest of its d queues has k.
+  // An arrival finds k requests at its server if the shortest of its d sampled queues has length k.
   const found = shares.map((share, k) => share ** d - (shares[k + 1] ?? 0) ** d).slice(workers);
   const sum = (of: (ahead: number) => number): number =>
     found.reduce((total, share, i) => total + share * of(i + 1), 0);
@@ -104,7 +116,7 @@ function geometric(rho: number): number[] {
   return shares;
 }
 
-/** One round: the shares of servers that are balanced with the arrivals that the shares before bring. */
+/** Runs one iteration: returns the fractions s_k that balance the arrival rates implied by `before`. */
 function balanced(before: readonly number[], workers: number, load: number, d: number): number[] {
   const chances = [1];
   for (let k = 0; chances[k] > NEGLIGIBLE * chances[0]; k++) {
@@ -119,11 +131,11 @@ function balanced(before: readonly number[], workers: number, load: number, d: n
     sum += chances[k] / total;
     shares[k] = sum;
   }
-  // Half a step: whole ones swing about the balance.
+  // Damp the update by half, because full steps oscillate around the fixed point.
   return shares.map((share, k) => (share + (before[k] ?? 0)) / 2);
 }
 
-/** Services by their quantiles, closer where they are long: each stands for its share of the requests. */
+/** Discretizes a service-time distribution into weighted quantiles, with finer steps in the tail. */
 function servicesOf(service: Distribution): { readonly time: number; readonly share: number }[] {
   const parts = [0, 0.9, 0.99, 0.999, 1];
   return parts.slice(1).flatMap((end, i) =>
@@ -134,7 +146,10 @@ function servicesOf(service: Distribution): { readonly time: number; readonly sh
   );
 }
 
-/** p-quantile of a wait and a service one after the other; `unit` is that of the waits. */
+/**
+ * Returns the p-quantile of the waiting time plus the service time. `unit` is the time unit of `waits`, in
+ * seconds.
+ */
 export function waitAndServiceQuantile(waits: Waits, service: Distribution, unit: number, p: number): number {
   const services = servicesOf(service);
   const survival = (time: number): number =>

@@ -1,15 +1,17 @@
 /**
- * Balls in bins: keys or jobs thrown at n places at random.
+ * Balls into bins: keys or jobs assigned to n nodes uniformly at random.
  *
- * Source: Raab and Steger, "Balls into bins: a simple and tight analysis", RANDOM 1998, theorem 1; Johnson and Kotz, Urn
- * Models and Their Applications (1977), §3.2. The imbalance of every placement whose shares are equal (modulo, jump,
- * rendezvous), and of random dispatch to idle servers.
+ * This describes the imbalance of any placement scheme that gives all nodes equal weight (modulo, jump, and
+ * rendezvous hashing), and of random dispatch to idle servers.
+ *
+ * Source: Raab and Steger, "Balls into bins: a simple and tight analysis", RANDOM 1998, theorem 1; Johnson
+ * and Kotz, Urn Models and Their Applications (1977), §3.2.
  */
 import { defineModel } from "../../formula/model.ts";
 import { fullestBin } from "./fullest-bin.ts";
 
 /**
- * Random balls in bins: spread and the mean of the fullest bin.
+ * Predicts the load imbalance and the expected maximum load when balls are thrown into bins at random.
  *
  * @example
  * models.ballsInBins({ balls: 2, bins: 2 }).maxLoad; // => 1.5

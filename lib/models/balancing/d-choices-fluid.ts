@@ -1,19 +1,25 @@
 /**
- * Balls in bins with d choices: each ball goes to the emptiest of d bins chosen at random; the limit of many bins.
+ * Balls into bins with d choices, in the limit of many bins. Each ball goes to the least loaded of d random
+ * bins.
  *
- * Source: Azar, Broder, Karlin and Upfal, "Balanced allocations", SIAM J. Computing 29(1), 1999; the fluid limit
- * ds_i/dt = s_{i−1}^d − s_i^d in Mitzenmacher, "The power of two choices in randomized load balancing", thesis 1996, §3.2,
- * s_i(t) being the share of bins with at least i balls when t balls a bin have come. s_1 is tanh t for d = 2.
+ * Let s_i(t) be the fraction of bins with at least i balls after t balls per bin. The fluid limit is ds_i/dt
+ * = s_{i−1}^d − s_i^d. For d = 2, s_1 = tanh t.
+ *
+ * Source: Azar, Broder, Karlin, and Upfal, "Balanced allocations", SIAM J. Computing 29(1), 1999;
+ * Mitzenmacher, "The power of two choices in randomized load balancing", thesis 1996, §3.2.
  */
 import { defineModel } from "../../formula/model.ts";
 import { poissonAtLeast } from "./fullest-bin.ts";
 
-/** Steps for one ball a bin and choice: the rule's error is then below 1e-12. */
+/** Integration steps per unit of t·d. This keeps the Runge–Kutta error below 1e-12. */
 const STEPS = 256;
-/** Levels above the mean after which nothing is left: with d ≥ 2 shares fall doubly exponentially. */
+/**
+ * Number of load levels tracked above the mean. For d ≥ 2, s_i falls doubly exponentially, so higher levels
+ * are negligible.
+ */
 const LEVELS_ABOVE = 12;
 
-/** The last shares integrated: a model asks for several levels of the same ones. */
+/** Cache of the last solution, because one evaluation of the model reads it several times. */
 let last: { d: number; t: number; shares: Float64Array } = { d: 0, t: 0, shares: new Float64Array(0) };
 
 function sharesAt(d: number, t: number): Float64Array {
@@ -21,7 +27,7 @@ function sharesAt(d: number, t: number): Float64Array {
   return last.shares;
 }
 
-/** s_0 … s_K at time t, by the classical Runge–Kutta rule of fourth order. */
+/** Returns s_0 … s_K at time t, using the classical fourth-order Runge–Kutta method. */
 function integrated(d: number, t: number): Float64Array {
   const levels = Math.ceil(t) + LEVELS_ABOVE;
   const steps = Math.max(1, Math.ceil(t * d * STEPS));
@@ -53,14 +59,17 @@ function integrated(d: number, t: number): Float64Array {
   return s;
 }
 
-/** Share of bins with at least k balls. */
+/** Returns the fraction of bins with at least k balls. */
 export function shareAtLeast(d: number, t: number, k: number): number {
   if (d === 1) return poissonAtLeast(t, k);
   const s = sharesAt(d, t);
   return k < s.length ? s[k] : 0;
 }
 
-/** Σ P(some of n bins holds at least k) with bins as if independent. */
+/**
+ * Returns the expected maximum load, Σ_k P(some bin has at least k balls), treating the n bins as
+ * independent.
+ */
 function typicalMaximum(d: number, t: number, n: number): number {
   const s = d === 1 ? null : sharesAt(d, t);
   let sum = 0;
@@ -72,7 +81,7 @@ function typicalMaximum(d: number, t: number, n: number): number {
 }
 
 /**
- * Balls in bins with d choices, many bins: shares of bins by load, and the maximum of n bins.
+ * Predicts the load distribution and the maximum load of many bins under the power of d choices.
  *
  * @example
  * models.dChoicesFluid({ choices: 2, ballsPerBin: 1, bins: 1e6 }).atLeast; // => Math.tanh(1)

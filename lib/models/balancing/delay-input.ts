@@ -1,9 +1,9 @@
-/** A response time as an input of a model: any law of times from 0 on with a finite mean. */
+/** The response-time input shared by the fan-out and hedging models. */
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import type { StructuredInput } from "../../formula/model.ts";
 
-/** The response time of one server. */
+/** The response time of one server. Accepts any nonnegative distribution with a finite mean. */
 export const RESPONSE: StructuredInput<Distribution, DistributionInput> = {
   kind: "structured",
   type: "distribution",

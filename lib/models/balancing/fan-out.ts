@@ -1,8 +1,9 @@
 /**
- * Fan-out: a request that needs the answers of all of n servers is as slow as the slowest.
+ * Tail latency under fan-out. A request that needs replies from all n servers is as slow as the slowest one.
  *
- * Source: Dean and Barroso, "The tail at scale", CACM 56(2), 2013, p. 76: with one server in a hundred slow, 63 % of
- * requests to 100 servers are. P(max ≤ t) = F(t)^n (David and Nagaraja, Order Statistics, 2003, §2.1).
+ * Source: Dean and Barroso, "The tail at scale", CACM 56(2), 2013, p. 76. If each server is slow 1% of the
+ * time, 63% of requests to 100 servers are slow. In general, P(max ≤ t) = F(t)^n (David and Nagaraja, Order
+ * Statistics, 2003, §2.1).
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
@@ -22,7 +23,7 @@ const assumes = ["servers answer independently and alike", "asking many adds no 
 const all = (delay: Distribution, n: number): Distribution[] => new Array<Distribution>(n).fill(delay);
 
 /**
- * Share of fanned-out requests that meet a slow server.
+ * Computes the fraction of fan-out requests that hit at least one slow server.
  *
  * @example
  * models.fanOutSlow({ slowProbability: 0.5, servers: 3 }).slowRequests; // => 0.875
@@ -49,7 +50,7 @@ export const fanOutSlow = defineModel({
 });
 
 /**
- * Mean and quantile of the slowest of n answers.
+ * Predicts the mean and a quantile of the latency of a request that waits for n servers.
  *
  * @example
  * models.fanOutLatency({ response: "exponential(mean=6 ms)", servers: 3 }).responseTime; // => 0.011

@@ -1,36 +1,45 @@
 /**
- * What the first correction in 1/n leaves out where servers are few beside 1/(1 − ρ).
+ * Extra correction to the supermarket model for small clusters. The first-order term in 1/n is not enough
+ * when n is small compared with 1/(1 − ρ).
  *
- * Two servers of two choices are known exactly, as a chain of the two lengths (Kingman, "Two similar queues in parallel",
- * Ann. Math. Statist. 32, 1961): 1/(2(1 − ρ)) of one queue that both serve, and up to half a service that is lost while one
- * idles beside a queue. What the correction misses there fades with n as n^(−3/2): found by simulation, held by tests.
+ * Two servers with two choices can be solved exactly as a Markov chain on the two queue lengths (Kingman,
+ * "Two similar queues in parallel", Ann. Math. Statist. 32, 1961). The mean response time is 1/(2(1 − ρ)), as
+ * for one shared queue, plus up to half a service time that is lost while one server idles and the other has
+ * a queue. The error of the first-order term at n = 2 is scaled to larger n by n^(−3/2). That exponent comes
+ * from simulation and is checked by tests.
  */
 import { DomainError } from "../../core/errors.ts";
 import { erlangC } from "../queueing/station-wait.ts";
 import { correction, limitTime } from "./supermarket-law.ts";
 
-/** (1/2 − lost)/(ρ(1 − ρ)) by powers of ρ: the chain solved at 12 loads up to 0.97, within 4·10^−4 services. */
+/**
+ * Coefficients of a polynomial in ρ for (1/2 − lost time)/(ρ(1 − ρ)). They were fitted to the exact chain at
+ * 12 loads up to 0.97 and are accurate to 4e-4 service times.
+ */
 const LOST = [0.5028, -0.9715, 1.8042, -1.7144, 0.6672];
 
-/** Mean time in system of two servers, each arrival to the shorter queue, in services. */
+/**
+ * Returns the mean response time, in service times, of two servers where each arrival joins the shorter
+ * queue.
+ */
 export function shorterOfTwo(rho: number): number {
   const curve = LOST.reduceRight((sum, factor) => sum * rho + factor, 0);
   return 0.5 / (1 - rho) + 0.5 - rho * (1 - rho) * curve;
 }
 
-/** Servers above which one queue for all would make nobody wait, to within what the formula knows. */
+/** Above this many servers, the wait in a shared queue is negligible, so that lower bound is skipped. */
 const MANY = 1000;
 
 /**
- * Services to add to the limit and its first correction.
+ * Returns the time to add to the mean-field limit and its first-order correction, in service times.
  *
- * @throws DomainError where nothing is known that would be within 5 %
+ * @throws DomainError if too few servers are idle for the model to be within 5%
  */
 export function fewServers(rho: number, servers: number, choices: number, distinct: boolean): number {
   if (choices === 1) return 0;
   const missed = missedBy(rho, servers, choices, distinct);
   if (servers > MANY) return missed;
-  // No way to divide arrivals beats one queue for all servers.
+  // No dispatch policy does better than one queue shared by all servers.
   const least = 1 + erlangC(servers, servers * rho) / (servers * (1 - rho));
   return Math.max(
     missed,

@@ -1,17 +1,17 @@
 /**
- * The mean of the fullest bin when balls are thrown at random.
+ * Expected maximum load when m balls are thrown into n bins at random.
  *
- * Up to SMALL balls exactly: P(all bins ≤ k) = m!/n^m · [x^m] (Σ x^j/j!, j ≤ k)^n (Johnson & Kotz, Urn Models 1977, §3.2).
- * Above, bins as independent Poisson variables: averaged over a Poisson number of balls that is no approximation, and the
- * curvature of the mean in the number of balls leaves an error below 1/(2m) of the excess over m/n.
+ * For small m, the result is exact: P(all bins ≤ k) = m!/n^m · [x^m] (Σ x^j/j!, j ≤ k)^n (Johnson and Kotz,
+ * Urn Models, 1977, §3.2). For larger m, the bins are treated as independent Poisson variables. That would be
+ * exact for a Poisson number of balls. For a fixed number, the error is below 1/(2m) of the excess over m/n.
  */
 import { incompleteGammaP, incompleteGammaQ } from "../../core/special.ts";
 
 const SMALL = 256;
-/** Values of k between two evaluations where the law is wide, as a share of its standard deviation. */
+/** Step in k when summing over a wide distribution, as a fraction of its standard deviation. */
 const STRIDE = 1 / 64;
 
-/** Coefficients 0 … degree of a product of two polynomials. */
+/** Multiplies two polynomials and truncates the product to the degree of `a`. */
 function product(a: Float64Array, b: Float64Array): Float64Array {
   const degree = a.length - 1;
   const c = new Float64Array(degree + 1);
@@ -22,11 +22,15 @@ function product(a: Float64Array, b: Float64Array): Float64Array {
   return c;
 }
 
-/** P(no bin holds more than k of m balls), n bins: the exact sum of positive terms. */
+/**
+ * Returns the exact probability that none of n bins holds more than k of m balls. All terms of the sum are
+ * positive.
+ */
 export function atMost(m: number, n: number, k: number): number {
   if (k >= m) return 1;
   if (k * n < m) return 0;
-  // Poisson weights of mean m/n keep the numbers near 1; the sum of n bins is then m with chance e^(−m)m^m/m!.
+  // Poisson weights with mean m/n keep the coefficients near 1. The result is then divided by e^(−m)·m^m/m!,
+  // the probability that the n bins hold m balls in total.
   const mean = m / n;
   let power: Float64Array = new Float64Array(m + 1);
   power[0] = Math.exp(-mean);
@@ -42,23 +46,23 @@ export function atMost(m: number, n: number, k: number): number {
   return whole[m] / sure;
 }
 
-/** E[max] for independent Poisson bins: Σ P(max > k), by steps where the law is wide. */
+/** Returns E[max] = Σ_k P(max > k) for n independent Poisson bins. */
 function poissonMaximum(mean: number, n: number): number {
-  // With one of n bins at or below k: 1 − (1 − Q)^n, kept for small Q.
+  // P(max > k) = 1 − (1 − Q)^n, where Q = P(one bin > k). This form stays accurate for small Q.
   const above = (k: number): number => -Math.expm1(n * Math.log1p(-incompleteGammaP(k + 1, mean)));
   const step = Math.max(1, Math.floor(Math.sqrt(mean) * STRIDE));
-  // Below the first k the maximum surely lies above.
+  // Below this k, P(max > k) is 1 to machine precision.
   let k = Math.max(0, Math.floor(mean - 10 * Math.sqrt(mean)));
   let sum = k;
   for (; ; k += step) {
-    // The middle of the stretch stands for all of it; a stretch of one is exact.
+    // Midpoint rule, which is exact if the step is 1.
     const p = above(k + (step - 1) / 2);
     sum += step * p;
     if (p < 1e-16 && k > mean) return sum;
   }
 }
 
-/** Mean number of balls in the fullest of n bins, m balls. */
+/** Returns the expected number of balls in the fullest of n bins, given m balls. */
 export function fullestBin(m: number, n: number): number {
   if (n === 1) return m;
   if (m > SMALL) return poissonMaximum(m / n, n);
@@ -71,7 +75,7 @@ export function fullestBin(m: number, n: number): number {
   return sum;
 }
 
-/** P(a Poisson number of this mean is at least k). */
+/** Returns P(X ≥ k) for a Poisson variable X with the given mean. */
 export function poissonAtLeast(mean: number, k: number): number {
   return k <= 0 ? 1 : k > 0 && mean === 0 ? 0 : 1 - incompleteGammaQ(k, mean);
 }

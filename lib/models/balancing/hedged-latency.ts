@@ -1,9 +1,12 @@
 /**
- * Hedged requests: if no answer has come after a delay, ask a second server and take the first answer.
+ * Hedged requests. If no reply arrives within a delay d, the client sends the request to a second server and
+ * uses the first reply.
  *
- * Source: Dean and Barroso, "The tail at scale", CACM 56(2), 2013, pp. 77–78: waiting for the 95th percentile keeps the
- * added load at about 5 %. P(T > t) = F̄(t)·F̄(t − d) for t > d. What the added load does to the servers is left out here and
- * coupled back in `hedged-queue.ts`.
+ * For t > d, P(T > t) = F̄(t)·F̄(t − d). This model ignores the effect of the extra load on the servers,
+ * which `hedged-queue.ts` includes.
+ *
+ * Source: Dean and Barroso, "The tail at scale", CACM 56(2), 2013, pp. 77–78. Hedging at the 95th percentile
+ * adds about 5% load.
  */
 import { Shifted } from "../../core/distributions/shifted.ts";
 import type { Distribution } from "../../core/distributions.ts";
@@ -18,7 +21,7 @@ const both = (response: Distribution, delay: number): Distribution[] => [
 ];
 
 /**
- * The first of two independent answers, the second asked for after a delay.
+ * Predicts the latency of hedged requests from the response-time distribution of one server.
  *
  * @example
  * models.hedgedLatency({ response: "exponential(mean=10 ms)", hedgeDelay: 0 }).responseTime; // => 0.005

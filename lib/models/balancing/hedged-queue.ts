@@ -1,15 +1,21 @@
 /**
- * Hedged requests whose load comes back: M/M/1 servers that serve the hedges too.
+ * Hedged requests at M/M/1 servers, including the load that the hedges add.
  *
- * Own composition of Dean and Barroso (2013) with M/M/1 (Kleinrock 1975, §3.2): at utilisation ρ' the response is
- * exponential with rate (1 − ρ')/S, a share e^{−(1 − ρ')d/S} of the requests is sent twice, so ρ' = ρ(1 + e^{−(1 − ρ')d/S}).
- * Below ρ = 1/2 there is always a solution; above, a delay too short has none, and a hedge that was to help is a storm.
+ * This model combines Dean and Barroso (2013) with the M/M/1 queue (Kleinrock 1975, §3.2) and is not taken
+ * from a paper. At utilization ρ', the response time is exponential with rate (1 − ρ')/S, so a fraction
+ * e^{−(1 − ρ')d/S} of requests is hedged. Therefore ρ' = ρ(1 + e^{−(1 − ρ')d/S}).
+ *
+ * For ρ < 1/2, a solution always exists. At higher loads, there is none if the delay is too short, and
+ * hedging overloads the servers.
  */
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVICE_TIME } from "../queueing/queue-symbols.ts";
 import { smallestLoad } from "./load-fixed-point.ts";
 
-/** Utilisation with the hedges; when no steady state exists, what it would be were all requests hedged. */
+/**
+ * Returns the utilization including hedges. If there is no steady state, returns the load with every request
+ * hedged, which is at least 1.
+ */
 export function hedgedUtilisation(own: number, delayInServices: number): number {
   const root = smallestLoad(own, (rho) => {
     const hedged = Math.exp(-(1 - rho) * delayInServices);
@@ -18,14 +24,14 @@ export function hedgedUtilisation(own: number, delayInServices: number): number 
   return root ?? Math.max(1, 2 * own);
 }
 
-/** Quantile of min(X, d + Y) in means of the exponential X and Y. */
+/** Returns the p-quantile of min(X, delay + Y), where X and Y are exponential with mean 1. */
 export function firstOfTwo(delay: number, p: number): number {
   const alone = -Math.log1p(-p);
   return alone <= delay ? alone : (alone + delay) / 2;
 }
 
 /**
- * Hedged requests at M/M/1 servers, the hedges' load included.
+ * Predicts the latency of hedged requests at M/M/1 servers, including the load that hedging adds.
  *
  * @example
  * models.hedgedQueue({ arrivalRate: 0.25, serviceTime: 1, hedgeDelay: 0 }).utilisation; // => 0.5

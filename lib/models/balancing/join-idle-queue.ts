@@ -1,12 +1,18 @@
 /**
- * Join-idle-queue: idle servers queue up at dispatchers; a dispatcher with none sends at random.
+ * Join-idle-queue (JIQ-Random). Each idle server registers with a random dispatcher. A dispatcher that knows
+ * no idle server picks a server at random.
  *
- * Source: Lu, Xie, Kliot, Geller, Larus and Greenberg, "Join-Idle-Queue: a novel load balancing algorithm for dynamically
- * scalable web services", Performance Evaluation 68(11), 2011, §3 (JIQ-Random, r = n/m servers a dispatcher, both many):
- * the share of dispatchers with an idle server obeys a/(1 − a) = r(1 − ρ), as M/M/1 queues of idle servers. A busy server then
- * gets λ(1 − a) only, the jobs sent at random, so that T = S/(1 − ρ(1 − a)): the wait of random dispatch over 1 + r.
- * Against simulations of 1 to 500 dispatchers and 2 to 1,000 servers that is within 10 % where 5 servers idle on average, and
- * 0.15 for each dispatcher; with fewer it is wrong by up to 46 %, and is refused.
+ * With many servers and r = n/m servers per dispatcher, each dispatcher's list of idle servers behaves like
+ * an M/M/1 queue. The fraction a of dispatchers with a nonempty list satisfies a/(1 − a) = r(1 − ρ). A busy
+ * server receives only the randomly dispatched jobs, at the rate λ(1 − a), so T = S/(1 − ρ(1 − a)). The wait
+ * is that of random dispatch divided by 1 + r.
+ *
+ * In simulations with 1 to 500 dispatchers and 2 to 1,000 servers, the result is within 10% if, on average,
+ * at least 5 servers are idle in total and at least 0.15 per dispatcher. With fewer, the error reaches 46%,
+ * so the model rejects such inputs.
+ *
+ * Source: Lu, Xie, Kliot, Geller, Larus, and Greenberg, "Join-Idle-Queue: a novel load balancing algorithm
+ * for dynamically scalable web services", Performance Evaluation 68(11), 2011, §3.
  */
 import { defineModel } from "../../formula/model.ts";
 import {
@@ -19,7 +25,7 @@ import {
 import { idleQueueQuantile } from "../queueing/response-laws.ts";
 
 /**
- * Join-idle-queue with random reports, many servers and dispatchers.
+ * Predicts the response time under join-idle-queue load balancing with many servers and dispatchers.
  *
  * @example
  * models.joinIdleQueue({ arrivalRate: 900, serviceTime: 1, servers: 1000, dispatchers: 100 }).waitingTime; // => 9 / 11

@@ -1,10 +1,14 @@
 /**
- * Join the shortest queue: what no policy that only sees queue lengths can beat, and what it tends to.
+ * Bounds on the mean response time under join-the-shortest-queue (JSQ).
  *
- * Source: Winston, J. Applied Probability 14(1), 1977, and Weber, same 15(2), 1978 (JSQ is the best such policy for
- * exponential service, so it beats round robin, whose queues are E_n/M/1); one queue for all servers (M/M/n) wastes no
- * server and beats it; Foschini and Salz, Bell System Tech. J. 57(6), 1978 (towards saturation all queues are equal, and
- * the whole is one M/M/1 of n times the speed). With ρ fixed and n → ∞ nobody waits.
+ * - Upper bound: round robin, whose queues are E_n/M/1. With exponential service, JSQ is optimal among
+ *   policies that see only queue lengths (Winston, J. Applied Probability 14(1), 1977; Weber, ibid. 15(2),
+ *   1978).
+ * - Lower bound: one shared queue (M/M/n), which never leaves a server idle while a request waits.
+ * - Heavy traffic: near saturation, all queues have the same length, and the system acts as one M/M/1 server
+ *   that is n times as fast (Foschini and Salz, Bell System Tech. J. 57(6), 1978).
+ *
+ * For fixed ρ, the wait tends to zero as n → ∞.
  */
 import { defineModel } from "../../formula/model.ts";
 import { ekM1 } from "../queueing/gi-m1.ts";
@@ -12,7 +16,7 @@ import { ARRIVAL_RATE, SERVERS, SERVICE_TIME, UTILISATION } from "../queueing/qu
 import { erlangC } from "../queueing/station-wait.ts";
 
 /**
- * Bounds on the mean time in system under join-the-shortest-queue, and its limit towards saturation.
+ * Gives bounds on the mean response time under join-the-shortest-queue, and its heavy-traffic limit.
  *
  * @example
  * models.joinShortestQueue({ arrivalRate: 0.5, serviceTime: 1, servers: 1 }).upperResponseTime; // => 2

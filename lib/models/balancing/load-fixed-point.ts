@@ -1,14 +1,15 @@
 /**
- * The load that feeds on its own waiting: the smallest ρ with ρ = a·(1 + g(ρ)), g convex and rising.
+ * Solves ρ = a·(1 + g(ρ)), where a is the base load and g(ρ) is the extra load from retries or hedges.
  *
- * From below, Newton's steps on a convex function never pass its first root, and a slow start settles on that root.
+ * Because g is convex and increasing, Newton's method started from below never overshoots the smallest root.
+ * A system that starts empty settles at that root.
  */
 
 /**
- * The smallest root below 1, or null when there is none.
+ * Returns the smallest root below 1, or null if there is none.
  *
- * @param own the utilisation by first attempts, > 0
- * @param extra g(ρ): attempts added for each first one, and its slope
+ * @param baseLoad utilization from first attempts alone, > 0
+ * @param extra returns g(ρ), the extra attempts per request, and its derivative
  */
 export function smallestLoad(own: number, extra: (rho: number) => readonly [number, number]): number | null {
   if (own >= 1) return null;
@@ -17,7 +18,7 @@ export function smallestLoad(own: number, extra: (rho: number) => readonly [numb
     const [added, slope] = extra(rho);
     const gap = own * (1 + added) - rho;
     if (gap <= 1e-16 * rho) return rho;
-    // Where the curve rises as fast as the diagonal, it meets the diagonal nowhere further on.
+    // Once the slope of the curve reaches 1, convexity keeps it above the diagonal, so there is no root.
     const fall = 1 - own * slope;
     if (fall <= 0) return null;
     const next = rho + gap / fall;

@@ -1,16 +1,19 @@
 /**
- * Retries: clients that give up and ask again load the servers with work nobody waits for any more.
+ * Retry amplification. Clients time out and retry, while servers keep processing the abandoned attempts.
  *
- * Own composition of M/M/1 (Kleinrock 1975, §3.2) with timeouts: a share p = e^{−(1 − ρ')τ/S} of attempts is too late, so
- * ρ' = ρ(1 + p + … + p^r) with r retries, and no more than a budget b of retries for each request (Beyer et al., Site
- * Reliability Engineering, 2016, ch. 21–22: a budget of 10 %). Where also ρ(1 + min(r, b)) ≥ 1, a storm once begun
- * feeds itself at a load that from an empty start is served well (Bronson et al., "Metastable failures", HotOS 2021).
+ * This model adds timeouts to the M/M/1 queue (Kleinrock 1975, §3.2) and is not taken from a paper. A
+ * fraction p = e^{−(1 − ρ')τ/S} of attempts times out, so with r retries, ρ' = ρ(1 + p + … + p^r). A retry
+ * budget caps the mean retries per request at b (Beyer et al., Site Reliability Engineering, 2016, ch. 21–22,
+ * which suggests 10%).
+ *
+ * If ρ(1 + min(r, b)) ≥ 1, a retry storm sustains itself, even at a load that the system handles well from an
+ * empty start (Bronson et al., "Metastable failures", HotOS 2021).
  */
 import { defineModel } from "../../formula/model.ts";
 import { smallestLoad } from "./load-fixed-point.ts";
 import { RETRY_INPUTS } from "./retry-symbols.ts";
 
-/** p + … + p^r and its slope in ρ. */
+/** Returns the mean retries per request, p + … + p^r, and its derivative with respect to ρ. */
 function retriesAt(rho: number, timeout: number, retries: number): readonly [number, number] {
   const late = Math.exp(-(1 - rho) * timeout);
   let [sum, slope, power] = [0, 0, 1];
@@ -23,10 +26,11 @@ function retriesAt(rho: number, timeout: number, retries: number): readonly [num
 }
 
 /**
- * Utilisation with all attempts; when no steady state exists, what it would be with every retry made.
+ * Returns the utilization including retries. If there is no steady state, returns the load with every allowed
+ * retry sent.
  *
- * @param own utilisation by first attempts
- * @param timeout in service times
+ * @param baseLoad utilization from first attempts alone
+ * @param timeout client timeout, in service times
  */
 export function retriedUtilisation(own: number, timeout: number, retries: number, budget: number): number {
   const free = smallestLoad(own, (rho) => retriesAt(rho, timeout, retries));
@@ -35,7 +39,7 @@ export function retriedUtilisation(own: number, timeout: number, retries: number
 }
 
 /**
- * Retry amplification at M/M/1 servers, from an empty start.
+ * Predicts the extra load and the goodput when clients retry against M/M/1 servers that start empty.
  *
  * @example
  * models.retryAmplification({ arrivalRate: 0.4, serviceTime: 1, timeout: 1e6, retries: 3 }).utilisation; // => 0.4

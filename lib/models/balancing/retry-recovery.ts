@@ -1,20 +1,24 @@
 /**
- * Recovery from a stop: servers that stood still find a queue of requests which their clients have given up and made again.
+ * Recovery from an outage when clients retry. The servers resume with a backlog of abandoned attempts and
+ * retries.
  *
- * Own fluid of what Bronson et al. ("Metastable failures in distributed systems", HotOS 2021, §2.1) tell of one database: an
- * attempt that finds more work than its timeout allows is too late, is made again, and is served all the same. While all are
- * too late the k-th retries come kτ behind the requests, so the work per server is ρ(t + Σ w_k (t − kτ)⁺) − (t − D)⁺ in
- * service times, with w_k = 1 for k ≤ r, cut by a budget (Beyer et al. 2016, ch. 21). When it falls to what the timeout
- * leaves, the overload is over; when it stops falling before, the retries keep it up for good.
+ * This is a fluid model, derived for Protolab, of the database example in Bronson et al., "Metastable
+ * failures in distributed systems", HotOS 2021, §2.1. An attempt that finds too much work queued times out
+ * and is retried, but the server still processes it.
+ *
+ * While all attempts time out, the k-th retries arrive kτ after the original requests. The backlog per server
+ * is then ρ(t + Σ w_k (t − kτ)⁺) − (t − D)⁺ service times, where w_k = 1 for k ≤ r unless a retry budget
+ * reduces it (Beyer et al. 2016, ch. 21). The system recovers when the backlog is small enough for an attempt
+ * to finish before its timeout. If the backlog stops shrinking earlier, the failure is metastable.
  */
 import { defineModel } from "../../formula/model.ts";
 import { RETRY_INPUTS } from "./retry-symbols.ts";
 
-/** Part of the k-th retries that a budget lets through: whole layers first, the last one in part. */
+/** Returns w_k, the fraction of k-th retries that the budget allows. Earlier retries use the budget first. */
 const layer = (k: number, retries: number, budget: number): number =>
   k > retries ? 0 : Math.min(1, Math.max(0, budget - (k - 1)));
 
-/** Work at the end of the stop; all in service times. */
+/** Returns the backlog at the end of the outage. All times are in service times. */
 function workAfter(stop: number, rho: number, timeout: number, retries: number, budget: number): number {
   let work = stop;
   for (let k = 1; k <= retries && k * timeout < stop; k++)
@@ -22,7 +26,7 @@ function workAfter(stop: number, rho: number, timeout: number, retries: number, 
   return rho * work;
 }
 
-/** Time from the end of the stop until an attempt is in time again; −1 when none ever is. */
+/** Returns the time from the end of the outage until attempts stop timing out, or −1 if they never do. */
 function drainAfter(stop: number, rho: number, timeout: number, retries: number, budget: number): number {
   const patience = timeout - 1;
   let work = workAfter(stop, rho, timeout, retries, budget);
@@ -32,7 +36,7 @@ function drainAfter(stop: number, rho: number, timeout: number, retries: number,
   for (; k <= retries && k * timeout <= stop; k++) layers += layer(k, retries, budget);
   for (let now = stop; ; k++) {
     const fall = 1 - rho * layers;
-    // More layers only come: what does not fall now never will.
+    // The retry load only grows, so a backlog that is not shrinking at this point never will.
     if (fall <= 0) return -1;
     const next = k <= retries ? k * timeout : Number.POSITIVE_INFINITY;
     if (work - fall * (next - now) <= patience) return now - stop + (work - patience) / fall;
@@ -45,7 +49,7 @@ function drainAfter(stop: number, rho: number, timeout: number, retries: number,
 const FIVE = ["one", "one", "one", "one", "one"] as const;
 
 /**
- * Time to recover from a stop of all servers, with clients that retry.
+ * Predicts the time to recover from an outage of all servers when clients retry.
  *
  * @example
  * models.retryRecovery({ arrivalRate: 0.5, serviceTime: 1, timeout: 11, retries: 0, stop: 100 }).recoveryTime; // => 80

@@ -1,7 +1,7 @@
-/** Inputs that the formulas of retries share. */
+/** Inputs shared by the retry models. */
 import { ARRIVAL_RATE, SERVICE_TIME } from "../queueing/queue-symbols.ts";
 
-/** The load, the timeout and the limits of a client that retries. */
+/** The load, the client timeout, and the retry limits. */
 export const RETRY_INPUTS = {
   arrivalRate: { ...ARRIVAL_RATE, meaning: "mean requests per second at each server, retries excluded" },
   serviceTime: SERVICE_TIME,

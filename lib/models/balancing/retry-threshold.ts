@@ -1,15 +1,16 @@
 /**
- * The load from which an overload by retries sustains itself.
+ * The load at which a retry storm becomes self-sustaining.
  *
- * When all attempts are too late, every request is made 1 + min(r, b) times in each layer that retries. Servers that work on abandoned attempts
- * then stay overloaded if load · attempts ≥ 1 (Bronson et al., "Metastable failures in distributed systems", HotOS 2021, §2.1).
- * Layers multiply (Beyer et al., Site Reliability Engineering, 2016, ch. 22).
+ * When all attempts time out, each layer that retries sends every request 1 + min(r, b) times. Servers that
+ * process abandoned attempts then stay overloaded if load · attempts ≥ 1 (Bronson et al., "Metastable
+ * failures in distributed systems", HotOS 2021, §2.1). The factors of successive layers multiply (Beyer et
+ * al., Site Reliability Engineering, 2016, ch. 22).
  */
 import { defineModel } from "../../formula/model.ts";
 import { RETRY_INPUTS } from "./retry-symbols.ts";
 
 /**
- * Highest load that recovers from any stop, with clients that retry.
+ * Computes the load below which a system with retrying clients recovers from any outage.
  *
  * @example
  * models.retryThreshold({ retries: 1 }).threshold; // => 0.5

@@ -1,9 +1,12 @@
 /**
- * The best fixed split of a Poisson stream over servers of unequal speed.
+ * Optimal static split of Poisson arrivals over servers with different speeds.
  *
- * Source: Buzen and Chen, "Optimal load balancing in memory hierarchies", IFIP 1974; Tantawi and Towsley, J. ACM 32(2),
- * 1985. Minimising Σ λ_i/(μ_i − λ_i) under Σ λ_i = λ, the conditions of Karush, Kuhn and Tucker give on the servers used
- * λ_i = μ_i − √μ_i·(Σμ − λ)/Σ√μ, and the slowest get nothing while (Σμ − λ)/Σ√μ over the faster ones is at least √μ_i.
+ * The split minimizes Σ λ_i/(μ_i − λ_i) subject to Σ λ_i = λ. The Karush–Kuhn–Tucker conditions give λ_i =
+ * μ_i − √μ_i·(Σμ − λ)/Σ√μ, with the sums taken over the servers in use. A slow server receives no traffic if
+ * (Σμ − λ)/Σ√μ over the faster servers is at least its √μ_i.
+ *
+ * Source: Buzen and Chen, "Optimal load balancing in memory hierarchies", IFIP 1974; Tantawi and Towsley, J.
+ * ACM 32(2), 1985.
  */
 import { defineModel } from "../../formula/model.ts";
 import {
@@ -16,10 +19,11 @@ import {
 import { splitQuantile } from "../queueing/response-laws.ts";
 
 /**
- * Arrival rates of the servers in the best fixed split, in their order.
+ * Returns the arrival rate of each server under the static split that minimizes the mean response time.
  *
- * @param rates service rates; their sum must exceed the arrival rate
- * @returns rates that add up to `arrivalRate`; 0 for servers too slow to use
+ * @param rates service rates, whose sum must exceed the arrival rate
+ * @returns rates in the order of `rates` that add up to `arrivalRate`. A server that is too slow to use gets
+ *   0.
  * @example
  * optimalSplit([4, 1], 1); // => [1, 0]
  */
@@ -27,7 +31,7 @@ export function optimalSplit(rates: Numbers, arrivalRate: number): number[] {
   const fastest = rates.map((_, i) => i).sort((a, b) => rates[b] - rates[a] || a - b);
   let [spare, roots, used] = [-arrivalRate, 0, 0];
   for (const i of fastest) {
-    // The price of one more second of capacity among the servers so far; a server is used when it is dearer than √μ_i.
+    // Add servers from fastest to slowest. Stop at the first one whose optimal rate would not be positive.
     if (spare > 0 && spare / roots >= Math.sqrt(rates[i])) break;
     spare += rates[i];
     roots += Math.sqrt(rates[i]);
@@ -39,7 +43,7 @@ export function optimalSplit(rates: Numbers, arrivalRate: number): number[] {
   return split;
 }
 
-/** Mean number in system over the arrival rate. */
+/** Returns the mean response time under a split, by Little's law. */
 function meanTime(rates: Numbers, split: Numbers): number {
   let [sum, total] = [0, 0];
   for (let i = 0; i < rates.length; i++) {
@@ -51,7 +55,7 @@ function meanTime(rates: Numbers, split: Numbers): number {
 }
 
 /**
- * The best fixed split against a split in proportion to speed.
+ * Compares the optimal static split over unequal servers with a split proportional to their speeds.
  *
  * @example
  * models.staticSplit({ serviceRates: [4, 1], arrivalRate: 1 }).responseTime; // => 1 / 3

@@ -1,20 +1,27 @@
 /**
- * The supermarket model: the law of its limit, and the first correction for a finite number of servers.
+ * Mean-field limit of the supermarket model, and its first-order correction for n servers.
  *
- * With s_i the share of servers with at least i customers, ds_i/dt = λ(s_{i−1}^d − s_i^d) − (s_i − s_{i+1}) has the fixed
- * point s_i = λ^{(d^i − 1)/(d − 1)} (Vvedenskaya, Dobrushin and Karpelevich 1996; Mitzenmacher 1996, §4.2). With n servers the
- * mean of s is that plus V/n: refined mean field (Gast and Van Houdt, "A refined mean field approximation", Proc. ACM
- * Meas. Anal. Comput. Syst. 1(2), 2017, theorem 1). W being n times the covariance, A the slope of the drift, B its
- * curvature and Q the rate of jumps: AW + WAᵀ + Q = 0 and AV + B:W/2 + C = 0. C is what choosing d different servers
- * adds to the drift, −λ·d(d − 1)/2·(s^{d−1} − s^d) differenced, and 0 when a server may be chosen twice.
+ * Let s_i be the fraction of servers with at least i requests. The drift ds_i/dt = λ(s_{i−1}^d − s_i^d) −
+ * (s_i − s_{i+1}) has the fixed point s_i = λ^{(d^i − 1)/(d − 1)} (Vvedenskaya, Dobrushin, and Karpelevich
+ * 1996; Mitzenmacher 1996, §4.2).
+ *
+ * With n servers, the mean of s is the fixed point plus V/n (Gast and Van Houdt, "A refined mean field
+ * approximation", Proc. ACM Meas. Anal. Comput. Syst. 1(2), 2017, theorem 1). V solves AW + WAᵀ + Q = 0 and
+ * AV + B:W/2 + C = 0, where:
+ *
+ * - W is n times the covariance of s.
+ * - A and B are the Jacobian and the Hessian of the drift.
+ * - Q holds the jump rates.
+ * - C is the extra drift from sampling without replacement: the difference between adjacent levels of −λ·d(d
+ *   − 1)/2·(s^{d−1} − s^d). It is 0 when sampling with replacement.
  */
 import { incompleteGammaP } from "../../core/special.ts";
 import { solveLinear } from "../queueing/linear-system.ts";
 
-/** Levels with a smaller share than this are empty. */
+/** Fractions s_i below this value are treated as zero. */
 const NEGLIGIBLE = 1e-18;
 
-/** s_0, s_1, … of the fixed point, down to nothing; λ < 1. */
+/** Returns the fixed point s_0, s_1, …, up to the last non-negligible term. Requires λ < 1. */
 export function fixedPoint(lambda: number, d: number): number[] {
   const shares = [1];
   // ln s_i = d·ln s_{i−1} + ln λ.
@@ -23,16 +30,21 @@ export function fixedPoint(lambda: number, d: number): number[] {
   return shares;
 }
 
-/** Mean time in system in services, n → ∞: Σ λ^{(d^i − d)/(d − 1)}, i ≥ 1. */
+/**
+ * Returns the mean response time for n → ∞, in service times: the sum over i ≥ 1 of λ^{(d^i − d)/(d − 1)}.
+ */
 export function limitTime(lambda: number, d: number): number {
   if (d === 1) return 1 / (1 - lambda);
   let sum = 0;
-  // s_i/λ from i = 1 on, by logarithms: the first is exactly 1.
+  // Sum s_i/λ for i ≥ 1, tracking each term by its logarithm. The first term is exactly 1.
   for (let log = 0; log > -50; log = d * (log + Math.log(lambda))) sum += Math.exp(log);
   return sum;
 }
 
-/** P(T > t), t in services, n → ∞: who joins i − 1 others stays for i services. */
+/**
+ * Returns P(T > t) for n → ∞, with t in service times. A request that finds i − 1 others at its server has an
+ * Erlang response time with i stages.
+ */
 export function limitSurvival(lambda: number, d: number, t: number): number {
   if (d === 1) return Math.exp(-(1 - lambda) * t);
   const shares = fixedPoint(lambda, d);
@@ -44,7 +56,7 @@ export function limitSurvival(lambda: number, d: number, t: number): number {
   return sum;
 }
 
-/** p-quantile of the time in system, in services. */
+/** Returns the p-quantile of the response time for n → ∞, in service times. */
 export function limitQuantile(lambda: number, d: number, p: number): number {
   let low = 0;
   let high = 1;
@@ -57,7 +69,10 @@ export function limitQuantile(lambda: number, d: number, p: number): number {
   return (low + high) / 2;
 }
 
-/** Slope A of the drift: [from below, own, from above] for each level 1 … K. */
+/**
+ * Returns the tridiagonal Jacobian A of the drift, as [subdiagonal, diagonal, superdiagonal] for levels 1 …
+ * K.
+ */
 function slopes(lambda: number, d: number, s: readonly number[]): (readonly [number, number, number])[] {
   return s
     .slice(1)
@@ -67,7 +82,10 @@ function slopes(lambda: number, d: number, s: readonly number[]): (readonly [num
     );
 }
 
-/** The diagonal of W from AW + WAᵀ + Q = 0, unknowns being the upper triangle. */
+/**
+ * Solves AW + WAᵀ + Q = 0 for the symmetric matrix W and returns its diagonal, or null if the system is
+ * singular.
+ */
 function variances(A: readonly (readonly [number, number, number])[], q: readonly number[]): number[] | null {
   const K = A.length;
   const index = (i: number, j: number): number => {
@@ -91,9 +109,9 @@ function variances(A: readonly (readonly [number, number, number])[], q: readonl
 }
 
 /**
- * n(E[customers a server] − Σ s_i): the first correction, in customers.
+ * Returns the first-order correction n·(E[requests per server] − Σ s_i).
  *
- * @param distinct whether the d servers are all different
+ * @param distinct whether the d servers are sampled without replacement
  */
 export function correction(lambda: number, d: number, distinct: boolean): number {
   if (d === 1) return 0;
@@ -101,7 +119,7 @@ export function correction(lambda: number, d: number, distinct: boolean): number
   const K = s.length - 1;
   const A = slopes(lambda, d, s);
   const next = (i: number): number => s[i + 1] ?? 0;
-  // At the fixed point as many come as go: each level jumps at twice the rate of its departures.
+  // At the fixed point, arrivals balance departures, so each level's jump rate is twice its departure rate.
   const W = variances(
     A,
     Array.from({ length: K }, (_, i) => 2 * (s[i + 1] - next(i + 1))),

@@ -1,9 +1,10 @@
 /**
- * The supermarket model: Poisson arrivals, each to the shortest of d queues chosen at random.
+ * The supermarket model (power of d choices). Each Poisson arrival joins the shortest of d random queues. The
+ * tail of the queue length falls doubly exponentially for d ≥ 2, and geometrically for d = 1.
  *
- * Source: Vvedenskaya, Dobrushin and Karpelevich, Problems of Information Transmission 32(1), 1996; Mitzenmacher, "The
- * power of two choices in randomized load balancing", IEEE TPDS 12(10), 2001, §3, table 1; for finitely many servers
- * Gast and Van Houdt 2017 (supermarket-law.ts). The tail falls doubly exponentially for d ≥ 2, geometrically for d = 1.
+ * Source: Vvedenskaya, Dobrushin, and Karpelevich, Problems of Information Transmission 32(1), 1996;
+ * Mitzenmacher, "The power of two choices in randomized load balancing", IEEE TPDS 12(10), 2001, §3, table 1.
+ * The correction for n servers follows Gast and Van Houdt 2017 (see `supermarket-law.ts`).
  */
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVICE_TIME, UTILISATION } from "../queueing/queue-symbols.ts";
@@ -11,7 +12,8 @@ import { fewServers } from "./few-servers.ts";
 import { correction, limitQuantile, limitTime } from "./supermarket-law.ts";
 
 /**
- * Power of d choices: mean time in system for n servers and for n → ∞, tail and quantile of the limit.
+ * Predicts response times under the power of d choices. The mean is given for n servers and for n → ∞. The
+ * quantile and the queue-length tail are given for n → ∞ only.
  *
  * @example
  * models.supermarket({ arrivalRate: 50, serviceTime: 1, servers: 100, choices: 1 }).responseTime; // => 2

@@ -1,8 +1,8 @@
-/** How closely clocks can be kept together at best. */
+/** The best precision that any clock synchronization algorithm can guarantee. */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * The lower bound of Lundelius and Lynch: whatever n nodes tell one another, their clocks may end up so far apart.
+ * Computes the Lundelius–Lynch lower bound on the worst-case skew among n synchronized clocks.
  *
  * @example
  * models.clockSkewLimit({ nodes: 4, delaySpread: ms(2) }).skew; // => 0.0015

@@ -1,4 +1,4 @@
-/** How unsure a node is of the time between its exchanges with a server, and how wrong its clock is. */
+/** Uncertainty and error of a clock that periodically synchronizes with a time server. */
 import { type Distribution, distributionFrom, shifted } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { DelayFault, FaultSpec } from "../../core/fault-types.ts";
@@ -7,13 +7,18 @@ import type { SystemSpec } from "../../core/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { meanBestRoundTrip, meanDistance, meanShortest } from "./exchange-law.ts";
 
-/** Answers that NTP's filter chooses from: RFC 5905, §10. */
+/** Number of samples in NTP's clock filter (RFC 5905, §10). */
 const STAGES = 8;
 
 const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
-/** What faults make of a system for good: the drift of each clock, and what links take longer. Any other is of no steady state. */
+/**
+ * Extracts the drift of each client clock and the extra delay of each link from a list of faults.
+ *
+ * @throws DomainError for any other fault, or one that does not last the whole run, since the model describes
+ *   a steady state
+ */
 function lastingFaults(faults: readonly FaultSpec[], servers: number) {
   const drifts = new Map<number, number>();
   const delays: DelayFault[] = [];
@@ -36,17 +41,18 @@ function lastingFaults(faults: readonly FaultSpec[], servers: number) {
   return { drifts, longer };
 }
 
-/** The round trip that a node goes by, on average. */
+/** Returns the mean round-trip time of the sample that a client uses to set its clock. */
 function roundTripOf(settings: SystemSpec["settings"], there: Distribution, back: Distribution): number {
   const { method, servers, maxDrift, pollInterval } = settings;
   if (method === "ntp")
     return meanBestRoundTrip(there, back, STAGES, 2 * Number(maxDrift) * Number(pollInterval));
-  // What the nearest of several servers says of either way bounds the time.
+  // TrueTime intersects the intervals from all servers, so the shortest delay in each direction sets the
+  // bound.
   const asked = method === "truetime" ? Number(servers) : 1;
   return meanShortest(there, asked) + meanShortest(back, asked);
 }
 
-/** Reads a system of `clockSync`. */
+/** Derives the model's inputs from a `clockSync` system. */
 function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
   if (protocol !== "clock-sync")
     throw new DomainError(`clockUncertainty: protocol must be clock-sync, got ${show(protocol)}`);
@@ -58,7 +64,7 @@ function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
   const way = (from: number, to: number): Distribution =>
     shifted(distributionFrom(oneWay[placement[from]][placement[to]]), longer(from, to));
   const clients = placement.map((_, node) => node).slice(servers);
-  // Many clients stand alike, and go by the same.
+  // Cache the result, because many clients have the same delay distributions.
   const known = new Map<string, number>();
   const roundTrips = clients.map((client) => {
     const [there, back] = [way(client, client % servers), way(client % servers, client)];
@@ -81,7 +87,8 @@ function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
 /**
- * The sawtooth of a clock's uncertainty: half a round trip after each exchange, growing by the worst drift until the next.
+ * Predicts the uncertainty of a synchronized clock. It follows a sawtooth that starts at half a round trip
+ * after each poll and grows at the maximum drift rate until the next.
  *
  * @example
  * models.clockUncertainty({ roundTrip: ms(2), maxDrift: 200e-6, pollInterval: 30 }).uncertainty; // => 0.004

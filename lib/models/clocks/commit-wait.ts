@@ -1,4 +1,4 @@
-/** What external consistency costs a commit whose time stamp comes from a clock that is not sure. */
+/** Spanner's commit wait: the latency that clock uncertainty adds to an externally consistent commit. */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import { allFeaturesBut } from "../../core/features.ts";
@@ -6,8 +6,8 @@ import { majority, type SystemSpec } from "../../core/system.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Reads a system of `commitWait`: the leader is the first node, the time server the last, and the log is written while the time
- * stamp passes.
+ * Derives the model's inputs from a `commitWait` system. The first node is the leader, and the last is the
+ * time server. Log replication overlaps the commit wait.
  */
 function fromSystem({ protocol, settings, network, disk }: SystemSpec) {
   if (protocol !== "commit-wait")
@@ -26,7 +26,7 @@ function fromSystem({ protocol, settings, network, disk }: SystemSpec) {
   return { ...clock, logLatency, overlap: logLatency };
 }
 
-/** The mean of what 2ε exceeds a time by, ε lying evenly within `swing` around its mean. */
+/** Returns E[(2ε − time)⁺], where ε is uniform on an interval of width `swing` centered on `mean`. */
 function meanExcess(mean: number, swing: number, time: number): number {
   const excess = (uncertainty: number): number => Math.max(0, 2 * uncertainty - time);
   if (swing === 0) return excess(mean);
@@ -36,7 +36,8 @@ function meanExcess(mean: number, swing: number, time: number): number {
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", min: 0, meaning }) as const;
 
 /**
- * Commit wait: twice the uncertainty, less what passes meanwhile for other reasons.
+ * Predicts Spanner's commit wait, which is twice the clock uncertainty minus the time that overlaps with log
+ * replication.
  *
  * @example
  * models.commitWait({ uncertainty: ms(4) }).commitWait; // => 0.008

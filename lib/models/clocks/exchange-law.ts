@@ -1,13 +1,16 @@
-/** What a clock goes by where delays vary: expectations that no algebra expresses, by quadrature. */
+/**
+ * Expected delays and errors of clock synchronization under jitter. Means without a closed form are
+ * integrated numerically.
+ */
 import type { Distribution } from "../../core/distributions.ts";
 
-/** Points of each quadrature: of smooth laws the error is below a thousandth. */
+/** Number of quadrature points. For smooth distributions, the relative error is below 0.1%. */
 const POINTS = 200;
 
-/** Probability beyond which nothing is added up. */
+/** Tail probability at which the integral is truncated. */
 const NEVER = 1e-5;
 
-/** ∫ f over [0, to], by midpoints. */
+/** Integrates f over [0, to] with the midpoint rule. */
 function integral(to: number, f: (x: number) => number): number {
   const step = to / POINTS;
   let sum = 0;
@@ -15,7 +18,7 @@ function integral(to: number, f: (x: number) => number): number {
   return sum * step;
 }
 
-/** The mean of the shortest of so many draws of a delay. */
+/** Returns the mean of the minimum of `draws` independent delays. */
 export function meanShortest(delay: Distribution, draws: number): number {
   if (delay.variance === 0 || draws === 1) return delay.mean;
   const rest = (x: number): number => delay.survival(delay.minimum + x) ** draws;
@@ -24,8 +27,8 @@ export function meanShortest(delay: Distribution, draws: number): number {
 }
 
 /**
- * The mean of the shortest of so many round trips, each longer by `aging` than the one after it: the sample that NTP's filter
- * goes by, as a round trip, where what an older one has lost by drift counts as delay.
+ * Returns the mean round-trip time of the best of the last `samples` polls, as chosen by NTP's clock filter.
+ * To account for drift, a sample is penalized by `aging` seconds for each poll since it was taken.
  */
 export function meanBestRoundTrip(
   there: Distribution,
@@ -48,7 +51,7 @@ export function meanBestRoundTrip(
   );
 }
 
-/** The mean of |start + x| where x lies evenly between 0 and `change`: of an error that drifts. */
+/** Returns the mean absolute value of an error that drifts linearly from `start` to `start + change`. */
 export function meanDistance(start: number, change: number): number {
   if (change === 0) return Math.abs(start);
   const end = start + change;

@@ -1,8 +1,8 @@
-/** How far a hybrid logical clock can be from the physical one, and what its time stamps cost. */
+/** Bounds on a hybrid logical clock, and the size of its timestamps. */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * The bounds of hybrid logical clocks: ahead by the skew, and a counter of no more events than share one physical time.
+ * Gives bounds on how far a hybrid logical clock runs ahead of physical time and how large its counter grows.
  *
  * @example
  * models.hybridClock({ nodes: 4, skew: ms(5), tick: ms(1) }).counterBound; // => 24

@@ -1,35 +1,44 @@
-/** What a decision costs where f of 3f + 1 nodes may lie: messages, signatures, delays, bandwidth. */
+/**
+ * Cost of one decision in Byzantine fault-tolerant (BFT) protocols: messages, signatures, delays, and
+ * bandwidth.
+ */
 import { defineModel } from "../../formula/model.ts";
 
 const PROTOCOLS = ["pbft", "tendermint", "hotstuff", "tusk", "bullshark", "mysticeti"] as const;
 type Protocol = (typeof PROTOCOLS)[number];
 
-/** Votes that decide: any two such sets share a node that does not lie. */
+/** Returns the Byzantine quorum size, n − f. Any two quorums intersect in at least one honest node. */
 export const quorumOf = (nodes: number): number => nodes - Math.floor((nodes - 1) / 3);
 
 function messages(protocol: Protocol, n: number): number {
-  // The leader's proposal, and two rounds of votes from all to all; PBFT's primary has voted by proposing.
+  // One proposal and two all-to-all voting rounds. In PBFT, the pre-prepare serves as the primary's first
+  // vote.
   if (protocol === "pbft") return n - 1 + (n - 1) ** 2 + n * (n - 1);
   if (protocol === "tendermint") return n - 1 + 2 * n * (n - 1);
   if (protocol === "mysticeti") return n - 1;
-  // Of tusk and bullshark a header, the votes for it, and its certificate.
+  // HotStuff sends a proposal and votes. Tusk and Bullshark send a header, votes, and a certificate.
   return (protocol === "hotstuff" ? 2 : 3) * (n - 1);
 }
 
-/** On average over the nodes; no node checks its own, or counts votes once they are enough. */
+/**
+ * Returns the mean number of signatures that a node verifies per block. Nodes skip their own signatures and
+ * votes that arrive after a quorum.
+ */
 function signatures(protocol: Protocol, n: number): number {
   const quorum = quorumOf(n);
   if (protocol === "pbft") return 2 * (quorum - 1);
-  // Prevotes are all counted: one of them may still be the first for another block.
+  // Every prevote is verified, because a late one may be the first for a different block.
   if (protocol === "tendermint") return (n - 1) / n + (n - 1) + (quorum - 1);
   if (protocol === "mysticeti") return (n - 1) / n;
-  // The header comes alone, and again with its certificate.
+  // Tusk and Bullshark verify a header twice: on its own, and again with its certificate.
   if (protocol !== "hotstuff") return ((n - 1) * (2 + quorum) + quorum - 1) / n;
-  // A block brings the certificate of the one before; the next leader counts the votes.
+  // In HotStuff, a block carries its parent's certificate, and the next leader verifies the votes.
   return ((n - 1) * (1 + quorum) + quorum - 1) / n;
 }
 
-/** Of those without views. */
+/**
+ * Message delays from proposal to commit. HotStuff is missing because its count depends on the chain length.
+ */
 const DELAYS: Partial<Record<Protocol, number>> = {
   pbft: 3,
   tendermint: 3,
@@ -47,7 +56,7 @@ const count = (tex: string, meaning: string, compute: (protocol: Protocol, n: nu
 });
 
 /**
- * Messages, signatures and delays of a decision.
+ * Counts the messages, signature verifications, and message delays of one decision in a BFT protocol.
  *
  * @example
  * models.byzantineCosts({ protocol: "pbft", nodes: 4 }).messages; // => 24
@@ -117,7 +126,7 @@ export const byzantineCosts = defineModel({
 });
 
 /**
- * Transactions per second that the ports of a Byzantine group carry.
+ * Computes the transaction throughput that link bandwidth allows in a BFT group.
  *
  * @example
  * models.blockBandwidth({ nodes: 11, bandwidth: "100 Mbit/s", transactionSize: 500 }).byLeader; // => 2500

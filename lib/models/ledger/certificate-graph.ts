@@ -1,16 +1,25 @@
-/** Rounds of a graph of certificates where nothing takes time but the ways between nodes: who refers to whom, and when leaders commit. */
+/**
+ * Builds the certificate DAG of Tusk or Bullshark from mean network delays alone, and finds when each leader
+ * commits.
+ */
 import type { Delays } from "../flow/flow-inputs.ts";
 import { quorumOf } from "./byzantine-costs.ts";
 
 export type Rule = "tusk" | "bullshark";
 
-/** Turns of each node as leader that are followed. Headers of the first do not count, nor those of the last two, which may still wait. */
+/**
+ * Number of full leader rotations to compute. The averages skip the first rotation as warm-up. The ordering
+ * time also skips the last two, whose headers may not be ordered yet.
+ */
 const TURNS = 7;
 
 const ranked = (times: readonly number[], rank: number): number => [...times].sort((a, b) => a - b)[rank - 1];
 const mean = (times: readonly number[]): number => times.reduce((sum, time) => sum + time, 0) / times.length;
 
-/** By node: when it proposes, when it has the certificate of each other, and to whose of the round before it refers. */
+/**
+ * One round of the DAG, indexed by node: when the node proposes, when it receives each author's certificate,
+ * and which certificates of the previous round its header references.
+ */
 interface Round {
   readonly begun: readonly number[];
   readonly arrivals: readonly (readonly number[])[];
@@ -19,7 +28,10 @@ interface Round {
 
 const leaderOf = (round: number, nodes: number): number => (round / 2) % nodes;
 
-/** Headers follow a quorum of certificates; where batches fill them at once (`pace` 0), bullshark waits for the leader's, too. */
+/**
+ * Computes the rounds of the DAG. A node proposes once it has a quorum of certificates and `pace` seconds
+ * have passed since its last header. If `pace` is 0, Bullshark also waits for the leader's certificate.
+ */
 export function roundsOf(rule: Rule, delays: Delays, pace: number): Round[] {
   const nodes = delays.length;
   const quorum = quorumOf(nodes);
@@ -44,7 +56,7 @@ export function roundsOf(rule: Rule, delays: Delays, pace: number): Round[] {
     const next = arrivals.map((times, node) =>
       Math.max(begun[node] + pace, first[node], waits ? times[leaderOf(round, nodes)] : 0),
     );
-    // Tusk refers to the first quorum and no more, Bullshark to all that have come.
+    // Tusk references exactly the first quorum of certificates. Bullshark references all that have arrived.
     const links = arrivals.map((times, node) => {
       const inTurn = times.map((_, author) => author).sort((a, b) => times[a] - times[b] || a - b);
       const count = rule === "tusk" ? quorum : times.filter((time) => time <= next[node]).length;
@@ -56,14 +68,17 @@ export function roundsOf(rule: Rule, delays: Delays, pace: number): Round[] {
   return all;
 }
 
-/** Mean time between two rounds. */
+/** Returns the mean duration of a round. */
 export function roundTime(rule: Rule, delays: Delays, pace: number): number {
   const all = roundsOf(rule, delays, pace);
   const from = 2 * delays.length;
   return (mean(all[all.length - 1].begun) - mean(all[from].begun)) / (all.length - 1 - from);
 }
 
-/** When the first node sees that a leader has support; null if it never has. */
+/**
+ * Returns the time at which the first node commits the leader, or null if the leader never gets f + 1
+ * references.
+ */
 function committed(rule: Rule, all: readonly Round[], round: number, leader: number): number | null {
   const { arrivals, links } = all[round + 1];
   const support = arrivals.length - quorumOf(arrivals.length) + 1;
@@ -80,7 +95,10 @@ function committed(rule: Rule, all: readonly Round[], round: number, leader: num
   );
 }
 
-/** Mean time from a header until the first node has ordered it, with the first leader that refers to it, over others or not. */
+/**
+ * Returns the mean time from proposing a header until the first node orders it. A header is ordered by the
+ * first committed leader that references it, directly or transitively.
+ */
 export function orderTime(rule: Rule, delays: Delays, pace: number): number {
   const nodes = delays.length;
   const all = roundsOf(rule, delays, pace);

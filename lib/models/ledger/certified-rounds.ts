@@ -1,4 +1,4 @@
-/** How long a graph of certificates needs to order what a header names: Tusk and Bullshark, round by round. */
+/** Ordering latency of the DAG-based protocols Tusk and Bullshark. */
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
 import { type Delays, FLOW_INPUTS, readFlowInputs } from "../flow/flow-inputs.ts";
@@ -19,7 +19,7 @@ const timeOf = (
 });
 
 /**
- * Time to order a batch with Tusk or Bullshark, from order statistics of the delays.
+ * Predicts the round time and the ordering latency of Tusk or Bullshark from the network delays.
  *
  * @example
  * models.certifiedRounds({ oneWay: Array(4).fill(Array(4).fill("50 ms")) }).roundTime.toFixed(9); // => "0.150000000"

@@ -1,8 +1,8 @@
-/** How often a chain forks while its blocks travel, and how fast it still grows. */
+/** Fork rate and growth rate of a proof-of-work chain with block propagation delay. */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Forks and growth of a chain whose blocks need time to reach other miners.
+ * Predicts the fork rate, the stale-block rate, and the growth rate of a proof-of-work chain.
  *
  * @example
  * models.chainForks({ interval: 600, delay: 12.6 }).forkShare.toFixed(5); // => "0.02078"

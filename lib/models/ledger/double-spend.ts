@@ -1,4 +1,4 @@
-/** How safe a payment is after some blocks, and how many blocks are enough. */
+/** Double-spend risk after a number of confirmations, and the confirmations needed for a target risk. */
 import { DomainError, show } from "../../core/errors.ts";
 import { defineModel, type ModelFunction, type NumberInput } from "../../formula/model.ts";
 import { blocksFor, exactRisk, poissonRisk } from "./race.ts";
@@ -27,7 +27,7 @@ const ASSUMES = [
 const IGNORES = ["egress bandwidth", "ingress bandwidth", "jitter", "unequal links"] as const;
 
 /**
- * Chance that a payment is undone after some confirmations.
+ * Computes the probability that an attacker reverses a payment after a given number of confirmations.
  *
  * @example
  * models.doubleSpend({ attackerShare: 0.1, confirmations: 5 }).nakamotoRisk.toFixed(7); // => "0.0009137"
@@ -81,7 +81,7 @@ export const doubleSpend = defineModel({
 });
 
 /**
- * Fewest confirmations after which a payment is undone with less than a given chance.
+ * Finds the fewest confirmations that bring the probability of a double spend below a given risk.
  *
  * @example
  * models.confirmationsNeeded({ attackerShare: 0.1 }).confirmations; // => 6

@@ -1,19 +1,21 @@
 /**
- * Commit latency of PBFT under open load.
+ * Commit latency of PBFT under open-loop load.
  *
- * Source: Castro and Liskov, "Practical Byzantine Fault Tolerance", OSDI 1999, §4.2: pre-prepare by the primary, prepare and
- * commit from all to all; 2f + 1 of 3f + 1 nodes are a quorum in both.
+ * The primary sends a pre-prepare, followed by all-to-all prepare and commit phases. Each phase needs a
+ * quorum of 2f + 1 out of 3f + 1 nodes.
+ *
+ * Source: Castro and Liskov, "Practical Byzantine Fault Tolerance", OSDI 1999, §4.2.
  */
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 import { quorumOf } from "./byzantine-costs.ts";
 
-/** What happens to an operation that a node is asked for; node 0 is the primary. */
+/** Builds the message flow for a request that arrives at node `entry`. Node 0 is the primary. */
 function askedAt(asked: number, nodes: number): Flow {
   const needed = quorumOf(nodes);
   const all = Array.from({ length: nodes }, (_, node) => node);
-  // The pre-prepare counts as the vote of the primary.
+  // The pre-prepare counts as the primary's vote.
   const prepare = (node: number): readonly Action[] => [
     { persist: OPERATION },
     { vote: `prepared ${node}`, weight: 2 },
@@ -50,7 +52,7 @@ function askedAt(asked: number, nodes: number): Flow {
 }
 
 /**
- * Mean commit and client latency of PBFT, with the parts it is made of.
+ * Predicts the mean commit latency and client latency of PBFT, with a breakdown by component.
  *
  * @example
  * models.pbftCommitLatency({ oneWay: Array(4).fill(Array(4).fill("10 ms")), clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency; // => 0.03

@@ -1,12 +1,13 @@
-/** Who wins a race between two branches of a chain: chances that a payment is undone. */
+/** The race between an attacker's private chain and the public chain in a double-spend attack. */
 import { incompleteBeta, incompleteGammaP, logGamma } from "../../core/special.ts";
 
 /**
- * Chance that an attacker with a share q of the hash power undoes a payment after so many blocks, exactly.
+ * Returns the exact probability that an attacker with a fraction q of the hash power reverses a payment after
+ * `blocks` confirmations.
  *
- * Rosenfeld 2014, in which the attacker has one secret block when it pays: while the payment's blocks are found, it finds a
- * number with a negative binomial law, and then catches up or never does. Both parts are incomplete beta functions, so that nothing
- * small is a difference of large numbers.
+ * This follows Rosenfeld 2014, in which the attacker has pre-mined one block. The number of blocks that it
+ * mines during the confirmations is negative binomial. After that, catching up is a gambler's ruin problem.
+ * Both terms are computed as incomplete beta functions, which avoids cancellation when the risk is small.
  */
 export function exactRisk(q: number, blocks: number): number {
   if (q === 0) return blocks === 0 ? 1 : 0;
@@ -14,7 +15,10 @@ export function exactRisk(q: number, blocks: number): number {
   return Math.min(1, incompleteBeta(blocks, blocks + 1, q) + incompleteBeta(blocks + 1, blocks, q));
 }
 
-/** The same by Nakamoto 2008, section 11: the attacker's number of blocks has a Poisson law, as if the time were known. */
+/**
+ * Returns Nakamoto's approximation of the double-spend probability (Nakamoto 2008, §11). It treats the
+ * confirmation time as fixed, so the attacker's block count is Poisson.
+ */
 export function poissonRisk(q: number, blocks: number): number {
   if (q === 0) return blocks === 0 ? 1 : 0;
   if (blocks === 0 || q >= 0.5) return 1;
@@ -28,7 +32,9 @@ export function poissonRisk(q: number, blocks: number): number {
   return Math.min(1, risk);
 }
 
-/** The fewest blocks after which a risk is below a limit; it falls with every block. */
+/**
+ * Returns the fewest confirmations for which `risk` is below `limit`. The risk must decrease with each block.
+ */
 export function blocksFor(risk: (q: number, blocks: number) => number, q: number, limit: number): number {
   let [low, high] = [0, 1];
   while (risk(q, high) >= limit) [low, high] = [high, 2 * high];

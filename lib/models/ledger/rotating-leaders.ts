@@ -1,9 +1,12 @@
-/** How long a block takes where leaders take turns, and what dead ones cost. */
+/** Block latency of BFT protocols with rotating leaders, and the cost of crashed leaders. */
 import { defineModel } from "../../formula/model.ts";
 import { type Delays, FLOW_INPUTS, readFlowInputs } from "../flow/flow-inputs.ts";
 import { quorumOf } from "./byzantine-costs.ts";
 
-/** Mean time from a leader's proposal until the next leader has a quorum of votes, over all leaders. */
+/**
+ * Returns the time from a leader's proposal until the next leader has a quorum of votes, averaged over
+ * leaders.
+ */
 function viewTime(delays: Delays): number {
   const nodes = delays.length;
   const quorum = quorumOf(nodes);
@@ -18,7 +21,7 @@ function viewTime(delays: Delays): number {
 }
 
 /**
- * Time to commit a block of HotStuff: a path of order statistics, from leader to leader.
+ * Predicts the view time and the block commit latency of HotStuff from the network delays.
  *
  * @example
  * models.rotatingLeaders({ oneWay: Array(4).fill(Array(4).fill("10 ms")) }).blockTime.toFixed(9); // => "0.060000000"
@@ -81,16 +84,16 @@ export const rotatingLeaders = defineModel({
 
 const RULES = ["hotstuff", "tendermint"] as const;
 
-/** Views that are lost for each that is not, with so many dead nodes anywhere among the others. */
+/** Returns the mean number of failed views per successful view, with the crashed nodes placed at random. */
 function lost(rule: (typeof RULES)[number], n: number, dead: number): number {
-  // Tendermint's next height begins at the next node: as many are lost as are dead in a row from there.
+  // Each Tendermint height starts at the next node and loses one round per consecutive crashed node.
   if (rule === "tendermint") return dead / (n - dead + 1);
-  // HotStuff's votes go to the next leader: both must be alive.
+  // HotStuff sends votes to the next leader, so a view succeeds only if both leaders are up.
   return (n * (n - 1)) / ((n - dead) * (n - dead - 1)) - 1;
 }
 
 /**
- * What dead nodes cost where leaders take turns.
+ * Predicts the fraction of failed views and the mean block interval when some rotating leaders have crashed.
  *
  * @example
  * models.lostViews({ nodes: 4, dead: 1, blockInterval: "1 s", timeout: "3 s", rule: "tendermint" }).meanInterval; // => 1.75

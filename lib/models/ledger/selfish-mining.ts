@@ -1,9 +1,10 @@
-/** What a miner earns that withholds blocks. */
+/** Revenue of a miner that withholds blocks (Eyal and Sirer 2014). */
 import { DomainError, show } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Share of the chain, and so of all rewards, that a selfish miner gets.
+ * Computes a selfish miner's fraction of the block rewards, and the hash power at which the attack becomes
+ * profitable.
  *
  * @example
  * models.selfishMining({ attackerShare: 0.4 }).attackerRevenue.toFixed(5); // => "0.48372"
@@ -53,7 +54,7 @@ export const selfishMining = defineModel({
     "profitableFrom = (1 - followers) / (3 - 2 * followers)",
   ],
   reads: ["proof-of-work"],
-  /** Honest nodes hear of the attacker's block last, so that those who stay with the first one do not follow it. */
+  /** Honest nodes receive the attacker's block second, so only those that switch on a tie mine on it. */
   fromSystem({ protocol, settings }) {
     if (protocol !== "proof-of-work")
       throw new DomainError(`selfishMining: protocol must be proof-of-work, got ${show(protocol)}`);

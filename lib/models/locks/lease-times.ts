@@ -1,8 +1,10 @@
 /**
- * Leases: how long a holder may trust one by its own clock, and how long nobody has the lock after a holder's crash.
+ * How long a holder can safely use a lease under clock drift, and how long the lock is unavailable after the
+ * holder crashes.
  *
- * Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency", SOSP 1989, §2
- * (clocks) and §3.1 (delays by failures); Burrows, "The Chubby lock service", OSDI 2006, §2.4 (lock-delay).
+ * Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache
+ * Consistency", SOSP 1989, §2 (clocks) and §3.1 (delays caused by failures); Burrows, "The Chubby lock
+ * service", OSDI 2006, §2.4 (lock-delay).
  */
 import { defineModel } from "../../formula/model.ts";
 
@@ -10,7 +12,7 @@ const time = (tex: string, meaning: string) =>
   ({ tex, dimension: "time", min: 0, default: 0, meaning }) as const;
 
 /**
- * A lease of length L, renewed every r, under clocks that are fast or slow by a share of ρ at most.
+ * Computes the safe validity period of a lease under clock drift, and the outage after its holder crashes.
  *
  * @example
  * models.leaseTimes({ lease: 12, drift: 0.01 }).trusted.toFixed(2); // => "11.76"

@@ -1,9 +1,12 @@
 /**
- * What mutual exclusion costs by the algorithm: messages, and the time until a node may enter.
+ * Message complexity and delays of distributed mutual exclusion algorithms.
  *
- * Sources: Lamport, CACM 21(7), 1978; Ricart and Agrawala, CACM 24(1), 1981, §4; Maekawa, TOCS 3(2), 1985, §4; Suzuki and Kasami,
- * TOCS 3(4), 1985; Raymond, TOCS 7(1), 1989, §4; compared by Singhal, JPDC 18(1), 1993. Counted here for a node drawn at random, which
- * may be the coordinator, or have the token: a message to itself is none.
+ * Counts are averaged over a random requesting node, which may be the coordinator or already hold the token.
+ * Messages from a node to itself are not counted.
+ *
+ * Sources: Lamport, CACM 21(7), 1978; Ricart and Agrawala, CACM 24(1), 1981, §4; Maekawa, TOCS 3(2), 1985,
+ * §4; Suzuki and Kasami, TOCS 3(4), 1985; Raymond, TOCS 7(1), 1989, §4. Singhal, JPDC 18(1), 1993, compares
+ * them.
  */
 import { DomainError, show } from "../../core/errors.ts";
 import { allFeaturesBut } from "../../core/features.ts";
@@ -22,22 +25,31 @@ const ALGORITHMS = [
 ] as const;
 type Algorithm = (typeof ALGORITHMS)[number];
 
-/** Members of a quorum where a projective plane has n points: K(K − 1) + 1 = n (Maekawa 1985, §2). */
+/**
+ * Returns the quorum size K of a projective plane with n points, where K(K − 1) + 1 = n (Maekawa 1985, §2).
+ */
 const quorumOf = (n: number): number => (1 + Math.sqrt(4 * n - 3)) / 2;
 
-/** Mean distance of two nodes, each drawn from all, in a tree whose node i has the children bi + 1, …, bi + b. */
+/**
+ * Returns the mean number of hops between two random nodes of a tree in which node i has the children bi + 1,
+ * …, bi + b, where b is `branches`.
+ */
 function meanDistance(n: number, branches: number): number {
   const below = new Float64Array(n).fill(1);
   let sum = 0;
   for (let node = n - 1; node > 0; node--) {
     below[Math.floor((node - 1) / branches)] += below[node];
-    // The link above it is on the way of all pairs that it parts.
+    // The link to the parent is on the path of every pair with exactly one node in this subtree.
     sum += 2 * below[node] * (n - below[node]);
   }
   return sum / (n * n);
 }
 
-/** @param ways messages that fit into the time between two visits: those of a token that circulates */
+/**
+ * Returns the messages per critical-section entry without contention.
+ *
+ * @param idleHops hops that a circulating token makes between two entries
+ */
 function alone(algorithm: Algorithm, n: number, branches: number, ways: number): number {
   const others = n - 1;
   switch (algorithm) {
@@ -58,6 +70,7 @@ function alone(algorithm: Algorithm, n: number, branches: number, ways: number):
   }
 }
 
+/** Returns the messages per critical-section entry when every node is always requesting the lock. */
 function crowded(algorithm: Algorithm, n: number): number {
   if (algorithm === "suzuki-kasami") return n;
   if (algorithm === "maekawa") return 4 * (quorumOf(n) - 1);
@@ -65,14 +78,17 @@ function crowded(algorithm: Algorithm, n: number): number {
   return algorithm === "token-ring" ? 1 : alone(algorithm, n, 1, 1);
 }
 
-/** Messages, one after the other, until a node may enter while no other node asks. */
+/** Returns the number of sequential message delays from request to entry, without contention. */
 function waysToEnter(algorithm: Algorithm, n: number, branches: number): number {
   if (algorithm === "raymond") return 2 * meanDistance(n, branches);
   if (algorithm === "token-ring") return n / 2;
   return algorithm === "central" || algorithm === "suzuki-kasami" ? (2 * (n - 1)) / n : 2;
 }
 
-/** Messages, one after the other, from one visit's end to the next one's start. */
+/**
+ * Returns the synchronization delay: the sequential message delays from one node's exit to the next node's
+ * entry.
+ */
 function waysBetween(algorithm: Algorithm, n: number): number {
   if (algorithm === "maekawa") return 2;
   return algorithm === "central" || algorithm === "raymond" ? (2 * (n - 1)) / n : 1;
@@ -95,7 +111,7 @@ function fromSystem({ protocol, settings, network }: SystemSpec, { arrivals }: W
 
 type Count = (algorithm: Algorithm, n: number, branches: number, ways: number) => number;
 
-/** A single node has no other to ask: it sends no message, and waits for none. */
+/** Declares a model function that counts messages. The count is 0 for a single node. */
 const count = (tex: string, meaning: string, compute: Count) => ({
   tex,
   arguments: ["choice", "one", "one", "one"],
@@ -105,7 +121,7 @@ const count = (tex: string, meaning: string, compute: Count) => ({
 });
 
 /**
- * Messages and times of mutual exclusion among n nodes.
+ * Predicts the message count, throughput, and latency of a distributed mutual exclusion algorithm.
  *
  * @example
  * models.mutualExclusion({ algorithm: "ricart-agrawala", nodes: 13, oneWay: ms(1), hold: ms(5), arrivalRate: 1 }).messagesPerEntry; // => 24

@@ -1,11 +1,11 @@
-/** Outages that clients do not feel: those shorter than they can go on by themselves, on leases, caches or a grace period. */
+/** Outages masked by a grace period, during which clients keep working from leases or caches. */
 import { type Distribution, deterministic } from "../../core/distributions.ts";
 import { defineModel } from "../../formula/model.ts";
 import { RESPONSE } from "../balancing/delay-input.ts";
 import { kthMean } from "../consensus/quorum-quadrature.ts";
 
 /**
- * Outages of a service, and what is left of them where clients wait out a grace period.
+ * Predicts how many outages clients notice, and for how long, if they can keep working during a grace period.
  *
  * @example
  * models.outageGrace({ outage: "exponential(mean=16 s)", outageRate: 61 / (700 * 86400), grace: 45 }).feltShare.toFixed(2); // => "0.06"

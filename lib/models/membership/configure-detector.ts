@@ -1,31 +1,40 @@
 /**
- * Chen, Toueg and Aguilera's configurator: from the quality of service wanted to the interval of heartbeats and the margin.
+ * Derives a failure detector's heartbeat interval and safety margin from quality-of-service requirements.
  *
- * Source: "On the Quality of Service of Failure Detectors", IEEE Trans. Computers 51(5), 2002: §4 where the delay's law is known, §5
- * where only its mean and variance are (by the one-sided inequality), and §6 where clocks do not agree either.
+ * Source: Chen, Toueg, and Aguilera, "On the Quality of Service of Failure Detectors", IEEE Trans. Computers
+ * 51(5), 2002. There are three procedures:
+ *
+ * - §4: the delay distribution is known.
+ * - §5: only its mean and variance are known, so the one-sided Chebyshev inequality bounds the tail.
+ * - §6: as in §5, but clocks are not synchronized.
  */
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError, refuseStray, refuseUnknown, show } from "../../core/errors.ts";
 import { checkNumber } from "../../core/parameters.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
 
-/** What is wanted of a detector, and what is known of its links. */
+/** Quality-of-service requirements for a failure detector, and the known properties of the network. */
 export interface DetectorWanted {
-  /** Longest time from a crash until it is suspected; with `clocks: "apart"` beside the mean delay. */
+  /**
+   * Maximum time from a crash until it is suspected. With `clocks: "apart"`, this excludes the mean delay.
+   */
   readonly detectionTime: TimeInput;
-  /** Least mean time from a mistake to the next. */
+  /** Minimum mean time between false suspicions. */
   readonly mistakeRecurrence: TimeInput;
-  /** Longest mean time until a mistake is taken back. */
+  /** Maximum mean duration of a false suspicion. */
   readonly mistakeDuration: TimeInput;
-  /** Chance that a heartbeat is lost; default 0. */
+  /** Probability that a heartbeat is lost. Defaults to 0. */
   readonly loss?: number;
-  /** Law of a heartbeat's delay, or its mean and variance (in s²) where no more is known. */
+  /** Distribution of the heartbeat delay, or only its mean and variance (in s²). */
   readonly delay: DistributionInput | { readonly mean: TimeInput; readonly variance: number };
-  /** `together`, the default: for NFD-S. `apart`: for NFD-E, which needs no more than the variance. */
+  /**
+   * Whether clocks are synchronized. `together` (the default) configures NFD-S. `apart` configures NFD-E,
+   * which uses only the variance of the delay.
+   */
   readonly clocks?: "together" | "apart";
 }
 
-/** Settings that give it, in seconds: `heartbeatInterval` and `margin` of `failure-detector`. */
+/** The `heartbeatInterval` and `margin` settings for the `failure-detector` protocol, in seconds. */
 export interface DetectorConfiguration {
   readonly heartbeatInterval: number;
   readonly margin: number;
@@ -33,9 +42,9 @@ export interface DetectorConfiguration {
 
 const WHERE = "configureDetector";
 const KEYS = ["detectionTime", "mistakeRecurrence", "mistakeDuration", "loss", "delay", "clocks"];
-/** Intervals tried between one number of heartbeats in the detection time and the next. */
+/** Number of search steps between the intervals that fit k and k + 1 heartbeats into the detection time. */
 const STEPS = 64;
-/** More heartbeats than this in the detection time help nobody. */
+/** The search gives up beyond this many heartbeats per detection time. */
 const MOST_HEARTBEATS = 10_000;
 
 const time = (name: string, given: TimeInput): number =>
@@ -45,15 +54,21 @@ const time = (name: string, given: TimeInput): number =>
     meaning: name,
   });
 
-/** What the procedures of §4, §5 and §6 differ in. */
+/** The quantities that differ among the procedures of §4, §5, and §6. */
 interface Procedure {
-  /** Time in which heartbeats can be late, before the detection time is over. */
+  /** The detection time, minus the mean delay in the procedure of §5. */
   readonly span: number;
-  /** Chance that a heartbeat comes within it. */
+  /** Probability that a heartbeat arrives within `span`. */
   readonly inTime: number;
-  /** Most that a heartbeat may be missing when it was sent so long before the end of the span. */
+  /**
+   * Returns an upper bound on the probability that a heartbeat has not arrived `age` seconds after it was
+   * sent.
+   */
   missing(age: number): number;
-  /** Least mean time from a mistake to the next, by the chance that all are missing. */
+  /**
+   * Returns a lower bound on the mean time between false suspicions, given the probability that all
+   * heartbeats are missing.
+   */
   recurrence(interval: number, allMissing: number): number;
 }
 
@@ -88,9 +103,10 @@ function procedureOf(detection: number, loss: number, given: DetectorWanted): Pr
 }
 
 /**
- * The longest interval of heartbeats, and the margin, with which a detector meets the given requirements.
+ * Finds the longest heartbeat interval, and the matching safety margin, with which a failure detector meets
+ * the given quality-of-service requirements.
  *
- * @throws DomainError for what cannot be, or where no interval reaches it
+ * @throws DomainError if an input is out of range, or if no interval meets the requirements
  * @example
  * configureDetector({ detectionTime: 30, mistakeRecurrence: "30 d", mistakeDuration: 60, loss: 0.01, delay: "exponential(mean=20 ms)" }).heartbeatInterval.toFixed(2); // => "9.98"
  */
@@ -126,7 +142,10 @@ export function configureDetector(wanted: DetectorWanted): DetectorConfiguration
   return { heartbeatInterval: interval, margin: detection - interval };
 }
 
-/** Mistakes are rarer the more heartbeats fit into the span, not evenly: so each number of them is tried, from the fewest on. */
+/**
+ * Returns the longest interval that meets the requirements, or null if there is none. The mistake rate is not
+ * monotonic in the interval, so this scans from long to short before bisecting.
+ */
 function longestEnough(
   longest: number,
   span: number,
@@ -146,7 +165,7 @@ function longestEnough(
   return null;
 }
 
-/** Halves the way from an interval that is enough to one that is not. */
+/** Bisects between an interval that meets the requirements and a longer one that does not. */
 function refined(enough: number, tooLong: number, isEnough: (interval: number) => boolean): number {
   let [low, high] = [enough, tooLong];
   while (high - low > 1e-12 * high) {

@@ -1,4 +1,4 @@
-/** How good a failure detector is that goes by heartbeats: Chen, Toueg and Aguilera's measures, of four detectors. */
+/** The quality-of-service metrics of Chen, Toueg, and Aguilera for four heartbeat failure detectors. */
 import type { Distribution } from "../../core/distributions.ts";
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
@@ -19,7 +19,10 @@ const DETECTORS = ["fixed-timeout", "nfd-s", "nfd-e", "phi-accrual"] as const;
 const time = (tex: string, meaning: string) =>
   ({ tex, dimension: "time", min: 0, default: 0, meaning }) as const satisfies NumberInput;
 
-/** Reads a group whose links all have one law, and lose messages at random or not at all. */
+/**
+ * Derives the model's inputs from a system whose nodes are all at one site. Only message loss that applies to
+ * all links is counted.
+ */
 function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
   const where = "failureDetectorQuality";
   if (protocol !== "failure-detector")
@@ -53,7 +56,7 @@ function quality(
   return detector.startsWith("nfd") ? freshnessQuality(beats, after) : timeoutQuality(beats, after);
 }
 
-/** The same call for one of the numbers. */
+/** Declares a model function that returns one field of `quality`. */
 const part = (
   tex: string,
   result: "time" | "rate" | "one",
@@ -76,7 +79,10 @@ const heard = (tex: string, name: keyof HeardHeartbeats, meaning: string) => ({
     heardHeartbeats({ interval, loss, delay })[name],
 });
 
-/** Deviations above the mean beyond which a normal variable lies with the chance 10^−Φ. */
+/**
+ * Returns the z for which a standard normal variable exceeds z with probability 10^−Φ, or 0 for detectors
+ * other than phi accrual.
+ */
 function deviationsOf(detector: string, threshold: number): number {
   if (detector !== "phi-accrual") return 0;
   if (threshold === 0)
@@ -85,7 +91,7 @@ function deviationsOf(detector: string, threshold: number): number {
 }
 
 /**
- * Detection time, mistakes and accuracy of a failure detector by heartbeats.
+ * Predicts the detection time, false suspicion rate, and accuracy of a heartbeat failure detector.
  *
  * @example
  * models.failureDetectorQuality({ detector: "nfd-s", interval: 1, margin: "500 ms", loss: 0.01, delay: "20 ms" }).mistakeRecurrence.toFixed(0); // => "101"

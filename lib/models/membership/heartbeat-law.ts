@@ -1,30 +1,34 @@
 /**
- * Quality of service of detectors by heartbeats, by integrals over the delay's law.
+ * Computes the quality of service of heartbeat failure detectors by integrating over the delay distribution.
  *
- * Of heartbeats sent every η, each is lost with p_L or takes an independent delay D. Two laws serve all detectors: trust ends at
- * points that the sender's clock sets (Chen, Toueg and Aguilera 2002, Theorem 5), or some time after the newest one came.
+ * Heartbeats are sent every η seconds. Each is lost with probability p_L or arrives after an independent
+ * delay D. The detectors fall into two classes. One suspects a node at freshness points that follow the
+ * sender's schedule (Chen, Toueg, and Aguilera 2002, Theorem 5). The other suspects it a fixed time after the
+ * latest heartbeat arrived.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { integratePieces } from "../consensus/gauss-legendre.ts";
 
-/** Heartbeats on their way. */
+/**
+ * A stream of heartbeats: the sending interval in seconds, the loss probability, and the delay distribution.
+ */
 export interface Heartbeats {
   readonly interval: number;
   readonly loss: number;
   readonly delay: Distribution;
 }
 
-/** Rates are per second, times in seconds; means over a crash or a question at any time. */
+/** Mean quality-of-service metrics. Times are in seconds, and rates are per second. */
 export interface DetectorQuality {
   readonly detectionTime: number;
   readonly mistakeRate: number;
-  /** Share of the time in which a node that lives is suspected. */
+  /** Fraction of time that a live node is suspected. */
   readonly suspected: number;
 }
 
-/** Below this nothing that is left out shows. */
+/** Sums are truncated once the remaining probability is below this value. */
 const NEGLIGIBLE = 1e-18;
-/** Quantiles between which a law is smooth enough for the rule. */
+/** Quantile levels at which integrals are split, so that each piece is smooth enough for quadrature. */
 const LEVELS = [
   0,
   1e-6,
@@ -43,11 +47,14 @@ const LEVELS = [
 ];
 const POINTS = 24;
 
-/** Chance that a heartbeat has not come so long after it was sent. */
+/** Returns the probability that a heartbeat has not arrived `age` seconds after it was sent. */
 const missing = ({ loss, delay }: Heartbeats, age: number): number =>
   age < 0 ? 1 : loss + (1 - loss) * delay.survival(age);
 
-/** Mean of f over one interval, which has edges where the delay's law has, moved by `offsets`. */
+/**
+ * Averages f over one heartbeat interval. The integral is split at the delay's quantiles, shifted by each of
+ * `offsets`, because f may have kinks there.
+ */
 function meanOverInterval(
   beats: Heartbeats,
   offsets: readonly number[],
@@ -64,10 +71,13 @@ function meanOverInterval(
   return integratePieces(f, 0, interval, cuts, POINTS) / interval;
 }
 
-/** Quantiles of a delay at the points of the rule: each mean over the delay needs the same ones, and there are thousands of means. */
+/**
+ * Cache of delay quantiles at the quadrature points. One evaluation computes thousands of means at the same
+ * points.
+ */
 const quantiles = new WeakMap<Distribution, Map<number, number>>();
 
-/** Mean of f over the delay. */
+/** Returns E[f(D)] for the delay D. */
 function meanOverDelay({ delay }: Heartbeats, f: (delay: number) => number): number {
   if (delay.variance === 0) return f(delay.mean);
   const known = quantiles.get(delay) ?? new Map<number, number>();
@@ -82,7 +92,10 @@ function meanOverDelay({ delay }: Heartbeats, f: (delay: number) => number): num
   return integratePieces((level) => f(at(level)), 0, 1, LEVELS, POINTS);
 }
 
-/** Σ over heartbeats from the newest on, until what is left is negligible; `left` is the chance that none so far counted. */
+/**
+ * Sums `term(j)` over heartbeats, from the newest (j = 0) to older ones, until the remaining probability
+ * `left(j)` is negligible.
+ */
 function sumFromNewest(term: (j: number) => number, left: (j: number) => number): number {
   let sum = 0;
   for (let j = 0; j < 1e6; j++) {
@@ -92,7 +105,10 @@ function sumFromNewest(term: (j: number) => number, left: (j: number) => number)
   return sum;
 }
 
-/** Chance that none has come of those sent `first` and more intervals after one that was sent so long ago. */
+/**
+ * Given a heartbeat sent `age` seconds ago, returns the probability that no heartbeat sent `first` or more
+ * intervals after it has arrived.
+ */
 function noneOf(beats: Heartbeats, age: number, first: number): number {
   let chance = 1;
   for (let k = first; k * beats.interval <= age && chance > 0; k++)
@@ -100,19 +116,22 @@ function noneOf(beats: Heartbeats, age: number, first: number): number {
   return chance;
 }
 
-/** Heartbeats that are news: none sent later has come before them. The others are ignored, by estimates, too. */
+/**
+ * Statistics of the heartbeats that arrive in order. A detector ignores any heartbeat that a later one has
+ * overtaken, also in its estimates.
+ */
 export interface HeardHeartbeats {
-  /** Mean time from one to the next, and its standard deviation. */
+  /** Mean and standard deviation of the time between arrivals. */
   readonly interval: number;
   readonly deviation: number;
-  /** Their mean delay, which is shorter than that of all. */
+  /** Mean delay of in-order heartbeats, which is at most the mean over all heartbeats. */
   readonly delay: number;
 }
 
-/** Overtaking that is rarer than this changes no digit. */
+/** Reordering that is less likely than this is ignored. */
 const RARELY_OVERTAKEN = 1e-12;
 
-/** Which heartbeats a detector hears, where one may overtake another. */
+/** Returns the arrival statistics of the heartbeats that are neither lost nor overtaken. */
 export function heardHeartbeats(beats: Heartbeats): HeardHeartbeats {
   const { interval, loss, delay } = beats;
   const isNews = meanOverDelay(beats, (late) => noneOf(beats, late, 1));
@@ -120,7 +139,8 @@ export function heardHeartbeats(beats: Heartbeats): HeardHeartbeats {
   if (1 - isNews < RARELY_OVERTAKEN)
     return { interval: mean, deviation: Math.sqrt(loss * mean ** 2 + 2 * delay.variance), delay: delay.mean };
   const edges = LEVELS.map((level) => delay.quantile(level)).filter(Number.isFinite);
-  // The mean time since the last one came is half the mean square of the intervals over their mean.
+  // For interarrival times X, the mean time since the last arrival is E[X²]/(2·E[X]), which gives the
+  // variance.
   const sinceLast = meanOverInterval(beats, [0], (since) => {
     let [newer, from, filled] = [1, 0, 0];
     return sumFromNewest(
@@ -145,11 +165,14 @@ export function heardHeartbeats(beats: Heartbeats): HeardHeartbeats {
   };
 }
 
-/** Trust ends `shift` after the next heartbeat is sent: NFD-S, and NFD-E with the mean delay in it. */
+/**
+ * Returns the quality of a detector whose freshness point is `shift` seconds after the next heartbeat is
+ * sent. This covers NFD-S, and NFD-E if `shift` includes the mean delay.
+ */
 export function freshnessQuality(beats: Heartbeats, shift: number): DetectorQuality {
   const { interval, loss, delay } = beats;
   const inTime = (1 - loss) * delay.cdf(shift + interval);
-  // u(x): none of those sent since is there, x after a freshness point.
+  // The paper's u(x): the probability that no fresh heartbeat has arrived x seconds after a freshness point.
   const none = (since: number): number => noneOf(beats, shift + since, 0);
   return {
     mistakeRate: (inTime * none(0)) / interval,
@@ -163,7 +186,7 @@ export function freshnessQuality(beats: Heartbeats, shift: number): DetectorQual
   };
 }
 
-/** Mean of what is left of a time and a delay together, where anything is. */
+/** Returns E[max(0, time + D)] for the delay D. */
 function meanLeft(beats: Heartbeats, time: number): number {
   if (time >= 0) return time + beats.delay.mean;
   return beats.delay.survival(-time) < NEGLIGIBLE
@@ -171,7 +194,10 @@ function meanLeft(beats: Heartbeats, time: number): number {
     : meanOverDelay(beats, (late) => Math.max(0, time + late));
 }
 
-/** Trust ends a fixed time after the newest heartbeat came: a fixed timeout, and φ accrual once its window is long. */
+/**
+ * Returns the quality of a detector that suspects a node `timeout` seconds after the latest heartbeat
+ * arrived. This covers a fixed timeout, and phi accrual with a long window.
+ */
 export function timeoutQuality(beats: Heartbeats, timeout: number): DetectorQuality {
   const { interval, loss, delay } = beats;
   return {

@@ -1,14 +1,23 @@
-/** Who never hears of a rumour that is no longer told once it has met too many who knew it. */
+/**
+ * The residue of rumor mongering: the fraction of nodes that never receive an update before the gossip dies
+ * out.
+ */
 import { DomainError, show } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/system.ts";
 import { defineModel } from "../../formula/model.ts";
 
 type Feedback = "yes" | "no";
 
-/** With feedback a telling that was news does not count: as if interest lasted for one more. */
+/**
+ * Returns the mean number of messages that an informed node sends. With feedback, messages to uninformed
+ * nodes do not count toward k, which adds one on average.
+ */
 const contacts = (k: number, feedback: Feedback): number => k + (feedback === "yes" ? 1 : 0);
 
-/** The s below 1 with s = e^(−a(1 − s)), 1 where there is none; by halving, since Newton's method may find 1. */
+/**
+ * Returns the root s < 1 of s = e^(−a(1 − s)), or 1 if there is none. Uses bisection, because Newton's method
+ * may converge to the trivial root 1.
+ */
 function residueOf(k: number, feedback: Feedback): number {
   const a = contacts(k, feedback);
   if (a <= 1) return 1;
@@ -21,7 +30,7 @@ function residueOf(k: number, feedback: Feedback): number {
   }
 }
 
-/** Reads a rumour whose tellers toss a coin. */
+/** Derives the model's inputs from a push rumor-mongering system with coin removal. */
 function fromSystem({ protocol, settings }: SystemSpec): { interest: number; feedback: Feedback } {
   const where = "rumourResidue";
   if (protocol !== "rumour-mongering")
@@ -34,8 +43,10 @@ function fromSystem({ protocol, settings }: SystemSpec): { interest: number; fee
 }
 
 /**
- * Residue and traffic of rumour mongering, where a site loses interest with the chance 1/k each time that it tells one who knew; or,
- * without feedback, each time that it tells anybody.
+ * Predicts the residue and the traffic of rumor mongering.
+ *
+ * With feedback, a node stops gossiping with probability 1/k each time it contacts a node that is already
+ * informed. Without feedback, it does so after every contact.
  *
  * @example
  * models.rumourResidue({ interest: 1 }).residue.toFixed(2); // => "0.20"

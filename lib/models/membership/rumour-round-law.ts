@@ -1,19 +1,23 @@
 /**
- * Mean number of rounds until every node knows a rumour, where all nodes call one other node at the same moment.
+ * Mean number of synchronous gossip rounds until all nodes are informed. Each node calls one random peer per
+ * round.
  *
- * The number of nodes that know is a Markov chain. Its steps are exact while few nodes know: i calls reach different nodes
- * as balls reach bins, and the others ask independently. With many nodes that know, chance hardly matters until few are left:
- * there the means are iterated, and the remaining nodes learn independently of each other.
+ * The number of informed nodes is a Markov chain. While few are informed, its transitions are computed
+ * exactly: pushes land like balls in bins, and pulls succeed independently. Once many are informed,
+ * randomness matters little until the very end. From there, the code iterates the expected counts and treats
+ * the remaining nodes as independent.
  */
 
-/** Who calls: nodes that know (push), nodes that do not (pull), or both. */
+/** Which nodes make calls: informed nodes (push), uninformed nodes (pull), or both. */
 export type RumourMode = "push" | "pull" | "push-pull";
 
-/** Up to this number of nodes that know, steps are exact; then the mean is within 0.1 % of the whole chain's. */
+/**
+ * Transitions are exact up to this many informed nodes, which keeps the mean within 0.1% of the exact chain.
+ */
 const MAX_EXACT = 256;
 const NEGLIGIBLE = 1e-15;
 
-/** Chances that m different nodes of those that do not know are called, by the number m. */
+/** Returns the distribution of the number of uninformed nodes that one round of pushes reaches. */
 function pushed(know: number, nodes: number): Float64Array {
   const left = nodes - know;
   const chances = new Float64Array(Math.min(know, left) + 1);
@@ -26,7 +30,7 @@ function pushed(know: number, nodes: number): Float64Array {
   return chances;
 }
 
-/** Chances that k of the nodes ask one that knows, up to where nothing is left. */
+/** Returns the binomial distribution of the number of successful pulls, without its negligible upper tail. */
 function pulled(asking: number, share: number): number[] {
   if (share >= 1) return [...new Array<number>(asking).fill(0), 1];
   const chances: number[] = [];
@@ -39,7 +43,10 @@ function pulled(asking: number, share: number): number[] {
   return chances;
 }
 
-/** Mean rounds from a number that know, above which the means are iterated. */
+/**
+ * Approximates the mean number of remaining rounds when many nodes are informed, by iterating the expected
+ * counts.
+ */
 function roundsFromMany(know: number, nodes: number, mode: RumourMode): number {
   const first = nodes - know;
   let [left, rounds] = [first, 0];
@@ -53,7 +60,7 @@ function roundsFromMany(know: number, nodes: number, mode: RumourMode): number {
   }
 }
 
-/** Mean rounds until all nodes know, from one that does. */
+/** Returns the mean number of rounds until all nodes are informed, starting from one informed node. */
 export function meanRounds(nodes: number, mode: RumourMode): number {
   const exact = Math.min(MAX_EXACT, nodes - 1);
   const known = new Map<number, number>([[nodes, 0]]);

@@ -1,4 +1,4 @@
-/** Rounds that a rumour takes where all nodes call at the same moments. */
+/** Number of synchronous rounds that push, pull, and push-pull gossip need to reach all nodes. */
 import { defineModel } from "../../formula/model.ts";
 import { meanRounds, type RumourMode } from "./rumour-round-law.ts";
 
@@ -12,7 +12,8 @@ const roundsOf = (mode: RumourMode, tex: string, meaning: string) =>
   }) as const;
 
 /**
- * Mean number of rounds until every node knows; what a node learns in a round, it passes on from the next round.
+ * Predicts the mean number of synchronous gossip rounds until all nodes are informed. A node starts to spread
+ * the rumor in the round after it receives it.
  *
  * @example
  * models.rumourRounds({ nodes: 10_000 }).pushPullRounds.toFixed(1); // => "11.6"

@@ -1,10 +1,13 @@
-/** How a rumour spreads where every node pushes it at moments of its own. */
+/** Spread of push gossip when the nodes' rounds are not synchronized. */
 import { DomainError, show } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { meanShare } from "./spread-law.ts";
 
-/** 1 + 1/2 + … + 1/n; beyond a thousand terms by Euler and Maclaurin, exact to the last digits. */
+/**
+ * Returns the harmonic number 1 + 1/2 + … + 1/n. Above 1,000 terms, it uses the Euler–Maclaurin expansion,
+ * which is accurate to machine precision.
+ */
 export function harmonic(n: number): number {
   if (n > 1000) return Math.log(n) + 0.5772156649015329 + 1 / (2 * n) - 1 / (12 * n * n);
   let sum = 0;
@@ -12,7 +15,7 @@ export function harmonic(n: number): number {
   return sum;
 }
 
-/** Reads a gossip that pushes, each node in rounds of its own. */
+/** Derives the model's inputs from a push gossip system with unaligned rounds. */
 function fromSystem({ protocol, settings, network }: SystemSpec): {
   nodes: number;
   fanout: number;
@@ -29,7 +32,9 @@ function fromSystem({ protocol, settings, network }: SystemSpec): {
 }
 
 /**
- * A rumour pushed to nodes drawn at random: while i of n know, the next one learns at the rate f·i(n − i)/(n − 1) a round.
+ * Predicts how fast push gossip reaches the nodes of a cluster.
+ *
+ * While i of n nodes are informed, new nodes are informed at the rate f·i(n − i)/(n − 1) per round.
  *
  * @example
  * models.rumourSpread({ nodes: 1e6 }).untilAllKnow.toFixed(1); // => "28.8"

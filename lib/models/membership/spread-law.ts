@@ -1,18 +1,22 @@
 /**
- * Mean share of the nodes that know a pushed rumour after a time.
+ * Mean fraction of nodes that push gossip has informed by a given time.
  *
- * How soon the first few are told is chance, and it shifts all that follows: the mean share is not the logistic curve, which is a
- * fifth higher when half of many nodes know. The number that knows is a pure birth process (Bailey 1975, §5). Of many nodes its
- * early growth is e^t times an exponential variable, from which on the logistic curve holds (Kendall, 1966).
+ * The number of informed nodes is a pure birth process (Bailey 1975, §5). Randomness in the first few steps
+ * shifts the whole curve in time, so the mean is not the logistic curve. In a large cluster, the logistic
+ * curve is a fifth too high at its midpoint. For large n, early growth is e^t times an exponential random
+ * variable, and the logistic curve holds from there on (Kendall 1966).
  */
 import { integratePieces } from "../consensus/gauss-legendre.ts";
 
-/** Up to so many nodes the chain itself is solved; the limit is then within 1.5 %, and nearer with more. */
+/** The Markov chain is solved directly up to this many nodes. Above it, the large-n limit is within 1.5%. */
 const FEW = 300;
-/** Rounds after which the share that does not know is 0 as a number. */
+/** Number of rounds after which the uninformed fraction is zero to machine precision. */
 const LONG = 60;
 
-/** Mean share by the chain, with the classical Runge–Kutta rule of fourth order. */
+/**
+ * Returns the mean informed fraction by integrating the Markov chain with the fourth-order Runge–Kutta
+ * method.
+ */
 function byChain(nodes: number, rounds: number): number {
   const rate = Float64Array.from({ length: nodes + 1 }, (_, i) => (i * (nodes - i)) / (nodes - 1));
   const steps = Math.ceil(rounds * Math.max(50, nodes));
@@ -32,7 +36,10 @@ function byChain(nodes: number, rounds: number): number {
   return Math.min(1, chances.reduce((sum, chance, i) => sum + chance * i, 0) / nodes);
 }
 
-/** ∫ e^(−w) w/(w + y) dw: the logistic curve from an early growth of w. */
+/**
+ * Returns the large-n limit, ∫ e^(−w) w/(w + y) dw: the logistic curve averaged over the early growth factor
+ * w.
+ */
 function byLimit(nodes: number, rounds: number): number {
   const y = (nodes - 1) * Math.exp(-rounds);
   const share = (w: number): number => (Math.exp(-w) * w) / (w + y);
@@ -40,9 +47,9 @@ function byLimit(nodes: number, rounds: number): number {
 }
 
 /**
- * Mean share that knows.
+ * Returns the mean fraction of informed nodes.
  *
- * @param rounds time since the first node knows, in calls of one node
+ * @param rounds time since the first node was informed, in units of one node's mean time between pushes
  */
 export function meanShare(nodes: number, rounds: number): number {
   if (rounds === 0) return 1 / nodes;

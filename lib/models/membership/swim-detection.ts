@@ -1,11 +1,12 @@
-/** How soon SWIM finds a failure, how often it is wrong, and what it sends. */
+/** Detection time, false positives, and message load of the SWIM failure detector. */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
 const chance = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "one", min: 0, max: 1, default: fallback, meaning }) as const satisfies NumberInput;
 
 /**
- * SWIM's failure detector: the analysis of its paper, and what follows for a message that may be lost.
+ * Predicts SWIM's detection time, false positive rate, and message load, including the effect of message
+ * loss.
  *
  * @example
  * models.swimDetection({ period: 1 }).detectionTime.toFixed(3); // => "1.582"

@@ -1,8 +1,11 @@
-/** How a change of the membership spreads on SWIM's pings and answers. */
+/** Spread of a membership update that is piggybacked on SWIM's pings and acks. */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Who has heard of a change, by the law of epidemics with a contact rate of 2 − 1/n a period: a ping and its answer both tell.
+ * Predicts how many members learn of a SWIM membership update, and how fast.
+ *
+ * This is a deterministic epidemic model. Both pings and acks carry the update, so the contact rate is 2 −
+ * 1/n per period.
  *
  * @example
  * models.swimDissemination({ members: 1000, retransmissions: 2 }).uninfected.toFixed(6); // => "0.000001"

@@ -1,16 +1,18 @@
 /**
- * G/G/c after Allen and Cunneen: the M/M/c wait scaled by the mean variability of arrivals and service.
+ * The Allen–Cunneen approximation for the G/G/c queue. It scales the M/M/c wait by the mean of the squared
+ * coefficients of variation of interarrival and service times.
  *
- * Source: Allen, Probability, Statistics, and Queueing Theory (2nd ed. 1990), §5.3.4. Exact for M/M/c and for M/G/1; for
- * one server it is Kingman's approximation. With several servers and service other than exponential it is good in
- * heavy traffic and no more than an estimate at low load, where few wait.
+ * It is exact for M/M/c and M/G/1, and equals Kingman's approximation for one server. With several servers
+ * and non-exponential service, it is accurate in heavy traffic but only a rough estimate at low load.
+ *
+ * Source: Allen, Probability, Statistics, and Queueing Theory (2nd ed. 1990), §5.3.4.
  */
 import { defineModel } from "../../formula/model.ts";
 import { GG1_INPUTS } from "./gg1-symbols.ts";
 import { erlangC } from "./station-wait.ts";
 
 /**
- * G/G/c queue after Allen and Cunneen: several servers, any renewal arrivals, any service.
+ * Approximates the mean wait in a G/G/c queue with the Allen–Cunneen formula.
  *
  * @example
  * models.allenCunneen({ arrivalRate: 1, serviceTime: 1, servers: 2, arrivalScv: 1, serviceScv: 0 }).waitingTime; // => 1 / 6

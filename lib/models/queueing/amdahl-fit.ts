@@ -1,36 +1,39 @@
 /**
- * Fit of Amdahl's law X(N) = λN/(1 + α(N − 1)) to measurements: the universal scalability law without its β.
+ * Fits Amdahl's law, X(N) = λN/(1 + α(N − 1)), to measurements. This is the universal scalability law with β
+ * = 0.
  *
- * Source: Amdahl (AFIPS 1967); Gunther, Guerrilla Capacity Planning (2007), §4.3. Whether the data need a β is told by the
- * interval that `fitUsl` gives it: it leaves out 0 exactly when the squares of this fit are above t²/(n − 3) of the other's.
+ * To decide whether the data need β, check its confidence interval from `fitUsl`. That interval excludes 0
+ * exactly when this fit's residual sum of squares exceeds the USL fit's by more than the fraction t²/(n − 3).
+ *
+ * Source: Amdahl (AFIPS 1967); Gunther, Guerrilla Capacity Planning (2007), §4.3.
  */
 
 import { readPoints, type UslPoint } from "./usl-fit.ts";
 import { bestLaw, type Face, firstGuess } from "./usl-search.ts";
 
-/** The fitted law. */
+/** The parameters of Amdahl's law, fitted to measurements. */
 export interface AmdahlFit {
-  /** λ, throughput of one node, in the unit of the data. */
+  /** Throughput of one node, λ, in the unit of the data. */
   readonly single: number;
-  /** α */
+  /** Serial fraction, α. */
   readonly contention: number;
-  /** λ/α, what no number of nodes exceeds; null when α = 0. */
+  /** Throughput limit as the number of nodes grows, λ/α. Null if α = 0. */
   readonly limit: number | null;
-  /** Σ w(X − X̂)² */
+  /** Weighted residual sum of squares, Σ w(X − X̂)². */
   readonly residualSquares: number;
 }
 
-/** β = 0, with α free and with α = 0. */
+/** The two regions to search, both with β = 0: α free, and α = 0 (linear scaling). */
 const FREE: Face = { at: ([a]) => [a, 0], from: (a) => [a] };
 const LINE: Face = { at: () => [0, 0], from: () => [] };
-/** Part of Σ wX² below which a gain in squares is rounding: data on a line are a line. */
+/** An improvement below this fraction of Σ wX² is rounding error. Ignoring it gives α = 0 for linear data. */
 const ROUNDING = 1e-20;
 
 /**
- * Fits Amdahl's law with α ≥ 0, by weighted least squares.
+ * Fits Amdahl's law to throughput measurements by weighted least squares, with α ≥ 0.
  *
- * @param points at least 4 measurements at 3 or more different numbers of nodes; throughput in any unit
- * @throws DomainError for fewer points, or values that are not > 0
+ * @param points at least 4 measurements at 3 or more distinct node counts. Throughput may be in any unit.
+ * @throws DomainError if there are too few points or a value is not positive
  * @example
  * fitAmdahl([1, 2, 4, 8].map((nodes) => ({ nodes, throughput: 5 * nodes }))).limit; // => null
  */

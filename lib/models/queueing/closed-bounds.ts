@@ -1,14 +1,16 @@
 /**
- * Asymptotic bounds of a closed network: what no scheduling or law of service can better, and the knee where they meet.
+ * Asymptotic bounds for a closed queueing network. They hold for any scheduling policy and service-time
+ * distribution.
  *
- * Source: Denning and Buzen, "The operational analysis of queueing network models" (ACM Computing Surveys 10(3), 1978);
- * Lazowska, Zahorjan, Graham and Sevcik, Quantitative System Performance (1984), §5.2.
+ * Source: Denning and Buzen, "The operational analysis of queueing network models" (ACM Computing Surveys
+ * 10(3), 1978); Lazowska, Zahorjan, Graham, and Sevcik, Quantitative System Performance (1984), §5.2.
  */
 import { defineModel } from "../../formula/model.ts";
 import { BUSIEST, CUSTOMERS, DEMANDS, STATION_SERVERS, SUMS, THINK } from "./closed-symbols.ts";
 
 /**
- * Asymptotic bounds of a closed network, and the knee where they meet.
+ * Gives bounds on the throughput and response time of a closed network, and the number of customers that
+ * saturates it.
  *
  * @example
  * models.closedBounds({ demands: [2, 3, 1], thinkTime: 4, customers: 20 }).knee; // => 10 / 3

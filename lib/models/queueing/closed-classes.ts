@@ -1,8 +1,9 @@
 /**
- * Closed networks with several classes of customers, each with its own demands, number and think time.
+ * Multiclass closed queueing networks. Each class has its own service demands, population, and think time.
+ * The solvers are in `mva.ts`.
  *
- * Source: Reiser and Lavenberg (JACM 27(2), 1980); Schweitzer (1979); Bard (1979); Lazowska et al. (1984), §7.4. The
- * recursion and its approximation stand in `mva.ts`.
+ * Source: Reiser and Lavenberg (JACM 27(2), 1980); Schweitzer (1979); Bard (1979); Lazowska et al. (1984),
+ * §7.4.
  */
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
@@ -10,7 +11,10 @@ import { CLOSED_ASSUMES, CLOSED_OUTPUTS, READ, SOLUTION, totalOf } from "./close
 import { approximateMva, exactMvaClasses, MAX_STEPS } from "./mva.ts";
 import { listInput, matrixInput, type Numbers, sameLength } from "./queue-symbols.ts";
 
-/** Refuses lists that do not belong together, and classes that need nothing. */
+/**
+ * Checks that the lists have equal lengths, that every class has some demand, and that class k exists and has
+ * customers.
+ */
 function checkClasses(demands: readonly Numbers[], thinks: Numbers, customers: Numbers, k: number): void {
   sameLength("closedClasses", { demands, thinkTimes: thinks });
   sameLength("closedClasses", { demands, customers });
@@ -24,7 +28,8 @@ function checkClasses(demands: readonly Numbers[], thinks: Numbers, customers: N
 }
 
 /**
- * Closed network of several classes: exact, or after Schweitzer and Bard for many customers.
+ * Solves a multiclass closed network by exact mean value analysis, or by the Bard–Schweitzer approximation
+ * for large populations.
  *
  * @example
  * models.closedClasses({ demands: [[1, 3], [2, 4]], thinkTimes: [0, 0], customers: [1, 1] }).throughput; // => 3 / 19

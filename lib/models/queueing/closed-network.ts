@@ -1,9 +1,12 @@
 /**
- * Closed networks: a fixed number of customers (clients, worker threads) that circulate between stations and thinking.
+ * Single-class closed queueing networks. A fixed number of customers, such as clients or worker threads,
+ * alternate between thinking and visiting stations.
  *
- * Source: Reiser and Lavenberg (JACM 27(2), 1980); Lazowska, Zahorjan, Graham and Sevcik, Quantitative System
- * Performance (1984), ch. 5–7; Schweitzer (1979); Bard (1979). The right model for benchmarks with k clients, each of
- * which waits for its answer; the recursions are in `mva.ts`, their equations here.
+ * Use these models for closed-loop benchmarks, in which each client waits for a reply before it sends its
+ * next request. The solvers are in `mva.ts` and `closed-servers.ts`.
+ *
+ * Source: Reiser and Lavenberg (JACM 27(2), 1980); Lazowska, Zahorjan, Graham, and Sevcik, Quantitative
+ * System Performance (1984), ch. 5–7; Schweitzer (1979); Bard (1979).
  */
 import { defineModel } from "../../formula/model.ts";
 import { exactWithServers } from "./closed-servers.ts";
@@ -41,7 +44,7 @@ const ONE_CLASS = {
   requires: ["largest(demands) > 0"],
 } as const;
 
-/** Recursion over customers, or normalising constants where a station has several servers. */
+/** Solves the network by mean value analysis, or by convolution if any station has several servers. */
 function solveWithServers(
   demands: Numbers,
   thinkTime: number,
@@ -63,7 +66,7 @@ const solve = (meaning: string, compute: (demands: Numbers, think: number, n: nu
 });
 
 /**
- * Closed network of one class, exact, with any number of servers at each station.
+ * Solves a single-class closed network exactly, with any number of servers per station.
  *
  * @example
  * models.closedMva({ demands: [1, 2], thinkTime: 1, customers: 2 }).throughput; // => 8 / 21
@@ -98,7 +101,8 @@ export const closedMva = defineModel({
 });
 
 /**
- * Closed network of one class after Schweitzer: the same cost for any number of customers.
+ * Solves a single-class closed network with Schweitzer's approximation, whose cost does not depend on the
+ * number of customers.
  *
  * @example
  * models.closedSchweitzer({ demands: [2], thinkTime: 2, customers: 2 }).responseTime; // => 1 + Math.sqrt(5)

@@ -1,23 +1,27 @@
 /**
- * Closed networks whose stations have several servers, exactly, for one class.
+ * Exact solution of single-class closed networks with multi-server stations, by convolution.
  *
- * Mean value analysis needs the chance that such a station is empty, which its recursion takes as a difference of nearly equal
- * numbers (Reiser, Performance Evaluation 1, 1981). The normalising constants G(n) give the same means by adding positive numbers
- * alone: throughput is G(n − 1)/G(n) (Buzen, CACM 16(9), 1973). They are kept as logarithms, which never overflow.
+ * Mean value analysis is numerically unstable for such stations, because it computes the probability of an
+ * empty station as a difference of nearly equal numbers (Reiser, Performance Evaluation 1, 1981). The
+ * normalizing constants G(n) give the same means from sums of positive terms. Throughput is G(n − 1)/G(n)
+ * (Buzen, CACM 16(9), 1973). The constants are stored as logarithms to avoid overflow.
  */
 import { DomainError } from "../../core/errors.ts";
 import type { ClosedSolution } from "./mva.ts";
 
 interface Station {
-  /** Mean service in one cycle, in units of the fastest possible cycle. */
+  /** Mean service demand per cycle, in units of the shortest possible time between completions. */
   readonly demand: number;
   readonly servers: number;
 }
 
-/** Most additions for one network: a few seconds. */
+/** Limit on the work for one network, equal to a few seconds of CPU time. */
 const MAX_ADDITIONS = 1e8;
 
-/** Adds a station: its series is Σ_{j < m} (1 − j/m) D^j/j! x^j over 1 − (D/m) x. */
+/**
+ * Convolves the constants ln G(n) with one more station. The station's generating function is Σ_{j < m} (1 −
+ * j/m) D^j/j! x^j divided by 1 − (D/m) x.
+ */
 function withStation(before: Float64Array, { demand, servers }: Station): Float64Array {
   const log = Math.log(demand);
   const terms = new Float64Array(Math.min(servers, before.length));
@@ -40,14 +44,17 @@ function withStation(before: Float64Array, { demand, servers }: Station): Float6
   return after;
 }
 
-/** G(0) to G(N) of delays without a queue and of stations. */
+/** Returns ln G(0) … ln G(N) for a network of `stations` plus a pure delay. */
 function constants(delay: number, stations: readonly Station[], customers: number): Float64Array {
   const delays = new Float64Array(customers + 1);
   for (let n = 1; n <= customers; n++) delays[n] = delays[n - 1] + Math.log(delay) - Math.log(n);
   return stations.reduce<Float64Array>(withStation, delays);
 }
 
-/** Mean number at a station of several servers, over the chances of all numbers there. */
+/**
+ * Returns the mean number of customers at a multi-server station. `others` holds ln G(n) for the network
+ * without that station, and `logTotal` is ln G(N) for the full network.
+ */
 function meanAt({ demand, servers }: Station, others: Float64Array, whole: number): number {
   const customers = others.length - 1;
   let [weight, mean] = [0, 0];
@@ -59,12 +66,12 @@ function meanAt({ demand, servers }: Station, others: Float64Array, whole: numbe
 }
 
 /**
- * Exact means of a closed network.
+ * Returns the exact throughput, response time, and queue lengths of a closed network.
  *
- * @param demands mean service that a customer needs at each station between two thinks, s
- * @param servers of each station
- * @param thinkTime s
- * @throws DomainError where servers times customers are too many to be added up
+ * @param demands mean service demand per cycle at each station, in seconds
+ * @param servers number of servers at each station
+ * @param thinkTime mean think time, in seconds
+ * @throws DomainError if customers × servers is too large to compute
  */
 export function exactWithServers(
   demands: readonly number[],
@@ -72,7 +79,7 @@ export function exactWithServers(
   thinkTime: number,
   customers: number,
 ): ClosedSolution {
-  // With a server for each customer there is no queue.
+  // A station with a server for every customer never queues, so it acts as a pure delay.
   const isDelay = (k: number): boolean => demands[k] === 0 || servers[k] >= customers;
   const delay = demands.reduce((sum, demand, k) => (isDelay(k) ? sum + demand : sum), thinkTime);
   const total = demands.reduce((a, b) => a + b, thinkTime);

@@ -1,4 +1,4 @@
-/** What models of closed networks share: demands, customers, thinking, and how a solution is read. */
+/** Inputs, outputs, and functions shared by the closed-network models. */
 
 import { DomainError } from "../../core/errors.ts";
 import type { ClosedSolution } from "./mva.ts";
@@ -30,7 +30,6 @@ export const CLOSED_ASSUMES = [
   "steady state",
 ] as const;
 
-/** Servers of each station; a single number is that of all. */
 export const STATION_SERVERS = {
   ...listInput("servers", "m", "1", {
     dimension: "one",
@@ -46,7 +45,7 @@ export const SERVERS_ASSUMES = [
   ...CLOSED_ASSUMES.slice(1),
 ] as const;
 
-/** One number of servers for each station. */
+/** Returns the number of servers at each station, expanding a single value to all stations. */
 export function ofEachStation(where: string, demands: Numbers, servers: Numbers): Numbers {
   if (servers.length === demands.length) return servers;
   if (servers.length === 1) return demands.map(() => servers[0]);

@@ -1,40 +1,56 @@
 /**
- * One server whose work comes in clusters: an operation brings a first job and, later, further ones.
+ * Waiting times at a server whose jobs arrive in clusters: each operation brings one job, followed later by
+ * others.
  *
- * Arrivals of operations are Poisson, but their jobs are not independent of one another: a job still stands in the
- * way of a later one of its own cluster as long as the server would not have been idle for its length in between.
- * With the work found taken as Brownian with the mean wait V (Abate and Whitt 1987, "Transient behavior of regulated
- * Brownian motion"), the share g of a job that is left after a time d has a closed form. g is 1 for a batch (d = 0)
- * and for any spread in heavy traffic, where only the whole cluster's work counts, and (1 − d/S)⁺ in light traffic,
- * where only overlap does. V follows from the second moments with those pairs added (Pollaczek–Khinchine for
- * batches); V and g are found together. Visits caused by one another count as independent: a request that waits long
- * delays its own votes, which takes away the correlation (as in networks with feedback, Jackson 1957). An approximation in between: within 5 % of simulation up to ρ = 0.9 (tested).
+ * Operations arrive as a Poisson process, but the jobs of one operation are correlated. An earlier job keeps
+ * delaying a later one until the server would have accumulated enough idle time to absorb it. The backlog is
+ * modeled as regulated Brownian motion with the mean wait V (Abate and Whitt 1987, "Transient behavior of
+ * regulated Brownian motion"). The fraction g of a job that still causes delay after a gap d then has a
+ * closed form, with two limits:
+ *
+ * - g = 1 for a batch (d = 0), and for any gap in heavy traffic, where only the cluster's total work matters.
+ * - g = (1 − d/S)⁺ in light traffic, where only direct overlap matters.
+ *
+ * V follows from the Pollaczek–Khinchine formula for batches, with these pairwise terms added to the second
+ * moment. V and g are found by fixed-point iteration.
+ *
+ * Visits that cause one another are treated as independent. A request that waits long also delays its own
+ * votes, which removes the correlation, as in networks with feedback (Jackson 1957).
+ *
+ * Between the two limits, this is an approximation. Tests show that it is within 5% of simulation up to ρ =
+ * 0.9.
  */
 import { millsRatio, normalCdf, normalDensity } from "../../core/special.ts";
 import { stationWait, type Waiting } from "./station-wait.ts";
 
-/** Waits below this part of the time between two jobs count as none: their squares vanish. */
+/** A wait below this fraction of the gap between two jobs is treated as zero, to avoid underflow. */
 const NO_WAIT = 1e-12;
-/** Relative error of a sum of loads. */
+/** Relative rounding error allowed in a sum of loads. */
 const ROUNDING = 1e-12;
 
 /** One job of a cluster. */
 export interface ClusterJob {
-  /** When it comes, in seconds after the cluster's first job. */
+  /** Arrival time, in seconds after the cluster's first job. */
   readonly time: number;
-  /** Jobs of one visit come whatever the server does; a later visit is caused by the one before being served. */
+  /**
+   * Visit number. Jobs of the same visit arrive on a fixed schedule. A later visit is triggered by the
+   * completion of the previous one.
+   */
   readonly visit: number;
   readonly mean: number;
   readonly variance: number;
 }
 
-/** What jobs of a cluster meet. */
+/** Mean waits of the jobs in a cluster. */
 export interface ClusterWaits {
-  /** Mean wait of an arrival that is independent of the cluster: V. */
+  /** Mean wait V of an arrival that is independent of the cluster. */
   readonly others: number;
-  /** Further mean wait of each job behind earlier ones of its own cluster. */
+  /** Additional mean wait of each job behind earlier jobs of its own cluster. */
   readonly own: readonly number[];
-  /** Second moment over mean of the work that comes together: the job one typically waits for. */
+  /**
+   * Size-biased mean, E[S²]/E[S], of the work that arrives together. This is the typical job that an arrival
+   * waits for.
+   */
   readonly typicalJob: number;
 }
 
@@ -45,11 +61,13 @@ const WEIGHTS = [
 ];
 
 /**
- * Share of a job of size `size` that still stands in the way after `gap`, at utilisation `rho` and mean wait `wait`.
+ * Returns the fraction of a job of length `size` that still delays an arrival `gap` seconds later, at
+ * utilization `rho` and mean wait `wait`.
  *
- * Work found and a uniform part u of the job are worn down by a Brownian motion of drift −c = −(1 − ρ) and variance
- * σ² = 2cV; the chance that they are not worn off in time t, averaged over work found with mean V, is
- * Φ(w) + φ(w)·[M(z)(1 + θσ√t·z) − θσ√t] with w = (u − ct)/σ√t, z = (u + ct)/σ√t, θ = 1/V, M Mills' ratio.
+ * The backlog plus a uniformly distributed part u of the job drains as a Brownian motion with drift −c = −(1
+ * − ρ) and variance σ² = 2cV. Averaged over backlogs with mean V, the probability that it has not drained by
+ * time t is Φ(w) + φ(w)·[M(z)(1 + θσ√t·z) − θσ√t]. Here w = (u − ct)/σ√t, z = (u + ct)/σ√t, θ = 1/V, and M is
+ * Mills' ratio.
  */
 export function leftAfter(gap: number, size: number, rho: number, wait: number): number {
   if (size === 0) return 0;
@@ -63,7 +81,8 @@ export function leftAfter(gap: number, size: number, rho: number, wait: number):
     const z = (part + drift) / spread;
     return normalCdf(w) + normalDensity(w) * (millsRatio(z) * (1 + scale * z) - scale);
   };
-  // Where little has been found the chance is a step at ct, and nodes far from it miss it.
+  // For a small backlog, the integrand is nearly a step at ct. Split the integral there, or the quadrature
+  // points would miss the step.
   const [low, high] = [drift - STEP * spread, drift + STEP * spread];
   let share = 0;
   if (low <= 0 && high >= size) share = integral(left, 0, size);
@@ -75,7 +94,7 @@ export function leftAfter(gap: number, size: number, rho: number, wait: number):
   return Math.min(1, Math.max(0, share / size));
 }
 
-/** Standard deviations on either side of a step beyond which it is over. */
+/** Half-width of the integrand's step, in standard deviations. */
 const STEP = 5;
 
 function integral(of: (x: number) => number, from: number, to: number): number {
@@ -84,7 +103,7 @@ function integral(of: (x: number) => number, from: number, to: number): number {
   return sum * (to - from);
 }
 
-/** Lindley's recursion over one cluster alone. */
+/** Returns each job's wait if the cluster had the server to itself (Lindley's recursion). */
 function aloneWaits(jobs: readonly ClusterJob[]): number[] {
   let free = 0;
   return jobs.map(({ time, mean }) => {
@@ -94,20 +113,20 @@ function aloneWaits(jobs: readonly ClusterJob[]): number[] {
   });
 }
 
-/** Clusters of one kind. */
+/** A stream of clusters that all have the same jobs. */
 export interface Cluster {
   /** Clusters per second. */
   readonly rate: number;
-  /** One cluster, in order of time. */
+  /** The jobs of one cluster, in order of arrival. */
   readonly jobs: readonly ClusterJob[];
 }
 
 /**
- * Mean waits at a server of clusters of several kinds.
+ * Computes the mean waits at a server that receives several streams of clusters.
  *
- * @param peak of arrivals on and off, as in `stationWait`
- * @returns what an arrival finds of all kinds, and for each kind what its jobs meet of their own cluster
- * @throws DomainError when the server is not stable
+ * @param peak ratio of the peak to the mean arrival rate for on-off arrivals, as in `stationWait`
+ * @returns the fields of `ClusterWaits`, with one `own` list per stream
+ * @throws DomainError if the server is overloaded
  */
 export function mixedClusterWaits(
   waiting: Waiting,
@@ -123,7 +142,7 @@ export function mixedClusterWaits(
     for (const job of jobs) work += rate * job.mean;
   }
   const load = work / servers;
-  // What its model has found to be below 1 may add up to it here, by rounding.
+  // The caller has checked that the load is below 1, but rounding may push this sum to 1.
   const rho = load >= 1 && load < 1 + ROUNDING ? 1 - ROUNDING : load;
   const rounded = load > 0 ? rho / load : 1;
   const alone = clusters.map(({ jobs }) => aloneWaits(jobs));
@@ -156,7 +175,7 @@ export function mixedClusterWaits(
   return { others, own, typicalJob };
 }
 
-/** The same where all clusters are of one kind. */
+/** Computes the mean waits at a server that receives a single stream of clusters. */
 export function clusterWaits(
   waiting: Waiting,
   rate: number,

@@ -1,9 +1,10 @@
 /**
- * E_k/M/1 and D/M/1: arrivals smoother than Poisson. Dealing a Poisson stream out in turn to k servers gives each of them
- * every k-th arrival; pacing gives equal intervals.
+ * The E_k/M/1 and D/M/1 queues, whose arrivals are more regular than Poisson.
  *
- * Source: Kleinrock, Queueing Systems I (1975), §6.4; Gross, Shortle, Thompson and Harris (2008), §5.3; the general case
- * is in `gi-m1.ts`.
+ * Round-robin dispatch of a Poisson stream to k servers gives each server Erlang interarrival times. Pacing
+ * gives constant ones. See `gi-m1.ts` for the general case.
+ *
+ * Source: Kleinrock, Queueing Systems I (1975), §6.4; Gross, Shortle, Thompson, and Harris (2008), §5.3.
  */
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVICE_TIME } from "./queue-symbols.ts";
@@ -17,8 +18,8 @@ import {
 } from "./renewal-symbols.ts";
 
 /**
- * E_k/M/1 queue: what each of k servers sees when Poisson arrivals are dealt out in turn; for k servers give each its
- * own rate.
+ * Solves the E_k/M/1 queue, which models one of k servers behind a round-robin dispatcher. Pass the arrival
+ * rate of that one server, not the total.
  *
  * @example
  * models.ekM1({ arrivalRate: 0.8, serviceTime: 1, stages: 2 }).waitProbability; // => (4.2 - Math.sqrt(7.4)) / 2
@@ -63,7 +64,7 @@ export const ekM1 = defineModel({
 });
 
 /**
- * D/M/1 queue: arrivals at a steady pace.
+ * Solves the D/M/1 queue, in which requests arrive at constant intervals.
  *
  * @example
  * models.dM1({ arrivalRate: 0.5 / Math.log(2), serviceTime: 1 }).waitingTime; // => 1

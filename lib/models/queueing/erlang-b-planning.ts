@@ -1,13 +1,18 @@
 /**
- * Erlang B turned round: the load that c servers may be offered, and the servers that a load needs, at a tolerated loss.
+ * Inverses of Erlang B for capacity planning: the maximum load or the minimum number of servers for a target
+ * blocking probability. Blocking increases with load and decreases with servers, so both solutions are
+ * unique.
  *
- * Source: Erlang (1917); Harchol-Balter (2013), §15.4. Blocking rises with load and falls with servers, so both are unique.
+ * Source: Erlang (1917); Harchol-Balter (2013), §15.4.
  */
 import { defineModel } from "../../formula/model.ts";
 import { CARRIED, ERLANG_ASSUMES, ERLANG_CITES, erlang, erlangBlocking, LOAD } from "./erlang-b.ts";
 import { ARRIVAL_RATE, SERVERS, SERVICE_TIME, UTILISATION } from "./queue-symbols.ts";
 
-/** The load at which c servers turn away a share: doubled or halved into a bracket, then bisected to the last digit. */
+/**
+ * Returns the offered load at which the blocking probability equals `blocking`, by bisection to machine
+ * precision.
+ */
 export function loadForBlocking(servers: number, blocking: number): number {
   const lost = (load: number): boolean => erlangBlocking(servers, load) >= blocking;
   let high = servers;
@@ -22,10 +27,10 @@ export function loadForBlocking(servers: number, blocking: number): number {
   }
 }
 
-/** Most servers that are counted one by one. */
+/** Upper limit of the linear search for the number of servers. */
 const MOST = 10_000_000;
 
-/** The fewest servers that turn away at most a share of a load. */
+/** Returns the fewest servers for which the blocking probability is at most `blocking`. */
 export function serversForBlocking(load: number, blocking: number): number {
   let blocked = 1;
   let servers = 0;
@@ -45,7 +50,7 @@ const BLOCKING = {
 } as const;
 
 /**
- * The load that c servers carry at a tolerated loss.
+ * Finds the highest load that c servers without a queue can be offered at a target blocking probability.
  *
  * @example
  * models.erlangBCapacity({ servers: 1, serviceTime: ms(10), blocking: 0.2 }).arrivalRate; // => 25
@@ -80,7 +85,7 @@ export const erlangBCapacity = defineModel({
 });
 
 /**
- * The servers that a load needs at a tolerated loss.
+ * Finds the fewest servers without a queue that meet a target blocking probability.
  *
  * @example
  * models.erlangBServers({ arrivalRate: 3, serviceTime: 0.5, blocking: 0.2 }).servers; // => 3

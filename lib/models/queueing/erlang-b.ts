@@ -1,15 +1,20 @@
 /**
- * Erlang B: c servers and no queue; who finds them all busy is lost. Its inverses are in
- * `erlang-b-planning.ts`.
+ * Erlang B: c servers and no queue. A request that finds all servers busy is rejected.
  *
- * Source: Erlang (1917); insensitivity to the service law: Sevastyanov (1957), Kleinrock, Queueing Systems I (1975),
- * §3.6 and Harchol-Balter (2013), §15.4. Blocking rises with load and falls with servers. For connection pools, admission limits and worker slots without a queue.
+ * Use it for connection pools, admission limits, and worker slots without a queue. The inverse problems are
+ * solved in `erlang-b-planning.ts`.
+ *
+ * Source: Erlang (1917). The result depends on the service time only through its mean: Sevastyanov (1957);
+ * Kleinrock, Queueing Systems I (1975), §3.6; Harchol-Balter (2013), §15.4.
  */
 import { defineModel } from "../../formula/model.ts";
 import { boundedQueue } from "./mmck.ts";
 import { ARRIVAL_RATE, SERVERS, SERVICE_TIME, UTILISATION } from "./queue-symbols.ts";
 
-/** Share of a load of `load` servers that c servers turn away: Erlang's recursion, positive terms only. */
+/**
+ * Returns the Erlang B blocking probability for an offered load in erlangs. The recursion has only positive
+ * terms, so it is numerically stable.
+ */
 export function erlangBlocking(servers: number, load: number): number {
   return boundedQueue(servers, servers, load).blocked;
 }
@@ -39,7 +44,7 @@ export const erlang = {
 } as const;
 
 /**
- * Erlang's loss system M/G/c/c: the share of arrivals lost.
+ * Computes the fraction of requests rejected by c servers without a queue (Erlang B, M/G/c/c).
  *
  * @example
  * models.erlangB({ arrivalRate: 3, serviceTime: 0.5, servers: 2 }).blocking; // => 9 / 29

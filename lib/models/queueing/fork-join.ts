@@ -1,16 +1,18 @@
 /**
- * Fork-join: every job splits into one task for each of n servers with a queue of its own, and is done with the last.
+ * The fork-join queue. Each job splits into one task for each of n servers, and finishes when its last task
+ * does. It models scatter-gather reads on shards that carry no other load.
  *
- * Source: Flatto and Hahn (SIAM J. Appl. Math. 44, 1984) for n = 2, where T₂ = (12 − ρ)/(8(μ − λ)) is exact; Nelson and
- * Tantawi, "Approximate analysis of fork/join synchronization in parallel queues" (IEEE TC 37(6), 1988), whose scaling
- * of T₂ is fitted to simulation for n ≤ 32 and states an error below 5 %. Bounds: H(n)/μ without any queueing, and
- * H(n)/(μ − λ), as if the n response times were independent, which bounds because they are associated. For a read that
- * needs an answer of every shard, where each shard is loaded by the fan-out alone.
+ * For n = 2, T₂ = (12 − ρ)/(8(μ − λ)) is exact (Flatto and Hahn, SIAM J. Appl. Math. 44, 1984). For larger n,
+ * T₂ is scaled by a factor fitted to simulations with n ≤ 32, with a reported error below 5% (Nelson and
+ * Tantawi, "Approximate analysis of fork/join synchronization in parallel queues", IEEE TC 37(6), 1988).
+ *
+ * The lower bound H(n)/μ ignores queueing. The upper bound H(n)/(μ − λ) treats the n response times as
+ * independent. It is a bound because they are positively associated.
  */
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS, SERVICE_TIME } from "./queue-symbols.ts";
 
-/** H(n) = Σ 1/i, small terms first. */
+/** Returns the harmonic number H(n) = Σ 1/i. Small terms are added first to limit rounding error. */
 export function harmonic(n: number): number {
   let sum = 0;
   for (let i = n; i >= 1; i--) sum += 1 / i;
@@ -18,7 +20,8 @@ export function harmonic(n: number): number {
 }
 
 /**
- * Fork-join of n alike servers with exponential tasks: mean response of the whole job.
+ * Predicts the response time of a job that forks into exponential tasks on n identical servers and waits for
+ * all of them.
  *
  * @example
  * models.forkJoin({ arrivalRate: 0.4, serviceTime: 2, servers: 2 }).responseTime; // => 14

@@ -1,15 +1,16 @@
 /**
- * The waiting-time law of a single server as an atom at 0 and a gamma law with the right two moments.
+ * Approximates the waiting time at a single server by a point mass at 0 plus a gamma distribution, matching
+ * two moments.
  *
- * Pollaczek and Khinchine give E[W²] = 2·E[W]² + λE[S³]/(3(1 − ρ)); with S* = E[S³]/E[S²], the size of a typical job
- * that one waits for, the second term is ⅔·E[W]·S*. For M/M/1 the law is exact; for M/D/1 its 99th percentile is
- * within 2 % of the exact one for 0.2 ≤ ρ ≤ 0.95 (tested).
+ * The Pollaczek–Khinchine formulas give E[W²] = 2·E[W]² + λE[S³]/(3(1 − ρ)). With S* = E[S³]/E[S²], the size
+ * of the typical job that an arrival waits for, the second term is ⅔·E[W]·S*. The result is exact for M/M/1.
+ * For M/D/1, tests show that the 99th percentile is within 2% for 0.2 ≤ ρ ≤ 0.95.
  */
 import { incompleteGammaP, logGamma, normalQuantile } from "../../core/special.ts";
 
 /**
- * Quantile of the gamma law with a shape and unit mean: Newton's method from Wilson and Hilferty's cube (1931), with
- * bisection where a step would leave the bracket.
+ * Returns the p-quantile of a gamma distribution with mean 1. Newton's method starts from the Wilson–Hilferty
+ * approximation (1931) and falls back to bisection if a step would leave the bracket.
  */
 export function gammaQuantile(shape: number, p: number): number {
   if (p <= 0) return 0;
@@ -32,14 +33,15 @@ export function gammaQuantile(shape: number, p: number): number {
   return x;
 }
 
-/** Shape of the gamma law of a wait that is not 0. */
+/** Returns the gamma shape parameter of the wait, given that the wait is nonzero. */
 export function waitShape(mean: number, busy: number, typicalJob: number): number {
   const scv = 2 * busy + ((2 / 3) * typicalJob * busy) / mean - 1;
   return 1 / Math.min(4, Math.max(0.05, scv));
 }
 
 /**
- * p-quantile of a wait with a mean, a chance of waiting at all, and a typical job S*.
+ * Returns the p-quantile of the wait, given its mean, the probability of waiting (`busy`), and the typical
+ * job size S*.
  */
 export function waitQuantile(p: number, mean: number, busy: number, typicalJob: number): number {
   if (mean === 0 || p <= 1 - busy) return 0;

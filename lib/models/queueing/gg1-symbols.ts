@@ -1,4 +1,4 @@
-/** What the approximations for G/G/1 have in common: inputs, outputs and the lines that follow from the wait. */
+/** Inputs, outputs, and assumptions shared by the G/G/1 approximations. */
 import type { NumberInput, Quantity } from "../../formula/model.ts";
 
 export const GG1_INPUTS = {

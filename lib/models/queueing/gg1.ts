@@ -1,20 +1,23 @@
 /**
- * G/G/1: approximations of the mean wait from two moments of arrivals and of service.
+ * Two-moment approximations of the mean wait in a G/G/1 queue.
  *
- * Source: Kingman, "The single server queue in heavy traffic" (Proc. Camb. Phil. Soc. 57, 1961) and "Some inequalities
- * for the queue GI/G/1" (Biometrika 49, 1962); Marchal, "Numerical performance of approximate queuing formulae"
- * (1985); Kraemer and Langenbach-Belz, "Approximate formulae for the delay in the queueing system GI/G/1" (ITC 8,
- * 1976). All are exact for M/G/1 and in heavy traffic. With arrivals smoother than Poisson and moderate load they
- * differ, and the last is nearest: from ρ = 0.5 on within 1 % for D/M/1 and 9 % for Erlang and two-phase arrivals with
- * exponential service (tested).
+ * All three are exact for M/G/1 and in heavy traffic. They differ at moderate load when arrivals are more
+ * regular than Poisson. There, Kraemer and Langenbach-Belz's is the most accurate. Tests show that for ρ ≥
+ * 0.5, it is within 1% for D/M/1, and within 9% for Erlang and two-phase arrivals with exponential service.
+ *
+ * Source: Kingman, "The single server queue in heavy traffic" (Proc. Camb. Phil. Soc. 57, 1961) and "Some
+ * inequalities for the queue GI/G/1" (Biometrika 49, 1962); Marchal, "Numerical performance of approximate
+ * queuing formulae" (1985); Kraemer and Langenbach-Belz, "Approximate formulae for the delay in the queueing
+ * system GI/G/1" (ITC 8, 1976).
  */
 import { defineModel } from "../../formula/model.ts";
 import { GG1_ASSUMES, GG1_INPUTS, GG1_OUTPUTS } from "./gg1-symbols.ts";
 
 /**
- * G/G/1 queue after Kingman: the heavy-traffic approximation, and an upper bound that holds at any load.
+ * Computes Kingman's heavy-traffic approximation of the G/G/1 wait, and his upper bound, which holds at any
+ * load.
  *
- * Not tight below half load when arrivals are regular; the bound is not tight for Poisson arrivals either.
+ * Both are loose for regular arrivals below 50% utilization. The bound is also loose for Poisson arrivals.
  *
  * @example
  * models.kingman({ arrivalRate: 0.8, serviceTime: 1, arrivalScv: 1, serviceScv: 0.5 }).waitingTime; // => 3
@@ -41,9 +44,10 @@ export const kingman = defineModel({
 });
 
 /**
- * G/G/1 queue after Marchal: Kingman's bound scaled so that M/G/1 comes out exactly.
+ * Approximates the G/G/1 wait with Marchal's formula, which scales Kingman's bound so that it is exact for
+ * M/G/1.
  *
- * The formula in the code of Ailijiang, Charapko and Demirbas (SIGMOD 2019) for their G/G/1 leader.
+ * Ailijiang, Charapko, and Demirbas (SIGMOD 2019) use this formula in their code for a G/G/1 leader.
  *
  * @example
  * models.marchal({ arrivalRate: 0.8, serviceTime: 1, arrivalScv: 1, serviceScv: 0.5 }).waitingTime; // => 3
@@ -66,7 +70,8 @@ export const marchal = defineModel({
 });
 
 /**
- * G/G/1 queue after Kraemer and Langenbach-Belz: Kingman's approximation with an exponential correction.
+ * Approximates the G/G/1 wait with the Kraemer–Langenbach-Belz formula, which multiplies Kingman's
+ * approximation by an exponential correction factor.
  *
  * @example
  * models.kraemerLangenbachBelz({ arrivalRate: 0.8, serviceTime: 1, arrivalScv: 1, serviceScv: 0.5 }).waitingTime; // => 3

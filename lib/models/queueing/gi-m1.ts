@@ -1,9 +1,11 @@
 /**
- * GI/M/1: one server, any renewal arrivals, exponential service.
+ * The GI/M/1 queue: one server with exponential service and any renewal arrival process.
  *
- * Source: Kleinrock, Queueing Systems I (1975), §6.2–6.4; Gross, Shortle, Thompson and Harris (2008), §5.3. An arrival
- * finds n in system with chance (1 − σ)σⁿ, σ < 1 being the root of σ = A*(μ(1 − σ)), A* the transform of the time
- * between arrivals; the wait is 0 with chance 1 − σ and otherwise exponential with mean S/(1 − σ).
+ * An arrival finds n requests in the system with probability (1 − σ)σⁿ. Here σ < 1 is the root of σ = A*(μ(1
+ * − σ)), and A* is the Laplace transform of the interarrival time. The wait is 0 with probability 1 − σ, and
+ * otherwise exponential with mean S/(1 − σ).
+ *
+ * Source: Kleinrock, Queueing Systems I (1975), §6.2–6.4; Gross, Shortle, Thompson, and Harris (2008), §5.3.
  */
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
@@ -37,7 +39,7 @@ const interarrival: StructuredInput<Distribution, DistributionInput> = {
 };
 
 /**
- * GI/M/1 queue: means and quantiles for any law of the time between arrivals.
+ * Solves the GI/M/1 queue for any interarrival-time distribution, giving means and quantiles.
  *
  * @example
  * models.giM1({ interarrival: "exponential(mean=2 ms)", serviceTime: ms(1) }).responseTime; // => 0.002

@@ -1,9 +1,12 @@
 /**
- * Open Jackson networks: stations between which jobs are routed at random; each behaves as an M/M/c of its own.
+ * Open Jackson networks. Jobs are routed at random between stations, and each station behaves like a separate
+ * M/M/c queue.
  *
- * Source: Jackson, "Networks of waiting lines" (Operations Research 5, 1957); Kleinrock, Queueing Systems I (1975),
- * §4.8; Harchol-Balter (2013), ch. 17–18. The rates solve the traffic equations λ = γ + λP; given them, the numbers at
- * the stations are independent at any one time, although with feedback the flows between them are not Poisson.
+ * The arrival rates solve the traffic equations λ = γ + λP. At any instant, the queue lengths of the stations
+ * are independent, even though the flows are not Poisson in a network with feedback.
+ *
+ * Source: Jackson, "Networks of waiting lines" (Operations Research 5, 1957); Kleinrock, Queueing Systems I
+ * (1975), §4.8; Harchol-Balter (2013), ch. 17–18.
  */
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
@@ -11,17 +14,21 @@ import { solveLinear } from "./linear-system.ts";
 import { listInput, matrixInput, type Numbers, sameLength } from "./queue-symbols.ts";
 import { erlangC } from "./station-wait.ts";
 
-/** One station of an open network. */
+/** Steady-state metrics of one station in an open network. */
 export interface NetworkStation {
   readonly arrivalRate: number;
   readonly utilisation: number;
-  /** Mean time in queue of one visit, s; Infinity when the station is not stable. */
+  /** Mean time in queue per visit, in seconds. Infinity if the station is overloaded. */
   readonly waitingTime: number;
   readonly responseTime: number;
   readonly inSystem: number;
 }
 
-/** Arrivals per second at each station, λ = γ + λP. @throws DomainError when some job never leaves */
+/**
+ * Solves the traffic equations λ = γ + λP for the arrival rate at each station.
+ *
+ * @throws DomainError if the routing matrix is invalid or some jobs can never leave the network
+ */
 export function trafficRates(external: Numbers, routing: readonly Numbers[]): number[] {
   const n = external.length;
   sameLength("jackson", { externalRates: external, routing });
@@ -37,7 +44,10 @@ export function trafficRates(external: Numbers, routing: readonly Numbers[]): nu
   return rates.map((rate) => Math.max(0, rate));
 }
 
-/** Every station of an open Jackson network; `servers` is one number for each. */
+/**
+ * Returns the steady-state metrics of each station in an open Jackson network. `servers` has one entry per
+ * station.
+ */
 export function jacksonStations(
   external: Numbers,
   times: Numbers,
@@ -62,7 +72,8 @@ type Stations = readonly NetworkStation[];
 const total = (numbers: Numbers): number => numbers.reduce((a, b) => a + b, 0);
 
 /**
- * Open Jackson network: mean time from entry to exit, number inside, the busiest station.
+ * Solves an open Jackson network for its end-to-end response time, mean number of jobs, and bottleneck
+ * utilization.
  *
  * @example
  * models.jackson({ externalRates: [0.4, 0], serviceTimes: [1, 2], servers: [1, 2], routing: [[0, 0.5], [0, 0]] }).visits; // => 1.5

@@ -1,19 +1,24 @@
 /**
- * 1 − E[e^(−sX)] of a distribution: the complement of its Laplace transform, with its digits where it is small.
+ * The complement of a distribution's Laplace transform, 1 − E[e^(−sX)], computed without cancellation when it
+ * is small.
  *
- * In closed form where the family has one; otherwise s∫e^(−st)P(X > t)dt, with t = minimum + e^y and the trapezoidal
- * rule in y, which converges geometrically for a smooth law (Takahasi and Mori 1974, "Double exponential formulas for
- * numerical integration", §3): below 1e-10 relative (tested against closed forms).
+ * Families that have a closed form use it. For the others, s∫e^(−st)P(X > t)dt is integrated with the
+ * substitution t = minimum + e^y and the trapezoidal rule in y. That rule converges geometrically for smooth
+ * distributions (Takahasi and Mori 1974, "Double exponential formulas for numerical integration", §3). Tests
+ * against closed forms show a relative error below 1e-10.
  */
 import { type Distribution, type DistributionSpec, distributionFrom } from "../../core/distributions.ts";
 
-/** Step of the rule in the logarithm of time, and how far below 1/s and the median it starts, as powers of e. */
+/** Step size of the trapezoidal rule in y = ln t. */
 const STEP = 1 / 32;
+/**
+ * Distance in ln t from the smaller of the median and the upper limit down to the lower limit of integration.
+ */
 const BELOW = 42;
 
 function bySurvival(of: Distribution, s: number): number {
   const start = Math.max(0, of.minimum);
-  // Nothing is left beyond the maximum, nor after 40 means of the exponential.
+  // The integrand is zero beyond the maximum, and negligible beyond t = 45/s.
   const last = Math.log(Math.min(of.maximum - start, 45 / s));
   const first = Math.min(last, Math.log(of.quantile(0.5) - start)) - BELOW;
   let sum = 0;
@@ -27,9 +32,9 @@ function bySurvival(of: Distribution, s: number): number {
 const one = (mean: number, s: number): number => (s * mean) / (1 + s * mean);
 
 /**
- * 1 − E[e^(−sX)] for s > 0 and X ≥ 0.
+ * Returns 1 − E[e^(−sX)] for a nonnegative random variable X.
  *
- * @param s in 1/s
+ * @param s transform argument, in 1/s. Must be positive.
  */
 export function laplaceComplement(spec: DistributionSpec, s: number): number {
   switch (spec.distribution) {
@@ -55,7 +60,7 @@ export function laplaceComplement(spec: DistributionSpec, s: number): number {
     case "scaled":
       return laplaceComplement(spec.of, s * spec.factor);
     case "shifted":
-      // A shift may be negative where the law begins above it.
+      // The shift may be negative, as long as the shifted distribution stays nonnegative.
       return -Math.expm1(-s * spec.by) + Math.exp(-s * spec.by) * laplaceComplement(spec.of, s);
     case "uniform": {
       const width = s * (spec.max - spec.min);

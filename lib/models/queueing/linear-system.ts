@@ -1,9 +1,10 @@
-/** Small dense systems of linear equations. */
+/** A solver for small, dense linear systems. */
 
 /**
- * x with A·x = b, by elimination with partial pivoting; null when A is singular to working precision.
+ * Solves A·x = b by Gaussian elimination with partial pivoting. Returns null if A is singular to working
+ * precision.
  *
- * @param matrix n rows of n; not changed
+ * @param matrix the n × n matrix A, which is not modified
  */
 export function solveLinear(
   matrix: readonly (readonly number[])[],

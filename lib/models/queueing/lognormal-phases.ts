@@ -1,18 +1,26 @@
 /**
- * A lognormal law as a mixture of Erlang laws: for queues whose formulas need a transform that it does not have.
+ * Approximates a lognormal distribution by a mixture of Erlang distributions. Some queueing models need a
+ * closed-form Laplace transform, which the lognormal lacks.
  *
- * The logarithm of an Erlang variable of many phases is nearly normal, and a normal law is a mixture of narrower ones whose
- * centres are normal themselves. Means and variances are those of the lognormal law; quantiles of M/G/1 come out within
- * 2 %, as the tests hold against simulations.
+ * The logarithm of an Erlang variable with many phases is nearly normal, and a normal distribution is a
+ * mixture of narrower normals with normally distributed centers. The mixture matches the lognormal's mean and
+ * variance. Tests against simulation show that the resulting M/G/1 quantiles are within 2%.
  */
 import type { Phases } from "./mg1-wait.ts";
 
-/** Phases of each part: so many that its logarithm has a sixteenth of the whole variance. */
+/** Ratio of the total variance of the logarithm to that of one Erlang component. */
 const NARROW = 16;
-/** Centres reach so many standard deviations each way, at steps no wider than a part. */
+/**
+ * The components' centers span this many standard deviations on each side, spaced at most one component's
+ * width apart.
+ */
 const REACH = 6;
 
-/** @param scv squared coefficient of variation, above 0 */
+/**
+ * Returns an Erlang mixture that approximates a lognormal distribution.
+ *
+ * @param scv squared coefficient of variation, > 0
+ */
 export function lognormalPhases(mean: number, scv: number): Phases[] {
   const variance = Math.log1p(scv);
   const shape = Math.ceil(NARROW / variance);

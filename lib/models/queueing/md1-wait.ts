@@ -1,20 +1,25 @@
 /**
- * The waiting-time law of M/D/1 in terms that are all positive, and its quantiles.
+ * The waiting-time distribution of the M/D/1 queue, computed from sums of positive terms. Times are in
+ * service times.
  *
- * Source: Franx, "A simple solution for the M/D/c waiting time distribution", Operations Research Letters 29 (2001):
- * with time in services, k = ⌊x⌋ + 1 and N Poisson with mean u = ρ(k − x), P(W > x) is the chance that more than
- * k − 1 − N wait, which is sure for N ≥ k. Erlang's older form alternates and loses all digits from a few service
- * times on. Far out the law is its leading exponential, (1 − ρ)/(ζ − (1 − ρ))·e^{−ζx} with ρ(e^ζ − 1) = ζ: the next pole
- * of its transform lies so far off that after FAR services what is left of it is below 1e-10 relative as long as the
- * whole is above 1e-16.
+ * Erlang's original series alternates in sign and loses all precision beyond a few service times. This uses
+ * Franx's form instead. Let k = ⌊x⌋ + 1, and let N be Poisson with mean u = ρ(k − x). Then P(W > x) is the
+ * probability that more than k − 1 − N requests are waiting, which is 1 for N ≥ k.
+ *
+ * The far tail uses the leading exponential term, (1 − ρ)/(ζ − (1 − ρ))·e^{−ζx}, where ρ(e^ζ − 1) = ζ. Beyond
+ * `TAIL_START`, the other poles of the transform contribute a relative error below 1e-10, as long as the
+ * probability exceeds 1e-16.
+ *
+ * Source: Franx, "A simple solution for the M/D/c waiting time distribution", Operations Research Letters 29
+ * (2001).
  */
 
-/** From here on the leading exponential stands for the whole law, in services. */
+/** Wait, in service times, beyond which only the leading exponential term is used. */
 const FAR = 20;
-/** Numbers in system are reckoned one by one up to here, and geometrically beyond. */
+/** Queue-length probabilities are computed up to this length and extrapolated geometrically beyond it. */
 const DEEP = 60;
 
-/** P(N > k) for N Poisson with mean at most 1, summed from its first term on. */
+/** Returns P(N > k) for a Poisson variable N with a mean of at most 1, by summing the tail directly. */
 function poissonTail(mean: number, k: number): number {
   let term = Math.exp(-mean);
   for (let i = 1; i <= k + 1; i++) term *= mean / i;
@@ -26,7 +31,10 @@ function poissonTail(mean: number, k: number): number {
   return sum;
 }
 
-/** Chances of 0 … DEEP in system, as a departing customer leaves them: equal flows up and down across each level. */
+/**
+ * Returns the probabilities that a departure leaves 0 … `MAX_LENGTH` requests behind, from the level-crossing
+ * equations.
+ */
 function leftBehind(rho: number): Float64Array {
   const more = new Float64Array(DEEP + 1);
   for (let k = 0; k <= DEEP; k++) more[k] = poissonTail(rho, k);
@@ -41,7 +49,10 @@ function leftBehind(rho: number): Float64Array {
   return left;
 }
 
-/** Chances that more than 0, 1, … wait, summed from the far end, where numbers fall by the factor e^ζ. */
+/**
+ * Returns P(more than k requests are waiting) for k = 0, 1, …. The sum starts from the geometric tail, whose
+ * ratio is e^(−ζ).
+ */
 function moreWaiting(rho: number, decay: number): Float64Array {
   const left = leftBehind(rho);
   const beyond = new Float64Array(FAR + 1);
@@ -53,7 +64,7 @@ function moreWaiting(rho: number, decay: number): Float64Array {
   return beyond;
 }
 
-/** e^z − 1 − z, by its series where the difference would cancel. */
+/** Returns e^z − 1 − z. Uses the Taylor series for small z to avoid cancellation. */
 function excess(z: number): number {
   if (z > 0.5) return Math.expm1(z) - z;
   let term = (z * z) / 2;
@@ -65,7 +76,10 @@ function excess(z: number): number {
   return sum;
 }
 
-/** ζ > 0 with ρ(e^ζ − 1) = ζ, by Newton from above, where ρ(e^ζ − 1 − ζ) − (1 − ρ)ζ is convex and rising. */
+/**
+ * Returns the root ζ > 0 of ρ(e^ζ − 1) = ζ. Newton's method starts above the root, where ρ(e^ζ − 1 − ζ) − (1
+ * − ρ)ζ is convex and increasing.
+ */
 export function decayRate(rho: number): number {
   const idle = 1 - rho;
   let z = 2 * idle + 2 * Math.log(1 / rho);
@@ -78,7 +92,7 @@ export function decayRate(rho: number): number {
   return z;
 }
 
-/** x ↦ P(W > x), x in services, at utilisation rho. */
+/** Returns the survival function x ↦ P(W > x) at utilization `rho`, with x in service times. */
 export function md1Survival(rho: number): (x: number) => number {
   const decay = decayRate(rho);
   const beyond = moreWaiting(rho, decay);
@@ -98,7 +112,7 @@ export function md1Survival(rho: number): (x: number) => number {
   };
 }
 
-/** The p-quantile of the wait in services; 0 up to p = 1 − ρ. */
+/** Returns the p-quantile of the wait, in service times. It is 0 for p ≤ 1 − ρ. */
 export function md1WaitQuantile(rho: number, p: number): number {
   if (p <= 1 - rho) return 0;
   const survival = md1Survival(rho);

@@ -1,14 +1,15 @@
 /**
- * M/D/1: one server, Poisson arrivals, constant service.
+ * The M/D/1 queue: one server, Poisson arrivals, and constant service times. Its mean wait is half that of
+ * M/M/1. Ailijiang, Charapko, and Demirbas (SIGMOD 2019, §3.3) use it to model a consensus leader.
  *
- * Source: Erlang (1909); Kleinrock, Queueing Systems I (1975), §5.6; the law of the wait after Franx (2001), in
- * `md1-wait.ts`. Half the mean wait of M/M/1. The leader model of Ailijiang, Charapko and Demirbas (SIGMOD 2019, §3.3).
+ * Source: Erlang (1909); Kleinrock, Queueing Systems I (1975), §5.6. The waiting-time distribution follows
+ * Franx (2001); see `md1-wait.ts`.
  */
 import { defineModel } from "../../formula/model.ts";
 import { md1WaitQuantile } from "./md1-wait.ts";
 
 /**
- * M/D/1 queue: mean values and exact quantiles of waiting and response time.
+ * Solves the M/D/1 queue, giving means and exact quantiles of the waiting and response times.
  *
  * @example
  * models.md1({ arrivalRate: 800, serviceTime: ms(1) }).waitingTime; // => 0.002

@@ -1,18 +1,26 @@
 /**
- * M/G/1 with priorities: classes in order of rank, the first served first; without and with interruption.
+ * M/G/1 queues with non-preemptive or preemptive priorities. Classes are listed from highest to lowest
+ * priority. Use them to model heartbeats ahead of data, reads ahead of writes, or foreground traffic ahead of
+ * repair.
  *
- * Source: Cobham, "Priority assignment in waiting line problems", Operations Research 2 (1954), for the queue that
- * finishes what it began; Kleinrock, Queueing Systems II (1976), §3.5, and Harchol-Balter (2013), §31.2 and §32.3, for
- * preemptive resume. With σ(k) the load of the first k classes and R the mean rest of the job in service, class k waits
- * R/((1 − σ(k−1))(1 − σ(k))). With interruption only the first k classes count, in R too, and its own service is
- * stretched by 1/(1 − σ(k−1)). For elections and heartbeats before data, reads before writes, foreground before repair.
+ * Let σ(k) be the load of the first k classes, and R the mean residual service time. Class k waits R/((1 −
+ * σ(k−1))(1 − σ(k))). With preemption, R includes only the first k classes, and the job's own service is
+ * stretched by 1/(1 − σ(k−1)).
+ *
+ * Source: Cobham, "Priority assignment in waiting line problems", Operations Research 2 (1954), for
+ * non-preemptive priorities; Kleinrock, Queueing Systems II (1976), §3.5, and Harchol-Balter (2013), §31.2
+ * and §32.3, for preemptive resume.
  */
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
 import { priorityQuantile } from "./priority-quantile.ts";
 import { ASKED_PROBABILITY, listInput, type Numbers, QUANTILE_OUTPUTS, sameLength } from "./queue-symbols.ts";
 
-/** Load of the first `count` classes. @throws DomainError for lists that do not belong together, or a class not there */
+/**
+ * Returns the total load of the first `count` classes.
+ *
+ * @throws DomainError if the lists differ in length or there are fewer than `count` classes
+ */
 function loadOfFirst(where: string, rates: Numbers, times: Numbers, scvs: Numbers, count: number): number {
   sameLength(where, { arrivalRates: rates, serviceTimes: times, serviceScvs: scvs });
   if (count > rates.length)
@@ -24,7 +32,9 @@ function loadOfFirst(where: string, rates: Numbers, times: Numbers, scvs: Number
   return load;
 }
 
-/** Mean rest of the job that an arrival finds in service, counting the first `count` classes: Σ λE[S²]/2. */
+/**
+ * Returns the mean residual service time that an arrival finds, Σ λE[S²]/2 over the first `count` classes.
+ */
 function restOfFirst(rates: Numbers, times: Numbers, scvs: Numbers, count: number): number {
   let rest = 0;
   for (let i = 0; i < count; i++) rest += (rates[i] * times[i] * times[i] * (1 + scvs[i])) / 2;
@@ -62,8 +72,10 @@ const INPUTS = {
 } as const;
 
 /**
- * @param where the model's name, for errors
- * @param interrupts whether higher classes interrupt
+ * Returns the functions shared by the two priority models.
+ *
+ * @param where the model's name, for error messages
+ * @param preemptive whether a higher-priority arrival preempts the job in service
  */
 const functionsOf = (where: string, interrupts: boolean) => ({
   quantile: {
@@ -139,7 +151,7 @@ const LOADS = [
 ] as const;
 
 /**
- * M/G/1 with priorities that let the job in service finish (Cobham).
+ * Solves the M/G/1 queue with non-preemptive priorities (Cobham's formula).
  *
  * @example
  * models.mg1Priority({ arrivalRates: [0.2, 0.3], serviceTimes: [1, 2], serviceScvs: [1, 0.5], rank: 2 }).waitingTime; // => 6.875
@@ -168,8 +180,8 @@ export const mg1Priority = defineModel({
 });
 
 /**
- * M/G/1 with priorities that interrupt; the interrupted job goes on where it stopped. A class needs only its own and
- * higher load to be stable.
+ * Solves the M/G/1 queue with preemptive-resume priorities. A class is stable if its load plus that of the
+ * higher-priority classes is below 1.
  *
  * @example
  * models.mg1Preemptive({ arrivalRates: [0.2, 0.3], serviceTimes: [1, 2], serviceScvs: [1, 0.5], rank: 2 }).responseTime; // => 9.375

@@ -1,15 +1,17 @@
 /**
- * M/G/1 with processor sharing: all jobs present share the server evenly.
+ * The M/G/1 queue with processor sharing, in which all jobs present share the server equally. The mean
+ * response time depends on the service time only through its mean.
  *
- * Source: Kleinrock (1967), "Time-shared systems: a theoretical treatment", J. ACM 14(2); Harchol-Balter (2013),
- * ch. 30. The mean response does not depend on the service law beyond its mean.
+ * Source: Kleinrock (1967), "Time-shared systems: a theoretical treatment", J. ACM 14(2); Harchol-Balter
+ * (2013), ch. 30.
  */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * M/G/1 processor sharing: mean response of all jobs and of a job of a given size, which is its size over 1 − ρ.
+ * Computes the mean response time under processor sharing, both overall and for a job of a given size.
  *
- * The quick estimate for a processor with many threads: short jobs do not wait behind long ones.
+ * A job of size x takes x/(1 − ρ) on average, so short jobs do not wait behind long ones. This is a quick
+ * estimate for a CPU that runs many threads.
  *
  * @example
  * models.mg1Ps({ arrivalRate: 0.9, serviceTime: 1 }).responseTime; // => 10

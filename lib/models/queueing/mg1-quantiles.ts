@@ -1,8 +1,10 @@
 /**
- * Percentiles of M/G/1: exact where the service law has a transform to invert, and as a gamma law from three moments.
+ * Percentiles of the M/G/1 queue, by one of three methods:
  *
- * Source: `mg1-wait.ts` (Abate and Whitt 1995, 2006), `md1-wait.ts` (Franx 2001) for constant service, and
- * `gamma-wait.ts` for the approximation, whose error this file's tests state against the exact law.
+ * - Numerical inversion of the Laplace transform (`mg1-wait.ts`; Abate and Whitt 1995, 2006).
+ * - Franx's exact solution for constant service (`md1-wait.ts`; Franx 2001).
+ * - A gamma approximation from three moments of the service time (`gamma-wait.ts`). The tests of this file
+ *   measure its error.
  */
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
@@ -62,8 +64,10 @@ const MEANS = [
 ] as const;
 
 /**
- * M/G/1 percentiles, exact for constant, exponential, Erlang and hyperexponential service and mixtures of the last three;
- * within 2 % for lognormal service.
+ * Computes percentiles of the waiting and response times in an M/G/1 queue.
+ *
+ * They are exact for constant, exponential, Erlang, and hyperexponential service times, and for mixtures of
+ * the last three. For lognormal service times, they are within 2%.
  *
  * @example
  * models.mg1Quantiles({ arrivalRate: 400, service: "2 ms", probability: 0.1 }).responseTimeQuantile; // => 0.002
@@ -113,8 +117,8 @@ export const mg1Quantiles = defineModel({
 });
 
 /**
- * M/G/1 percentile of the wait for any service law with three moments, as an atom at 0 and a gamma law: an
- * approximation.
+ * Approximates a percentile of the M/G/1 wait for any service-time distribution with a finite third moment. A
+ * nonzero wait is modeled as gamma distributed.
  *
  * @example
  * models.mg1GammaQuantile({ arrivalRate: 0.4, service: "erlang(shape=2, mean=2 s)" }).waitingTime; // => 6

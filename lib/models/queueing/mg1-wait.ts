@@ -1,19 +1,22 @@
 /**
- * The law of the wait in M/G/1 by numerical inversion of its Laplace transform.
+ * The M/G/1 waiting-time distribution, by numerical inversion of the Pollaczek–Khinchine transform.
  *
- * Source: Pollaczek and Khinchine's transform, Kleinrock, Queueing Systems I (1975), §5.7; the inversion by Euler
- * summation of the Fourier series: Abate and Whitt, "Numerical inversion of Laplace transforms of probability
- * distributions" (ORSA J. Computing 7, 1995) and "A unified framework" (INFORMS J. Computing 18, 2006), §5. What is
- * inverted is e^(ηt)·P(W > t), with e^(−ηt) the leading term of the tail: nearly constant, so that the digits are those
- * of the chance and not of 1 − chance. Needs a service law whose transform is known in the whole plane and whose tail
- * falls exponentially: exponential, Erlang, hyperexponential, their mixtures and multiples. A lognormal law is taken as such
- * a mixture (lognormal-phases.ts).
+ * The inversion uses Euler summation of the Fourier series. It is applied to e^(ηt)·P(W > t), where e^(−ηt)
+ * is the leading term of the tail. That product is nearly constant, so small tail probabilities keep their
+ * relative precision.
+ *
+ * The service time must have an exponential tail and a transform that is known in the whole complex plane.
+ * This holds for exponential, Erlang, and hyperexponential distributions, and for their mixtures and
+ * multiples. A lognormal is approximated by such a mixture (`lognormal-phases.ts`).
+ *
+ * Source: Kleinrock, Queueing Systems I (1975), §5.7; Abate and Whitt, "Numerical inversion of Laplace
+ * transforms of probability distributions" (ORSA J. Computing 7, 1995) and "A unified framework" (INFORMS J.
+ * Computing 18, 2006), §5.
  */
 import { type Distribution, type DistributionSpec, distributionFrom } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import { lognormalPhases } from "./lognormal-phases.ts";
 
-/** A complex number. */
 export type Complex = readonly [re: number, im: number];
 
 export const times = ([a, b]: Complex, [c, d]: Complex): Complex => [a * c - b * d, a * d + b * c];
@@ -21,7 +24,7 @@ export const over = ([a, b]: Complex, [c, d]: Complex): Complex => {
   const square = c * c + d * d;
   return [(a * c + b * d) / square, (b * c - a * d) / square];
 };
-/** 1 − (1 + z)^(−k) with its digits at small z, on which everything hangs near saturation. */
+/** Returns 1 − (1 + z)^(−k) without cancellation for small z, which matters near saturation. */
 const complementOfPower = ([a, b]: Complex, k: number): Complex => {
   const size = (-k / 2) * Math.log1p(2 * a + a * a + b * b);
   const angle = -k * Math.atan2(b, 1 + a);
@@ -29,14 +32,18 @@ const complementOfPower = ([a, b]: Complex, k: number): Complex => {
   return [2 * half * half * Math.exp(size) - Math.expm1(size), -Math.exp(size) * Math.sin(angle)];
 };
 
-/** The phases of a law as a mixture of Erlang laws. */
+/** One component of an Erlang mixture. */
 export interface Phases {
   readonly weight: number;
   readonly shape: number;
   readonly mean: number;
 }
 
-/** A law as a mixture of Erlang laws. @throws DomainError for another family */
+/**
+ * Expresses a distribution as a mixture of Erlang distributions.
+ *
+ * @throws DomainError if its family is not supported
+ */
 export function erlangMixture(where: string, spec: DistributionSpec): Phases[] {
   switch (spec.distribution) {
     case "exponential":
@@ -66,7 +73,7 @@ export function erlangMixture(where: string, spec: DistributionSpec): Phases[] {
   }
 }
 
-/** 1 − E[e^(−sX)]. */
+/** Returns 1 − E[e^(−sX)] for an Erlang mixture X. */
 export function complement(phases: readonly Phases[], s: Complex): Complex {
   let [re, im] = [0, 0];
   for (const { weight, shape, mean } of phases) {
@@ -77,10 +84,13 @@ export function complement(phases: readonly Phases[], s: Complex): Complex {
   return [re, im];
 }
 
-/** η > 0 with λ(E[e^(ηS)] − 1) = η: by bisection between 0 and the end of the transform's domain. */
+/**
+ * Returns the tail's decay rate: the root η > 0 of λ(E[e^(ηS)] − 1) = η. Bisects between 0 and the
+ * transform's first pole.
+ */
 function decay(phases: readonly Phases[], rate: number): number {
   const end = Math.min(...phases.map(({ shape, mean }) => shape / mean));
-  // Σ w((1 − ηm/k)^(−k) − 1), each term with its digits at small η.
+  // Computes λ·Σ w((1 − ηm/k)^(−k) − 1) − η, avoiding cancellation for small η.
   const excess = (eta: number): number =>
     rate *
       phases.reduce(
@@ -98,10 +108,13 @@ function decay(phases: readonly Phases[], rate: number): number {
   }
 }
 
-/** Terms before Euler's averaging and in it; Abate and Whitt's 2006 rule with this many gives 10 digits or more. */
+/**
+ * The parameter M of Abate and Whitt's Euler algorithm (2006), which sums 2M + 1 terms. This value gives at
+ * least 10 digits.
+ */
 const TERMS = 17;
 
-/** Abscissas and weights of the Euler rule in Abate and Whitt 2006, §5. */
+/** Returns the nodes and weights of the Euler algorithm (Abate and Whitt 2006, §5). */
 function eulerRule(): { readonly beta: readonly Complex[]; readonly weight: readonly number[] } {
   const weight = new Array<number>(2 * TERMS + 1).fill(1);
   weight[0] = 0.5;
@@ -118,23 +131,23 @@ function eulerRule(): { readonly beta: readonly Complex[]; readonly weight: read
   };
 }
 
-/** t ↦ the function with a transform, at t > 0. */
+/** Inverts a Laplace transform numerically. The returned function is valid for t > 0. */
 export function invert(of: (s: Complex) => Complex): (t: number) => number {
   const { beta, weight } = eulerRule();
   return (t) => beta.reduce((sum, [re, im], k) => sum + weight[k] * of([re / t, im / t])[0], 0) / t;
 }
 
-/** What `mg1WaitLaw` gives: chances that the wait, and the whole response, last longer than t. */
+/** Survival functions of the waiting time and the response time. */
 export interface WaitLaw {
   readonly wait: (t: number) => number;
   readonly response: (t: number) => number;
 }
 
 /**
- * P(W > t) and P(T > t) of M/G/1.
+ * Returns the survival functions P(W > t) and P(T > t) of an M/G/1 queue.
  *
- * @param service exponential, Erlang, hyperexponential or a mixture of them
- * @throws DomainError for another law, or when λE[S] >= 1
+ * @param service a distribution that `erlangMixture` supports
+ * @throws DomainError for any other distribution, or if λE[S] >= 1
  */
 export function mg1WaitLaw(where: string, rate: number, service: Distribution): WaitLaw {
   const phases = erlangMixture(where, service.spec);
@@ -145,7 +158,7 @@ export function mg1WaitLaw(where: string, rate: number, service: Distribution): 
     invert((shifted) => {
       const s: Complex = [shifted[0] - eta, shifted[1]];
       const left = complement(phases, s);
-      // E[e^(−sW)] = (1 − ρ)s/(s − λ(1 − S*(s))), and E[e^(−sT)] has S*(s) with it.
+      // E[e^(−sW)] = (1 − ρ)s/(s − λ(1 − S*(s))). Multiplying by S*(s) gives E[e^(−sT)].
       const waiting = over(
         [(1 - rho) * s[0], (1 - rho) * s[1]],
         [s[0] - rate * left[0], s[1] - rate * left[1]],
@@ -160,7 +173,10 @@ export function mg1WaitLaw(where: string, rate: number, service: Distribution): 
   };
 }
 
-/** The t with survival(t) = 1 − p, 0 where already fewer are left at once. */
+/**
+ * Returns the p-quantile of a survival function, by bisection. It is 0 if survival(0) ≤ 1 − p. `unit` is the
+ * initial width of the search bracket.
+ */
 export function survivalQuantile(survival: (t: number) => number, p: number, unit: number): number {
   const above = 1 - p;
   if (survival(0) <= above) return 0;

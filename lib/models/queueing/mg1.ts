@@ -1,9 +1,12 @@
 /**
- * M/G/1: one server, Poisson arrivals, any service, first come first served.
+ * The M/G/1 queue: one first-come, first-served server with Poisson arrivals and any service-time
+ * distribution. Use it for a mix of operations at one CPU, disk, or link.
  *
- * Source: Pollaczek (1930), Khinchine (1932); Kleinrock, Queueing Systems I (1975), §5.6–5.7; Harchol-Balter (2013),
- * ch. 23. The mean wait needs two moments of service, E[W] = λE[S²]/(2(1 − ρ)), its variance three:
- * E[W]² + λE[S³]/(3(1 − ρ)) (Takács). For any mix of operations at one processor, disk or port.
+ * The mean wait is E[W] = λE[S²]/(2(1 − ρ)). Its variance, E[W]² + λE[S³]/(3(1 − ρ)), also needs the third
+ * moment (Takács).
+ *
+ * Source: Pollaczek (1930); Khinchine (1932); Kleinrock, Queueing Systems I (1975), §5.6–5.7; Harchol-Balter
+ * (2013), ch. 23.
  */
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
@@ -69,12 +72,16 @@ const formula = defineModel({
     "waitingDeviation = sqrt(waitingVariance)",
     "responseDeviation = sqrt(waitingVariance + serviceScv * serviceTime^2)",
   ],
-  // E[S]·E[S³] ≥ E[S²]² (Cauchy–Schwarz), of a ratio that is stated; that of the gamma law keeps it anyway.
+  // Cauchy–Schwarz requires E[S]·E[S³] ≥ E[S²]². The gamma default always satisfies this, so only an explicit
+  // ratio is checked.
   requires: ["thirdMomentRatio >= (1 + serviceScv)^2 * (thirdMomentRatio > 0 ? 1 - 1e-12 : 0)"],
   stable: ["utilisation < 1"],
 });
 
-/** An infinite variance of service is no slip: such queues are, but they have no steady mean. */
+/**
+ * Evaluates the model, but reports an infinite service variance as unstable rather than invalid. Such queues
+ * exist, but their mean wait is infinite.
+ */
 function evaluate(given: Parameters<typeof formula>[0]): ReturnType<typeof formula.evaluate> {
   if (given?.serviceScv !== Number.POSITIVE_INFINITY) return formula.evaluate(given);
   const answer = formula.evaluate({ ...given, serviceScv: 0, thirdMomentRatio: 0 });
@@ -84,9 +91,10 @@ function evaluate(given: Parameters<typeof formula>[0]): ReturnType<typeof formu
 }
 
 /**
- * M/G/1 queue (Pollaczek–Khinchine): mean values and standard deviations of waiting and response time.
+ * Solves the M/G/1 queue with the Pollaczek–Khinchine formulas, giving means and standard deviations of the
+ * waiting and response times.
  *
- * @throws DomainError for a third moment that no service time with this mean and scv has: E[S]·E[S³] ≥ E[S²]²
+ * @throws DomainError if the given moments are impossible because they violate E[S]·E[S³] ≥ E[S²]²
  * @example
  * models.mg1({ arrivalRate: 0.8, serviceTime: 1, serviceScv: 4 }).waitingTime; // => 10
  * models.mg1({ arrivalRate: 0.8, serviceTime: 1, serviceScv: 1 }).responseDeviation; // => 5

@@ -1,23 +1,30 @@
 /**
- * M/M/∞ and M/G/∞: everybody is served at once; the number in system is Poisson whatever the service law.
+ * The M/M/∞ and M/G/∞ queues, in which no request waits. The number in the system is Poisson for any
+ * service-time distribution.
  *
- * Source: Kleinrock, Queueing Systems I (1975), §3.4; insensitivity: Takács, Introduction to the Theory of Queues
- * (1962), ch. 3; Harchol-Balter (2013), §15.2. For requests in flight over a network, open connections, failed disks
- * under repair (Cidon et al., USENIX ATC 2015, §4). The way to the steady state is known exactly for exponential
- * service: starting empty, the number at time t is Poisson with mean a(1 − e^(−t/S)).
+ * Use them for in-flight requests, open connections, or failed disks under repair (Cidon et al., USENIX ATC
+ * 2015, §4). With exponential service and an empty start, the number at time t is Poisson with mean a(1 −
+ * e^(−t/S)).
+ *
+ * Source: Kleinrock, Queueing Systems I (1975), §3.4. For general service times: Takács, Introduction to the
+ * Theory of Queues (1962), ch. 3; Harchol-Balter (2013), §15.2.
  */
 
 import { incompleteGammaP } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, SERVICE_TIME } from "./queue-symbols.ts";
 
-/** P(N > level) for N Poisson: a gamma cdf, accurate where it is tiny. */
+/**
+ * Returns P(N > level) for a Poisson variable N. The incomplete gamma function keeps tiny probabilities
+ * accurate.
+ */
 export function poissonExceeds(mean: number, level: number): number {
   return incompleteGammaP(level + 1, mean);
 }
 
 /**
- * M/M/∞ queue: the number in system, its spread, its tail, and its growth from an empty start.
+ * Solves the M/M/∞ queue for the distribution of the number of concurrent requests, and for its growth from
+ * an empty start.
  *
  * @example
  * models.mmInf({ arrivalRate: 4, serviceTime: 0.5, level: 1 }).exceedProbability; // => 1 - 3 * Math.exp(-2)

@@ -1,22 +1,23 @@
 /**
- * M/M/1 on its way to the steady state: the mean number in system at a time, from a given start.
+ * Transient behavior of the M/M/1 queue: the mean number in the system at time t, from a given initial state.
+ * Use it to estimate how long a simulation run, or a system after a fault, needs to reach steady state.
  *
- * Source: Jensen (1953) and Grassmann, "Transient solutions in Markovian queueing systems" (Computers & Operations
- * Research 4, 1977) for uniformisation; Cohen, The Single Server Queue (1982), §II.2.1, and Abate and Whitt, "Transient
- * behavior of the M/M/1 queue: starting at the origin" (Queueing Systems 2, 1987) for the relaxation time
- * 1/(μ(1 − √ρ)²). The chain is looked at as often as something may happen, at rate λ + μ; of the numbers in system
- * those with chances below 1e-20 are left out, so that the truncation costs nothing that shows. For how long a run, or a
- * system after a fault, is not yet what its steady-state formula says.
+ * The Markov chain is uniformized at the rate λ + μ. States with a probability below 1e-20 are dropped.
+ *
+ * Source: Jensen (1953) and Grassmann, "Transient solutions in Markovian queueing systems" (Computers &
+ * Operations Research 4, 1977), for uniformization; Cohen, The Single Server Queue (1982), §II.2.1, and Abate
+ * and Whitt, "Transient behavior of the M/M/1 queue: starting at the origin" (Queueing Systems 2, 1987), for
+ * the relaxation time 1/(μ(1 − √ρ)²).
  */
 
 import { logGamma } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, SERVICE_TIME } from "./queue-symbols.ts";
 
-/** Chances below this are left out. */
+/** States with a probability below this are dropped. */
 const NEGLIGIBLE = 1e-20;
 
-/** P(exactly k events) for a mean: the weights that matter, from the first to the last. */
+/** Returns the non-negligible Poisson probabilities for a given mean. `weights[i]` is P(N = first + i). */
 function poissonWeights(mean: number): { readonly first: number; readonly weights: Float64Array } {
   const spread = 10 * Math.sqrt(mean) + 40;
   const first = Math.max(0, Math.floor(mean - spread));
@@ -26,12 +27,12 @@ function poissonWeights(mean: number): { readonly first: number; readonly weight
     mean === 0 ? 1 : Math.exp((mode + first) * Math.log(mean) - mean - logGamma(mode + first + 1));
   for (let i = mode + 1; i < weights.length; i++) weights[i] = (weights[i - 1] * mean) / (first + i);
   for (let i = mode; i > 0; i--) weights[i - 1] = (weights[i] * (first + i)) / mean;
-  // What rounding of the logarithms did to all of them alike is taken out again.
+  // Normalize, to cancel the rounding error in the mode's weight, which all weights share.
   const total = weights.reduce((a, b) => a + b, 0);
   return { first, weights: weights.map((weight) => weight / total) };
 }
 
-/** Mean of the numbers low … high with these chances, divided by their sum, from which rounding has drifted. */
+/** Returns the mean over the states low … high, renormalized to correct for rounding drift. */
 function meanOf(chances: Float64Array, low: number, high: number): number {
   let sum = 0;
   let mass = 0;
@@ -43,11 +44,12 @@ function meanOf(chances: Float64Array, low: number, high: number): number {
 }
 
 /**
- * Mean number in M/M/1 after a time, by uniformisation. Any load, also ρ ≥ 1.
+ * Returns the mean number in an M/M/1 system at a given time, by uniformization. Works at any load, including
+ * ρ ≥ 1.
  *
  * @param rho λ/μ
- * @param services time in mean service times
- * @param start number in system at time 0
+ * @param services elapsed time, in mean service times
+ * @param start number in the system at time 0
  */
 export function mm1MeanAt(rho: number, services: number, start: number): number {
   const { first, weights } = poissonWeights((1 + rho) * services);
@@ -57,16 +59,16 @@ export function mm1MeanAt(rho: number, services: number, start: number): number 
   let chances = new Float64Array(start + steps + 3);
   let next = new Float64Array(start + steps + 3);
   chances[start] = 1;
-  // Outside low … high the chances are 0.
+  // All states outside low … high have probability 0.
   let [low, high] = [start, start];
   let answer = 0;
   for (let k = 0; k < steps; k++) {
     if (k >= first) answer += weights[k - first] * meanOf(chances, low, high);
-    // An event in the empty system that would be a departure leaves it empty.
+    // A departure event leaves an empty system empty.
     next[0] = low === 0 ? down * (chances[0] + chances[1]) : low === 1 ? down * chances[1] : 0;
     for (let i = Math.max(1, low - 1); i <= high + 1; i++)
       next[i] = up * chances[i - 1] + down * chances[i + 1];
-    // Two events from now this array is written again, one further on each side.
+    // Clear the buffer, because it is reused as the output of the next step.
     chances.fill(0, Math.max(0, low - 1), high + 2);
     [chances, next] = [next, chances];
     low = Math.max(0, low - 1);
@@ -78,7 +80,8 @@ export function mm1MeanAt(rho: number, services: number, start: number): number 
 }
 
 /**
- * M/M/1 after a time t: the mean number in system, where it is going, and how fast.
+ * Predicts the mean number of requests in an M/M/1 queue at time t, and how fast it converges to steady
+ * state.
  *
  * @example
  * models.mm1Transient({ arrivalRate: 405, serviceTime: ms(2), time: 0 }).relaxationTime; // => 0.2

@@ -1,14 +1,16 @@
 /**
- * M/M/1: one server, Poisson arrivals, exponential service, first come first served.
+ * The M/M/1 queue: one first-come, first-served server with Poisson arrivals and exponential service times.
  *
- * Source: Kleinrock, Queueing Systems I (1975), §3.2; Harchol-Balter, Performance Modeling and Design of Computer
- * Systems (2013), ch. 13. The waiting time has an atom 1 − ρ at zero and an exponential tail, the response time is
- * exponential with mean 1/(μ − λ).
+ * The wait is zero with probability 1 − ρ and exponential otherwise. The response time is exponential with
+ * mean 1/(μ − λ).
+ *
+ * Source: Kleinrock, Queueing Systems I (1975), §3.2; Harchol-Balter, Performance Modeling and Design of
+ * Computer Systems (2013), ch. 13.
  */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * M/M/1 queue: mean values and quantiles of waiting and response time.
+ * Solves the M/M/1 queue, giving means and quantiles of the waiting and response times.
  *
  * @example
  * models.mm1({ arrivalRate: 800, serviceTime: ms(1) }).responseTime; // => 0.005
@@ -51,7 +53,7 @@ export const mm1 = defineModel({
     "inQueue = arrivalRate * waitingTime",
     "inSystem = arrivalRate * responseTime",
     "responseTimeQuantile = -log1p(-probability) * responseTime",
-    // P(W > t) = ρ e^(−(μ−λ)t), and 0 below its atom at t = 0.
+    // P(W > t) = ρ e^(−(μ−λ)t), so the quantile is 0 for p ≤ 1 − ρ.
     "waitingTimeQuantile = max(0, log(utilisation) - log1p(-probability)) * responseTime",
   ],
   stable: ["utilisation < 1"],

@@ -1,16 +1,20 @@
 /**
- * M/M/c: several servers, one queue, Poisson arrivals, exponential service.
+ * The M/M/c queue: c servers share one queue, with Poisson arrivals and exponential service times. Use it for
+ * a multicore machine, or for several machines behind one queue.
  *
- * Source: Erlang (1917); Kleinrock, Queueing Systems I (1975), §3.5; Harchol-Balter, Performance Modeling and Design of
- * Computer Systems (2013), ch. 14. An arrival waits with Erlang's chance C, and who waits does so for an exponential
- * time with mean 1/(cμ − λ). For a machine with several cores or several machines behind one queue.
+ * The probability of waiting is given by the Erlang C formula. A nonzero wait is exponential with mean 1/(cμ
+ * − λ).
+ *
+ * Source: Erlang (1917); Kleinrock, Queueing Systems I (1975), §3.5; Harchol-Balter, Performance Modeling and
+ * Design of Computer Systems (2013), ch. 14.
  */
 import { defineModel } from "../../formula/model.ts";
 import { sharedQueueQuantile } from "./response-laws.ts";
 import { erlangC } from "./station-wait.ts";
 
 /**
- * M/M/c queue (Erlang C): chance of waiting, mean values, quantile of the wait.
+ * Solves the M/M/c queue (Erlang C), giving the probability of waiting and the means and quantiles of the
+ * waiting and response times.
  *
  * @example
  * models.mmc({ arrivalRate: 1, serviceTime: 1, servers: 2 }).waitProbability; // => 1 / 3

@@ -1,26 +1,29 @@
 /**
- * M/M/c/K and M/M/1/K: a queue with a bound; who finds K in the system is turned away.
+ * The bounded M/M/c/K and M/M/1/K queues. A request that finds K others in the system is rejected. A steady
+ * state exists at any load, because overload causes loss rather than unbounded delay.
  *
- * Source: Kleinrock, Queueing Systems I (1975), §3.6; Gross, Shortle, Thompson and Harris, Fundamentals of Queueing
- * Theory (4th ed. 2008), §2.5. The bound makes a steady state at any load: overload shows as loss, not as delay.
- * Places are added one at a time, as Erlang's recursion adds servers: with b(n) the chance that a system of n places
- * is full, b(n) = a·b(n−1)/(min(n, c) + a·b(n−1)), and a mean over the states goes on as
- * m(n) = (1 − b(n))·m(n−1) + b(n)·(its value when full). All terms are positive, so no digits are lost at any load.
+ * The solution adds one queue slot at a time, as the Erlang B recursion adds servers. With b(n) the
+ * probability that a system of capacity n is full, b(n) = a·b(n−1)/(min(n, c) + a·b(n−1)). A mean over the
+ * states follows m(n) = (1 − b(n))·m(n−1) + b(n)·(its value in the full state). All terms are positive, so
+ * the recursion is accurate at any load.
+ *
+ * Source: Kleinrock, Queueing Systems I (1975), §3.6; Gross, Shortle, Thompson, and Harris, Fundamentals of
+ * Queueing Theory (4th ed. 2008), §2.5.
  */
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, QUEUE_OUTPUTS, SERVERS, SERVICE_TIME, UTILISATION } from "./queue-symbols.ts";
 
-/** What a bounded queue gives at one load. */
+/** Steady state of a bounded queue. */
 export interface BoundedQueue {
-  /** Chance that all places are taken. */
+  /** Probability that the system is full. */
   readonly blocked: number;
-  /** Its complement, with its own digits. */
+  /** Probability of admission, 1 − `blocked`. It is computed separately to stay accurate when small. */
   readonly taken: number;
-  /** Mean number waiting. */
+  /** Mean number of requests waiting. */
   readonly waiting: number;
 }
 
-/** M/M/c/K at an offered load, in servers. */
+/** Solves the M/M/c/K queue at an offered load in erlangs. */
 export function boundedQueue(servers: number, capacity: number, load: number): BoundedQueue {
   let blocked = 1;
   let taken = 0;
@@ -101,7 +104,8 @@ const REST = [
 ] as const;
 
 /**
- * M/M/c/K queue: loss, throughput and mean times of those served.
+ * Solves the bounded M/M/c/K queue, giving the rejection probability, the throughput, and the mean latency of
+ * admitted requests.
  *
  * @example
  * models.mmck({ arrivalRate: 3, serviceTime: 0.5, servers: 2, capacity: 3 }).blocking; // => 27 / 143
@@ -124,7 +128,7 @@ export const mmck = defineModel({
 });
 
 /**
- * M/M/1/K queue: one server and a bound.
+ * Solves the M/M/1/K queue: one server with a bounded queue.
  *
  * @example
  * models.mm1k({ arrivalRate: 500, serviceTime: ms(2), capacity: 9 }).blocking; // => 0.1

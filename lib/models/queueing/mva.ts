@@ -1,33 +1,36 @@
 /**
- * Mean value analysis of closed networks: exact for one and for several classes, and Schweitzer's and Bard's
- * approximation.
+ * Mean value analysis (MVA) of closed queueing networks: exact solvers for one or several classes, and the
+ * Bard–Schweitzer approximation.
  *
- * Source: Reiser and Lavenberg, "Mean-value analysis of closed multichain queuing networks" (JACM 27(2), 1980);
- * Schweitzer (1979), Bard (1979); Lazowska, Zahorjan, Graham and Sevcik, Quantitative System Performance (1984), ch. 6–7.
- * An arriving customer sees the network as it is with himself away, so that one recursion over populations gives all.
- * Stations are single servers, given by their demand (visits times service time); what does not queue is think time.
+ * By the arrival theorem, an arriving customer sees the steady state of the network with one customer fewer.
+ * This gives a recursion over populations. Each station is a single server, described by its demand (visits
+ * times service time). Delays without queueing count as think time.
+ *
+ * Source: Reiser and Lavenberg, "Mean-value analysis of closed multichain queuing networks" (JACM 27(2),
+ * 1980); Schweitzer (1979); Bard (1979); Lazowska, Zahorjan, Graham, and Sevcik, Quantitative System
+ * Performance (1984), ch. 6–7.
  */
 import { DomainError } from "../../core/errors.ts";
 
-/** A closed network with some number of customers. */
+/** Steady-state means of a closed network. */
 export interface ClosedSolution {
-  /** Customers passing per second, of each class. */
+  /** Throughput of each class, in cycles per second. */
   readonly throughput: readonly number[];
-  /** Mean time in the network, think time excluded, of each class. */
+  /** Mean response time of each class, excluding think time. */
   readonly responseTime: readonly number[];
-  /** Mean number at each station, all classes together. */
+  /** Mean number of customers at each station, summed over classes and including those in service. */
   readonly inQueue: readonly number[];
 }
 
-/** Most customers and populations that are counted one by one. */
+/** Limit on the size of an exact solution: the customers per class, and populations × stations. */
 export const MAX_STEPS = 2_000_000;
 
 /**
- * Exact MVA of one class.
+ * Solves a single-class closed network by exact MVA.
  *
- * @param demands mean service that a customer needs at each station between two thinks, s
- * @param thinkTime s
- * @param customers a whole number
+ * @param demands mean service demand per cycle at each station, in seconds
+ * @param thinkTime mean think time, in seconds
+ * @param customers number of customers, an integer
  */
 export function exactMva(demands: readonly number[], thinkTime: number, customers: number): ClosedSolution {
   let queues = demands.map(() => 0);
@@ -42,7 +45,10 @@ export function exactMva(demands: readonly number[], thinkTime: number, customer
   return { throughput: [throughput], responseTime: [responseTime], inQueue: queues };
 }
 
-/** Number of populations up to the given one, and how far apart two lie that differ by one customer of a class. */
+/**
+ * Returns the number of population vectors up to `customers`, and each class's stride in the flat array that
+ * stores them.
+ */
 function strides(customers: readonly number[]): {
   readonly count: number;
   readonly stride: readonly number[];
@@ -56,7 +62,7 @@ function strides(customers: readonly number[]): {
   return { count, stride };
 }
 
-/** The next population, the first class counting fastest: the order in which they are stored. */
+/** Advances `population` to the next vector in storage order, in which the first class varies fastest. */
 function countUp(here: number[], customers: readonly number[]): void {
   let r = 0;
   while (here[r] === customers[r]) here[r++] = 0;
@@ -64,10 +70,10 @@ function countUp(here: number[], customers: readonly number[]): void {
 }
 
 /**
- * Exact MVA of several classes: all populations up to the given one, Π(N + 1) of them.
+ * Solves a multiclass closed network by exact MVA, visiting all Π(N + 1) population vectors.
  *
- * @param demands one row a class, one column a station, s
- * @throws DomainError when there are more than 2,000,000 populations
+ * @param demands service demands in seconds, with one row per class and one column per station
+ * @throws DomainError if populations × stations exceeds 2,000,000
  */
 export function exactMvaClasses(
   demands: readonly (readonly number[])[],
@@ -101,14 +107,14 @@ export function exactMvaClasses(
   return { throughput, responseTime, inQueue: Array.from(queues.subarray((count - 1) * stations)) };
 }
 
-/** Rounds of the fixed point after which it is called not found. */
+/** Iteration limit for the fixed point. */
 const ROUNDS = 100_000;
 
 /**
- * Schweitzer's and Bard's approximation: a customer away shortens every queue of his class by the share 1/N. Its cost
- * does not depend on the number of customers.
+ * Solves a closed network with the Bard–Schweitzer approximation, whose cost does not depend on the number of
+ * customers. It assumes that removing one customer shortens each queue of its class by the fraction 1/N.
  *
- * @throws DomainError when the fixed point is not reached
+ * @throws DomainError if the iteration does not converge
  */
 export function approximateMva(
   demands: readonly (readonly number[])[],

@@ -1,15 +1,22 @@
 /**
- * Percentiles of M/G/1 with priorities, by numerical inversion of their transforms.
+ * Response-time percentiles of M/G/1 priority queues, by numerical inversion of their Laplace transforms.
  *
- * Source: Kleinrock, Queueing Systems II (1976), §3.6 and §3.7; Takács, "Priority queues" (Operations Research 12, 1964). A class
- * sees time stretched by all that ranks higher: σ(s) = s + Σ λ(1 − S*(σ(s))) over those classes, by iteration. Services are
- * known by two moments: exponential for scv = 1, nearly constant for 0, and lognormal else, as the simulated stations have them.
+ * Higher-priority work stretches time for a class. In the transform, s becomes σ(s) = s + Σ λ(1 − S*(σ(s))),
+ * summed over the higher classes and solved by iteration. Only two moments of each service time are given. As
+ * in the simulation, it is taken as exponential if scv = 1, (nearly) constant if scv = 0, and lognormal
+ * otherwise.
+ *
+ * Source: Kleinrock, Queueing Systems II (1976), §3.6 and §3.7; Takács, "Priority queues" (Operations
+ * Research 12, 1964).
  */
 import { lognormalPhases } from "./lognormal-phases.ts";
 import { type Complex, complement, invert, over, type Phases, survivalQuantile, times } from "./mg1-wait.ts";
 import type { Numbers } from "./queue-symbols.ts";
 
-/** Phases that stand for a constant service: its spread is a thirtieth of it. */
+/**
+ * Number of Erlang phases that approximate a constant service time. The standard deviation is about 3% of the
+ * mean.
+ */
 const NEARLY_CONSTANT = 1000;
 
 function phasesOf(mean: number, scv: number): readonly Phases[] {
@@ -21,14 +28,14 @@ const plus = ([a, b]: Complex, [c, d]: Complex, by = 1): Complex => [a + by * c,
 const ONE: Complex = [1, 0];
 const NONE: Complex = [0, 0];
 
-/** Rounds until σ stands still; near saturation of the higher classes it takes the most. */
+/** Iteration limit for σ. Convergence is slowest when the higher classes are near saturation. */
 const ROUNDS = 10_000;
 
 /**
- * The p-quantile of the time in system of one class.
+ * Returns the p-quantile of the response time of one class.
  *
- * @param rank from 1, the first served first
- * @param interrupts whether a higher class stops the job in service, which resumes later
+ * @param rank the class, where 1 is the highest priority
+ * @param preemptive whether a higher-priority arrival preempts the job in service, which resumes later
  */
 export function priorityQuantile(
   rates: Numbers,
@@ -40,7 +47,7 @@ export function priorityQuantile(
 ): number {
   if (p === 0) return 0;
   const services = means.map((mean, i) => phasesOf(mean, scvs[i]));
-  /** Σ λ(1 − S*(s)) over some classes. */
+  /** Returns Σ λ(1 − S*(s)) over the classes `from` to `to` − 1. */
   const arriving = (from: number, to: number, s: Complex): Complex => {
     let sum = NONE;
     for (let i = from; i < to; i++) sum = plus(sum, complement(services[i], s), rates[i]);

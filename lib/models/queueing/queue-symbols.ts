@@ -1,4 +1,4 @@
-/** Inputs and outputs that queueing formulas share, and lists of numbers as inputs. */
+/** Inputs and outputs shared by the queueing models, and helpers for list and matrix inputs. */
 import { DomainError, show } from "../../core/errors.ts";
 import { type NumberParameter, readParameter } from "../../core/parameters.ts";
 import type { NumberInput, Quantity, StructuredInput } from "../../formula/model.ts";
@@ -35,7 +35,10 @@ export const PROBABILITY = {
   meaning: "level of the quantiles",
 } as const satisfies NumberInput;
 
-/** The same where a quantile takes a thousand times as long as the mean. */
+/**
+ * A quantile level that is off by default, for models whose quantiles are far slower to compute than their
+ * means.
+ */
 export const ASKED_PROBABILITY = {
   ...PROBABILITY,
   default: 0,
@@ -48,7 +51,7 @@ export const UTILISATION = {
   meaning: "share of time each server is busy",
 } as const satisfies Quantity;
 
-/** Times and numbers that every queue has. */
+/** The mean times and queue lengths that every queue reports. */
 export const QUEUE_OUTPUTS = {
   waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue, service excluded" },
   responseTime: { tex: "T", dimension: "time", meaning: "mean time in system" },
@@ -66,10 +69,12 @@ type NumberGiven = number | string;
 export type ListInput = StructuredInput<Numbers, readonly NumberGiven[]>;
 export type MatrixInput = StructuredInput<readonly Numbers[], readonly (readonly NumberGiven[])[]>;
 
-/** More entries than this are a mistake. */
+/** Maximum length of a list input. A longer list is almost certainly a mistake. */
 const MAX_LENGTH = 10_000;
 
-/** Reads a list entry by entry, so that an error names its place: `mg1Priority: arrivalRates[1] must be > 0 1/s`. */
+/**
+ * Validates a list of numbers entry by entry, so that an error names the index, such as `arrivalRates[1]`.
+ */
 export function readNumbers(where: string, given: unknown, rule: NumberParameter): number[] {
   if (!Array.isArray(given) || given.length === 0 || given.length > MAX_LENGTH)
     throw new DomainError(`${where} must be a list of 1 to ${MAX_LENGTH} numbers, got ${show(given)}`);
@@ -77,7 +82,7 @@ export function readNumbers(where: string, given: unknown, rule: NumberParameter
   return given.map((value, i) => readParameter(id, `${name}[${i}]`, value, rule) as number);
 }
 
-/** An input that is a list of numbers, one for each class or station. */
+/** Declares an input that is a list of numbers, one per class or station. */
 export function listInput(
   type: string,
   tex: string,
@@ -88,7 +93,7 @@ export function listInput(
   return { kind: "structured", type, tex, meaning: rule.meaning, unit, read };
 }
 
-/** An input that is a matrix of numbers with rows of one length. */
+/** Declares an input that is a rectangular matrix of numbers. */
 export function matrixInput(
   type: string,
   tex: string,
@@ -108,7 +113,7 @@ export function matrixInput(
   return { kind: "structured", type, tex, meaning: rule.meaning, unit, read };
 }
 
-/** Refuses lists that are not one entry for each class or station. */
+/** Throws a DomainError unless all the lists have the same length. */
 export function sameLength(
   where: string,
   lists: Readonly<Record<string, { readonly length: number }>>,

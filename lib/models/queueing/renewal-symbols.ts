@@ -1,10 +1,11 @@
-/** What GI/M/1 and its special cases share: the root that they are solved by, outputs, and the lines after the root. */
+/** The root finder, outputs, and equations shared by GI/M/1 and its special cases. */
 import { QUANTILE_OUTPUTS, QUEUE_OUTPUTS } from "./queue-symbols.ts";
 
 /**
- * τ = 1 − σ > 0 with 1 − A*(μτ) = τ. The left side is concave in τ, so that it lies above τ before the root and
- * below it after; bisection on the logarithm keeps the digits of a small τ. At ρ = 1 − ε its relative error is that of
- * the arithmetic over ε.
+ * Returns τ = 1 − σ, the positive root of 1 − A*(μτ) = τ. `complement` computes 1 − A*(s).
+ *
+ * The left side is concave, so it exceeds τ exactly below the root. Halving until the root is bracketed keeps
+ * a small τ accurate. At ρ = 1 − ε, the relative error is about the machine precision divided by ε.
  */
 export function idleRoot(complement: (s: number) => number, serviceTime: number): number {
   const above = (tau: number): boolean => complement(tau / serviceTime) > tau;

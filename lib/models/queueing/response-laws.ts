@@ -1,16 +1,16 @@
 /**
- * Quantiles of response times whose laws are known: mixtures of exponential and Erlang laws, by bisection.
+ * Response-time quantiles of queues whose response time is a mixture of exponential and Erlang distributions.
  *
- * Each function gives a time in services, or in the unit of what it is given.
+ * Results are in mean service times, unless a function takes rates.
  */
 import { incompleteGammaP } from "../../core/special.ts";
 import { survivalQuantile } from "./mg1-wait.ts";
 
 /**
- * M/M/c: who waits does so for an exponential time of rate c − a services, then comes a service of rate 1 (Harchol-Balter
- * 2013, §14.3). Exact.
+ * Returns the exact p-quantile of the M/M/c response time. A nonzero wait is exponential with rate c − a, and
+ * service is exponential with rate 1 (Harchol-Balter 2013, §14.3).
  *
- * @param spare servers less offered load, c − a
+ * @param spare number of servers minus the offered load, c − a
  */
 export function sharedQueueQuantile(waitProbability: number, spare: number, p: number): number {
   const both = (t: number): number =>
@@ -21,7 +21,10 @@ export function sharedQueueQuantile(waitProbability: number, spare: number, p: n
   return survivalQuantile(survival, p, 1);
 }
 
-/** Several M/M/1 queues, each with its share of the requests: a mixture of exponential laws. Exact. */
+/**
+ * Returns the exact p-quantile of the response time, in seconds, over M/M/1 queues with the service rates
+ * `rates` and the arrival rates `split`.
+ */
 export function splitQuantile(rates: readonly number[], split: readonly number[], p: number): number {
   const total = split.reduce((a, b) => a + b, 0);
   const survival = (t: number): number =>
@@ -29,21 +32,24 @@ export function splitQuantile(rates: readonly number[], split: readonly number[]
   return survivalQuantile(survival, p, 1 / Math.max(...rates));
 }
 
-/** Weights smaller than this, beside the greatest, are left out; and no more than so many are kept. */
+/** Terms whose weight is below this fraction of the largest are dropped. */
 const NEGLIGIBLE = 1e-14;
+/** Maximum number of mixture terms. A longer mixture is subsampled. */
 const MOST = 100;
 
 /**
- * A closed loop: who comes finds the queue as the others alone would leave it (Sevcik and Mitrani 1981), k of them with a chance
- * in proportion to (N − 1)!/(N − 1 − k)!·(S/Z)^k, and stays for k + 1 services. Exact.
+ * Returns the p-quantile of the response time of one server with closed-loop clients.
  *
- * @param think thinking time in services
+ * By the arrival theorem (Sevcik and Mitrani 1981), a request finds k others with a probability proportional
+ * to (N − 1)!/(N − 1 − k)!·(S/Z)^k. Its response time is then the sum of k + 1 service times.
+ *
+ * @param think mean think time, in service times
  */
 export function closedQuantile(clients: number, think: number, p: number): number {
   if (p === 0) return 0;
   const others = clients - 1;
   if (think === 0 || others === 0) return erlangMixtureQuantile([others], [1], p);
-  // The greatest weight is where the next client is as likely to think as to be served: others − k = think.
+  // Start at the mode, where the ratio of consecutive weights is 1: others − k = think.
   const top = Math.max(0, Math.min(others, Math.ceil(others - think)));
   const weights = new Map([[top, 1]]);
   for (let k = top, weight = 1; k < others && weight > NEGLIGIBLE; k++) {
@@ -63,7 +69,10 @@ export function closedQuantile(clients: number, think: number, p: number): numbe
   );
 }
 
-/** Quantile of k + 1 services, k with the given weights. */
+/**
+ * Returns the p-quantile of the sum of k + 1 exponential service times, where k is drawn from `found` with
+ * the given weights.
+ */
 function erlangMixtureQuantile(found: readonly number[], weights: readonly number[], p: number): number {
   const total = weights.reduce((a, b) => a + b, 0);
   const survival = (t: number): number =>
@@ -74,8 +83,11 @@ function erlangMixtureQuantile(found: readonly number[], weights: readonly numbe
 }
 
 /**
- * Join-idle-queue: the informed share a is served at once; the others go anywhere, to a busy server with the chance ρ, where
- * the number found is geometric with ratio ρ(1 − a). As exact as the model's mean.
+ * Returns the p-quantile of the response time under join-idle-queue, with the same assumptions as the model's
+ * mean.
+ *
+ * A fraction a (`informed`) of requests goes to idle servers. The rest go to a random server, which is busy
+ * with probability ρ and then has a geometric queue length with ratio ρ(1 − a).
  */
 export function idleQueueQuantile(rho: number, informed: number, p: number): number {
   return sharedQueueQuantile((1 - informed) * rho, 1 - rho * (1 - informed), p);

@@ -1,15 +1,19 @@
 /**
- * Laws of a whole system: Little, Amdahl, and Gunther's universal scalability law.
+ * Little's law, Amdahl's law, and Gunther's universal scalability law (USL).
  *
- * Source: Little (Operations Research 9, 1961); Amdahl (AFIPS 1967); Gunther, Guerrilla Capacity Planning (2007),
- * ch. 4–6. Little's law is exact for any stable system; the other two are shapes with one and two constants, fitted by
- * `usl-fit.ts`: contention α lets throughput level off, coherency β lets it fall again.
+ * Little's law is exact for any stable system. The other two are curves to fit to measurements (see
+ * `amdahl-fit.ts` and `usl-fit.ts`). Contention α makes throughput level off, and coherency β makes it fall
+ * again.
+ *
+ * Source: Little (Operations Research 9, 1961); Amdahl (AFIPS 1967); Gunther, Guerrilla Capacity Planning
+ * (2007), ch. 4–6.
  */
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE } from "./queue-symbols.ts";
 
 /**
- * Little's law: the mean number inside is the rate of passing times the mean time inside.
+ * Applies Little's law: the mean number of requests in a system equals its throughput times its mean response
+ * time.
  *
  * @example
  * models.little({ arrivalRate: 8, responseTime: 20 }).inSystem; // => 160
@@ -46,7 +50,7 @@ const CONTENTION = {
 } as const;
 
 /**
- * Amdahl's law: a serial share α bounds the speed-up by 1/α.
+ * Applies Amdahl's law, under which a serial fraction α limits the speedup to 1/α.
  *
  * @example
  * models.amdahl({ nodes: 10, contention: 0.6 }).speedup; // => 1.5625
@@ -73,7 +77,8 @@ export const amdahl = defineModel({
 });
 
 /**
- * Universal scalability law: throughput with contention and with the cost of keeping N nodes coherent.
+ * Applies the universal scalability law, which predicts the throughput of N nodes from contention and
+ * coherency costs.
  *
  * @example
  * models.usl({ nodes: 1, contention: 0.02, coherency: 0.02 }).peakNodes; // => 7
@@ -106,7 +111,7 @@ export const usl = defineModel({
   equations: [
     "speedup = nodes / (1 + contention * (nodes - 1) + coherency * nodes * (nodes - 1))",
     "throughput = single * speedup",
-    // With β > 1 − α more than one node never pays.
+    // If β > 1 − α, a single node has the highest throughput.
     "peakNodes = max(1, sqrt((1 - contention) / coherency))",
     "peakThroughput = single * peakNodes / (1 + contention * (peakNodes - 1) + coherency * peakNodes * (peakNodes - 1))",
   ],

@@ -1,18 +1,21 @@
 /**
- * Mean wait at one station by the method of one's choice: M/M/1, M/D/1, M/G/1 or G/G/1.
+ * Mean wait at one queueing station, modeled as M/M/1, M/D/1, M/G/1, or G/G/1.
  *
- * The four methods which Ailijiang, Charapko and Demirbas compare in "Dissecting the Performance of Strongly-
- * Consistent Replication Protocols" (SIGMOD 2019, §3.3). G/G/1 is Marchal's approximation (1985), as in their code;
- * it is exact for M/G/1. Several cores enter by Allen and Cunneen (Allen 1990, §5.3.4): the M/M/c wait scaled by the
- * variability, which is exact for one server.
+ * These are the four models that Ailijiang, Charapko, and Demirbas compare in "Dissecting the Performance of
+ * Strongly-Consistent Replication Protocols" (SIGMOD 2019, §3.3). As in their code, G/G/1 uses Marchal's
+ * approximation (1985), which is exact for M/G/1. Multiple cores use the Allen–Cunneen approximation (Allen
+ * 1990, §5.3.4), which scales the M/M/c wait by the variability and adds no error for one server.
  */
 import { DomainError } from "../../core/errors.ts";
 
-/** How waiting is reckoned. */
+/** The queueing models available for computing waits. */
 export const WAITING = ["mm1", "md1", "mg1", "gg1"] as const;
 export type Waiting = (typeof WAITING)[number];
 
-/** Erlang's C by the stable recursion for his B: the chance that all of c servers are busy at load a < c. */
+/**
+ * Returns Erlang C, the probability that all c servers are busy at an offered load a < c. Uses the
+ * numerically stable Erlang B recursion.
+ */
 export function erlangC(servers: number, load: number): number {
   let blocked = 1;
   for (let n = 1; n <= servers; n++) blocked = (load * blocked) / (n + load * blocked);
@@ -21,16 +24,16 @@ export function erlangC(servers: number, load: number): number {
 }
 
 /**
- * Mean wait of a job.
+ * Returns the mean wait of a job at a station, in seconds.
  *
- * @param waiting `mm1` and `md1` take jobs as exponential or constant whatever the second moment says
+ * @param waiting queueing model. `mm1` and `md1` ignore `secondMoment`.
  * @param rate jobs per second
- * @param mean mean service time of a job, s
- * @param secondMoment its second moment, s²
- * @param arrivalScv squared coefficient of variation of the times between arrivals; only `gg1` reads it
- * @param peak for arrivals that are Poisson while they come at all (on-off): their rate then, over the mean rate; else 1.
- *   An arrival never waits longer than if the burst had gone on for ever, so that is a bound, where it is stable
- * @throws DomainError when the station is not stable
+ * @param mean mean service time, in seconds
+ * @param secondMoment second moment of the service time, in s²
+ * @param arrivalScv squared coefficient of variation of interarrival times. Only `gg1` uses it.
+ * @param peak for on-off Poisson arrivals, the rate during a burst divided by the mean rate. Defaults to 1.
+ *   `gg1` caps the wait at that of an endless burst, if the station could sustain one.
+ * @throws DomainError if the station is overloaded
  */
 export function stationWait(
   waiting: Waiting,
@@ -46,7 +49,7 @@ export function stationWait(
   const rho = load / servers;
   if (!(rho < 1)) throw new DomainError(`stationWait: utilisation must be < 1, got ${rho}`);
   const exponential = (erlangC(servers, load) * mean) / (servers * (1 - rho));
-  // The square of a very small mean may vanish.
+  // The square of a very small mean may underflow to 0.
   const scv = mean * mean > 0 ? Math.max(0, secondMoment / (mean * mean) - 1) : 0;
   switch (waiting) {
     case "mm1":

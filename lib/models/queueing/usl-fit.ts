@@ -1,39 +1,48 @@
 /**
- * Fit of the universal scalability law X(N) = λN/(1 + α(N − 1) + βN(N − 1)) to measurements, with α, β ≥ 0 and λ > 0.
+ * Fits the universal scalability law (USL), X(N) = λN/(1 + α(N − 1) + βN(N − 1)), to measurements, subject to
+ * α, β ≥ 0 and λ > 0.
  *
- * Source: Gunther, Guerrilla Capacity Planning (2007), ch. 5; profile intervals: Bates and Watts, Nonlinear Regression
- * Analysis (1988), §6.1. A fit without bounds of data that never fall gives a negative β and a law that turns infinite;
- * here such data give β = 0, and an interval for β that says what they leave open. An interval holds the values of one
- * constant for which the best law still lies within t²/(n − 3) of the least squares; it may end at the bound.
+ * Without the constraints, throughput that never falls can yield a negative β and a curve with a pole. With
+ * them, such data yield β = 0 and a confidence interval for β.
+ *
+ * The confidence intervals are profile intervals. Each contains the values of one parameter for which the
+ * best fit's sum of squares exceeds the minimum by at most the fraction t²/(n − 3). An interval may end at a
+ * constraint.
+ *
+ * Source: Gunther, Guerrilla Capacity Planning (2007), ch. 5; Bates and Watts, Nonlinear Regression Analysis
+ * (1988), §6.1.
  */
 import { DomainError, refuseStray, show } from "../../core/errors.ts";
 import { checkNumber } from "../../core/parameters.ts";
 import { studentQuantile } from "../../core/special.ts";
 import { ALL_FACES, bestLaw, type Candidate, type Face, firstGuess, type UslData } from "./usl-search.ts";
 
-/** One measurement. */
+/** One throughput measurement at a given number of nodes. */
 export interface UslPoint {
   readonly nodes: number;
   readonly throughput: number;
-  /** In proportion to 1/variance of the throughput; 1 when left out. */
+  /** Relative weight in the fit, ideally proportional to 1/variance of the throughput. Defaults to 1. */
   readonly weight?: number;
 }
 
-/** An interval; null where nothing bounds it from above. */
+/** A confidence interval. `high` is null if there is no upper bound. */
 export interface UslInterval {
   readonly low: number;
   readonly high: number | null;
 }
 
-/** The fitted law. */
+/** The parameters of the universal scalability law, fitted to measurements, with confidence intervals. */
 export interface UslFit {
-  /** λ, throughput of one node, in the unit of the data. */
+  /** Throughput of one node, λ, in the unit of the data. */
   readonly single: number;
-  /** α */
+  /** Contention coefficient, α. */
   readonly contention: number;
-  /** β */
+  /** Coherency coefficient, β. */
   readonly coherency: number;
-  /** √((1 − α)/β), at least 1; null when β = 0, for then there is no maximum. */
+  /**
+   * Number of nodes with the highest throughput, √((1 − α)/β), and at least 1. Null if β = 0, because there
+   * is then no peak.
+   */
   readonly peakNodes: number | null;
   readonly intervals: {
     readonly single: UslInterval;
@@ -41,13 +50,13 @@ export interface UslFit {
     readonly coherency: UslInterval;
     readonly peakNodes: UslInterval;
   };
-  /** Σ w(X − X̂)² */
+  /** Weighted residual sum of squares, Σ w(X − X̂)². */
   readonly residualSquares: number;
-  /** Which constants stand at their bound 0. */
+  /** The coefficients that were fitted at their lower bound of 0. */
   readonly atBound: readonly ("contention" | "coherency")[];
 }
 
-/** Measurements as columns, checked. */
+/** Validates the measurements and returns them as columns. */
 export function readPoints(where: string, points: readonly UslPoint[]): UslData {
   if (!Array.isArray(points) || points.length < 4)
     throw new DomainError(`${where}: points must be a list of at least 4 measurements, got ${show(points)}`);
@@ -70,7 +79,7 @@ export function readPoints(where: string, points: readonly UslPoint[]): UslData 
   return { n, x: column("throughput", { above: 0 }), w: column("weight", { above: 0 }) };
 }
 
-/** Faces on which α, β or the peak has one value. */
+/** The faces to search when α, β, or the peak is fixed at a given value. */
 const FIXED: Readonly<Record<"contention" | "coherency" | "peakNodes", (value: number) => readonly Face[]>> =
   {
     contention: (a) => [
@@ -87,7 +96,7 @@ const FIXED: Readonly<Record<"contention" | "coherency" | "peakNodes", (value: n
     ],
   };
 
-/** Where a function that is at most 0 at `inside` and above 0 at `outside` changes sign. */
+/** Finds a sign change of `excess` by bisection. It must be ≤ 0 at `inside` and > 0 at `outside`. */
 function crossing(excess: (value: number) => number, inside: number, outside: number): number {
   let [near, far] = [inside, outside];
   for (let i = 0; i < 40; i++) {
@@ -98,7 +107,10 @@ function crossing(excess: (value: number) => number, inside: number, outside: nu
   return near;
 }
 
-/** The values about the best one for which the excess is not positive. */
+/**
+ * Returns the interval around `best` on which `excess` is ≤ 0. It ends at `bound` at the lowest. `unit` is
+ * the first step of the upward search.
+ */
 function profile(excess: (value: number) => number, best: number, bound: number, unit: number): UslInterval {
   const low = excess(bound) <= 0 ? bound : crossing(excess, best, bound);
   let [inside, step] = [best, unit];
@@ -112,11 +124,11 @@ function profile(excess: (value: number) => number, best: number, bound: number,
 const peakOf = ({ a, b }: Candidate): number | null => (b > 0 ? Math.sqrt(Math.max(1, (1 - a) / b)) : null);
 
 /**
- * Fits the universal scalability law under its bounds, by weighted least squares.
+ * Fits the universal scalability law to throughput measurements by weighted least squares, with α, β ≥ 0.
  *
- * @param points at least 4 measurements at 3 or more different numbers of nodes; throughput in any unit
- * @param level of the intervals, each for itself
- * @throws DomainError for fewer points, or values that are not > 0
+ * @param points at least 4 measurements at 3 or more distinct node counts. Throughput may be in any unit.
+ * @param level confidence level of each individual interval. Defaults to 0.95.
+ * @throws DomainError if there are too few points or a value is not positive
  * @example
  * fitUsl([1, 2, 4, 8].map((nodes) => ({ nodes, throughput: 5 * nodes }))).peakNodes; // => null
  */
@@ -159,7 +171,9 @@ export function fitUsl(points: readonly UslPoint[], level = 0.95): UslFit {
   };
 }
 
-/** The peaks that the data leave open; with β = 0 left open too, there may be none. */
+/**
+ * Returns the confidence interval of the peak. It has no upper bound if the data are consistent with β = 0.
+ */
 function peakInterval(
   peak: number | null,
   coherency: UslInterval,
@@ -169,7 +183,7 @@ function peakInterval(
     const found = profile(excess, peak, 1, peak / 10);
     return coherency.low === 0 ? { low: found.low, high: null } : found;
   }
-  // No maximum at the best: the lowest that is not refused lies below some large number that is not.
+  // The best fit has no peak. Find a large peak that the data allow, then bisect for the smallest such peak.
   let far = 10;
   while (far < 1e12 && excess(far) > 0) far *= 2;
   return { low: excess(1) <= 0 ? 1 : crossing(excess, far, 1), high: null };

@@ -1,21 +1,22 @@
 /**
- * The least squares of the universal scalability law with α, β ≥ 0: the search behind `usl-fit.ts`.
+ * Constrained least-squares search for the universal scalability law, used by `usl-fit.ts` and
+ * `amdahl-fit.ts`.
  *
- * For given α and β the best λ is a linear problem, so at most two constants are searched for, by Gauss and Newton's
- * steps with Levenberg and Marquardt's damping (Nocedal and Wright, Numerical Optimization, 2nd ed. 2006, §10.3). A
- * minimum under bounds is a free minimum inside, on an edge, or the corner (ibid., ch. 12): each of these faces is
- * searched without bounds, what is not allowed is dropped, and the best of the rest is the answer.
+ * For fixed α and β, the best λ has a closed form, so at most two parameters need a search. The search uses
+ * Levenberg–Marquardt (Nocedal and Wright, Numerical Optimization, 2nd ed. 2006, §10.3). A minimum subject to
+ * α, β ≥ 0 is an unconstrained minimum on one face of that region: the interior, an edge, or the corner
+ * (ibid., ch. 12). Each face is searched without constraints, and the best feasible result wins.
  */
 import { solveLinear } from "./linear-system.ts";
 
-/** Measurements in columns, weights included. */
+/** Measurements as columns: node counts `n`, throughputs `x`, and weights `w`. */
 export interface UslData {
   readonly n: readonly number[];
   readonly x: readonly number[];
   readonly w: readonly number[];
 }
 
-/** A law with its weighted squares; `a` and `b` are α and β. */
+/** A candidate fit and its weighted sum of squares. `a` and `b` are α and β. */
 export interface Candidate {
   readonly a: number;
   readonly b: number;
@@ -23,14 +24,14 @@ export interface Candidate {
   readonly squares: number;
 }
 
-/** A part of the plane of (α, β), as a function of the constants that are free on it. */
+/** A subset of the (α, β) plane. `at` maps its free parameters to α and β. */
 export interface Face {
   at(u: readonly number[]): readonly [a: number, b: number];
-  /** Where the search begins, from a guess at α and β. */
+  /** Returns the starting values of the free parameters, given a guess at α and β. */
   from(a: number, b: number): readonly number[];
 }
 
-/** Inside, the two edges, and the corner. */
+/** The faces of the region α, β ≥ 0: the interior, the two edges, and the corner. */
 export const ALL_FACES: readonly Face[] = [
   { at: ([a, b]) => [a, b], from: (a, b) => [a, b] },
   { at: ([a]) => [a, 0], from: (a) => [a] },
@@ -40,7 +41,7 @@ export const ALL_FACES: readonly Face[] = [
 
 const shape = (n: number, a: number, b: number): number => n / (1 + a * (n - 1) + b * n * (n - 1));
 
-/** The law with the best λ for α and β, or with a given one. */
+/** Evaluates the fit for given α and β. Uses the best λ unless `single` fixes it. */
 function judge({ n, x, w }: UslData, a: number, b: number, single?: number): Candidate {
   const f = n.map((value) => shape(value, a, b));
   let cross = 0;
@@ -54,7 +55,9 @@ function judge({ n, x, w }: UslData, a: number, b: number, single?: number): Can
   return { a, b, single: best, squares };
 }
 
-/** (JᵀJ with its diagonal times 1 + damping)⁻¹ Jᵀr; null when J does not tell the constants apart. */
+/**
+ * Returns the damped Gauss–Newton step, (JᵀJ + damping·diag(JᵀJ))⁻¹ Jᵀr, or null if that matrix is singular.
+ */
 function gaussNewton(
   slopes: readonly (readonly number[])[],
   r: readonly number[],
@@ -63,7 +66,7 @@ function gaussNewton(
   const dot = (p: readonly number[], q: readonly number[]): number =>
     p.reduce((sum, v, i) => sum + v * q[i], 0);
   const gram = slopes.map((p, j) => slopes.map((q, k) => dot(p, q) * (j === k ? 1 + damping : 1)));
-  // Columns of like size: α and β differ by orders of magnitude.
+  // Scale the columns, because α and β differ by orders of magnitude.
   const size = gram.map((row, j) => Math.sqrt(row[j]) || 1);
   const scaled = gram.map((row, j) => row.map((v, k) => v / (size[j] * size[k])));
   return (
@@ -74,7 +77,7 @@ function gaussNewton(
   );
 }
 
-/** The least squares on one face, found from a guess. */
+/** Minimizes the sum of squares on one face, starting from `guess`. */
 function descend(data: UslData, face: Face, guess: readonly [number, number], single?: number): Candidate {
   const law = (u: readonly number[]): Candidate => judge(data, ...face.at(u), single);
   const residuals = ({ a, b, single: best }: Candidate): number[] =>
@@ -104,7 +107,10 @@ function descend(data: UslData, face: Face, guess: readonly [number, number], si
   return here;
 }
 
-/** The best law on some faces, α and β not negative. The corner, or what stands for it, must be among them. */
+/**
+ * Returns the best fit with α, β ≥ 0 over the given faces. They must include a feasible single point, such as
+ * the corner, so that a result always exists.
+ */
 export function bestLaw(
   data: UslData,
   faces: readonly Face[],
@@ -117,7 +123,10 @@ export function bestLaw(
   return found.reduce((best, next) => (next.squares < best.squares ? next : best));
 }
 
-/** α and β from N/X = (1 + α(N − 1) + βN(N − 1))/λ by linear least squares, cut at 0: where the search begins. */
+/**
+ * Returns positive starting values for α and β from a linear least-squares fit of N/X = (1 + α(N − 1) + βN(N
+ * − 1))/λ.
+ */
 export function firstGuess({ n, x, w }: UslData): readonly [a: number, b: number] {
   const columns = [n.map(() => 1), n.map((v) => v - 1), n.map((v) => v * (v - 1))];
   const sum = (p: readonly number[], q: readonly number[]): number =>

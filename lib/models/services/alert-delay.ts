@@ -1,11 +1,14 @@
-/** How long after the beginning of a problem an alert is notified: three loops that know nothing of one another. */
+/**
+ * Time from the start of a problem until an alert notification. Scraping, rule evaluation, and alert grouping
+ * each add an independent delay.
+ */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
 const time = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "time", min: 0, default: fallback, meaning }) as const satisfies NumberInput;
 
 /**
- * Delay of an alert of Prometheus and Alertmanager.
+ * Predicts the time from the start of a problem until Prometheus and Alertmanager send a notification.
  *
  * @example
  * models.alertDelay({ hold: "5 min" }).alertDelay; // => 390

@@ -1,4 +1,4 @@
-/** A server of a language model that batches continuously: how long a step takes under load, and what it can carry. */
+/** Latency and capacity of an LLM inference server with continuous batching. */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
 const time = (tex: string, fallback: number, meaning: string) =>
@@ -7,8 +7,10 @@ const tokens = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "one", min: 1, default: fallback, meaning }) as const satisfies NumberInput;
 
 /**
- * Steps of a server with continuous batching. Each request gets one token per step, so a longer step holds more requests, which make it
- * longer: a balance that exists up to a load.
+ * Predicts the step time, time to first token (TTFT), and capacity of an LLM server with continuous batching.
+ *
+ * Each running request gets one token per step. Longer steps keep more requests in the batch, which in turn
+ * lengthens the steps. The model solves for the equilibrium, which exists only below the server's capacity.
  *
  * @example
  * models.batchedAnswers({ arrivalRate: 5 }).stepTime.toFixed(4); // => "0.0185"

@@ -1,10 +1,11 @@
 /**
- * Response time of services that call services: a layered queueing network, solved from the last layer to the first.
+ * Response time of a service call graph, modeled as a layered queueing network and solved from the leaves up.
  *
- * A worker that calls another service stays taken until it has its answer, so the service time of a layer is its own work and the response
- * times of all that it calls (Rolia and Sevcik, "The method of layers", IEEE TSE 21(8), 1995). Each server is an M/G/c queue by
- * Allen and Cunneen (Allen 1990, §5.3.4). Where each service does its work first and no worker waits for a reply, it is a
- * Jackson network (1957), and exact.
+ * A worker that makes a synchronous call stays busy until the reply arrives. A layer's service time is
+ * therefore its own work plus the response times of its calls (Rolia and Sevcik, "The method of layers", IEEE
+ * TSE 21(8), 1995). Each server is an M/G/c queue, solved with the Allen–Cunneen approximation (Allen 1990,
+ * §5.3.4). If every service does its work first and no worker blocks on a call, the system is a Jackson
+ * network (1957), and the result is exact.
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
@@ -15,14 +16,19 @@ import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, listInput, matrixInput, type Numbers, sameLength } from "../queueing/queue-symbols.ts";
 import { erlangC } from "../queueing/station-wait.ts";
 
-/** A service in steady state: mean and variance of the time of a visit, and the share of its workers that are taken. */
+/**
+ * Steady state of one service: the mean and variance of its response time, and the utilization of its
+ * workers.
+ */
 interface Layer {
   readonly mean: number;
   readonly variance: number;
   readonly taken: number;
 }
 
-/** Time in a queue with `workers` for jobs that hold a worker for some time. */
+/**
+ * Solves an M/G/c queue in which each job holds a worker for a time with mean `hold` and the given variance.
+ */
 function queueOf(rate: number, hold: number, variance: number, workers: number): Layer {
   if (hold === 0) return { mean: 0, variance: 0, taken: 0 };
   const load = rate * hold;
@@ -34,7 +40,10 @@ function queueOf(rate: number, hold: number, variance: number, workers: number):
   return { mean: hold + waits, variance: variance + 2 * chance * wait ** 2 - waits ** 2, taken };
 }
 
-/** Every service; the first one is asked `rate` times per second. `calls[i][j]`: calls of j per request at i. */
+/**
+ * Returns the steady state of every service, given the external request rate at the first one. `calls[i][j]`
+ * is the number of calls to service j per request at service i.
+ */
 export function layersOf(
   rate: number,
   [work, workers, servers, waits, callsFirst]: readonly Numbers[],
@@ -63,7 +72,8 @@ export function layersOf(
     if (waits[at] > 0) layers[at] = queueOf(each, work[at] + away, own + spread, workers[at]);
     else {
       const { mean, variance, taken } = queueOf(each, work[at], own, workers[at]);
-      // A request that begins with a call waits for a worker twice: to start, and for its work.
+      // A request that begins with a call queues for a worker twice: once to make the call, and once for its
+      // own work.
       const again = callsFirst[at] ?? 0;
       layers[at] = {
         mean: mean + away + (again && mean - work[at]),
@@ -114,7 +124,7 @@ const counts = (tex: string, min: number, max: number, meaning: string) =>
   listInput("counts", tex, "1", { dimension: "one", integer: true, min, max, meaning });
 
 /**
- * Response time of services that call services, from the description's work, workers and calls.
+ * Predicts the end-to-end response time of a service call graph from each service's work, workers, and calls.
  *
  * @example
  * models.layeredServices({ arrivalRate: 250, workTimes: ["1 ms", "2 ms"], workers: [1, 1], servers: [1, 1], waits: [0, 1], calls: [[0, 1], [0, 0]], roundTrip: 0 }).commitLatency.toFixed(6); // => "0.005333"
@@ -186,7 +196,8 @@ export const layeredServices = defineModel({
       arguments: ["layers"],
       result: "one",
       meaning: "share of the workers taken at the busiest service",
-      // A service that calls an overloaded one keeps its workers for ever: the overloaded one is the cause.
+      // Callers of an overloaded service have infinite utilization. Skip them, so that the root cause is
+      // reported.
       compute: (layers: readonly Layer[]) =>
         Math.max(...layers.map(({ taken }) => taken).filter(Number.isFinite)),
     },

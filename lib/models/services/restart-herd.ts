@@ -1,9 +1,10 @@
 /**
- * Clients that all ask a service again after it was away, and give up before it can have answered them.
+ * A thundering herd after a restart: all clients retry at once and time out before the service can reply.
  *
- * While every attempt is too late, each client makes one per timeout and pause. A service that works on abandoned attempts, too,
- * never catches up if that is more than it can do, however rarely the clients ask on an ordinary day. Own fluid, after the
- * outage that Amazon describes ("Summary of the Amazon DynamoDB Service Disruption", September 2015).
+ * While all attempts time out, each client sends one attempt per timeout plus backoff. If that rate exceeds
+ * the capacity, a service that processes abandoned attempts never catches up, however light its normal load
+ * is. This is a fluid model, derived for Protolab, of the outage in "Summary of the Amazon DynamoDB Service
+ * Disruption" (September 2015).
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
@@ -11,7 +12,8 @@ const time = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "time", min: 0, default: fallback, meaning }) as const satisfies NumberInput;
 
 /**
- * Number of clients from which a service does not come back after a restart.
+ * Computes how many retrying clients it takes to keep a restarted service overloaded, and the backoff that
+ * prevents it.
  *
  * @example
  * models.restartHerd({ clients: 110, capacity: 100, timeout: "1 s" }).threshold; // => 100

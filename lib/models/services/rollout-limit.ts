@@ -1,13 +1,15 @@
 /**
- * How many servers may run a slower version before the others cannot carry the load, and how slow a rollout must therefore be.
+ * How many servers can run a slower version before the fleet is overloaded, and how slow a rollout must be to
+ * be stopped in time.
  *
- * Own balance of capacities; deploying to few servers first, and rolling back on alarms, is what Elhemali et al. ("Amazon DynamoDB",
- * ATC 2022, §6) describe.
+ * This is a capacity balance derived for Protolab. Elhemali et al. ("Amazon DynamoDB", ATC 2022, §6) describe
+ * the practice of deploying to a few servers first and rolling back on alarms.
  */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Servers that a rollout may have changed when it is stopped.
+ * Computes how many servers a slower version can reach before it causes overload, and the fastest safe
+ * rollout pace.
  *
  * @example
  * models.rolloutLimit({ servers: 20, load: 0.6, slowdown: 5 }).changed.toFixed(6); // => "10.000000"

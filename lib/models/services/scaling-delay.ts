@@ -1,8 +1,8 @@
 /**
- * How long an autoscaler takes, and whether that is too late.
+ * Reaction time of an autoscaler, and the backlog that builds up in the meantime.
  *
- * The times of its steps add up (Kubernetes, Cluster Autoscaler FAQ, "How fast is HPA when combined with CA?"). Until new servers are
- * ready, requests that arrive faster than they are served wait in a queue. Own fluid of that queue.
+ * The delays of its stages add up (Kubernetes, Cluster Autoscaler FAQ, "How fast is HPA when combined with
+ * CA?"). Until new servers are ready, excess requests wait in a queue, which is modeled as a fluid.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
@@ -12,7 +12,8 @@ const rate = (tex: string, meaning: string) =>
   ({ tex, dimension: "rate", above: 0, meaning }) as const satisfies NumberInput;
 
 /**
- * Delay of an autoscaler, and the delay from which clients give up before it has helped.
+ * Predicts how long an autoscaler takes to react to a load step, and the longest delay that avoids client
+ * timeouts.
  *
  * @example
  * models.scalingDelay({ scaleDelay: "210 s", arrivalRate: 110, capacity: 100 }).scalingDelay; // => 285

@@ -1,20 +1,26 @@
 /**
- * Consistent hashing with bounded loads: the bound, and what it costs in displaced keys.
+ * Consistent hashing with bounded loads: the load cap, and how far it displaces keys.
  *
- * Source: Mirrokni, Thorup and Zadimoghaddam, SODA 2018, §1: no node holds more than ⌈cm/n⌉ of m keys. The cost is an own
- * derivation for one point a node and many keys. Going round the ring, a node takes the overflow of the one before and its own
- * arc, and passes on what exceeds c mean loads: it is full where the k arcs up to it are longer than k bounds, for some k. The
- * arcs are the spacings of n random points, so k of them are a beta variable of k and n − k. First passages of such sums are
- * binomial (Takács, "Combinatorial Methods in the Theory of Stochastic Processes", 1967, §6), and their mean maximum is a sum
- * over k (Spitzer, Trans. AMS 82, 1956). For n → ∞ this is the wait of D/M/1 at the load 1/c.
+ * No node holds more than ⌈cm/n⌉ of m keys (Mirrokni, Thorup, and Zadimoghaddam, SODA 2018, §1). The
+ * displacement is derived for Protolab, assuming one ring position per node and many keys.
+ *
+ * Each node receives the keys of its own arc plus its predecessor's overflow, and passes on any excess over c
+ * times the mean load. It is full if, for some k, the k arcs that end at it hold more keys than k nodes may.
+ * The total length of k arcs is Beta(k, n − k). First-passage probabilities of such sums are binomial
+ * (Takács, "Combinatorial Methods in the Theory of Stochastic Processes", 1967, §6), and their mean maximum
+ * is a sum over k (Spitzer, Trans. AMS 82, 1956). As n → ∞, the overflow behaves like the wait in a D/M/1
+ * queue at load 1/c.
  */
 import { incompleteBeta } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
-/** Neighbouring runs are added one by one up to this length, longer ones in blocks of this part of it. */
+/** Sums over k take steps of about k divided by this value, and at least 1. */
 const FINE = 100;
 
-/** Σ over runs of k nodes that could be full together, n/c > k; `of` also gets x, the share of the ring that fills them. */
+/**
+ * Sums `of(k, x)` over the lengths k < n/c of a run of full nodes, where x is the fraction of the ring that
+ * fills k nodes.
+ */
 function overRuns(nodes: number, factor: number, of: (k: number, x: number) => number): number {
   const longest = nodes / factor;
   let sum = 0;
@@ -29,7 +35,7 @@ function overRuns(nodes: number, factor: number, of: (k: number, x: number) => n
   return sum;
 }
 
-/** P(at most k of n points lie in a part x of the ring). */
+/** Returns the probability that at most k of n random points fall in a given fraction x of the ring. */
 const atMost = (n: number, k: number, x: number): number => (k < 0 ? 0 : incompleteBeta(n - k, k + 1, 1 - x));
 
 const fullShare = (nodes: number, factor: number): number =>
@@ -39,7 +45,8 @@ const nodesPassed = (nodes: number, factor: number): number =>
   overRuns(nodes, factor, (k, x) => atMost(nodes, k, x) - factor * atMost(nodes - 1, k - 1, x));
 
 /**
- * Bounded loads: largest load, share of full nodes, and how far keys are pushed on.
+ * Predicts the maximum load, the fraction of full nodes, and the displacement of keys under consistent
+ * hashing with bounded loads.
  *
  * @example
  * models.boundedLoad({ keys: 1000, nodes: 10, factor: 1.25 }).capacity; // => 125

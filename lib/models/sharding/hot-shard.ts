@@ -1,16 +1,17 @@
 /**
- * Hot shards: the node with the hottest key saturates first, however many nodes there are.
+ * Hot shards. The node with the hottest key saturates first, no matter how many nodes there are.
  *
- * Source: X_max = μ/max_j P_j for a system whose node j gets a share P_j of the operations, each at most μ (asymptotic
- * bounds: Lazowska et al., Quantitative System Performance, 1984, §5.2); Zipf's law as in YCSB (Cooper et al., SoCC 2010, §5.1).
- * The share of the node of the hottest key is p_1 + (1 − p_1)/n on average over placements. A front cache that holds the
- * hottest keys takes their operations away, and what is left is led by the first key outside.
+ * If node j receives a fraction P_j of the operations and can process μ per second, the maximum throughput is
+ * μ/max_j P_j (Lazowska et al., Quantitative System Performance, 1984, §5.2). Key popularity follows Zipf's
+ * law, as in YCSB (Cooper et al., SoCC 2010, §5.1). Averaged over placements, the hottest key's node receives
+ * p_1 + (1 − p_1)/n. With a front cache of the hottest keys, the hottest uncached key takes that role.
  */
 import { harmonicNumber } from "../../core/harmonic.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Throughput of sharded nodes under Zipf's law, with a front cache of the hottest keys.
+ * Predicts the maximum throughput of a sharded store under Zipf-distributed keys, optionally behind a cache
+ * of the hottest keys.
  *
  * @example
  * models.hotShard({ keys: 1, exponent: 0.99, nodes: 10, nodeCapacity: 1000 }).maxThroughput; // => 1000

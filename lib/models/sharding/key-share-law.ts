@@ -1,22 +1,28 @@
 /**
- * The largest load and the quantiles of a ring with k points per node: the laws behind `keyShares`.
+ * The load distribution on a hash ring with n nodes and k virtual nodes each, used by `keyShares`.
  *
- * Source: nk uniform points cut a circle into spacings of a flat Dirichlet law (David and Nagaraja, Order Statistics, 2003,
- * §6.4), so the n shares are Dirichlet(k, …, k) and one share is Beta(k, k(n − 1)). Shares do not depend on their common scale, so
- * the mean of the largest is that of n independent gamma variables of shape k over kn, exactly. With c keys per node, a node's keys
- * are beta-binomial; the largest number is taken of n independent negative binomial ones (within 0.5 % from 20 keys on), and of
- * fewer keys exactly.
+ * The nk random points cut the ring into arcs with a flat Dirichlet distribution (David and Nagaraja, Order
+ * Statistics, 2003, §6.4). The nodes' fractions of the ring are therefore Dirichlet(k, …, k), and one node's
+ * is Beta(k, k(n − 1)). The mean of the largest fraction is exactly the mean maximum of n independent
+ * Gamma(k) variables, divided by kn.
+ *
+ * With c keys per node on average, a node's key count is beta-binomial. Its maximum is computed exactly for
+ * few keys. Otherwise, the counts are treated as independent negative binomials, which is within 0.5% for 20
+ * or more keys.
  */
 import { incompleteBeta, incompleteGammaP, incompleteGammaQ } from "../../core/special.ts";
 
-/** Intervals of Simpson's rule over where the largest gamma variable may lie: relative error below 1e-10. */
+/** Number of intervals for Simpson's rule in `largestGamma`. This keeps the relative error below 1e-10. */
 const INTERVALS = 4096;
 
-/** P(more than x keys) at a node: negative binomial with shape k and mean c. */
+/**
+ * Returns the probability that a node has more than x keys, for a negative binomial count with shape k and
+ * mean c.
+ */
 const moreThan = (x: number, k: number, c: number): number =>
   x < 0 ? 1 : incompleteBeta(x + 1, k, c / (k + c));
 
-/** The x at which a falling function comes below a limit, by bisection of [0, high]. */
+/** Returns the x in [0, high] at which a decreasing function falls to `limit`, by bisection. */
 function fallsBelow(f: (x: number) => number, limit: number, high: number): number {
   let [low, up] = [0, high];
   for (let i = 0; i < 60; i++) {
@@ -27,11 +33,11 @@ function fallsBelow(f: (x: number) => number, limit: number, high: number): numb
   return up;
 }
 
-/** Mean of the largest of n gamma variables of shape k and scale 1. */
+/** Returns the mean of the maximum of n gamma variables with shape k and scale 1. */
 function largestGamma(n: number, k: number): number {
   const far = k + 60 + 12 * Math.sqrt(k) + 2 * Math.log(n);
   const logAtMost = (x: number): number => n * Math.log(incompleteGammaP(k, x));
-  // Below `from` the largest cannot lie, above `to` it does not.
+  // The maximum lies between `from` and `to`, except with negligible probability.
   const from = fallsBelow((x) => -logAtMost(x), 45, far);
   const to = fallsBelow((x) => n * incompleteGammaQ(k, x), 1e-18, far);
   const h = (to - from) / INTERVALS;
@@ -44,19 +50,22 @@ function largestGamma(n: number, k: number): number {
   return from + (h / 3) * sum;
 }
 
-/** Keys below which the largest number is found exactly. */
+/** Below this total number of keys, the maximum load is computed exactly. */
 const FEW_KEYS = 32;
 
-/** Coefficients of a product of two power series, as far as they are needed. */
+/** Multiplies two power series and truncates the product to the length of `a`. */
 function product(a: readonly number[], b: readonly number[]): number[] {
   return a.map((_, i) => a.slice(0, i + 1).reduce((sum, x, j) => sum + x * b[i - j], 0));
 }
 
-/** Mean of the largest of n loads over the mean load, of a few keys in all: no node has more than x in so many of all ways. */
+/**
+ * Returns the exact ratio of the expected maximum load to the mean load, for a small total number of keys.
+ */
 function largestOfFew(n: number, k: number, keys: number): number {
-  /** Share of the ways in which n nodes with at most x keys have all of them. */
+  /** Returns the probability that the counts sum to `keys` and none exceeds x. */
   const ways = (x: number): number => {
-    // Negative binomial numbers of keys; what they add up to then says nothing about how they are shared.
+    // Independent negative binomial counts, conditioned on their sum, have the ring's exact joint
+    // distribution.
     const mean = keys / n;
     let power = [(k / (k + mean)) ** k];
     for (let j = 1; j <= keys; j++) power.push((power[j - 1] * (k + j - 1) * mean) / (j * (k + mean)));
@@ -74,16 +83,16 @@ function largestOfFew(n: number, k: number, keys: number): number {
   return (sum * n) / keys;
 }
 
-/** Mean of the largest of n loads over the mean load. */
+/** Returns the ratio of the expected maximum load to the mean load. c = 0 means infinitely many keys. */
 export function largestLoad(n: number, k: number, c: number): number {
   if (n === 1) return 1;
   if (c === 0) return largestGamma(n, k) / k;
   if (n * c < FEW_KEYS) return largestOfFew(n, k, Math.max(1, Math.round(n * c)));
   const any = (x: number): number => -Math.expm1(n * Math.log1p(-moreThan(x, k, c)));
-  // Below `low` the largest surely lies above.
+  // Below `low`, P(max > x) is 1 to machine precision.
   let low = 0;
   while (any(2 * low + 1) > 1 - 1e-16) low = 2 * low + 1;
-  // Where the law is wide, the middle of a stretch stands for all of it: the sum of a smooth step loses nothing.
+  // For a wide distribution, use the midpoint rule. The summand is smooth, so this loses almost no accuracy.
   const step = Math.max(1, Math.floor(Math.sqrt(c * (1 + c / k)) / 64));
   let sum = low;
   for (let x = low; ; x += step) {
@@ -93,14 +102,15 @@ export function largestLoad(n: number, k: number, c: number): number {
   }
 }
 
-/** Loads from which on the number of keys is taken as continuous. */
+/** With this many keys per node or more, the key count is treated as continuous. */
 const MANY_KEYS = 2000;
 
-/** p-quantile of one node's load over the mean load. */
+/** Returns the p-quantile of one node's load, relative to the mean load. */
 export function loadQuantile(n: number, k: number, c: number, p: number): number {
   if (n === 1) return 1;
   if (c > 0 && c < MANY_KEYS) return quantileOfKeys(n, k, Math.max(1, Math.round(n * c)), p);
-  // A beta law with the same deviation: that keys are drawn counts as if the node had fewer points.
+  // Use a beta distribution with the same variance. Sampling noise in the keys acts like having fewer virtual
+  // nodes.
   const shape = c === 0 ? k : ((k * n + 1) / (1 + k / c) - 1) / n;
   let [low, high] = [0, 1];
   for (let i = 0; i < 200 && high - low > 1e-16 * high; i++) {
@@ -111,7 +121,10 @@ export function loadQuantile(n: number, k: number, c: number, p: number): number
   return ((low + high) / 2) * n;
 }
 
-/** The same of so many keys in all: sums the beta-binomial law from its middle outwards. */
+/**
+ * Returns the relative load quantile for a given total number of keys, by summing the beta-binomial
+ * distribution outward from its mean.
+ */
 function quantileOfKeys(n: number, k: number, keys: number, p: number): number {
   const others = k * (n - 1);
   /** P(x + 1)/P(x). */
@@ -128,7 +141,7 @@ function quantileOfKeys(n: number, k: number, keys: number, p: number): number {
     chances.set(last, at);
   }
   let [x, upTo] = [first, chances.get(first) ?? 0];
-  // A rounding less, so that a level that is reached exactly is reached.
+  // Allow for rounding error when the cumulative probability equals p exactly.
   while (upTo < p * sum * (1 - 1e-12) && x < last) upTo += chances.get(++x) ?? 0;
   return (x * n) / keys;
 }

@@ -1,14 +1,16 @@
 /**
- * How evenly a ring with k points per node shares keys out.
+ * Load balance of consistent hashing with k virtual nodes per node. See `key-share-law.ts` for the
+ * distributions.
  *
- * Source: the laws in `key-share-law.ts`. The deviation √((n − 1)/(kn + 1)) of a share over the mean is the standard error of Lamping
- * and Veach 2014, figure 2.
+ * The relative standard deviation of a node's load, √((n − 1)/(kn + 1)), is the standard error in Lamping and
+ * Veach 2014, figure 2.
  */
 import { defineModel } from "../../formula/model.ts";
 import { largestLoad, loadQuantile } from "./key-share-law.ts";
 
 /**
- * Shares of keys on a ring: deviation, quantile and mean maximum, over the mean.
+ * Predicts the load imbalance on a hash ring with virtual nodes: the standard deviation, a quantile, and the
+ * expected maximum, each relative to the mean load.
  *
  * @example
  * models.keyShares({ nodes: 2, points: 1 }).maxOverMean; // => 1.5

@@ -1,13 +1,15 @@
 /**
- * How many keys change their node when the number of nodes changes.
+ * The fraction of keys that move when a cluster is resized from n to n' nodes.
  *
- * Source: Karger et al., STOC 1997, §4 (ring); Thaler and Ravishankar 1998 (rendezvous); Lamping and Veach 2014, §2 (jump):
- * none of these moves more than it must, |n' − n|/max(n, n'). Modulo leaves a key where it is only when its hash is the same
- * modulo both: min(n, n') of the lcm(n, n') residues, which is 1/(n + 1) when one node comes to n.
+ * Ring, rendezvous, and jump hashing all move the minimum, |n' − n|/max(n, n'). Modulo hashing keeps a key in
+ * place only if its hash has the same remainder for both sizes. That holds for min(n, n') of every lcm(n, n')
+ * hash values, or 1/(n + 1) of the keys when one node is added.
+ *
+ * Source: Karger et al., STOC 1997, §4 (ring); Thaler and Ravishankar 1998 (rendezvous); Lamping and Veach
+ * 2014, §2 (jump).
  */
 import { defineModel } from "../../formula/model.ts";
 
-/** Least common multiple. */
 function leastCommonMultiple(a: number, b: number): number {
   let [x, y] = [a, b];
   while (y > 0) [x, y] = [y, x % y];
@@ -15,7 +17,8 @@ function leastCommonMultiple(a: number, b: number): number {
 }
 
 /**
- * Share of keys moved by a change of the number of nodes: the least possible, and that of modulo.
+ * Computes the fraction of keys that move when a cluster is resized, under consistent hashing and under
+ * modulo hashing.
  *
  * @example
  * models.keysMoved({ nodesBefore: 4, nodesAfter: 5 }).consistentShare; // => 0.2

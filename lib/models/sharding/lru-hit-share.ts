@@ -1,15 +1,21 @@
 /**
- * How many reads a cache of the keys read last answers.
+ * Hit rate of an LRU cache, by Che's approximation.
  *
- * Source: Che, Tung and Wang, "Hierarchical Web caching systems", IEEE JSAC 20(7), 2002, §III: a key stays for a time T that is
- * taken for the same for all keys, the root of Σ (1 − e^(−p_i T)) = c; why that is so accurate: Fricker, Robert and Roberts,
- * "A versatile and accurate approximation for LRU cache performance", ITC 24, 2012, §2. Time counts operations. Writes drop
- * their key: then a key is in the cache when the last operation on it, within T, was a read (our addition).
+ * Every key is assumed to stay cached for the same characteristic time T after its last use, where T solves Σ
+ * (1 − e^(−p_i T)) = c. Time is measured in operations. Protolab extends this to writes, which invalidate
+ * their key. A key is then cached if its last operation was a read within the past T.
+ *
+ * Source: Che, Tung, and Wang, "Hierarchical Web caching systems", IEEE JSAC 20(7), 2002, §III. Fricker,
+ * Robert, and Roberts explain its accuracy in "A versatile and accurate approximation for LRU cache
+ * performance", ITC 24, 2012, §2.
  */
 import { harmonicNumber } from "../../core/harmonic.ts";
 import { defineModel } from "../../formula/model.ts";
 
-/** Over keys touched within a time: their number, its growth with the time, and the share of the operations on them. */
+/**
+ * Returns the expected number of distinct keys accessed within `time` operations, its derivative with respect
+ * to `time`, and the fraction of operations that go to those keys.
+ */
 function touchedWithin(
   time: number,
   keys: number,
@@ -27,7 +33,10 @@ function touchedWithin(
   return { number, growth, share };
 }
 
-/** Operations within which so many keys are touched. The number is concave in time: Newton climbs from the left to the root. */
+/**
+ * Returns the number of operations that access `entries` distinct keys on average. The count is concave in
+ * time, so Newton's method converges from below.
+ */
 function stayOf(entries: number, keys: number, exponent: number): number {
   let time = entries;
   for (;;) {
@@ -39,7 +48,8 @@ function stayOf(entries: number, keys: number, exponent: number): number {
 }
 
 /**
- * Che's approximation under Zipf's law, beside the cache that holds the most popular keys.
+ * Predicts the hit rate of an LRU cache under Zipf-distributed keys, and compares it with a cache of the most
+ * popular keys.
  *
  * @example
  * models.lruHitShare({ keys: 1000, exponent: 0, entries: 100 }).perfectShare; // => 0.1

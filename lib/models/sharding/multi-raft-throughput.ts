@@ -1,10 +1,13 @@
 /**
- * Multi-Raft: the leader's work shared by the nodes.
+ * CPU-bound throughput of Multi-Raft, which spreads the leaders' work over all nodes.
  *
- * Source: messages of a committed entry as in Ongaro, "Consensus: Bridging Theory and Practice", 2014, §10.2; groups placed as in
- * Huang et al., "TiDB", VLDB 2020, §3. The counting over nodes is an own derivation: every node is a gateway for its share of the
- * clients, leads some groups and follows in others. Group g stands on the nodes g, g + 1, …, so the busiest node leads one group
- * more than others where they do not divide evenly, and follows in as many as any.
+ * Each node acts as a gateway for an equal fraction of the clients, leads some groups, and follows others.
+ * Group g is placed on the nodes g, g + 1, …. If the groups do not divide evenly, the busiest node leads one
+ * extra group.
+ *
+ * Source: the messages per committed entry follow Ongaro, "Consensus: Bridging Theory and Practice", 2014,
+ * §10.2. Group placement follows Huang et al., "TiDB", VLDB 2020, §3. The per-node count is derived for
+ * Protolab.
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
@@ -17,7 +20,8 @@ const count = (tex: string, min: number, meaning: string) =>
 const share = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
 
 /**
- * Messages that the busiest node takes in and puts out for each operation, and the rate that this allows.
+ * Predicts the maximum throughput of Multi-Raft from the number of messages that the busiest node handles per
+ * operation.
  *
  * @example
  * models.multiRaftThroughput({ nodes: 3, groups: 1, replicas: 3, messageTime: us(10) }).maxThroughput; // => 33333.333333333336

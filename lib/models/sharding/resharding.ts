@@ -1,15 +1,19 @@
 /**
- * Re-sharding: how long the copy takes, and what it takes from the requests that go on meanwhile.
+ * Duration of resharding, and its effect on foreground throughput.
  *
- * Own model after the practice of Dynamo (DeCandia et al., SOSP 2007, §6.2: background copies get a share of the port that
- * leaves requests alone) and of live migration (Clark et al., NSDI 2005, §3: what is written meanwhile is copied again). Each
- * of `sources` nodes sends to `targets` nodes, and no port gives the copy more than its share: the side with fewer nodes
- * is the bottleneck. A node that comes takes 1/(n + 1) of the data through its one port; a hot range goes from one to one.
+ * `sources` nodes send data to `targets` nodes. The copy may use a fixed fraction of each link, so the side
+ * with fewer nodes is the bottleneck. For example, a new node receives 1/(n + 1) of the data over its single
+ * link, and a hot range moves from one node to one other.
+ *
+ * The model is derived for Protolab. Throttling of background copies follows Dynamo (DeCandia et al., SOSP
+ * 2007, §6.2). Recopying of data written during the move follows live migration (Clark et al., NSDI 2005,
+ * §3).
  */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Time and cost of moving a share of the data between nodes.
+ * Predicts how long it takes to move a fraction of the data between nodes, and how much foreground throughput
+ * drops.
  *
  * @example
  * models.resharding({ dataSize: "100 GB", movedShare: 0.1, sources: 9, targets: 1, bandwidth: "1 Gbit/s", copyShare: 0.5 }).duration; // => 160

@@ -1,15 +1,20 @@
 /**
- * Who takes over when a node leaves a ring, or gives when one comes: how many nodes share the burden.
+ * The number of nodes that take over keys when a node leaves a hash ring, or give up keys when one joins.
  *
- * Own derivation: all orders of the points on the ring are equally likely, so the k points of the node that goes fall
- * into the Nk gaps before the points of the N others as k balls that cannot be told apart, every distribution with the
- * same chance (Bose and Einstein; Feller, An Introduction to Probability Theory, vol. 1, 3rd ed. 1968, §II.5). A node
- * inherits nothing when its k gaps stay empty: C(Nk − 1, k)/C(Nk + k − 1, k). With one point a node there is one heir,
- * who has two shares from then on: the reason for virtual nodes that DeCandia et al. give (Dynamo, SOSP 2007, §4.2).
+ * This result is derived for Protolab. All orders of the virtual nodes on the ring are equally likely. The k
+ * virtual nodes of the departing node therefore fall into the Nk gaps of the N other nodes with Bose–Einstein
+ * statistics (Feller, An Introduction to Probability Theory, vol. 1, 3rd ed. 1968, §II.5). A node takes over
+ * nothing if its k gaps are all empty, which has probability C(Nk − 1, k)/C(Nk + k − 1, k).
+ *
+ * Without virtual nodes, a single successor takes over all the keys, which doubles its expected load. This is
+ * why Dynamo uses virtual nodes (DeCandia et al., SOSP 2007, §4.2).
  */
 import { defineModel } from "../../formula/model.ts";
 
-/** Chance that one of N nodes with k points has none of k further points in the gaps before its own. */
+/**
+ * Returns the probability that a given one of the `others` remaining nodes takes over no keys from the
+ * departing node.
+ */
 export function untouched(others: number, points: number): number {
   if (others === 1) return 0;
   let sum = 0;
@@ -18,7 +23,8 @@ export function untouched(others: number, points: number): number {
 }
 
 /**
- * Nodes that take over the keys of one that leaves; by symmetry, nodes that give keys to one that comes.
+ * Computes how many nodes take over keys when a node leaves a hash ring. By symmetry, as many give up keys
+ * when a node joins.
  *
  * @example
  * models.ringHeirs({ nodes: 10, points: 1 }).heirs; // => 1
