@@ -1,11 +1,13 @@
 /**
- * Non-overlapping batch means: an interval for the steady-state mean from one long run.
+ * Non-overlapping batch means: a confidence interval for the steady-state mean from one long run.
  *
- * The run, its warm-up cut, is split into equal batches long enough that their means are nearly independent
- * and normal; Student's t then applies to those means. Between 10 and 30 batches are enough, more gain
- * nothing (B. Schmeiser, Batch size effects in the analysis of simulation output, Operations Research 30(3),
- * 1982). What matters is the length of the run: at utilisation 0.9 an M/M/1 wait needs some 400,000 customers
- * before 20 batches cover 95 %; at 10,000 they cover 82 %.
+ * After the warm-up is removed, the run is split into equal batches that are long enough for their means to
+ * be nearly independent and normal. Student's t then applies to those means. Between 10 and 30 batches are
+ * enough (B. Schmeiser, Batch size effects in the analysis of simulation output, Operations Research 30(3),
+ * 1982).
+ *
+ * Run length matters more than the number of batches. For M/M/1 waits at utilization 0.9, 20 batches need
+ * about 400,000 observations to reach 95% coverage. With 10,000, coverage is 82%.
  */
 import { DomainError, refuseUnknown } from "../core/errors.ts";
 import { normalQuantile } from "../core/special.ts";
@@ -14,21 +16,22 @@ import { DEFAULT_LEVEL, type Interval, momentsInterval } from "./interval.ts";
 import { Moments } from "./moments.ts";
 
 const LEAST_BATCHES = 10;
-/** Below this a batch mean is hardly a mean, and its neighbours' dependence hardly reduced. */
+/** Minimum batch size. Smaller batches do too little to reduce autocorrelation. */
 const LEAST_BATCH_SIZE = 10;
 
-/** An interval from batch means; `n` is the number of batches. */
+/** A confidence interval from batch means. `n` is the number of batches. */
 export interface BatchInterval extends Interval {
   readonly batches: number;
-  /** Observations in each batch. */
+  /** Number of observations per batch. */
   readonly batchSize: number;
-  /** Observations in no batch: the first ones of a series, the last ones of a stream. */
+  /** Number of observations left out: the first ones for `batchMeans`, and the last ones for `BatchMeans`. */
   readonly unused: number;
-  /** Correlation of neighbouring batch means; near 0 when the batches are long enough. */
+  /** Lag-1 autocorrelation of the batch means. It is near 0 if the batches are long enough. */
   readonly lag1: number;
   /**
-   * True when neighbouring batch means are correlated beyond chance (von Neumann's ratio, one-sided 1 %; G.
-   * S. Fishman, Management Science 24(5), 1978): the interval is then too narrow and the run too short.
+   * True if adjacent batch means are significantly correlated, in which case the run is too short and the
+   * interval too narrow. The test is von Neumann's ratio, one-sided at 1% (G. S. Fishman, Management Science
+   * 24(5), 1978).
    */
   readonly correlated: boolean;
 }
@@ -62,12 +65,13 @@ function intervalOf(where: string, means: Float64Array, batchSize: number, unuse
 }
 
 /**
- * Interval of the steady-state mean from one run's observations in order, warm-up already cut.
+ * Computes a confidence interval for the steady-state mean of one run, by the method of batch means.
  *
- * @param series observations in the order they were made, one unit; when it does not divide evenly the first
- * few are left out, being the nearest to the warm-up
- * @param options `batches` (default 20, at least 10), `level` (default 0.95)
- * @throws DomainError for fewer than 10 batches, fewer than 10 observations a batch, values not finite
+ * @param series observations in time order, with the warm-up removed. If they do not divide evenly into
+ *   batches, the first few are dropped, since they are closest to the warm-up.
+ * @param options `batches` (default 20, at least 10) and the confidence `level` (default 0.95)
+ * @throws DomainError if there are fewer than 10 batches or fewer than 10 observations per batch, or if a
+ *   value is not finite
  * @example
  * batchMeans(Array.from({ length: 400 }, (_, i) => i % 2)).mean; // => 0.5
  * batchMeans(Array.from({ length: 409 }, (_, i) => i % 2)).unused; // => 9
@@ -94,15 +98,15 @@ export function batchMeans(
 }
 
 /**
- * Batch means of a stream of unknown length, in constant memory.
+ * Computes batch means of a stream of unknown length, in constant memory.
  *
- * Keeps between k and 2k - 1 full batches: when there are 2k, neighbours are joined and the batch size
- * doubles (dynamic batch means: Y. Yeh & B. Schmeiser, Winter Simulation Conference 2000). After n
- * observations the batch size is the power of two with n/(2k) < size <= n/k. The mean is that of the full
- * batches; at most one batch's worth of the last observations is left out.
+ * It keeps between k and 2k - 1 full batches. On reaching 2k, it merges adjacent batches and doubles the
+ * batch size (dynamic batch means; Y. Yeh and B. Schmeiser, Winter Simulation Conference 2000). After n
+ * observations, the batch size is the power of two with n/(2k) < size <= n/k. Observations in the last,
+ * incomplete batch are left out of the mean.
  *
- * @throws DomainError from the constructor for fewer than 10 batches; from `add` for values not finite; from
- * `interval` when the batches are still shorter than 10 observations
+ * @throws DomainError from the constructor if `batches` is below 10, from `add` if a value is not finite, and
+ *   from `interval` while the batches hold fewer than 10 observations
  */
 export class BatchMeans {
   readonly #least: number;
@@ -112,7 +116,7 @@ export class BatchMeans {
   #sum = 0;
   #inside = 0;
 
-  /** @param options `batches`: the least number kept, default 20 */
+  /** @param options `batches` is the minimum number of batches to keep. Defaults to 20. */
   constructor(options: { readonly batches?: number } = {}) {
     const least = options.batches ?? 20;
     checkBatches("BatchMeans", least);
@@ -139,14 +143,14 @@ export class BatchMeans {
     this.#size *= 2;
   }
 
-  /** Observations so far. */
+  /** Number of observations added so far. */
   get count(): number {
     return this.#full * this.#size + this.#inside;
   }
 
-  /** The interval of the mean from what was added so far. */
+  /** Returns the confidence interval for the mean of the observations so far. */
   interval(level = DEFAULT_LEVEL): BatchInterval {
-    // Sizes are powers of two, so the first that reaches the least is 16.
+    // Batch sizes are powers of two, so the smallest acceptable size is 16.
     if (this.#size < LEAST_BATCH_SIZE) throw tooShort("BatchMeans", this.#least, 16, this.count);
     const means = this.#sums.slice(0, this.#full).map((sum) => sum / this.#size);
     return intervalOf("BatchMeans", means, this.#size, this.#inside, level);

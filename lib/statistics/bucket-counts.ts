@@ -1,13 +1,16 @@
 /**
- * What a histogram has counted, to be read and not added to, in memory and time that go with the buckets in use and not with those
- * between them.
+ * A read-only, sparse form of a histogram. Its memory use and query time depend only on the number of
+ * nonempty buckets.
  */
 import { bucketOf, bucketsIn, type HistogramData, LEAST, lowerEdge } from "./histogram-buckets.ts";
 import { quantileRank } from "./rank.ts";
 
 export class BucketCounts {
   readonly count: number;
-  /** Buckets in use, ascending; `above[i]` values lie in the i-th of them or in a later one. */
+  /**
+   * The nonempty buckets, in ascending order. `above[i]` is the number of values in `buckets[i]` and all
+   * later buckets.
+   */
   private readonly buckets: Int32Array;
   private readonly above: Float64Array;
   private readonly zeros: number;
@@ -25,7 +28,11 @@ export class BucketCounts {
     this.count = rest.zeros + above[0];
   }
 
-  /** @throws DomainError where that is no histogram */
+  /**
+   * Reads the output of `LatencyHistogram.toJSON`.
+   *
+   * @throws DomainError if the data is not a valid histogram
+   */
   static fromJSON(data: HistogramData): BucketCounts {
     const { counts, zeros, min, max } = data;
     return new BucketCounts(bucketsIn(data), counts, {
@@ -35,7 +42,7 @@ export class BucketCounts {
     });
   }
 
-  /** The sum of several. */
+  /** Returns the sum of several histograms. */
   static merged(parts: readonly BucketCounts[]): BucketCounts {
     let [first, last, zeros] = [Number.POSITIVE_INFINITY, -1, 0];
     let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
@@ -67,14 +74,14 @@ export class BucketCounts {
     return new BucketCounts(buckets, counts, { zeros, min, max });
   }
 
-  /** For `LatencyHistogram.quantileBounds`, which checks what it is given. */
+  /** Implements `LatencyHistogram.quantileBounds`. The caller validates `p`. */
   quantileBounds(p: number): { readonly low: number; readonly high: number } {
     const { count, zeros, min, max, buckets, above } = this;
     const rank = quantileRank(p, count);
     if (rank === 1) return { low: min, high: min };
     if (rank === count) return { low: max, high: max };
     if (rank <= zeros) return { low: 0, high: 0 };
-    // The first bucket up to whose end there are as many.
+    // Find the first bucket whose cumulative count reaches the rank.
     let [from, to] = [0, buckets.length - 1];
     while (from < to) {
       const middle = (from + to) >> 1;
@@ -87,20 +94,20 @@ export class BucketCounts {
     };
   }
 
-  /** The middle of `quantileBounds(p)`. */
+  /** Returns the midpoint of `quantileBounds(p)`. */
   quantile(p: number): number {
     const { low, high } = this.quantileBounds(p);
     return low + (high - low) / 2;
   }
 
-  /** For `LatencyHistogram.fractionAbove`. */
+  /** Implements `LatencyHistogram.fractionAbove`. */
   fractionAbove(x: number): number {
     const { count, zeros, min, max, buckets, above } = this;
     if (x < min) return 1;
     if (x >= max) return 0;
     if (x < LEAST) return (count - zeros) / count;
     const bucket = bucketOf(x);
-    // The first bucket beyond that of x.
+    // Find the first nonempty bucket above the one that contains x.
     let [from, to] = [0, buckets.length];
     while (from < to) {
       const middle = (from + to) >> 1;

@@ -1,32 +1,39 @@
 /**
- * Control variates: what a number of a replication shares with others whose means are known need not be chance.
+ * Control variates. A metric's variance is reduced by regressing it on quantities whose true means are known.
  *
- * Source: S. S. Lavenberg & P. D. Welch, "A perspective on the use of control variables to increase the efficiency of Monte
- * Carlo simulations", Management Science 27(3), 1981; B. L. Nelson, "Control variate remedies", Operations Research 38(6),
- * 1990, for the jackknife, by which an interval knows that its slopes are estimates too.
+ * Source: S. S. Lavenberg and P. D. Welch, "A perspective on the use of control variables to increase the
+ * efficiency of Monte Carlo simulations", Management Science 27(3), 1981. The jackknife, which makes the
+ * confidence interval account for error in the estimated slopes, follows B. L. Nelson, "Control variate
+ * remedies", Operations Research 38(6), 1990.
  */
 import { DomainError } from "../core/errors.ts";
 import { checkEnough, type Series } from "./checks.ts";
 
-/** One replication cut into equal parts, in order, from which the slopes are learned: a handful of replications has dozens. */
+/**
+ * One run, split into equal consecutive parts. Fitting the slopes to parts gives dozens of data points from a
+ * few runs.
+ */
 export interface ControlledParts {
-  /** The number of interest, by part. */
+  /** The metric's value in each part. */
   readonly values: Series;
-  /** By part, how far each control lies from its known mean. */
+  /** For each part, the deviation of each control from its known mean. */
   readonly controls: readonly Series[];
 }
 
-/** Sums of products of (1, controls, value) over parts: all that a line of least squares is made of. */
+/**
+ * The matrix of cross products of (1, controls, value), summed over parts. It determines the least-squares
+ * fit.
+ */
 type Products = readonly Float64Array[];
 
-/** The line through all parts. */
+/** The least-squares regression of a metric on its controls. */
 export interface ControlLine {
   readonly slopes: readonly number[];
-  /** Share of the parts' variance that the controls leave unexplained. */
+  /** Fraction of the variance between parts that the controls do not explain. */
   readonly unexplained: number;
 }
 
-/** What is left of a control that the others explain but for this share is rounding. */
+/** A control is treated as collinear if the others explain all but this fraction of its sum of squares. */
 const ROUNDING = 1e-9;
 
 function productsOf({ values, controls }: ControlledParts, origin: number): Products {
@@ -42,7 +49,9 @@ function productsOf({ values, controls }: ControlledParts, origin: number): Prod
 const combined = (a: Products, b: Products, sign: 1 | -1): Products =>
   a.map((row, i) => row.map((sum, j) => sum + sign * b[i][j]));
 
-/** Gauss and Jordan's elimination; a control that tells nothing of its own has slope 0. */
+/**
+ * Solves the normal equations by Gauss–Jordan elimination. A constant or collinear control gets a slope of 0.
+ */
 function lineThrough(products: Products): ControlLine {
   const rows = products.map((row) => Float64Array.from(row));
   const value = rows.length - 1;
@@ -68,27 +77,27 @@ const meanOf = (values: Series): number => {
   return sum / values.length;
 };
 
-/** How far each control lies from its mean over a whole replication. */
+/** Returns each control's deviation from its known mean, averaged over a whole run. */
 export const luckOf = ({ controls }: Pick<ControlledParts, "controls">): number[] =>
   Array.from(controls[0], (_, i) => meanOf(controls.map((part) => part[i])));
 
-/** What a line says that a number owes to luck. */
+/** Returns the part of a metric's value that the regression attributes to the given control deviations. */
 export const owedBy = ({ slopes }: ControlLine, luck: Series): number =>
   slopes.reduce((sum, slope, i) => sum + slope * luck[i], 0);
 
-/** The line of least squares through the parts of all replications. */
+/** Fits the regression to the parts of all runs. */
 export function controlLine(replications: readonly ControlledParts[]): ControlLine {
   const origin = meanOf(replications.map(({ values }) => meanOf(values)));
   return lineThrough(replications.map((one) => productsOf(one, origin)).reduce((a, b) => combined(a, b, 1)));
 }
 
 /**
- * One number a replication, whose mean is that of `values` without what they owe to the luck that their controls show:
- * pseudo-values of the jackknife, what the estimate gains by each replication. `replicationInterval` gives its interval.
+ * Returns one jackknife pseudo-value per run. Their mean is the control-variate estimate of the mean of
+ * `values`. Pass them to `replicationInterval` for a confidence interval.
  *
- * @param values one number a replication
- * @param replications the parts of each, in the same order, at least 3; all with the same controls
- * @throws DomainError for lists of unequal length, fewer than 3 replications
+ * @param values the metric's value in each run
+ * @param replications the parts of each run, in the same order and with the same controls
+ * @throws DomainError if the lists differ in length or there are fewer than 3 runs
  */
 export function controlledValues(values: Series, replications: readonly ControlledParts[]): number[] {
   const where = "controlledValues";

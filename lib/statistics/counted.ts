@@ -1,10 +1,14 @@
 /**
- * Shares and rates of events that independent runs have counted: one interval for common events, rare ones and none at all.
+ * Confidence intervals for proportions and rates of events counted in independent runs. They work for common
+ * events, rare events, and zero events.
  *
- * Events come in groups, so runs differ by more than chance alone explains. The exact interval of a proportion (Clopper and
- * Pearson, Biometrika 26, 1934) or of a Poisson rate (Garwood, Biometrika 28, 1936) is therefore taken of an effective count: the
- * one whose variance is that between the runs, adjusted for their number where they differ by more than chance. E. L. Korn and B. I. Graubard, "Confidence intervals
- * for proportions with small expected number of positive counts estimated from survey data", Survey Methodology 24(2), 1998.
+ * Events tend to cluster, so counts vary more between runs than a binomial or Poisson model predicts. The
+ * exact interval for a proportion (Clopper and Pearson, Biometrika 26, 1934) or a Poisson rate (Garwood,
+ * Biometrika 28, 1936) is therefore applied to an effective sample size. That size matches the observed
+ * variance between runs, with an adjustment for the number of runs.
+ *
+ * Source: E. L. Korn and B. I. Graubard, "Confidence intervals for proportions with small expected number of
+ * positive counts estimated from survey data", Survey Methodology 24(2), 1998.
  */
 import { DomainError } from "../core/errors.ts";
 import { incompleteBeta, incompleteGammaP, normalQuantile } from "../core/special.ts";
@@ -12,14 +16,19 @@ import { checkEnough, checkLevel, checkSeries, type Series } from "./checks.ts";
 import { criticalValue } from "./critical-value.ts";
 import { DEFAULT_LEVEL, type Interval, replicationInterval } from "./interval.ts";
 
-/** Events in an average run, and as many trials without one, from which on the share or rate of a run is nearly normal. */
+/**
+ * Minimum mean number of events per run for the normal approximation. A proportion needs as many non-events.
+ */
 const MANY = 10;
-/** Half-width of Student's interval, relative to its distance from 0 (and 1), up to which skewness does not matter. */
+/**
+ * Student's interval is used only if its half-width is at most this fraction of the mean's distance from 0
+ * (and from 1, for a proportion). Otherwise, skewness matters.
+ */
 const NARROW = 0.25;
 
 const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
-/** Where an increasing function reaches a value, bisected to the last digit. */
+/** Returns the x in [0, high] at which `cdf` reaches `probability`, by bisection to machine precision. */
 function inverse(cdf: (x: number) => number, probability: number, high: number): number {
   let low = 0;
   for (;;) {
@@ -31,17 +40,19 @@ function inverse(cdf: (x: number) => number, probability: number, high: number):
 }
 
 /**
- * The lower bound after few events. The truth can be missed from two sides, with a chance of `tail` each. But while not a single
- * event would rule it out, it can be missed from one side alone, which may then take both chances: the interval is narrower
- * and as sure.
+ * Returns a lower confidence bound that is tighter for small counts without losing coverage.
  *
- * @param bound where the chance of as many events reaches a value
- * @param unseen up to where no event at all has a chance of more than both tails
+ * Normally, an interval may miss the true value on either side, each with probability `tail`. If the true
+ * value is so small that even zero events would not exclude it, a miss is possible on one side only. That
+ * side may then use both tails.
+ *
+ * @param bound returns the true value at which the observed count or more has the given probability
+ * @param zeroLimit the true value at which zero events have probability 2 × `tail`
  */
 const lowerBound = (bound: (chance: number) => number, tail: number, unseen: number): number =>
   Math.max(bound(tail), Math.min(bound(2 * tail), unseen));
 
-/** Bounds of a Poisson law's mean after `events`, which need not be a whole number. */
+/** Returns confidence bounds on a Poisson mean, given an observed count that may be fractional. */
 export function poissonBounds(events: number, level: number): readonly [low: number, high: number] {
   const tail = (1 - level) / 2;
   const most = 2 * events + 40 - 4 * Math.log(tail);
@@ -50,7 +61,7 @@ export function poissonBounds(events: number, level: number): readonly [low: num
   return [low, inverse((x) => incompleteGammaP(events + 1, x), 1 - tail, most)];
 }
 
-/** Bounds of a proportion after `events` in `trials`; neither need be a whole number. */
+/** Returns confidence bounds on a proportion. `events` and `trials` may be fractional. */
 function binomialBounds(events: number, trials: number, level: number): readonly [low: number, high: number] {
   return [leastShare(events, trials, level), 1 - leastShare(trials - events, trials, level)];
 }
@@ -61,11 +72,11 @@ function leastShare(events: number, trials: number, level: number): number {
   const rest = Math.max(0, trials - events);
   const bound = (chance: number): number => inverse((x) => incompleteBeta(events, rest + 1, x), chance, 1);
   const unseen = 1 - (2 * tail) ** (1 / trials);
-  // Of a handful of trials all may be events, too: then both sides matter.
+  // With very few trials, a small proportion can also produce only events, so both tails are needed.
   return unseen < 0.5 ? lowerBound(bound, tail, unseen) : bound(tail);
 }
 
-/** Variance of a ratio of sums over runs, as it shows between them. */
+/** Estimates the variance of the ratio Σ events / Σ among from the variation between runs. */
 function varianceBetween(
   events: readonly number[],
   among: readonly number[],
@@ -78,7 +89,7 @@ function varianceBetween(
   return (squares * runs) / ((runs - 1) * total ** 2);
 }
 
-/** Student's interval of the runs' own values, where each has counted enough for it; else null. */
+/** Returns Student's interval over the per-run ratios, or null if the normal approximation does not apply. */
 function normalInterval(
   events: readonly number[],
   among: readonly number[],
@@ -96,24 +107,27 @@ function normalInterval(
   return interval.halfWidth <= NARROW * room ? interval : null;
 }
 
-/** What one run has counted. */
+/** The counts from one run. */
 export interface CountedRun {
   readonly events: number;
-  /** Trials of a share; seconds, operations or runs of a rate. Some runs may have none. */
+  /** The denominator: trials for a proportion, or seconds, operations, or runs for a rate. May be 0. */
   readonly among: number;
 }
 
-/** What is counted. */
+/** Describes the kind of count. */
 export interface CountedKind {
-  /** Whether a trial has at most one event. */
+  /** True for a proportion, in which each trial has at most one event. */
   readonly isShare: boolean;
-  /** Whether events are seconds: how many of them are independent is then not known. */
+  /** True if the count is a duration in seconds, so the number of independent events is unknown. */
   readonly isTime?: boolean;
-  /** The value without any event; default 0. */
+  /** Offset added to the result, which is the metric's value with zero events. Defaults to 0. */
   readonly least?: number;
 }
 
-/** The interval of a share or a rate from at least 2 runs; undefined where none had a trial. */
+/**
+ * Returns the confidence interval for a proportion or a rate from at least 2 runs, or undefined if all
+ * denominators are 0.
+ */
 export function countedInterval(
   runs: readonly CountedRun[],
   { isShare, isTime = false, least = 0 }: CountedKind,
@@ -129,9 +143,9 @@ export function countedInterval(
   const mean = seen / total;
   const alone = (mean * (isShare ? 1 - mean : 1)) / total;
   const between = varianceBetween(events, among, mean, total);
-  // As Student's t is wider for few runs.
+  // Inflate the variance by (t/z)² to account for the small number of runs.
   const widened = between * (criticalValue(level, n - 1) / normalQuantile((1 + level) / 2)) ** 2;
-  // Rare events are never more regular than independent ones: a few runs that agree do so by chance.
+  // Never use less than the variance of independent events, because a few runs may agree by coincidence.
   const isMoreThanChance = between > alone * (1 + 1e-9) || (isTime && between > 0);
   const variance = isMoreThanChance ? widened : alone;
   const trials = alone === 0 ? total : total * (alone / variance);
@@ -141,7 +155,7 @@ export function countedInterval(
   return shifted({ mean, low, high, halfWidth: (high - low) / 2, level, n }, least);
 }
 
-/** The share of independent runs in which something happened. */
+/** Returns the confidence interval for the fraction of independent runs in which an event occurred. */
 export const shareOfRuns = (happened: readonly boolean[], level: number): Interval | undefined =>
   countedInterval(
     happened.map((did) => ({ events: did ? 1 : 0, among: 1 })),
@@ -186,12 +200,15 @@ function publicInterval(
 }
 
 /**
- * The interval of a share from independent runs, each of which has counted events among its trials. It holds for rare events, and
- * for none: 0 of 12,500 trials leave up to 0.03 % open.
+ * Computes a confidence interval for a proportion from the event and trial counts of independent runs.
  *
- * @param events by run
- * @param trials by run; some may have none
- * @throws DomainError for fewer than 2 runs, more events than trials, no trial at all
+ * It remains valid for rare events and for none. For example, 0 events in 12,500 trials give an upper bound
+ * of 0.03%.
+ *
+ * @param events number of events in each run
+ * @param trials number of trials in each run, which may be 0 for some runs
+ * @throws DomainError if there are fewer than 2 runs, a run has more events than trials, or there are no
+ *   trials at all
  * @example
  * shareInterval([0, 0], [5000, 7500]).high.toFixed(5); // => "0.00030"
  * shareInterval([0, 0], [5000, 7500]).low; // => 0
@@ -200,11 +217,12 @@ export const shareInterval = (events: Series, trials: Series, level = DEFAULT_LE
   publicInterval("shareInterval", events, trials, true, level);
 
 /**
- * The same for a rate: events per second, per operation or per run, each of which may have several.
+ * Computes a confidence interval for an event rate, such as events per second or per operation, from the
+ * counts of independent runs.
  *
- * @param events by run
- * @param exposure by run: its seconds, its operations, or 1
- * @throws DomainError for fewer than 2 runs, negative numbers, no exposure at all
+ * @param events number of events in each run
+ * @param exposure each run's duration in seconds, its number of operations, or 1 for a rate per run
+ * @throws DomainError if there are fewer than 2 runs, a number is negative, or the total exposure is 0
  * @example
  * rateInterval([0, 0, 0], [100, 100, 100]).high.toFixed(4); // => "0.0123"
  */

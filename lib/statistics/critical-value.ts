@@ -1,10 +1,10 @@
-/** Student's t as intervals use it. */
+/** Critical values of Student's t distribution for confidence intervals. */
 import { studentQuantile } from "../core/special.ts";
 
-/** The last one that was asked for: a study asks for the same one for every measure of every point. */
+/** Cache of the last result. A study needs the same value for every metric at every point. */
 let last = { level: Number.NaN, degrees: Number.NaN, value: Number.NaN };
 
-/** Half the width of an interval with a level, in units of the standard error. */
+/** Returns the half-width of a two-sided confidence interval, in standard errors. */
 export function criticalValue(level: number, degrees: number): number {
   if (last.level !== level || last.degrees !== degrees)
     last = { level, degrees, value: studentQuantile((1 + level) / 2, degrees) };

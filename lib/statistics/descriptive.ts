@@ -1,10 +1,14 @@
 /**
- * Sample statistics of a list of numbers: simple-statistics where it is right, under our names and errors.
+ * Descriptive statistics: wrappers around simple-statistics that validate their input.
  *
- * Not passed on, because wrong or misleading in version 7.12: `probit` (1.957 at 0.975; true 1.960) and
- * `cumulativeStdNormalProbability` (a table in steps of 0.01): use `normalQuantile`, `normalCdf`; `variance`
- * and `standardDeviation` (population, divisor n); `tTest` (a statistic without a p-value);
- * `linearRegression` of one point (slope 0); `sample`, `shuffle`, `permutationTest` (the global generator).
+ * These functions of version 7.12 are deliberately not exposed:
+ *
+ * - `probit` returns 1.957 instead of 1.960 at 0.975. Use `normalQuantile`.
+ * - `cumulativeStdNormalProbability` uses a table with steps of 0.01. Use `normalCdf`.
+ * - `variance` and `standardDeviation` divide by n rather than n - 1.
+ * - `tTest` returns a statistic without a p-value.
+ * - `linearRegression` returns a slope of 0 for a single point. `fitLine` rejects that case.
+ * - `sample`, `shuffle`, and `permutationTest` use the global random generator.
  */
 import * as simple from "simple-statistics";
 import { DomainError } from "../core/errors.ts";
@@ -17,8 +21,9 @@ function read(where: string, name: string, values: Series, least: number): numbe
 }
 
 /**
- * The arithmetic mean, by compensated summation.
- * @throws DomainError for an empty list or values not finite
+ * Returns the arithmetic mean, using compensated summation.
+ *
+ * @throws DomainError if the list is empty or a value is not finite
  * @example
  * sampleMean([1, 2, 6]); // => 3
  */
@@ -27,8 +32,9 @@ export function sampleMean(values: Series): number {
 }
 
 /**
- * The sample variance, divisor n - 1, in the square of the values' unit.
- * @throws DomainError for fewer than 2 values or values not finite
+ * Returns the sample variance, with divisor n - 1.
+ *
+ * @throws DomainError if there are fewer than 2 values or a value is not finite
  * @example
  * sampleVariance([1, 2, 3, 4]); // => 5 / 3
  */
@@ -37,8 +43,9 @@ export function sampleVariance(values: Series): number {
 }
 
 /**
- * The square root of the sample variance.
- * @throws DomainError for fewer than 2 values or values not finite
+ * Returns the sample standard deviation, with divisor n - 1.
+ *
+ * @throws DomainError if there are fewer than 2 values or a value is not finite
  * @example
  * sampleStandardDeviation([1, 2, 3]); // => 1
  */
@@ -59,8 +66,10 @@ function checkVaries(where: string, name: string, values: Series): void {
 }
 
 /**
- * Pearson's correlation of two lists, from -1 to 1.
- * @throws DomainError for unequal lengths, fewer than 2 pairs, values not finite, or a constant list
+ * Returns the Pearson correlation coefficient of two lists, from -1 to 1.
+ *
+ * @throws DomainError if the lists differ in length, have fewer than 2 values, contain a value that is not
+ *   finite, or if either is constant
  * @example
  * sampleCorrelation([1, 2, 3], [2, 4, 6]); // => 1
  */
@@ -74,16 +83,17 @@ export function sampleCorrelation(x: Series, y: Series): number {
 
 /** A straight line y = intercept + slope · x. */
 export interface Line {
-  /** In the unit of y over the unit of x. */
+  /** Change in y per unit of x. */
   readonly slope: number;
-  /** In the unit of y. */
+  /** Value of y at x = 0. */
   readonly intercept: number;
 }
 
 /**
- * The least-squares line through points: the slope of a log-log plot, a service time from measured
- * throughput.
- * @throws DomainError for unequal lengths, fewer than 2 points, values not finite, or a constant x
+ * Fits a straight line to points by least squares.
+ *
+ * @throws DomainError if the lists differ in length, have fewer than 2 values, contain a value that is not
+ *   finite, or if x is constant
  * @example
  * fitLine([0, 1, 2], [1, 3, 5]); // => { slope: 2, intercept: 1 }
  */

@@ -1,25 +1,28 @@
-/** Means of the first and of the second half of a series as it comes, in memory that does not grow with it. */
+/** Means of the first and second halves of a stream, in bounded memory. */
 import { checkInteger } from "./checks.ts";
 
-/** Sums kept at most, half a megabyte of them. */
+/** Maximum number of batch sums, which take 512 KiB. */
 const MOST_SUMS = 2 ** 16;
 
 /**
- * A series whose length is not known before it ends, summed in batches of one size. When there are more batches than are kept,
- * neighbours are joined: so up to 65,536 values the halves are exact, and beyond the middle is missed by less than
- * 1/32,768 of the series, a batch where they have just been joined.
+ * Accumulates a series of unknown length as sums of equal batches. When the buffer fills, adjacent batches
+ * are merged.
+ *
+ * The halves are exact until the first merge, which happens after about `expected` values or 65,536,
+ * whichever is smaller. After that, the split point is off by less than one batch. With a full-size buffer,
+ * that is less than 1/32,768 of the series.
  */
 export class Halves {
   private readonly sums: Float64Array;
   private size = 1;
   private count = 0;
-  /** Batches begun, the last of which holds `inLast` values. */
+  /** Number of batches started. The last one holds `inLast` values. */
   private begun = 0;
   private inLast = 0;
 
   /**
-   * @param expected values that are expected; a longer series is no error
-   * @throws DomainError when it is not an integer >= 1
+   * @param expected expected length of the series, used to size the buffer. A longer series is allowed.
+   * @throws DomainError if `expected` is not an integer >= 1
    */
   constructor(expected: number) {
     checkInteger("halves", "expected", expected, 1);
@@ -33,7 +36,7 @@ export class Halves {
     this.count++;
   }
 
-  /** Both means; null for fewer than 2 values. */
+  /** The means of the two halves, or null if there are fewer than 2 values. */
   get means(): [number, number] | null {
     const { sums, size, begun, count } = this;
     if (count < 2) return null;
@@ -46,7 +49,10 @@ export class Halves {
     return [mean(0, middle, middle * size), mean(middle, begun, count - middle * size)];
   }
 
-  /** Means of so many equal parts, in order, each to the nearest batch; null for fewer values than that. */
+  /**
+   * Returns the means of `wanted` equal consecutive parts, with boundaries rounded to whole batches. Returns
+   * null if there are fewer batches than parts.
+   */
   parts(wanted: number): number[] | null {
     const { sums, size, begun, count } = this;
     if (begun < wanted) return null;

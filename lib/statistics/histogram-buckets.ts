@@ -1,12 +1,12 @@
-/** How numbers fall into a histogram's buckets, and the histogram as plain data. */
+/** The mapping from values to histogram buckets, and the histogram's serialized form. */
 import { DomainError, show } from "../core/errors.ts";
 import { checkFinite, checkInteger } from "./checks.ts";
 
-/** Mantissa bits that tell buckets apart: 2^9 buckets to each power of two. */
+/** Number of mantissa bits in a bucket index, which gives 2^9 buckets per power of two. */
 export const BITS = 9;
 export const OCTAVE = 2 ** BITS;
 export const SHIFT = 20 - BITS;
-/** Bucket of 2^-1022, the least normal double. Anything below is counted as 0. */
+/** The bucket of 2^-1022, the smallest normal double. Smaller values are counted as 0. */
 export const FIRST = OCTAVE;
 export const LEAST = 2 ** -1022;
 /** One past the bucket of the largest double. */
@@ -15,10 +15,10 @@ export const END = 2047 * OCTAVE;
 export const DOUBLE = new Float64Array(1);
 export const WORDS = new Uint32Array(DOUBLE.buffer);
 DOUBLE[0] = 1;
-/** Where the high half of a double lies: 1 on little-endian machines, 0 on big-endian ones. */
+/** Index of a double's high word in `WORDS`: 1 on little-endian machines, and 0 on big-endian ones. */
 export const HIGH = WORDS[1] === 0x3ff00000 ? 1 : 0;
 
-/** The smallest value of a bucket; for END it is Infinity. */
+/** Returns the smallest value in a bucket, or Infinity for `END`. */
 export function lowerEdge(bucket: number): number {
   WORDS[HIGH] = bucket << SHIFT;
   WORDS[1 - HIGH] = 0;
@@ -30,25 +30,25 @@ export function bucketOf(value: number): number {
   return WORDS[HIGH] >>> SHIFT;
 }
 
-/** What `LatencyHistogram.toJSON` writes: sparse, the same text for equal histograms. */
+/** The sparse, serialized form of a `LatencyHistogram`. Equal histograms serialize identically. */
 export interface HistogramData {
-  /** log2 of the buckets to each power of two; always 9. */
+  /** Base-2 logarithm of the number of buckets per power of two. Always 9. */
   readonly bits: number;
   /** Number of values equal to 0. */
   readonly zeros: number;
-  /** Smallest and largest value, exact; null when nothing was recorded. */
+  /** The exact smallest and largest values. Null if the histogram is empty. */
   readonly min: number | null;
   readonly max: number | null;
-  /** Distance of each bucket in use to the one before it (the first: to bucket 0). */
+  /** Indices of the nonempty buckets, delta-encoded starting from 0. */
   readonly gaps: readonly number[];
-  /** The count of each bucket in use, > 0. */
+  /** Number of values in each nonempty bucket. */
   readonly counts: readonly number[];
 }
 
 /**
- * The buckets in use of what `toJSON` wrote, ascending.
+ * Validates a serialized histogram and returns the indices of its nonempty buckets, in ascending order.
  *
- * @throws DomainError where it is no histogram
+ * @throws DomainError if the data is not a valid histogram
  */
 export function bucketsIn(data: HistogramData): Int32Array {
   const where = "LatencyHistogram.fromJSON";
@@ -62,7 +62,7 @@ export function bucketsIn(data: HistogramData): Int32Array {
   for (let i = 0; i < gaps.length; i++) {
     const [gap, count] = [gaps[i], counts[i]];
     bucket += gap;
-    // A study reads some hundred thousands of them: names are made where something is wrong.
+    // Fast path: a study reads hundreds of thousands of buckets, so build error strings only on failure.
     const isRight =
       Number.isSafeInteger(gap) &&
       gap >= 1 &&
@@ -81,7 +81,7 @@ export function bucketsIn(data: HistogramData): Int32Array {
   return buckets;
 }
 
-/** Refuses a min and a max that do not lie in the lowest and highest bucket in use. */
+/** Checks that `min` and `max` fall in the lowest and highest nonempty buckets. */
 function checkExtremes(where: string, { zeros, gaps, min, max }: HistogramData, highest: number): void {
   if (zeros === 0 && gaps.length === 0) {
     if (min !== null || max !== null)

@@ -1,12 +1,10 @@
 /**
- * A mergeable histogram of non-negative numbers with a fixed relative resolution, for latencies in
- * particular.
+ * A mergeable histogram of nonnegative numbers, such as latencies, with a fixed relative resolution.
  *
- * Buckets are log-linear, as in HdrHistogram (G. Tene, hdrhistogram.org): each power of two is cut into 512
- * equal parts. The bucket of a value is then nothing but the sign, exponent and first 9 mantissa bits of its
- * double, so that recording costs two memory accesses and no logarithm. All counts are integers and nothing
- * is summed in floating point: merging is exactly commutative and associative, and the merged histogram does
- * not depend on worker count or order.
+ * Buckets are log-linear, as in HdrHistogram (G. Tene, hdrhistogram.org). Each power of two is split into 512
+ * equal parts. A value's bucket index is simply the sign, the exponent, and the first 9 mantissa bits of its
+ * double, so recording needs no logarithm. All counts are integers, so merging is exactly commutative and
+ * associative. The result does not depend on the number or order of workers.
  */
 import { DomainError, show } from "../core/errors.ts";
 import { BucketCounts } from "./bucket-counts.ts";
@@ -29,13 +27,16 @@ import {
 
 export type { HistogramData } from "./histogram-buckets.ts";
 
-// Copies: reading an imported binding in `record` would cost more than the rest of it.
+// Local copies, because reading an imported binding would dominate the cost of `record`.
 const DOUBLE = double;
 const WORDS = words;
 const HIGH = high;
 const SHIFT = shift;
 
-/** One bucket in use: `count` values v with `low <= v < high` (zeros: both 0). */
+/**
+ * A nonempty bucket with `count` values v, where `low <= v < high`. For the bucket of zeros, both edges are
+ * 0.
+ */
 export interface HistogramBucket {
   readonly low: number;
   readonly high: number;
@@ -43,22 +44,22 @@ export interface HistogramBucket {
 }
 
 /**
- * Counts non-negative finite values in buckets no wider than 2^-9 (0.2 %) of the value.
+ * A mergeable histogram of nonnegative values, with buckets no wider than 0.2% (2^-9) of their value.
  *
- * `quantile` is within 2^-10 (0.098 %) of the sample quantile, relative; `count`, `min` and `max` are exact,
- * and zeros are kept apart. Values below 2^-1022 count as 0. There is no upper limit but that of doubles: the
- * table grows by whole powers of two, 4 KiB each, so values from 1 µs to 100 s take about 110 KiB. Counts are
- * exact to 2^53. The unit is the values' own (seconds, in this house).
+ * `quantile` is within 0.098% (2^-10) of the sample quantile. `count`, `min`, and `max` are exact, with
+ * counts up to 2^53. Zeros have their own bucket, which includes values below 2^-1022. Any finite double can
+ * be recorded. The table grows by 4 KiB per power of two, so values from 1 µs to 100 s take about 110 KiB.
+ * Values may have any unit. Protolab uses seconds.
  *
- * @throws DomainError from `record` for NaN, infinities and negative values; from questions about an empty
- * histogram
+ * @throws DomainError from `record` if a value is negative or not finite, and from queries on an empty
+ *   histogram
  * @example
  * LatencyHistogram.of([0.001, 0.002, 0.003, 0.004]).count; // => 4
  * LatencyHistogram.of([0.001, 0.002, 0.003, 0.004]).max; // => 0.004
  * Math.abs(LatencyHistogram.of([0.001, 0.002, 0.003]).quantile(0.5) / 0.002 - 1) < 2 ** -10; // => true
  */
 export class LatencyHistogram {
-  /** Bound of `|quantile(p) / sample quantile - 1|`. */
+  /** Upper bound on `|quantile(p) / sample quantile - 1|`. */
   static readonly relativeError = 2 ** -(BITS + 1);
 
   #counts = new Float64Array(0);
@@ -69,14 +70,14 @@ export class LatencyHistogram {
   #max = Number.NEGATIVE_INFINITY;
   #counted: BucketCounts | undefined;
 
-  /** The histogram of a list of values. */
+  /** Builds a histogram from a list of values. */
   static of(values: Iterable<number>): LatencyHistogram {
     const histogram = new LatencyHistogram();
     for (const value of values) histogram.record(value);
     return histogram;
   }
 
-  /** The sum of several histograms, which are left as they were. */
+  /** Returns the sum of several histograms without modifying them. */
   static merged(parts: Iterable<LatencyHistogram>): LatencyHistogram {
     const sum = new LatencyHistogram();
     const list = [...parts];
@@ -93,7 +94,8 @@ export class LatencyHistogram {
   /** Adds one value. */
   record(value: number): void {
     DOUBLE[0] = value;
-    // Negative values, infinities and NaN have a word beyond every table: one test catches all that is rare.
+    // Negative values, infinities, and NaN map to slots beyond any table, so one range check catches all rare
+    // cases.
     const slot = (WORDS[HIGH] >>> SHIFT) - this.#base;
     const counts = this.#counts;
     if (slot >= 0 && slot < counts.length) {
@@ -119,7 +121,7 @@ export class LatencyHistogram {
     this.record(value);
   }
 
-  /** Makes the table reach from bucket `from` to before bucket `to`, in whole powers of two. */
+  /** Grows the table to cover the buckets [from, to), rounded outward to whole powers of two. */
   #cover(from: number, to: number): void {
     const used = this.#counts.length > 0;
     const first = Math.floor(from / OCTAVE) * OCTAVE;
@@ -133,7 +135,7 @@ export class LatencyHistogram {
     this.#base = base;
   }
 
-  /** Adds everything another histogram holds; the other is left as it was. Exact in any order. */
+  /** Adds all values of another histogram to this one. The result does not depend on the order of merges. */
   merge(other: LatencyHistogram): this {
     if (other.#counts.length > 0) {
       this.#cover(other.#base, other.#base + other.#counts.length);
@@ -147,28 +149,28 @@ export class LatencyHistogram {
     return this;
   }
 
-  /** How many values were recorded. */
+  /** Number of values recorded. */
   get count(): number {
     return this.#count;
   }
 
-  /** The smallest value, exact. */
+  /** The exact smallest value. */
   get min(): number {
     checkEnough("LatencyHistogram", this.#count, 1, "value");
     return this.#min;
   }
 
-  /** The largest value, exact. */
+  /** The exact largest value. */
   get max(): number {
     checkEnough("LatencyHistogram", this.#count, 1, "value");
     return this.#max;
   }
 
   /**
-   * Numbers between which the sample p-quantile lies for certain: the edges of its bucket, cut at min and
-   * max.
+   * Returns bounds that are guaranteed to contain the sample p-quantile: the edges of its bucket, clamped to
+   * `min` and `max`.
    *
-   * The sample quantile is the k-th smallest value, k the least with k/n >= p (`quantileRank`).
+   * The sample quantile is the k-th smallest value, for the smallest k with k/n >= p (see `quantileRank`).
    */
   quantileBounds(p: number): { readonly low: number; readonly high: number } {
     const where = "LatencyHistogram.quantile";
@@ -178,8 +180,8 @@ export class LatencyHistogram {
   }
 
   /**
-   * The p-quantile, p from 0 (the minimum) to 1 (the maximum): the middle of `quantileBounds(p)`, hence
-   * within 2^-10 relative of the k-th smallest value itself.
+   * Returns the p-quantile, where p = 0 is the minimum and p = 1 the maximum. The result is the midpoint of
+   * `quantileBounds(p)`, so its relative error is at most 2^-10.
    */
   quantile(p: number): number {
     const { low, high } = this.quantileBounds(p);
@@ -187,11 +189,11 @@ export class LatencyHistogram {
   }
 
   /**
-   * The fraction of values > x, from 0 to 1.
+   * Returns the fraction of values greater than x.
    *
-   * Exact when x is below the minimum, at or above the maximum, or x's bucket is empty; else values in x's
-   * own bucket are taken as spread evenly over it, so that the answer lies between the true fractions above
-   * x·(1 + 2^-9) and above x·(1 - 2^-9).
+   * The result is exact if x is below the minimum, at or above the maximum, or in an empty bucket. Otherwise,
+   * it is interpolated linearly within the bucket, and lies between the true fractions above x·(1 + 2^-9) and
+   * x·(1 - 2^-9).
    */
   fractionAbove(x: number): number {
     const where = "LatencyHistogram.fractionAbove";
@@ -200,14 +202,16 @@ export class LatencyHistogram {
     return this.#read().fractionAbove(x);
   }
 
-  /** What is counted by now: questions are answered from that, here and where histograms come as data. */
+  /**
+   * Returns a cached sparse snapshot for queries. Serialized histograms are queried through the same class.
+   */
   #read(): BucketCounts {
-    // Nothing is ever taken away: as many values are the same values.
+    // Values are never removed, so the snapshot is current if its count matches.
     if (this.#counted?.count !== this.#count) this.#counted = BucketCounts.fromJSON(this.toJSON());
     return this.#counted;
   }
 
-  /** The buckets in use, ascending: for charts and for the empirical distribution function. */
+  /** Returns the nonempty buckets in ascending order, for charts and empirical CDFs. */
   buckets(): HistogramBucket[] {
     const list: HistogramBucket[] = [];
     if (this.#zeros > 0) list.push({ low: 0, high: 0, count: this.#zeros });
@@ -240,7 +244,7 @@ export class LatencyHistogram {
     };
   }
 
-  /** Reads back what `toJSON` wrote, checking that it is a histogram. */
+  /** Validates and restores a histogram that `toJSON` serialized. */
   static fromJSON(data: HistogramData): LatencyHistogram {
     const buckets = bucketsIn(data);
     const histogram = new LatencyHistogram();

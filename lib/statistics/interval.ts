@@ -1,10 +1,10 @@
 /**
- * Confidence intervals: what a simulated number means. No simulated number is given without one.
+ * Confidence intervals. Protolab reports one with every simulated result.
  *
- * The interval of a mean over independent replications is Student's t, mean ± t(n-1) · s/√n (A. M. Law,
- * Simulation Modeling and Analysis, 5th ed. 2015, §4.5 and §9.4.1). It is taken over replication means, never
- * over the single observations of one run: those are autocorrelated, and the naive s/√n covers the truth of
- * an M/M/1 wait at utilisation 0.8 in some 17 % of runs instead of 95 % (coverage.test.ts measures it).
+ * The interval for a mean over independent runs is Student's t interval, mean ± t(n-1) · s/√n (A. M. Law,
+ * Simulation Modeling and Analysis, 5th ed. 2015, §4.5 and §9.4.1). It is computed from run means, never from
+ * the autocorrelated observations within a run. For M/M/1 waits at utilization 0.8, the naive s/√n interval
+ * has a coverage of about 17% instead of 95% (see coverage.test.ts).
  */
 import { DomainError, show } from "../core/errors.ts";
 import { normalQuantile } from "../core/special.ts";
@@ -12,29 +12,29 @@ import { checkEnough, checkFinite, checkInteger, checkLevel, checkSeries, type S
 import { criticalValue } from "./critical-value.ts";
 import { Moments } from "./moments.ts";
 
-/** An estimate with the interval that covers the truth with probability `level`. Values share one unit. */
+/** An estimate and its confidence interval, which contains the true value with probability `level`. */
 export interface Interval {
-  /** The estimate: a mean, a proportion or a quantile. */
+  /** The point estimate of a mean, a proportion, or a quantile. */
   readonly mean: number;
   readonly low: number;
   readonly high: number;
-  /** Half of high - low, where nothing is cut off. */
+  /** Half of `high` - `low`, before any clamping of the bounds. */
   readonly halfWidth: number;
-  /** Nominal coverage, between 0 and 1. */
+  /** Confidence level, between 0 and 1. */
   readonly level: number;
-  /** How many independent values the interval rests on: replications, batches, trials or observations. */
+  /** Number of independent samples behind the interval: runs, batches, trials, or observations. */
   readonly n: number;
 }
 
-/** The default level of intervals. */
+/** The default confidence level. */
 export const DEFAULT_LEVEL = 0.95;
 
 /**
- * `mean` ± t · `standardError` with t of the given degrees of freedom: the common last step of all intervals
- * here.
+ * Builds the interval `mean` ± t · `standardError`, where t has the given degrees of freedom. `n` is only
+ * copied into the result.
  *
- * @param n what the interval rests on, for the record
- * @throws DomainError when the level is not in (0, 1), or a number is not finite (the sample overflowed)
+ * @throws DomainError if the level is not in (0, 1), or if the sample overflowed to a value that is not
+ *   finite
  */
 export function studentInterval(
   where: string,
@@ -55,12 +55,11 @@ export function studentInterval(
 }
 
 /**
- * Student-t interval of the mean of independent values: one value per run.
+ * Computes Student's t confidence interval for the mean of independent runs.
  *
- * @param values one number a replication, all in one unit, at least 2
- * @param level nominal coverage, default 0.95
- * @throws DomainError for fewer than 2 values (one run has no interval), values not finite, level outside (0,
- * 1)
+ * @param values one value per run, at least 2
+ * @param level confidence level. Defaults to 0.95.
+ * @throws DomainError if there are fewer than 2 values, a value is not finite, or the level is not in (0, 1)
  * @example
  * replicationInterval([9, 10, 11]).mean; // => 10
  * replicationInterval([9, 10, 11]).halfWidth; // => 2.484137712
@@ -73,10 +72,10 @@ export function replicationInterval(values: Series, level = DEFAULT_LEVEL): Inte
 }
 
 /**
- * The Student-t interval of the mean of the independent values that a `Moments` has seen.
+ * Computes Student's t confidence interval for the mean of the independent values in a `Moments` accumulator.
  *
- * @param where first words of any error
- * @throws DomainError for fewer than 2 values, level outside (0, 1)
+ * @param where prefix for error messages
+ * @throws DomainError if there are fewer than 2 values or the level is not in (0, 1)
  * @example
  * momentsInterval(Moments.of([9, 10, 11])).halfWidth; // => 2.484137712
  */
@@ -92,14 +91,16 @@ export function momentsInterval(
 }
 
 /**
- * Wilson's score interval of a proportion (E. B. Wilson, JASA 22, 1927): stays within [0, 1] and never
- * shrinks to nothing at 0 or n successes; recommended over the textbook p ± z√(p(1-p)/n) by Brown, Cai &
- * DasGupta, Statistical Science 16(2), 2001.
+ * Computes the Wilson score confidence interval for a proportion of independent trials.
  *
- * Not symmetric about the estimate: `halfWidth` is half the length, `mean` is successes/trials.
+ * Unlike the textbook interval p ± z√(p(1-p)/n), it stays within [0, 1] and has nonzero width at 0 or n
+ * successes. It is not symmetric: `mean` is successes/trials, and `halfWidth` is half the interval's length.
  *
- * @param successes integer from 0 to `trials`; the trials are independent
- * @throws DomainError when there is no trial or the counts are not such integers
+ * Source: E. B. Wilson, JASA 22, 1927; recommended by Brown, Cai, and DasGupta, Statistical Science 16(2),
+ * 2001.
+ *
+ * @param successes an integer from 0 to `trials`
+ * @throws DomainError if `trials` is not a positive integer or `successes` is out of range
  * @example
  * proportionInterval(0, 10).low; // => 0
  * proportionInterval(0, 10).high; // => 0.2775327998628892
@@ -114,28 +115,30 @@ export function proportionInterval(successes: number, trials: number, level = DE
   const centre = (mean + z2 / (2 * trials)) / (1 + z2 / trials);
   const reach =
     Math.sqrt((z2 * mean * (1 - mean)) / trials + (z2 * z2) / (4 * trials * trials)) / (1 + z2 / trials);
-  // In exact arithmetic the ends are 0 and 1 there; rounding must not leave the truth outside.
+  // Set these bounds to exactly 0 and 1, so that rounding cannot exclude a true value of 0 or 1.
   const low = successes === 0 ? 0 : Math.max(0, centre - reach);
   const high = successes === trials ? 1 : Math.min(1, centre + reach);
   return { mean, low, high, halfWidth: (high - low) / 2, level, n: trials };
 }
 
-/** The interval of a mean difference, with what pairing has gained. */
+/** A confidence interval for a mean difference, with the variance reduction achieved by pairing. */
 export interface PairedInterval extends Interval {
   /**
-   * Fraction of the variance of the difference that pairing removed: 1 - Var(a-b)/(Var a + Var b). Near 1
-   * when common random numbers work, near 0 when the pairs are independent, negative when they hurt; 0 when
-   * nothing varies.
+   * Fraction of the difference's variance that pairing removed: 1 - Var(a-b)/(Var a + Var b). It is near 1 if
+   * common random numbers are effective, near 0 for independent pairs, and negative if pairing hurts. It is 0
+   * if both lists are constant.
    */
   readonly varianceReduction: number;
 }
 
 /**
- * The interval of mean(a) - mean(b) where a[i] and b[i] come from the same random numbers: two designs under
- * the same arrivals, sizes and faults (paired t; Law 2015, §10.2.1 and §11.2). Pair by replication number;
- * both lists in the same unit.
+ * Computes a paired t confidence interval for mean(a) - mean(b).
  *
- * @throws DomainError for lists of unequal length, fewer than 2 pairs, values not finite
+ * Use it to compare two designs under common random numbers, where a[i] and b[i] come from runs with the same
+ * arrivals, sizes, and faults (Law 2015, §10.2.1 and §11.2). Both lists must use the same unit.
+ *
+ * @throws DomainError if the lists differ in length, have fewer than 2 values, or contain a value that is not
+ *   finite
  * @example
  * pairedDifference([10, 20, 30], [9, 19, 29]).mean; // => 1
  * pairedDifference([10, 20, 30], [9, 19, 29]).halfWidth; // => 0
@@ -156,10 +159,10 @@ export function pairedDifference(a: Series, b: Series, level = DEFAULT_LEVEL): P
 }
 
 /**
- * The level each of `count` intervals needs so that all hold together with probability at least `level`
- * (Bonferroni's inequality): what a table of many verdicts should be read at.
+ * Returns the confidence level that each of `count` intervals needs for all to hold jointly with probability
+ * at least `level` (Bonferroni correction).
  *
- * @throws DomainError when level is not in (0, 1) or count is not an integer >= 1
+ * @throws DomainError if `level` is not in (0, 1) or `count` is not an integer >= 1
  * @example
  * simultaneousLevel(0.95, 10); // => 0.995
  */
@@ -170,10 +173,10 @@ export function simultaneousLevel(level: number, count: number): number {
 }
 
 /**
- * halfWidth/|mean|, the relative precision of an interval; Infinity when the mean is 0 and the half-width is
- * not.
+ * Returns the relative precision of a confidence interval, halfWidth/|mean|. It is 0 if the half-width is 0,
+ * and otherwise Infinity if the mean is 0.
  *
- * @throws DomainError when the interval's numbers are not finite
+ * @throws DomainError if the mean or the half-width is not finite
  * @example
  * relativeHalfWidth({ mean: 10, low: 9, high: 11, halfWidth: 1, level: 0.95, n: 20 }); // => 0.1
  */

@@ -1,23 +1,25 @@
 /**
- * Kolmogorov-Smirnov tests: does a sample come from a distribution, do two samples come from the same one?
+ * One-sample and two-sample Kolmogorov–Smirnov tests.
  *
- * For continuous distributions and independent values. With ties (discrete data, histograms) the p-values are
- * too large: conservative.
+ * They assume independent values from continuous distributions. With ties, as in discrete data or histograms,
+ * the p-values are conservative (too large).
  */
 import { DomainError, show } from "../core/errors.ts";
 import { logGamma } from "../core/special.ts";
 import { checkEnough, checkSeries, type Series } from "./checks.ts";
 
-/** The largest distance between two distribution functions, and how likely chance alone makes it as large. */
+/** The result of a Kolmogorov–Smirnov test: the statistic and its p-value. */
 export interface KolmogorovSmirnov {
-  /** D: from 0 to 1. */
+  /** The largest distance D between the two distribution functions, from 0 to 1. */
   readonly statistic: number;
   readonly pValue: number;
 }
 
 /**
- * P(K > x) of Kolmogorov's limit distribution: 2 · sum over k >= 1 of (-1)^(k-1) exp(-2 k² x²), and below x =
- * 1 its theta transform 1 - √(2π)/x · sum of exp(-(2k-1)² π²/(8x²)), each where it converges fast.
+ * Returns P(K > x) for the Kolmogorov distribution, using whichever series converges faster:
+ *
+ * - For x >= 1: 2 · Σ (-1)^(k-1) exp(-2 k² x²).
+ * - For x < 1: 1 - √(2π)/x · Σ exp(-(2k-1)² π²/(8x²)).
  */
 function limitTail(x: number): number {
   if (x <= 0) return 1;
@@ -31,9 +33,10 @@ function limitTail(x: number): number {
 }
 
 /**
- * Exact P(D+ >= d) for the one-sided statistic: d · sum over j of C(n,j) (d + j/n)^(j-1) (1 - d - j/n)^(n-j)
- * (Z. W. Birnbaum & F. H. Tingey, Annals of Mathematical Statistics 22, 1951). All terms are positive: no
- * cancellation.
+ * Returns the exact P(D+ >= d) for the one-sided statistic, d · Σ_j C(n,j) (d + j/n)^(j-1) (1 - d -
+ * j/n)^(n-j). All terms are positive, so there is no cancellation.
+ *
+ * Source: Z. W. Birnbaum and F. H. Tingey, Annals of Mathematical Statistics 22, 1951.
  */
 function oneSidedTail(d: number, n: number): number {
   let sum = 0;
@@ -48,13 +51,14 @@ function oneSidedTail(d: number, n: number): number {
 }
 
 /**
- * P(D >= d) for one sample of n values.
+ * Returns P(D >= d) for one sample of n values.
  *
- * For n·d² >= 1.2 (p below 0.2) and up to 10,000 values: twice the exact one-sided tail, too large only by
- * the chance that both sides exceed d: by less than 1e-3 of itself, at p < 0.02 by less than 1e-5 (Miller's
- * approximation; R. Simard & P. L'Ecuyer, J. Statistical Software 39(11), 2011). Elsewhere Kolmogorov's limit
- * at J. Vrbik's shifted argument (Pioneer J. Theoretical and Applied Statistics 15, 2018), off by at most
- * about 0.06/n for n >= 4.
+ * For n·d² >= 1.2 (p < 0.2) and n <= 10,000, it doubles the exact one-sided tail. This overestimates by a
+ * relative error below 1e-3, or below 1e-5 for p < 0.02 (Miller's approximation; R. Simard and P. L'Ecuyer,
+ * J. Statistical Software 39(11), 2011).
+ *
+ * Otherwise, it uses the Kolmogorov distribution with Vrbik's corrected argument (Pioneer J. Theoretical and
+ * Applied Statistics 15, 2018). The error is at most about 0.06/n for n >= 4.
  */
 function oneSampleTail(d: number, n: number): number {
   if (d <= 1 / (2 * n)) return 1;
@@ -71,11 +75,12 @@ function sortedCopy(where: string, name: string, values: Series): Float64Array {
 }
 
 /**
- * One-sample test of independent values against a continuous distribution function.
+ * Tests whether independent values come from a given continuous distribution (one-sample Kolmogorov–Smirnov
+ * test).
  *
- * @param values the sample, in any order, at least 1 value
- * @param cdf the hypothesis, its parameters not fitted to this sample
- * @throws DomainError for an empty sample, values not finite, a cdf outside [0, 1]
+ * @param values the sample, in any order
+ * @param cdf the hypothesized distribution function. Its parameters must not be fitted to this sample.
+ * @throws DomainError if the sample is empty, a value is not finite, or `cdf` returns a value outside [0, 1]
  * @example
  * kolmogorovSmirnov([0.1, 0.4, 0.7], (x) => x).statistic; // => 0.3
  */
@@ -93,13 +98,13 @@ export function kolmogorovSmirnov(values: Series, cdf: (x: number) => number): K
   return { statistic, pValue: oneSampleTail(statistic, n) };
 }
 
-/** Below this many grid points the two-sample p-value counts paths exactly. */
+/** The two-sample p-value is exact if n·m is at most this. */
 const EXACT_GRID = 1_000_000;
 
 /**
- * Exact P(D >= steps/(n·m)): the share of lattice paths from (0,0) to (n,m) that somewhere have |i·m - j·n|
- * >= steps (J. L. Hodges, Arkiv för Matematik 3, 1958). Path counts overflow, so each cell holds the
- * probability of having got there unharmed.
+ * Returns the exact P(D >= steps/(n·m)): the fraction of lattice paths from (0,0) to (n,m) that reach |i·m -
+ * j·n| >= steps (J. L. Hodges, Arkiv för Matematik 3, 1958). Path counts would overflow, so each cell holds
+ * the probability that a path to it stayed inside the boundary.
  */
 function pathTail(n: number, m: number, steps: number): number {
   const safe = new Float64Array(m + 1);
@@ -107,7 +112,7 @@ function pathTail(n: number, m: number, steps: number): number {
     for (let j = 0; j <= m; j++) {
       if (Math.abs(i * m - j * n) >= steps) safe[j] = 0;
       else if (i === 0 && j === 0) safe[j] = 1;
-      // A uniform path to (i,j) came from the left with probability i/(i+j).
+      // A random path to (i,j) passes through (i-1,j) with probability i/(i+j).
       else safe[j] = (i * safe[j] + (j === 0 ? 0 : j * safe[j - 1])) / (i + j);
     }
   }
@@ -115,12 +120,13 @@ function pathTail(n: number, m: number, steps: number): number {
 }
 
 /**
- * Two-sample test: do two independent samples come from one continuous distribution?
+ * Tests whether two independent samples come from the same continuous distribution (two-sample
+ * Kolmogorov–Smirnov test).
  *
- * The p-value is exact (to 1e-15, absolutely) up to 10^6 pairs of values, beyond that Kolmogorov's limit at
- * √(nm/(n+m)) · D.
+ * For sample sizes with n·m <= 10^6, the p-value is exact to an absolute error of 1e-15. Beyond that, it
+ * comes from the Kolmogorov distribution at √(nm/(n+m)) · D.
  *
- * @throws DomainError for an empty sample or values not finite
+ * @throws DomainError if a sample is empty or a value is not finite
  * @example
  * kolmogorovSmirnovTwo([1, 2, 3], [4, 5, 6]); // => { statistic: 1, pValue: 0.1 }
  */

@@ -1,32 +1,31 @@
 /**
- * Mean and variance in one pass, in constant memory, without the cancellation of "sum of squares minus square
- * of sum"; and a compensated sum.
+ * Numerically stable streaming mean and variance, and compensated summation.
  *
- * Sources: B. P. Welford, Technometrics 4(3), 1962 (one value at a time); T. F. Chan, G. H. Golub, R. J.
- * LeVeque, The American Statistician 37(3), 1983, and P. Pébay, Sandia report SAND2008-6212 (merging); A.
- * Neumaier, ZAMM 54, 1974 (the sum).
+ * Sources: B. P. Welford, Technometrics 4(3), 1962 (updates); T. F. Chan, G. H. Golub, and R. J. LeVeque, The
+ * American Statistician 37(3), 1983, and P. Pébay, Sandia report SAND2008-6212 (merging); A. Neumaier, ZAMM
+ * 54, 1974 (summation).
  */
 import { DomainError } from "../core/errors.ts";
 import { checkEnough, checkFinite, checkInteger, checkSeries, type Series } from "./checks.ts";
 
-/** What `Moments.toJSON` writes; `min` and `max` are null when nothing was added. */
+/** The serialized form of `Moments`. `min` and `max` are null if it is empty. */
 export interface MomentsData {
   readonly count: number;
   readonly mean: number;
-  /** Sum of squared deviations from the mean, in the square of the values' unit. */
+  /** Sum of squared deviations from the mean. */
   readonly m2: number;
   readonly min: number | null;
   readonly max: number | null;
 }
 
 /**
- * Running count, mean, variance, minimum and maximum of a stream of finite numbers (any unit).
+ * Accumulates the count, mean, variance, minimum, and maximum of a stream of finite numbers.
  *
- * Merging is exact for count, min and max; mean and variance agree with one long pass to rounding, so results
- * that must be equal byte for byte are merged in a stated order (replication 0, 1, 2, ...).
+ * Merging is exact for the count, minimum, and maximum. The mean and variance depend on the merge order
+ * through rounding, so merge in a fixed order, such as by run number, to get byte-identical results.
  *
- * @throws DomainError from `add` for NaN and infinities; from `mean`, `min`, `max` when empty; from
- * `variance` when there are fewer than 2 values
+ * @throws DomainError from `add` if a value is not finite, from `mean`, `min`, and `max` if there are no
+ *   values, and from `variance` if there are fewer than 2
  * @example
  * Moments.of([1, 2, 3, 4]).mean; // => 2.5
  * Moments.of([1, 2, 3, 4]).variance; // => 5 / 3
@@ -39,7 +38,7 @@ export class Moments {
   #min = Number.POSITIVE_INFINITY;
   #max = Number.NEGATIVE_INFINITY;
 
-  /** The moments of a list of numbers. */
+  /** Builds an accumulator from a list of numbers. */
   static of(values: Iterable<number>): Moments {
     const moments = new Moments();
     for (const value of values) moments.add(value);
@@ -57,7 +56,7 @@ export class Moments {
     if (value > this.#max) this.#max = value;
   }
 
-  /** Adds everything another holds; the other is left as it was. */
+  /** Adds all values of another accumulator to this one. */
   merge(other: Moments): this {
     if (other.#count === 0) return this;
     const count = this.#count + other.#count;
@@ -74,18 +73,18 @@ export class Moments {
     return this.#count;
   }
 
-  /** Arithmetic mean, in the values' unit. */
+  /** Arithmetic mean. */
   get mean(): number {
     return this.#some(this.#mean);
   }
 
-  /** Sample variance (divisor n - 1), in the square of the values' unit. */
+  /** Sample variance, with divisor n - 1. */
   get variance(): number {
     checkEnough("Moments: variance", this.#count, 2, "values");
     return this.#m2 / (this.#count - 1);
   }
 
-  /** Square root of the sample variance, in the values' unit. */
+  /** Sample standard deviation, with divisor n - 1. */
   get standardDeviation(): number {
     return Math.sqrt(this.variance);
   }
@@ -114,7 +113,7 @@ export class Moments {
     };
   }
 
-  /** Reads back what `toJSON` wrote. */
+  /** Validates and restores an accumulator that `toJSON` serialized. */
   static fromJSON(data: MomentsData): Moments {
     const where = "Moments.fromJSON";
     const moments = new Moments();
@@ -135,17 +134,16 @@ export class Moments {
 }
 
 /**
- * A running sum that keeps the low-order bits that plain addition drops (Neumaier's variant of Kahan's sum):
- * the error stays at about one rounding of the result, whatever the number of terms.
+ * A running sum that compensates for rounding errors (Neumaier's variant of Kahan summation). The error stays
+ * near one rounding of the result, regardless of the number of terms.
  */
 export class CompensatedSum {
   #sum = 0;
   #lost = 0;
 
-  /** Adds one number. */
   add(value: number): void {
     const next = this.#sum + value;
-    // The smaller of the two lost its low bits; what it lost is exact in floating point.
+    // The addition drops low-order bits of the smaller operand. This expression recovers them exactly.
     this.#lost +=
       Math.abs(this.#sum) >= Math.abs(value) ? this.#sum - next + value : value - next + this.#sum;
     this.#sum = next;
@@ -157,9 +155,9 @@ export class CompensatedSum {
 }
 
 /**
- * The sum of finite numbers to about one rounding.
+ * Sums finite numbers with compensation, so the error is about one rounding of the result.
  *
- * @throws DomainError when a value is not finite
+ * @throws DomainError if a value is not finite
  * @example
  * compensatedSum([1, 1e100, 1, -1e100]); // => 2
  */

@@ -1,16 +1,21 @@
-/** How far apart replications lie, told by their parts: where only a handful may agree by chance, dozens hardly do. */
+/**
+ * Estimates the variance between runs from the parts of each run. A few runs can agree by coincidence, but
+ * dozens of parts rarely do.
+ */
 import type { Series } from "./checks.ts";
 import { criticalValue } from "./critical-value.ts";
 import type { Interval } from "./interval.ts";
 
-/** Parts so far apart are still counted as alike: further ones cost more certainty than they add. */
+/** Largest lag, in parts, whose autocovariance is included. Longer lags add more noise than information. */
 const ALIKE = 2;
 
 /**
- * Variance of a replication's mean by the spread of its parts and by how alike neighbours are (the sum of autocovariances:
- * S. Asmussen & P. W. Glynn, Stochastic Simulation, 2007, §IV.1). Too small where parts further apart are alike as well.
+ * Estimates the variance of one run's mean from the autocovariances of its parts (S. Asmussen and P. W.
+ * Glynn, Stochastic Simulation, 2007, §IV.1). The estimate is too small if correlation extends beyond
+ * `MAX_LAG`.
  *
- * @param replications equal parts of each, in order, as many of each
+ * @param replications for each run, the means of its equal consecutive parts. All runs have the same number
+ *   of parts.
  */
 function varianceByParts(replications: readonly Series[]): number {
   const parts = replications[0].length;
@@ -28,10 +33,10 @@ function varianceByParts(replications: readonly Series[]): number {
 }
 
 /**
- * An interval of a mean over replications, or the wider one that their parts give: a rule that stops where an interval is narrow
- * finds the few replications that agree by chance.
+ * Widens a confidence interval over runs if the variation between their parts implies a wider one. Without
+ * this, sequential stopping would tend to stop when a few runs happen to agree.
  *
- * @param replications equal parts of each replication, in order
+ * @param replications for each run, the means of its equal consecutive parts
  */
 export function widenedByParts(interval: Interval, replications: readonly Series[], level: number): Interval {
   const { mean, n } = interval;

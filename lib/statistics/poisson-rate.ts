@@ -1,9 +1,9 @@
-/** Rates of rare events: intervals that hold for few events, and for none. */
+/** Exact confidence intervals for the rate of rare events, including zero events. */
 import { incompleteGammaP } from "../core/special.ts";
 import { checkFinite, checkInteger, checkLevel } from "./checks.ts";
 import { DEFAULT_LEVEL, type Interval } from "./interval.ts";
 
-/** Quantile of a gamma law of scale 1, bisected to the last digit. */
+/** Returns a quantile of the gamma distribution with scale 1, by bisection to machine precision. */
 export function gammaQuantile(shape: number, probability: number): number {
   let [low, high] = [0, 2 * shape + 20];
   while (incompleteGammaP(shape, high) < probability) high *= 2;
@@ -16,12 +16,13 @@ export function gammaQuantile(shape: number, probability: number): number {
 }
 
 /**
- * Events per unit of time from their number, by the exact interval of a Poisson law (Garwood, Biometrika 28, 1936).
+ * Computes the exact confidence interval for a Poisson rate from an event count (Garwood, Biometrika 28,
+ * 1936).
  *
- * No event within a time is an answer too: the rate is then at most 3.69 in that time.
+ * Zero events still give a bound: at 95% confidence, the rate is at most 3.69/`time`.
  *
- * @param time observed altogether, > 0; the rate is per its unit
- * @throws DomainError for a count that is no integer >= 0, a time that is not finite, a level outside (0, 1)
+ * @param time total observation time, > 0. The rate is per unit of this time.
+ * @throws DomainError if `events` is not an integer >= 0, `time` is not finite, or the level is not in (0, 1)
  * @example
  * poissonRateInterval(0, 1).high.toFixed(2); // => "3.69"
  * poissonRateInterval(10, 2).mean; // => 5

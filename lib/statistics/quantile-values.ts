@@ -1,21 +1,24 @@
 /**
- * A quantile as a mean: one number a replication, so that quantiles can be compared pair by pair as means are.
+ * Linearizes a quantile into one value per run, so that quantiles can be compared with paired tests, like
+ * means.
  *
- * The quantile of all observations together moves with each replication's share of larger ones: by that share over the density
- * at the quantile (S. Asmussen & P. W. Glynn, Stochastic Simulation, 2007, §III.4). The replications' own quantiles would not do:
- * in a short run beside the memory of a queue they are biased.
+ * To first order, each run shifts the pooled quantile by its excess fraction of larger observations, divided
+ * by the density at the quantile (S. Asmussen and P. W. Glynn, Stochastic Simulation, 2007, §III.4). Per-run
+ * quantiles are not used, because they are biased if a run is short compared with the queue's correlation
+ * time.
  */
 import { BucketCounts } from "./bucket-counts.ts";
 import { checkEnough } from "./checks.ts";
 
-/** Of the smaller side of the quantile: the part over which the density is taken. */
+/** Half-width of the window for the density estimate, as a fraction of min(p, 1 - p). */
 const WINDOW = 0.25;
 
 /**
- * Numbers whose mean is the p-quantile of all observations, and whose spread is that of the replications.
+ * Returns one value per run. Their mean is the pooled p-quantile, and their spread reflects the variation
+ * between runs.
  *
- * @param replications one histogram each, of about equal counts, at least 2
- * @param p strictly between 0 and 1
+ * @param replications one histogram per run, with roughly equal counts. At least 2 are required.
+ * @param p quantile level, strictly between 0 and 1
  */
 export function quantileValues(replications: readonly BucketCounts[], p: number): number[] {
   checkEnough("quantileValues", replications.length, 2, "replications");

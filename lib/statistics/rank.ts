@@ -1,12 +1,11 @@
-/** One rule for "which order statistic is the p-quantile", shared by sorted samples and histograms. */
+/** The rank of a quantile, shared by sorted samples and histograms so that they agree. */
 
 /**
- * The rank k, from 1 to n, of the p-quantile of n values as the inverse of the empirical distribution
- * function: the smallest k with k/n >= p (Hyndman & Fan, The American Statistician 50(4), 1996, definition
- * 1); p = 0 gives 1.
+ * Returns the 1-based rank of the p-quantile among n values: the smallest k with k/n >= p, or 1 for p = 0
+ * (Hyndman and Fan, The American Statistician 50(4), 1996, definition 1).
  *
- * A product within two roundings of an integer is that integer: 0.07 · 100 is 7.000000000000001 in doubles,
- * and the 7 % quantile of 100 values is the 7th.
+ * If p·n is within rounding error of an integer, that integer is used. For example, 0.07 · 100 is
+ * 7.000000000000001 in floating point, but the 7% quantile of 100 values is the 7th.
  */
 export function quantileRank(p: number, n: number): number {
   const exact = p * n;

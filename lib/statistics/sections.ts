@@ -1,7 +1,8 @@
 /**
- * Several quantiles of the same replications by sectioning: what `sectionedQuantile` does, with everything merged once.
+ * The implementation of `sectionedQuantile`. It computes several quantiles while merging the histograms only
+ * once.
  *
- * Source: S. Asmussen & P. W. Glynn, Stochastic Simulation, 2007, §III.4 and §III.5.
+ * Source: S. Asmussen and P. W. Glynn, Stochastic Simulation, 2007, §III.4 and §III.5.
  */
 import { DomainError, show } from "../core/errors.ts";
 import { BucketCounts } from "./bucket-counts.ts";
@@ -10,15 +11,13 @@ import { criticalValue } from "./critical-value.ts";
 import type { Interval } from "./interval.ts";
 import { Moments } from "./moments.ts";
 
-/**
- * Observations that must lie beyond the quantile on each side in every section: the usual n·min(p, 1-p) >= 5.
- */
+/** Minimum expected number of observations on each side of the quantile in every run: n·min(p, 1-p) >= 5. */
 const LEAST_BEYOND = 5;
 
-/** So little below a value that no other value of a histogram lies between. */
+/** Factor that moves a value down by a few ulps, which turns the test "> x" into ">= x". */
 const JUST_BELOW = 1 - 2 ** -50;
 
-/** Variance, from replication to replication, of the share of values that are at least `edge`. */
+/** Returns the variance between runs of the fraction of values that are at least `edge`. */
 function shareVariance(replications: readonly BucketCounts[], edge: number): number {
   const shares = new Moments();
   for (const part of replications) shares.add(part.fractionAbove(edge * JUST_BELOW));
@@ -37,9 +36,9 @@ function checkSections(where: string, replications: readonly BucketCounts[], p: 
 }
 
 /**
- * The quantiles of a list, in its order, each as `sectionedQuantile` gives it.
+ * Returns a confidence interval for each quantile level in `list`, in order. See `sectionedQuantile`.
  *
- * @param where first words of any error
+ * @param where prefix for error messages
  */
 export function sectionedQuantiles(
   where: string,
@@ -53,7 +52,8 @@ export function sectionedQuantiles(
   const n = replications.length;
   return list.map((p) => {
     const bucket = merged.quantileBounds(p);
-    // Many equal values may share the bucket: then what lies before them varies by itself, and so does what lies beyond.
+    // If many tied values fall in this bucket, the fractions at its two edges vary differently. Use the
+    // larger variance.
     const variance = Math.max(
       shareVariance(replications, bucket.low),
       shareVariance(replications, bucket.high),

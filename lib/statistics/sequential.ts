@@ -1,59 +1,62 @@
 /**
- * Running until a stated precision: when to stop, and how many replications to add.
+ * Sequential stopping: decides how many more runs are needed to reach a target precision.
  *
- * The decision after n replications depends on the values of replications 0 to n-1 and on nothing else: not
- * on time, on the number of workers or on which finished first. A study asks for `next` more, waits for all
- * of them, and asks again; so the same seed stops at the same n everywhere.
+ * The decision after n runs depends only on the values of runs 0 to n-1, and not on timing, the number of
+ * workers, or completion order. A study starts `next` more runs, waits for all of them, and decides again.
+ * The same seed therefore always stops at the same n.
  *
- * Looking at the data to decide when to stop costs coverage: one stops where the half-width happens to be
- * small. For a precision going to 0 the loss vanishes (Y. S. Chow & H. Robbins, On the asymptotic theory of
- * fixed-width sequential confidence intervals for the mean, Annals of Mathematical Statistics 36(2), 1965);
- * at practical precisions coverage suffers (A. M. Law & W. D. Kelton, Confidence intervals for steady-state
- * simulations II, Management Science 28(5), 1982). Measured with this rule at 5 %: normal replications cover
- * 92 to 94.5 % instead of 95 % (93.5 % and more with `minReplications: 10`); exponentially distributed ones
- * 84 to 93 %, worst at 10 to 40 replications: make replications longer rather than few and skewed. Hence a
- * least number of replications, steps of at least a quarter (few looks), and the stricter target of Law
- * (2015, §9.4.1): stopping when halfWidth/|mean| <= precision/(1 + precision) bounds the error against the
- * *true* mean, not against the estimate, by `precision`; that held in 95 to 99 % of the normal experiments.
+ * Data-dependent stopping reduces coverage, because it tends to stop when the half-width happens to be small.
+ * The loss vanishes as the precision goes to 0 (Y. S. Chow and H. Robbins, On the asymptotic theory of
+ * fixed-width sequential confidence intervals for the mean, Annals of Mathematical Statistics 36(2), 1965),
+ * but matters in practice (A. M. Law and W. D. Kelton, Confidence intervals for steady-state simulations II,
+ * Management Science 28(5), 1982). At 5% precision, this rule's measured coverage for a nominal 95% is:
+ *
+ * - 92 to 94.5% for normally distributed run values, and at least 93.5% with `minReplications: 10`.
+ * - 84 to 93% for exponentially distributed run values, worst at 10 to 40 runs. Longer runs reduce this skew.
+ *
+ * Three measures limit the loss. There is a minimum number of runs. The total grows by at least a quarter
+ * between checks. The rule also uses the stricter target halfWidth/|mean| <= precision/(1 + precision), which
+ * bounds the error relative to the true mean rather than the estimate (Law 2015, §9.4.1). That bound held in
+ * 95 to 99% of experiments with normal values.
  */
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { studentQuantile } from "../core/special.ts";
 import { checkEnough, checkInteger, checkLevel, type Series } from "./checks.ts";
 import { DEFAULT_LEVEL, type Interval, replicationInterval } from "./interval.ts";
 
-/** What must be reached, and what may be spent on it. */
+/** The precision to reach, and limits on the number of runs. */
 export interface PrecisionTarget {
-  /** Largest error relative to the true value, between 0 and 1: 0.05 is ±5 %. */
+  /** Maximum error relative to the true value, between 0 and 1. For example, 0.05 means ±5%. */
   readonly precision: number;
   /**
-   * A half-width, in the measure's unit, that is small enough whatever the mean: what a measure near 0 needs,
-   * which no relative precision can be reached for. Default: none.
+   * A half-width, in the metric's unit, that is acceptable regardless of the mean. Set it for metrics near 0,
+   * which cannot reach a relative precision. Unset by default.
    */
   readonly absolute?: number;
-  /** Level of the intervals, default 0.95. */
+  /** Confidence level. Defaults to 0.95. */
   readonly level?: number;
-  /** Replications before the first look, default 5, at least 5. */
+  /** Number of runs before the first check. Defaults to the minimum of 5. */
   readonly minReplications?: number;
-  /** Replications after which it stops in any case, at least `minReplications`. */
+  /** Maximum number of runs. Must be at least `minReplications`. */
   readonly maxReplications: number;
 }
 
-/** What to do after the replications so far. */
+/** Whether to stop after the runs so far, and why. */
 export interface PrecisionDecision {
   readonly done: boolean;
-  /** How many more replications to run before asking again; 0 when done. */
+  /** Number of runs to add before the next check, or 0 if done. */
   readonly next: number;
   readonly reason: "precision reached" | "limit" | "more replications";
 }
 
-/** A stopping rule; see `precisionPlan`. */
+/** A sequential stopping rule, created by `precisionPlan`. */
 export interface PrecisionPlan {
   /** The target with its defaults filled in. */
   readonly target: Required<Omit<PrecisionTarget, "absolute">> & Pick<PrecisionTarget, "absolute">;
-  /** Decides from one value a replication, in the order of the replications' numbers. */
+  /** Decides whether to stop, given one value per run, in run order. */
   decide(values: Series): PrecisionDecision;
   /**
-   * Decides for several measures at once, each an interval over the same replications at the plan's level.
+   * Decides for several metrics at once. All intervals must come from the same runs and use the plan's level.
    */
   decideAll(intervals: readonly Interval[]): PrecisionDecision;
 }
@@ -84,8 +87,8 @@ function readTarget(given: PrecisionTarget): PrecisionPlan["target"] {
 }
 
 /**
- * The allowed half-width of one interval. At mean 0 a relative precision allows nothing, not even a
- * half-width of 0: five replications in which nothing was seen do not say that nothing happens.
+ * Returns the largest acceptable half-width of an interval. A mean of 0 never meets a relative precision,
+ * even with a half-width of 0, because five runs without an event do not show that the event never happens.
  */
 function allowed(target: PrecisionPlan["target"], interval: Interval): number {
   const strict = target.precision / (1 + target.precision);
@@ -93,12 +96,15 @@ function allowed(target: PrecisionPlan["target"], interval: Interval): number {
   return Math.max(relative, target.absolute ?? Number.NEGATIVE_INFINITY);
 }
 
-/** The next number of replications worth a look: a quarter more. */
+/** Returns the number of runs at the next checkpoint, which is a quarter more than n. */
 function step(n: number): number {
   return n + Math.ceil(n / 4);
 }
 
-/** The total to run to: the first step at which today's variance would do, at most twice what there is. */
+/**
+ * Returns the next total number of runs: the first checkpoint that suffices at the current variance, up to
+ * 2n.
+ */
 function nextTotal(target: PrecisionPlan["target"], n: number, intervals: readonly Interval[]): number {
   const critical = (df: number) => studentQuantile((1 + target.level) / 2, df);
   const now = critical(n - 1);
@@ -107,7 +113,7 @@ function nextTotal(target: PrecisionPlan["target"], n: number, intervals: readon
       const shrunk = (interval.halfWidth * Math.sqrt(n / total) * critical(total - 1)) / now;
       return shrunk <= allowed(target, interval);
     });
-  // Steps count from minReplications, so that the looks are the same ones however the run got here.
+  // Count checkpoints from minReplications, so that they do not depend on earlier decisions.
   let total = target.minReplications;
   while (total <= n) total = step(total);
   while (step(total) <= 2 * n && !enough(total)) total = step(total);
@@ -115,13 +121,13 @@ function nextTotal(target: PrecisionPlan["target"], n: number, intervals: readon
 }
 
 /**
- * A deterministic rule for running replications until every interval is within the stated precision.
+ * Creates a deterministic rule for adding runs until every confidence interval meets a target precision.
  *
- * Ask `decide` (one measure) or `decideAll` (several); run `next` more replications; repeat until `done`. The
- * looks are at `minReplications` and then at steps a quarter apart, skipping those that today's variance
- * estimate says are too few, at most doubling.
+ * Call `decide` for one metric or `decideAll` for several, perform `next` more runs, and repeat until `done`.
+ * The first check is at `minReplications`, and later checkpoints are 25% apart. The rule skips checkpoints
+ * that the current variance estimate shows to be too early, but never more than doubles the number of runs.
  *
- * @throws DomainError or UsageError for a target that is not as `PrecisionTarget` says
+ * @throws DomainError or UsageError if the target is invalid
  * @example
  * precisionPlan({ precision: 0.05, maxReplications: 100 }).decide([]); // => { done: false, next: 5, reason: "more replications" }
  * precisionPlan({ precision: 0.05, maxReplications: 100 }).decide([9.9, 10, 10.1, 10, 10]); // => { done: true, next: 0, reason: "precision reached" }

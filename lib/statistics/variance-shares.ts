@@ -1,44 +1,48 @@
 /**
- * Which input an output owes its variance to: Sobol' indices, each with an interval.
+ * Sobol' sensitivity indices with confidence intervals. They attribute an output's variance to its inputs.
  *
- * The first-order index of an input is the share of the variance that would go if the input were known exactly. The total index
- * also counts what the input does together with others: the share that would be left if all others were known.
+ * An input's first-order index is the fraction of variance that would disappear if the input were known
+ * exactly. Its total index also includes interactions. It is the fraction that would remain if all other
+ * inputs were known.
  *
- * Estimators: A. Saltelli et al., "Variance based sensitivity analysis of model output", Computer Physics Communications 181,
- * 2010, table 2, (b) for the first order and (f), Jansen's, for the total. Each multiplies two numbers. Where the output has noise,
- * as a simulation has, the two come from different replications: the noise of one is independent of the other's, so that on
- * average it adds nothing, and is not taken for interaction.
+ * The estimators are from A. Saltelli et al., "Variance based sensitivity analysis of model output", Computer
+ * Physics Communications 181, 2010, table 2: (b) for the first order and Jansen's (f) for the total. Each is
+ * a mean of products of two outputs. For a noisy output, such as a simulation's, the two factors come from
+ * different runs. The noise then averages out rather than being mistaken for an interaction.
  */
 import { DomainError } from "../core/errors.ts";
 import type { RandomStream } from "../core/random.ts";
 import { checkEnough, type Series } from "./checks.ts";
 import { DEFAULT_LEVEL, type Interval, replicationInterval } from "./interval.ts";
 
-/** Two independent points of the inputs, each input from 0 to 1. */
+/** Two independent points in the input space, with each coordinate in [0, 1]. */
 export interface PointPair {
   readonly a: readonly number[];
   readonly b: readonly number[];
 }
 
-/** The output at the points of a pair; one number a replication, or a single one where there is no noise. */
+/**
+ * The outputs for a pair of points. Each series has one value per run, or a single value if there is no
+ * noise.
+ */
 export interface PairOutputs {
   readonly a: Series;
   readonly b: Series;
-  /** By input: at `a` with that input taken from `b`. */
+  /** For each input, the output at `a` with that input's value taken from `b`. */
   readonly mixed: readonly Series[];
 }
 
-/** What an input contributes. */
+/** The first-order and total Sobol' indices of one input. */
 export interface VarianceShare {
   readonly firstOrder: Interval;
   readonly total: Interval;
 }
 
-/** Independent parts of a sample, from whose spread the intervals are made. */
+/** Number of independently shifted copies of the lattice. Their variation gives the confidence intervals. */
 const PARTS = 8;
 /**
- * Points of a part, and the generator of their lattice: of all generators those that gave the narrowest intervals for sums,
- * products, queues and Ishigami's function of 2 to 6 inputs.
+ * The lattices, as [number of points, generator]. Each generator gave the narrowest intervals in trials with
+ * sums, products, queues, and the Ishigami function, for 2 to 6 inputs.
  */
 const LATTICES = [
   [31, 11],
@@ -46,18 +50,20 @@ const LATTICES = [
   [509, 242],
 ] as const;
 
-/** From one sample to the next there are four times as many pairs. */
+/** Number of available sample sizes. Each has about four times as many pairs as the previous one. */
 export const SAMPLE_SIZES = LATTICES.length;
-/** More inputs than this would need lattices of more points. */
+/** Maximum number of inputs. More would need larger lattices. */
 export const MOST_INPUTS = 10;
 
 /**
- * Pairs of points that fill the space of the inputs evenly: lattices of rank 1, each shifted at random (R. Cranley & T. N. L.
- * Patterson, SIAM Journal on Numerical Analysis 13, 1976) and folded, which suits functions that are not periodic (F. J. Hickernell,
- * Monte Carlo and Quasi-Monte Carlo Methods 2000, 2002).
+ * Generates pairs of points that cover the input space evenly.
  *
- * @param size from 0, the smallest sample, to `SAMPLE_SIZES - 1`
- * @returns independent parts
+ * The points form rank-1 lattices with random shifts (R. Cranley and T. N. L. Patterson, SIAM Journal on
+ * Numerical Analysis 13, 1976). They are folded with the tent transform, which suits nonperiodic functions
+ * (F. J. Hickernell, Monte Carlo and Quasi-Monte Carlo Methods 2000, 2002).
+ *
+ * @param size index of the sample size, from 0 (smallest) to `SAMPLE_SIZES - 1`
+ * @returns one list of pairs for each independent shift
  */
 export function samplePairs(inputs: number, size: number, random: RandomStream): PointPair[][] {
   if (!(Number.isInteger(inputs) && inputs >= 1 && inputs <= MOST_INPUTS))
@@ -77,7 +83,10 @@ export function samplePairs(inputs: number, size: number, random: RandomStream):
   });
 }
 
-/** The mean product of two numbers that each replication has: of different replications where there are several. */
+/**
+ * Estimates E[x]·E[y]. With several runs, it multiplies only values from different runs, so their noise is
+ * independent.
+ */
 function product(x: Series, y: Series): number {
   const n = x.length;
   if (n === 1) return x[0] * y[0];
@@ -95,10 +104,10 @@ const meanOf = (values: Series): number =>
   Array.from(values).reduce((sum, value) => sum + value, 0) / values.length;
 
 /**
- * The Sobol' indices of every input.
+ * Estimates the Sobol' indices of every input.
  *
- * @param parts the outputs at the pairs of `samplePairs`
- * @returns one an input, in their order; null where the output does not vary
+ * @param parts the outputs at the pairs from `samplePairs`
+ * @returns one entry per input, in order, or null if the output is constant
  */
 export function varianceShares(
   parts: readonly (readonly PairOutputs[])[],
@@ -115,7 +124,10 @@ export function varianceShares(
   );
   const variance = meanOf(variances);
   if (!(variance > 0)) return null;
-  /** A share and its interval: a ratio of two means, by its linear approximation. */
+  /**
+   * Returns an index and its confidence interval. The index is a ratio of means, so this uses the delta
+   * method.
+   */
   const share = (of: (pair: PairOutputs) => number): Interval => {
     const each = parts.map((part) => over(part, of));
     const ratio = meanOf(each) / variance;

@@ -1,26 +1,27 @@
 /**
- * The three-valued verdict: does a simulated interval agree with a prediction, within a tolerance stated
- * beforehand?
+ * Decides whether a simulated confidence interval agrees with a prediction, within a tolerance chosen in
+ * advance.
  *
- * "Not significantly different" is not agreement: a short run differs from nothing. Asking that the whole
- * interval lie inside the tolerance is an equivalence test (two one-sided tests: D. J. Schuirmann, J.
- * Pharmacokinetics and Biopharmaceutics 15(6), 1987), and what is neither inside nor outside is said to be
- * undecided.
+ * The absence of a significant difference does not show agreement, since a short run is consistent with
+ * almost anything. Agreement therefore requires the whole interval to lie within the tolerance. This is an
+ * equivalence test (two one-sided tests; D. J. Schuirmann, J. Pharmacokinetics and Biopharmaceutics 15(6),
+ * 1987). An interval that straddles the tolerance boundary is undecided.
  */
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
 import { checkFinite } from "./checks.ts";
 
-/** Inside the tolerance, outside it, or run longer. */
+/** Whether a confidence interval lies inside the tolerance, lies outside it, or is too wide to decide. */
 export type Verdict = "agrees" | "differs" | "undecided";
 
 /**
- * What difference does not matter: a fraction of the prediction (0.05: 5 %), or `{ relative, absolute }`
- * where the wider of the two bands counts; `absolute` is in the values' unit and is what a prediction of 0
- * needs.
+ * The largest difference from a prediction that still counts as agreement.
+ *
+ * A number is a fraction of the prediction, so 0.05 means 5%. With `{ relative, absolute }`, the wider band
+ * applies. `absolute` is in the prediction's unit, and is needed if the prediction is 0.
  */
 export type Tolerance = number | { readonly relative?: number; readonly absolute?: number };
 
-/** Half the width of the band of agreement about a prediction, in the values' unit. */
+/** Returns the half-width of the tolerance band around a prediction, in the prediction's unit. */
 function reach(prediction: number, tolerance: Tolerance): number {
   const where = "verdict";
   if (typeof tolerance !== "number" && (typeof tolerance !== "object" || tolerance === null))
@@ -43,15 +44,16 @@ function reach(prediction: number, tolerance: Tolerance): number {
 }
 
 /**
- * `agrees` when the whole interval lies inside prediction ± tolerance (ends included), `differs` when the
- * whole interval lies outside, else `undecided`: run longer.
+ * Compares a confidence interval with a prediction, within a tolerance.
  *
- * A prediction of 0 has a relative band of width 0: state an absolute tolerance too, or only the exact 0
- * agrees.
+ * Returns `agrees` if the whole interval lies within prediction ± tolerance (inclusive), and `differs` if it
+ * lies entirely outside. Otherwise, it returns `undecided`, which means that more data is needed.
  *
- * @param interval ends of the simulated interval, low <= high, in the prediction's unit
- * @throws DomainError for a tolerance that is not stated, negative or not finite; numbers not finite; low >
- * high
+ * For a prediction of 0, a relative tolerance has zero width. Give an absolute tolerance too, or only an
+ * exact 0 agrees.
+ *
+ * @param interval bounds of the simulated interval, in the prediction's unit
+ * @throws DomainError if the tolerance is missing or negative, a number is not finite, or low > high
  * @example
  * verdict({ low: 0.98, high: 1.03 }, 1, 0.05); // => "agrees"
  * verdict({ low: 1.06, high: 1.09 }, 1, 0.05); // => "differs"
@@ -75,11 +77,13 @@ export function verdict(
 }
 
 /**
- * (simulated - prediction)/|prediction|: signed, relative to the prediction as the verdict's tolerance is, so
- * that |relativeError| <= tolerance says that the estimate itself lies in the band.
+ * Returns the signed relative error, (simulated - prediction)/|prediction|.
  *
- * @returns 0 when both are 0; Infinity with the sign of `simulated` when only the prediction is 0
- * @throws DomainError when a number is not finite
+ * It uses the same reference as the tolerance in `verdict`, so |relativeError| <= tolerance means that the
+ * point estimate is within the band.
+ *
+ * @returns 0 if both are 0, or Infinity with the sign of `simulated` if only the prediction is 0
+ * @throws DomainError if a number is not finite
  * @example
  * relativeError(1.1, 1); // => 0.1
  * relativeError(0, 0); // => 0

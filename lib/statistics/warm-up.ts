@@ -1,43 +1,48 @@
 /**
- * Cutting the warm-up: the observations made before the system has forgotten that it started empty.
+ * Removes the warm-up from a run: the initial observations that are biased by starting with an empty system.
  *
- * The rule is stated before the run, and is one of two: a fixed count, or MSER-5 (K. P. White, An effective
+ * The rule is chosen before the run. It is either a fixed count or MSER-5 (K. P. White, An effective
  * truncation heuristic for bias reduction in simulation output, Simulation 69(6), 1997; K. P. White, M. J.
- * Cobb & S. C. Spratt, A comparison of five steady-state truncation heuristics for simulation, Winter
+ * Cobb, and S. C. Spratt, A comparison of five steady-state truncation heuristics for simulation, Winter
  * Simulation Conference 2000).
  */
 import { DomainError, refuseUnknown, show, unknownName } from "../core/errors.ts";
 import { checkEnough, checkInteger, checkSeries, type Series } from "./checks.ts";
 
-/** How the warm-up is cut: so many observations, or as many as MSER-5 says. */
+/** A rule for removing the warm-up: a fixed number of observations, or the number that MSER-5 selects. */
 export type WarmUpRule = { readonly rule: "fixed"; readonly count: number } | { readonly rule: "mser-5" };
 
-/** What the MSER statistic says about a series. */
+/** The truncation point that MSER selects for a series. */
 export interface MserResult {
-  /** Observations to drop from the front: a multiple of the batch size, at most half of the series. */
+  /**
+   * Number of initial observations to drop. It is a multiple of the batch size and at most half of the
+   * series.
+   */
   readonly count: number;
-  /** The least value of the statistic over the first half, in the square of the values' unit. */
+  /** Minimum of the MSER statistic over the first half, in the square of the values' unit. */
   readonly statistic: number;
   /**
-   * True when the statistic falls further beyond the middle: the transient has not ended, no truncation can
-   * be trusted, and the run must be longer.
+   * True if the statistic has a lower minimum in the second half. The transient has then not ended, and the
+   * run must be longer.
    */
   readonly tooShort: boolean;
 }
 
-/** Last truncations left out of the search: over so few batches the statistic is small by chance. */
+/** Minimum number of batches left after truncation. With fewer, the statistic can be small by coincidence. */
 const LAST = 5;
 
 /**
- * MSER on batches of `batchSize` (5: MSER-5): the truncation d that makes the squared standard error of what
- * remains, sum of (y - mean)² over the k - d batch means that remain / (k - d)², least.
+ * Finds the warm-up length with the marginal standard error rule (MSER), on batches of `batchSize`
+ * observations.
  *
- * The search runs over d up to k - 5 (the last few are known to mislead: K. Hoad, S. Robinson & R. Davies,
- * Automating warm-up length estimation, J. Oper. Res. Soc. 61, 2010); a minimum beyond k/2 is reported as
- * `tooShort`. Ties go to the smallest d; an incomplete last batch is left out. For several replications,
- * apply it to their average, observation by observation.
+ * For k batch means y, it picks the truncation d that minimizes Σ (y - mean)²/(k - d)² over the remaining
+ * batches. The search stops at d = k - 5, because the last few values are unreliable (K. Hoad, S. Robinson,
+ * and R. Davies, Automating warm-up length estimation, J. Oper. Res. Soc. 61, 2010). A minimum beyond k/2 is
+ * reported as `tooShort`. Ties go to the smallest d, and an incomplete last batch is ignored. For several
+ * runs, pass their observation-by-observation average.
  *
- * @throws DomainError for fewer than 10 batches, values not finite, batchSize not an integer >= 1
+ * @throws DomainError if there are fewer than 10 batches, a value is not finite, or `batchSize` is not an
+ *   integer >= 1
  */
 export function mser(series: Series, batchSize: number): MserResult {
   const where = batchSize === 5 ? "mser5" : "mser";
@@ -50,7 +55,7 @@ export function mser(series: Series, batchSize: number): MserResult {
   let late = Number.POSITIVE_INFINITY;
   let mean = 0;
   let m2 = 0;
-  // Backwards, so that one pass of Welford's recurrence serves every truncation.
+  // Iterate backward, so that one pass of Welford's algorithm covers every truncation point.
   for (let d = k - 1; d >= 0; d--) {
     let sum = 0;
     for (let i = d * batchSize; i < (d + 1) * batchSize; i++) sum += series[i];
@@ -68,10 +73,11 @@ export function mser(series: Series, batchSize: number): MserResult {
 }
 
 /**
- * MSER-5: how many observations to drop from the beginning of a run, and whether the run was long enough to decide that.
+ * Finds the number of warm-up observations to drop with MSER-5, and reports whether the run is too short to
+ * decide.
  *
- * @param series observations in order, at least 50, one unit
- * @throws DomainError for fewer than 50 observations or values not finite
+ * @param series observations in time order
+ * @throws DomainError if there are fewer than 50 observations or a value is not finite
  * @example
  * mser5(Array.from({ length: 200 }, (_, i) => (i < 20 ? 100 : i % 2))).count; // => 20
  */
@@ -80,9 +86,9 @@ export function mser5(series: Series): MserResult {
 }
 
 /**
- * The rule "drop the first `count` observations".
+ * Creates a warm-up rule that drops the first `count` observations.
  *
- * @throws DomainError when count is not an integer >= 0
+ * @throws DomainError if `count` is not an integer >= 0
  * @example
  * fixedWarmUp(500); // => { rule: "fixed", count: 500 }
  */
@@ -92,9 +98,9 @@ export function fixedWarmUp(count: number): WarmUpRule {
 }
 
 /**
- * Checks a rule that a user wrote and returns it.
+ * Validates a user-supplied warm-up rule and returns it.
  *
- * @throws UsageError for an unknown rule or key, DomainError for a bad count
+ * @throws UsageError if the rule or a key is unknown, and DomainError if the count is invalid
  * @example
  * readWarmUpRule("study", { rule: "mser-5" }); // => { rule: "mser-5" }
  */
@@ -115,21 +121,21 @@ export function readWarmUpRule(where: string, given: unknown): WarmUpRule {
   return { rule, count: count as number };
 }
 
-/** A series with its warm-up cut. */
+/** A series with its warm-up removed. */
 export interface WarmedUp {
-  /** What is left: a view of a Float64Array given, a copy of anything else. */
+  /** The remaining observations. This is a view if the input was a Float64Array, and a copy otherwise. */
   readonly kept: Float64Array;
-  /** How many observations were dropped. */
+  /** Number of observations dropped. */
   readonly dropped: number;
-  /** True when MSER-5 says that the run has not settled; always false for a fixed count. */
+  /** True if MSER-5 found that the run has not reached steady state. Always false for a fixed count. */
   readonly tooShort: boolean;
 }
 
 /**
- * Cuts the warm-up off a series by a stated rule.
+ * Removes the warm-up from a series according to a rule.
  *
- * @throws DomainError when the warm-up is as long as the series or longer, or MSER-5 has fewer than 50
- * observations
+ * @throws DomainError if a fixed warm-up would remove the whole series, or if MSER-5 gets fewer than 50
+ *   observations
  * @example
  * Array.from(applyWarmUp([9, 9, 1, 2, 3], fixedWarmUp(2)).kept); // => [1, 2, 3]
  */

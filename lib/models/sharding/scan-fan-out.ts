@@ -1,14 +1,19 @@
 /**
- * Scans over sharded keys: how many pieces of the map a scan meets where ranges are owned, and where hashes are.
+ * The number of shards that a scan touches under range partitioning and under hash partitioning.
  *
- * Source: DeWitt and Gray, "Parallel database systems", Communications of the ACM 35(6), 1992, p. 91 (range partitioning
- * clusters what is read together, hashing spreads it); workload E of YCSB (Cooper et al., SoCC 2010, §4: a first key, and
- * up to so many from it on, each length alike). A boundary between ranges is crossed by the scans that begin before it and
- * reach it; among m slots the j-th key of a scan meets one that none before it did with chance (1 − 1/m)^(j−1).
+ * A scan crosses a range boundary if it starts before the boundary and reaches it. With m hash slots, the
+ * j-th key of a scan lands in a new slot with probability (1 − 1/m)^(j−1).
+ *
+ * Source: DeWitt and Gray, "Parallel database systems", Communications of the ACM 35(6), 1992, p. 91. Scans
+ * follow YCSB workload E, with a random start key and a uniformly distributed length (Cooper et al., SoCC
+ * 2010, §4).
  */
 import { defineModel } from "../../formula/model.ts";
 
-/** Σ P(length >= j) q^(j−1), q = 1 − 1/slots, over lengths 1 … longest that the last key cuts: mean number of slots met. */
+/**
+ * Returns the mean number of hash slots that a scan touches: Σ P(length ≥ j)·(1 − 1/slots)^(j−1). Scans are
+ * cut short at the last key.
+ */
 function slotsMet(keys: number, longest: number, slots: number): number {
   const other = 1 - 1 / slots;
   let power = 1;
@@ -21,7 +26,8 @@ function slotsMet(keys: number, longest: number, slots: number): number {
 }
 
 /**
- * Mean length of a scan and the pieces it meets, its first key any of all keys alike.
+ * Predicts the mean number of shards that a scan touches under range partitioning and under hash
+ * partitioning.
  *
  * @example
  * models.scanFanOut({ keys: 4, longest: 2, ranges: 2, slots: 2 }).rangeParts; // => 1.125

@@ -1,20 +1,31 @@
 /**
- * Small cache, big effect: a front cache of O(n log n) entries bounds the imbalance of n nodes under any popularity.
+ * A front cache of O(n log n) entries bounds the load imbalance of n nodes under any key popularity.
  *
- * Source: Fan, Lim, Andersen and Kaminsky, "Small cache, big effect: provable load balancing for randomly partitioned
- * cluster services", SoCC 2011, §3: with c entries the worst load asks x > c keys evenly, of which y = x − c reach the nodes.
- * The fullest of n bins holds about y/n + √(2(y/n) ln n) of them (Raab and Steger 1998, theorem 1), so its load over R/n is
- * (y + √(2yn ln n))/(y + c). The largest value over y, worked out here, is 1 + a/(2z) with a² = 2n ln n and
- * z = √y = (c + √(c² + a²c))/a: with c = κ n ln n it depends on κ alone, 1.366 for κ = 1. That is of many keys that miss. Caches much
- * smaller than n ln n have their worst load at a few, where one key at one node is n/(c + 1) times the mean.
+ * Against a cache of c entries, the worst workload requests x > c keys uniformly, and y = x − c of them miss.
+ * The busiest node holds about y/n + √(2(y/n) ln n) of those (Raab and Steger 1998, theorem 1). Relative to
+ * an even split of the total load, it carries (y + √(2yn ln n))/(y + c).
+ *
+ * The maximum over y, derived for Protolab, is 1 + a/(2z), where a² = 2n ln n and z = √y = (c + √(c² +
+ * a²c))/a. For c = κ n ln n, it depends only on κ, and is 1.366 for κ = 1. This applies when many keys miss.
+ * For caches much smaller than n ln n, the worst case has few missing keys. A single one puts n/(c + 1) times
+ * the even load on one node.
+ *
+ * Source: Fan, Lim, Andersen, and Kaminsky, "Small cache, big effect: provable load balancing for randomly
+ * partitioned cluster services", SoCC 2011, §3.
  */
 import { incompleteGammaP } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
-/** Keys that miss, over nodes, up to which the bound on the fullest node is not relied on. */
+/**
+ * Up to this many uncached keys per node, the imbalance is computed directly, because the asymptotic bound is
+ * unreliable.
+ */
 const FEW = 4;
 
-/** Load of the fullest node over the mean, while c keys hit and y, thrown into nodes, miss: one of them is at some node for certain. */
+/**
+ * Returns the busiest node's load relative to an even split, when `entries` keys are cached and `missing`
+ * keys are placed at random. The busiest node has at least one key.
+ */
 function imbalance(nodes: number, entries: number, missing: number): number {
   let fullest = 1;
   for (let keys = 2; ; keys++) {
@@ -24,7 +35,7 @@ function imbalance(nodes: number, entries: number, missing: number): number {
   }
 }
 
-/** The few missing keys that are worst. */
+/** Returns the number of uncached keys, up to a few per node, that maximizes the imbalance. */
 function worstFew(nodes: number, entries: number): number {
   let [worst, most] = [1, 0];
   for (let missing = 1; missing <= FEW * nodes; missing = Math.ceil(1.2 * missing)) {
@@ -35,7 +46,7 @@ function worstFew(nodes: number, entries: number): number {
 }
 
 /**
- * The worst imbalance behind a front cache, over all popularities.
+ * Computes the worst-case load imbalance behind a front cache, over all key popularity distributions.
  *
  * @example
  * models.smallCache({ nodes: 100, entries: 461 }).worstImbalance > 1.36; // => true

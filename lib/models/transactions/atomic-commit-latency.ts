@@ -1,8 +1,9 @@
 /**
- * Latency of atomic commit by its flow, under open load at any participant.
+ * Latency of atomic commit protocols under open-loop load, derived from their message flows. Every
+ * participant must vote yes, so the slowest one determines the latency.
  *
- * Sources: Mohan, Lindsay and Obermarck, TODS 11(4), 1986, §2 to 4; Skeen, SIGMOD 1981; Gray and Lamport, TODS 31(1), 2006, §3 to
- * 5. All participants must vote yes, so the slowest of them decides how long it takes.
+ * Sources: Mohan, Lindsay, and Obermarck, TODS 11(4), 1986, §2 to 4; Skeen, SIGMOD 1981; Gray and Lamport,
+ * TODS 31(1), 2006, §3 to 5.
  */
 import type { SystemSpec } from "../../core/system.ts";
 import { readFlowInputs } from "../flow/flow-inputs.ts";
@@ -17,7 +18,10 @@ import {
 } from "../flow/message-flow.ts";
 import { COMMIT_VARIANTS, type CommitVariant } from "./commit-costs.ts";
 
-/** How a transaction commits, its participants, and what decides: the leader and F acceptors after it. */
+/**
+ * One transaction. `origin` is the node that receives the client's request. `acceptors` holds the
+ * coordinator, followed by F more acceptors in Paxos Commit.
+ */
 interface Transaction {
   readonly variant: CommitVariant;
   readonly asked: number;
@@ -27,11 +31,14 @@ interface Transaction {
 
 const FORCE: Action = { persist: HEADER };
 
-/** What a node has another one do; itself it need not ask. */
+/** Sends a message that makes `to` run `does`. If `to` is the sender, runs the actions directly. */
 const tell = (from: number, to: number, carried: Carried, does: readonly Action[]): readonly Action[] =>
   from === to ? does : [{ send: carried, to, does }];
 
-/** The same to several nodes: what it does itself comes last, as every handler sends first. */
+/**
+ * Calls `send` for each node in `to`. The sender's own actions come last, because handlers send before they
+ * do local work.
+ */
 const tellAll = (
   from: number,
   to: readonly number[],
@@ -42,7 +49,7 @@ const tellAll = (
     tell(from, one, carried, does(one)),
   );
 
-/** The outcome reaches everybody. */
+/** Broadcasts the outcome to the participants, which log and acknowledge it if the variant requires that. */
 function decided({ variant, asked, participants, acceptors: [leader] }: Transaction): Action[] {
   const isAcknowledged = variant === "two-phase" || variant === "presumed-abort";
   return tellAll(leader, participants, HEADER, (one) => [
@@ -51,7 +58,9 @@ function decided({ variant, asked, participants, acceptors: [leader] }: Transact
   ]);
 }
 
-/** One coordinator: it asks, gathers the votes, writes and tells. */
+/**
+ * Builds the flow of 2PC or 3PC. The coordinator collects the votes, logs its decision, and broadcasts it.
+ */
 function coordinated(transaction: Transaction): Flow {
   const { variant, asked, participants, acceptors } = transaction;
   const [leader] = acceptors;
@@ -59,7 +68,7 @@ function coordinated(transaction: Transaction): Flow {
   const ask = (some: readonly number[]): Action[] =>
     tellAll(leader, some, OPERATION, (one) => [FORCE, ...tell(one, leader, HEADER, [{ vote: votes }])]);
   const others = participants.filter((one) => one !== asked);
-  // A site that coordinates and is no participant only asks the others.
+  // If the coordinating site is not a participant, it has no vote of its own.
   const isApart = !participants.includes(asked);
   const does = isApart
     ? [...(variant === "presumed-commit" ? [FORCE] : []), ...ask(participants)]
@@ -82,7 +91,10 @@ function coordinated(transaction: Transaction): Flow {
   return { at: asked, does, quorums };
 }
 
-/** Acceptors, each of which gathers all votes: the leader hears of them, or every participant does. */
+/**
+ * Builds the flow of Paxos Commit. Each acceptor collects all votes and reports to the leader, or directly to
+ * the participants in the faster variant.
+ */
 function accepted(transaction: Transaction): Flow {
   const { variant, asked, participants, acceptors } = transaction;
   const [leader, ...further] = acceptors;
@@ -109,7 +121,7 @@ function accepted(transaction: Transaction): Flow {
         name: "accepted",
         at: learns,
         needed: acceptors.length,
-        // They all wait for the same slowest participant.
+        // The acceptors' delays are correlated, because all of them wait for the same slowest participant.
         inStep: true,
         does: variant === "paxos" ? decided(transaction) : [{ answer: true }],
       },
@@ -120,7 +132,7 @@ function accepted(transaction: Transaction): Flow {
 const count = { dimension: "one", integer: true, min: 0, default: 0 } as const;
 
 /**
- * Mean latency of a transaction that commits, with the parts it is made of.
+ * Predicts the mean latency of a successful atomic commit, with a breakdown by component.
  *
  * @example
  * models.atomicCommitLatency({ oneWay: [[0, "10 ms", "10 ms"], ["10 ms", 0, "10 ms"], ["10 ms", "10 ms", 0]], clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency; // => 0.04
@@ -191,7 +203,7 @@ export const atomicCommitLatency = defineFlowModel({
   }),
 });
 
-/** How a system commits, as these formulas have it. */
+/** Converts a system's commit settings to this model's inputs. */
 function commitSettings({ settings }: SystemSpec) {
   return {
     variant: settings.variant as CommitVariant,

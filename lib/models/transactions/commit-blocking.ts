@@ -1,20 +1,25 @@
 /**
- * How often a commit blocks, and for how long: the coordinator dies while participants are in doubt.
+ * How often and for how long atomic commit blocks because the coordinator crashes while participants are in
+ * doubt.
  *
- * Sources: Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems", 1987, §7.3, for the period of
- * uncertainty; Gray and Lamport, TODS 31(1), 2006, §4, for 2F + 1 coordinators of which F may be down. How often and how long too
- * many are down at once is what renewal theory says of independent nodes (Trivedi, "Probability and Statistics", 2002, §8.2).
+ * Sources: Bernstein, Hadzilacos, and Goodman, "Concurrency Control and Recovery in Database Systems", 1987,
+ * §7.3, for the uncertainty period; Gray and Lamport, TODS 31(1), 2006, §4, for 2F + 1 coordinators that
+ * tolerate F failures; Trivedi, "Probability and Statistics", 2002, §8.2, for the frequency and duration of
+ * outages with independent nodes.
  */
 import { defineModel } from "../../formula/model.ts";
 
-/** Ways to choose k of n. */
+/** Returns the binomial coefficient C(n, k). */
 function choose(n: number, k: number): number {
   let ways = 1;
   for (let i = 1; i <= k; i++) ways *= (n - k + i) / i;
   return ways;
 }
 
-/** Probability that more than F of 2F + 1 nodes are down, each by itself so with probability u. */
+/**
+ * Returns the probability that more than F of 2F + 1 nodes are down, if each is down independently with
+ * probability u.
+ */
 function tooManyDown(f: number, u: number): number {
   const n = 2 * f + 1;
   let sum = 0;
@@ -23,10 +28,10 @@ function tooManyDown(f: number, u: number): number {
 }
 
 /**
- * Chances of so many nodes down, over that of F: with up to F of them down, and with more. As sums of ratios neither is lost where the
- * other is nearly certain.
+ * Returns P(at most F nodes are down)/P(exactly F are down). Summing ratios avoids underflow and cancellation
+ * when nodes are almost always up or almost always down.
  *
- * @param odds time down over time up of one node
+ * @param odds ratio of one node's downtime to its uptime
  */
 function upToLast(f: number, odds: number): number {
   let [sum, term] = [0, 1];
@@ -37,6 +42,7 @@ function upToLast(f: number, odds: number): number {
   return sum;
 }
 const FOR_EVER = 1e250;
+/** Returns P(more than F nodes are down)/P(exactly F are down), capped to stay finite. */
 function beyondLast(f: number, odds: number): number {
   let [sum, term] = [0, 1];
   for (let more = 0; more <= f; more++) {
@@ -57,7 +63,8 @@ const ofNodes = (tex: string, meaning: string, compute: (f: number, u: number) =
 });
 
 /**
- * Blocking by a crash of the coordinator, or of so many acceptors that the others can decide nothing.
+ * Predicts how often and for how long transactions block because the coordinator, or a majority of acceptors,
+ * is down.
  *
  * @example
  * models.commitBlocking({ uncertaintyWindow: ms(10), timeToFailure: 1e5, timeToRepair: 100 }).blockedTime; // => 100

@@ -1,9 +1,10 @@
 /**
- * What a transaction costs by each way to commit: messages, their delays, and writes that are waited for.
+ * Messages, message delays, and log writes per transaction for each atomic commit protocol. The counts are
+ * built up phase by phase, so they also cover aborts, read-only participants, and any number of acceptors.
  *
- * Sources: Gray and Lamport, "Consensus on Transaction Commit", TODS 31(1), 2006, Fig. 4, for two-phase and Paxos Commit; Mohan,
- * Lindsay and Obermarck, TODS 11(4), 1986, §2 to 4, for what the presumptions save; Skeen, SIGMOD 1981, for three phases. Counted
- * phase by phase, so that it also holds for aborts, readers, and any number of acceptors.
+ * Sources: Gray and Lamport, "Consensus on Transaction Commit", TODS 31(1), 2006, Fig. 4, for 2PC and Paxos
+ * Commit; Mohan, Lindsay, and Obermarck, TODS 11(4), 1986, §2 to 4, for presumed abort and presumed commit;
+ * Skeen, SIGMOD 1981, for 3PC.
  */
 import { defineModel } from "../../formula/model.ts";
 
@@ -17,13 +18,16 @@ export const COMMIT_VARIANTS = [
 ] as const;
 export type CommitVariant = (typeof COMMIT_VARIANTS)[number];
 
-/** A transaction: participants, F, whether coordinators share the participants' nodes, and how many do not vote yes. */
+/**
+ * A transaction with `n` participants, of which `no` vote no and `read` are read-only. `together` is true if
+ * the coordinators run on participants' nodes.
+ */
 interface Counted {
   readonly variant: CommitVariant;
   readonly n: number;
   readonly f: number;
   readonly together: boolean;
-  /** The node where it began coordinates it, and is no participant. */
+  /** True if the originating site coordinates the transaction without being a participant. */
   readonly apart: boolean;
   readonly no: number;
   readonly read: number;
@@ -34,22 +38,23 @@ const isApart = (variant: CommitVariant, colocated: string, coordinator: string)
   coordinator === "site" && colocated === "no" && !isPaxos(variant);
 const isAcknowledged = ({ variant, no }: Counted): boolean =>
   variant === "two-phase" || variant === (no > 0 ? "presumed-commit" : "presumed-abort");
-/** Participants that wait for the outcome. */
+/** Returns the number of participants that voted yes and need the outcome. */
 const prepared = ({ n, no, read }: Counted): number => n - no - read;
 
 function messagesOf(t: Counted): number {
   const { variant, n, f, together, apart, no } = t;
-  // A node sends itself no message: one of each kind less for the coordinator's participant.
+  // A colocated participant exchanges no messages with the coordinator, which saves one message per phase.
   const own = together ? 1 : 0;
   const begin = 1 - own;
   const told = prepared(t) - own;
   if (isPaxos(variant)) {
-    // Every vote goes to F + 1 acceptors; who begins has told the leader by it.
+    // Each vote goes to F + 1 acceptors. The initiator's begin message also carries its vote to the leader.
     const votes = n * (f + 1) - (together ? f + 1 : 1);
     const outcome = variant === "paxos" ? f + told : (f + 1) * (prepared(t) - own);
     return begin + (n - 1) + votes + outcome;
   }
-  // In presumed commit no participant is prepared before the coordinator has written who takes part, not even the one that begins.
+  // In presumed commit, the coordinator must log the participant list before anyone prepares, so even the
+  // initiator needs a prepare request.
   const asked = apart || variant === "presumed-commit" ? n - own : n - 1;
   const thirdPhase = variant === "three-phase" && no === 0 ? 2 * (n - own) : 0;
   return (apart ? 0 : begin) + 2 * asked + thirdPhase + told;
@@ -60,7 +65,7 @@ function delaysOf({ variant, f, together, apart, no }: Counted): number {
   return (together || apart ? 3 : 4) + more;
 }
 
-/** Forced until the outcome stands, by participants and coordinators. */
+/** Counts the forced writes by participants and coordinators until the outcome is decided. */
 function stableWritesOf(t: Counted): number {
   const { variant, n, f, no } = t;
   const yes = prepared(t);
@@ -70,11 +75,12 @@ function stableWritesOf(t: Counted): number {
   return variant === "presumed-abort" ? yes : yes + no + 1;
 }
 
-/** Forced by participants that hear of it. */
+/** Counts the forced writes of the outcome by participants that must acknowledge it. */
 const forcedAfterwards = (t: Counted): number => (isAcknowledged(t) ? prepared(t) : 0);
 
 function lazyWritesOf(t: Counted): number {
-  // The coordinator notes that all have acknowledged, or participants what they can ask for again.
+  // With acknowledgments, only the coordinator's end record is lazy. Without them, each participant logs the
+  // outcome lazily, because it can query the coordinator again.
   return isAcknowledged(t) ? Math.min(1, prepared(t)) : prepared(t) + t.no;
 }
 
@@ -103,14 +109,15 @@ const count = (tex: string, meaning: string, of: (transaction: Counted) => numbe
 });
 
 const whole = { dimension: "one", integer: true, max: 1e6 } as const;
-/** How many of something, none unless stated. */
+/** Declares an integer input that defaults to 0. */
 const some = (tex: string, meaning: string) => ({ ...whole, tex, min: 0, default: 0, meaning });
 const result = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
 
 const ARGUMENTS = "(variant, participants, toleratedFaults, colocated, noVoters, readers, coordinator)";
 
 /**
- * Messages, delays and writes of one transaction; without `noVoters` it commits, with one it aborts.
+ * Counts the messages, message delays, and log writes of one transaction. The transaction aborts if
+ * `noVoters` is positive, and commits otherwise.
  *
  * @example
  * models.commitCosts({ variant: "two-phase", participants: 5 }).messages; // => 14

@@ -1,10 +1,13 @@
 /**
- * What a commit over several replicated groups waits for, by its rounds, and what it reads and writes.
+ * Commit latency and storage operations of transactions that span several replicated groups.
  *
- * Sources: Peng and Dabek, "Large-scale incremental processing using distributed transactions and notifications", OSDI 2010, §2.2:
- * a key is read, locked with its value, and its lock replaced by a commit record; figure 6: one key is locked after the other; Taft et al., "CockroachDB: the resilient
- * geo-distributed SQL database", SIGMOD 2020, §3: the transaction's record is written beside its intents, not after them; Corbett et al.,
- * "Spanner", OSDI 2012, §4.2.1: the client asks all groups at once, and they tell the one that decides.
+ * - Percolator reads each key, locks it along with its new value, and later replaces the lock with a commit
+ *   record. It locks the keys one at a time (Peng and Dabek, "Large-scale incremental processing using
+ *   distributed transactions and notifications", OSDI 2010, §2.2 and figure 6).
+ * - Parallel commit writes the transaction record concurrently with the intents rather than after them (Taft
+ *   et al., "CockroachDB: the resilient geo-distributed SQL database", SIGMOD 2020, §3).
+ * - In Spanner, the client contacts all groups at once, and they send their votes to the coordinator group
+ *   (Corbett et al., "Spanner", OSDI 2012, §4.2.1).
  */
 import { defineModel } from "../../formula/model.ts";
 
@@ -12,14 +15,14 @@ const PROTOCOLS = ["percolator", "two-phase", "parallel", "spanner"] as const;
 type Protocol = (typeof PROTOCOLS)[number];
 
 /**
- * By protocol: round trips, and writes, one after the other if all keys are written at the same time; visits of the clock; reads and writes of a
- * key, writes of the record.
+ * Counts for each protocol, with all keys written in parallel: [sequential round trips, sequential writes,
+ * timestamp requests, reads per key, writes per key, writes of the transaction record].
  */
 const COUNTS: Readonly<Record<Protocol, readonly number[]>> = {
   percolator: [2, 2, 1, 1, 2, 0],
   "two-phase": [2, 2, 0, 0, 2, 1],
   parallel: [1, 1, 0, 0, 2, 2],
-  // Its first group decides with one write, and promises nothing before.
+  // The coordinator group skips its prepare record and writes only the decision, which saves one write.
   spanner: [1.5, 2, 0, 0, 2, -1],
 };
 
@@ -34,7 +37,8 @@ const count = (tex: string, at: number, meaning: string) => ({
 });
 
 /**
- * Latency of a commit, and its reads and writes.
+ * Predicts the commit latency and storage operations of Percolator, two-phase commit, parallel commit, or
+ * Spanner.
  *
  * @example
  * models.commitRounds({ protocol: "two-phase", writes: 3, roundTrip: ms(1), writeTime: ms(10) }).commitLatency; // => 0.022

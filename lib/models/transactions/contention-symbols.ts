@@ -1,4 +1,7 @@
-/** What the formulas of contention share: a transaction's accesses, how long each counts, and how long it takes in all. */
+/**
+ * Inputs and equations shared by the contention models (two-phase locking and optimistic concurrency
+ * control).
+ */
 import type { NumberInput, Quantity } from "../../formula/model.ts";
 
 const count = { dimension: "one", integer: true, min: 1 } as const;
@@ -74,9 +77,12 @@ export const DURATION = {
   meaning: "time from the first access to the end, without waits",
 } as const satisfies Quantity;
 
-/** k accesses at even distances, the last a distance before the end, are on average (k + 1)/2 distances old then. */
+/**
+ * With k evenly spaced accesses and one more gap before the end, the duration is k gaps and the mean hold
+ * time is (k + 1)/2 gaps.
+ */
 export const DURATION_EQUATION =
   "duration = executionTime > 0 ? executionTime : 2 * transactionSize / (transactionSize + 1) * holdTime";
 
-/** The first access lasts longest, and the last begins before the end. */
+/** No key is held longer than the first one, and the last access must come before the end. */
 export const DURATION_REQUIRES = ["holdTime <= duration", "duration <= 2 * holdTime"] as const;

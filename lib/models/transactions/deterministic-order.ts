@@ -1,26 +1,30 @@
 /**
- * Transactions that all nodes execute in an order agreed on beforehand: no aborts, and a ceiling that the hottest key sets.
+ * Deterministic transaction execution, as in Calvin. All nodes execute transactions in an agreed order, so
+ * there are no aborts, and the hottest key limits throughput.
  *
- * Source: Thomson et al., "Calvin: fast distributed transactions for partitioned database systems", SIGMOD 2012, §3: epochs of
- * 10 ms, and locks granted in their order; its contention index is the share of the transactions that want one hot key. Whoever wants one key comes once an epoch, all at once: the wait
- * behind what is left of earlier epochs is the mean maximum of a random walk (Spitzer, Trans. AMS 82, 1956).
+ * Transactions on one key arrive in a batch once per epoch. The backlog left from earlier epochs is the mean
+ * maximum of a random walk (Spitzer, Trans. AMS 82, 1956).
+ *
+ * Source: Thomson et al., "Calvin: fast distributed transactions for partitioned database systems", SIGMOD
+ * 2012, §3. Calvin uses 10 ms epochs and grants locks in log order. Its contention index is the fraction of
+ * transactions that access one hot key.
  */
 import { incompleteGammaP } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
-/** Mean of what a Poisson number exceeds x by. */
+/** Returns E[max(0, N − x)] for a Poisson variable N. */
 function meanExcess(mean: number, x: number): number {
   const next = Math.floor(x) + 1;
   const atLeast = (count: number): number => (count <= 0 ? 1 : incompleteGammaP(count, mean));
   return Math.max(0, mean * atLeast(next - 1) - x * atLeast(next));
 }
 
-/** Terms that are summed one by one; after them one stands for a stretch. */
+/** The series is summed term by term at first, and later in blocks of n divided by this value. */
 const SINGLE_TERMS = 200;
 
 /**
- * Mean number of transactions left over when an epoch ends, of a queue that does so many an epoch and gets a Poisson number:
- * Σ E(Sₙ)⁺/n.
+ * Returns the mean backlog at the end of an epoch, Σ E(Sₙ)⁺/n. Each epoch, a Poisson number of transactions
+ * with mean `arriving` arrives, and up to `served` complete.
  */
 function leftOver(arriving: number, done: number): number {
   let sum = 0;
@@ -29,7 +33,7 @@ function leftOver(arriving: number, done: number): number {
     const middle = n + (step - 1) / 2;
     const term = (step * meanExcess(middle * arriving, middle * done)) / middle;
     sum += term;
-    // Before the first transaction can be done terms may still rise.
+    // Terms may still grow until n epochs are enough to complete one transaction.
     if (n * done > 1 && term <= 1e-10 * step * (sum + 1e-10)) return sum;
   }
 }
@@ -37,7 +41,8 @@ function leftOver(arriving: number, done: number): number {
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
 /**
- * Latency by epochs, and the most transactions a second that want a hot key.
+ * Predicts the latency of deterministic (Calvin-style) transactions, and the throughput limit that a hot key
+ * imposes.
  *
  * @example
  * models.deterministicOrder({ arrivalRate: 1000, holdTime: ms(2), hotShare: 0.01 }).throughputMax; // => 50_000

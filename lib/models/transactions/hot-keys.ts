@@ -1,40 +1,51 @@
 /**
- * How often transactions that validate fail at keys that are not asked for alike.
+ * Validation failures of optimistic transactions under skewed key popularity.
  *
- * Whoever has read a key before somebody else's write of it was committed is lost, so that the next commit is that of the first who reads
- * it afterwards, a time V later: commits of one key are the counts of a counter with a dead time V (Feller, "On probability problems in
- * the theory of counters", Courant Anniversary Volume, 1948). With c of them a second an access is still valid after V with
- * probability 1 − cV, and there is never more than one in V. Of writes that nobody validates the next does not wait for the last: e^(−cV).
+ * A commit to a key invalidates every transaction that has already read it. The next commit must come from a
+ * transaction that reads the key afterward, and so is at least a time V later. Commits to one key therefore
+ * behave like a counter with dead time V (Feller, "On probability problems in the theory of counters",
+ * Courant Anniversary Volume, 1948). At c commits per second, an access is still valid after V with
+ * probability 1 − cV. Writes that are not validated have no dead time, so the probability is then e^(−cV).
  */
 import { harmonicNumber } from "../../core/harmonic.ts";
 
-/** Keys of Zipf's law are taken together with the next hundredth as many: off by less than a part in 100,000. */
+/**
+ * Zipf keys are summed in groups whose size is this fraction of their rank. The relative error is below 1e-5.
+ */
 const TOGETHER = 0.01;
 
-/** Which keys are asked for: as many alike as meet as often, and one of them with a share of its own; or by Zipf's law. */
+/**
+ * A key popularity distribution. If `exponent` is positive, it is Zipf over `keys` keys. Otherwise, `keys` is
+ * the effective number 1/Σp², and one key may be hotter than the rest.
+ */
 export interface Popularity {
   readonly keys: number;
   readonly hottestShare: number;
   readonly exponent: number;
 }
 
-/** Share of the accesses that go to the hottest key. */
+/** Returns the fraction of accesses that go to the hottest key. */
 const shareOfHottest = ({ keys, hottestShare, exponent }: Popularity): number =>
   exponent > 0 ? 1 / harmonicNumber(Math.floor(keys), exponent) : Math.max(1 / keys, hottestShare);
 
-/** Share of the transactions that ask for the hottest key, once each: of keys all alike exactly k/D. */
+/**
+ * Returns the fraction of transactions that access the hottest key. For uniform keys, this is exactly k/D.
+ */
 export function hottestOf(size: number, popularity: Popularity): number {
   const hottest = shareOfHottest(popularity);
   const isLikeOthers = popularity.exponent === 0 && hottest === 1 / popularity.keys;
   return isLikeOthers ? Math.min(1, size * hottest) : 1 - (1 - hottest) ** size;
 }
 
-/** Those that are not the hottest: groups of keys that are alike, by their number and each one's share of all accesses. */
+/**
+ * Yields all keys but the hottest, in groups of equal popularity, as [number of keys, access probability of
+ * each].
+ */
 function* others(popularity: Popularity): Generator<readonly [count: number, share: number]> {
   const { exponent } = popularity;
   const hottest = shareOfHottest(popularity);
   if (exponent === 0) {
-    // They meet as often as is left of 1/D = Σp².
+    // Choose the other keys' popularity so that Σp² over all keys equals 1/D.
     const each = Math.max(0, 1 / popularity.keys - hottest ** 2) / (1 - hottest);
     if (each > 0) yield [(1 - hottest) / each, each];
     return;
@@ -48,11 +59,13 @@ function* others(popularity: Popularity): Generator<readonly [count: number, sha
 }
 
 /**
- * Tries of a transaction of `size` different keys; infinite where the hottest cannot be written so often.
+ * Returns the mean number of attempts for a transaction that accesses `size` distinct keys, or Infinity if
+ * the hottest key cannot sustain the write rate.
  *
- * @param commits transactions committed in the time that an access must stay valid, times the share of accesses that write
- * @param judged share of the accesses that are validated
- * @param alike whether those who write validate, too
+ * @param commits commits within the time that an access must stay valid, times the fraction of accesses that
+ *   write
+ * @param validatedFraction fraction of accesses that are validated
+ * @param validatesWrites whether writes are validated
  */
 export function triesAtKeys(
   commits: number,
@@ -72,7 +85,7 @@ export function triesAtKeys(
   if (hottest === 1) return atHottest;
   let [atOthers, rest] = [0, 0];
   for (const [count, share] of others(popularity)) {
-    // No other key is asked for more often than the hottest, however many a transaction asks for.
+    // Cap at the hottest key's probability, which large transactions could otherwise exceed.
     const askingToo = Math.min(asking, ((size - asking) * share) / (1 - hottest));
     atOthers += count * share * tries(commits * askingToo);
     rest += count * share;

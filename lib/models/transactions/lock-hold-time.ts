@@ -1,8 +1,9 @@
 /**
- * How long a transaction holds its locks, from its round trips and writes.
+ * Lock hold times of an interactive transaction, from its round trips and its commit write.
  *
- * Strict two-phase locking frees all locks at the end (Bernstein, Hadzilacos and Goodman 1987, §3.1). The i-th of k requests comes
- * i − 1 round trips after the first, and the commit's k after it: counted at whoever keeps the locks, where half a round trip drops out.
+ * Strict two-phase locking releases all locks at commit (Bernstein, Hadzilacos, and Goodman 1987, §3.1). At
+ * the lock server, the i-th of k requests arrives i − 1 round trips after the first, and the commit request
+ * arrives k round trips after it.
  */
 import { defineModel } from "../../formula/model.ts";
 import { ACCESSES } from "./contention-symbols.ts";
@@ -10,7 +11,8 @@ import { ACCESSES } from "./contention-symbols.ts";
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
 /**
- * Times that the formulas of contention ask for, of a client that accesses key after key over a network.
+ * Computes the `holdTime` and `executionTime` inputs of the contention models, for a client that accesses
+ * keys one at a time over a network.
  *
  * @example
  * models.lockHoldTime({ transactionSize: 3, roundTrip: ms(10), commitTime: ms(4) }).holdTime; // => 0.024

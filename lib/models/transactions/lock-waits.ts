@@ -1,32 +1,35 @@
 /**
- * How long a request for a lock waits, when the transactions that it waits for wait as well.
+ * Mean lock wait under two-phase locking, accounting for lock holders that are themselves blocked.
  *
- * A request meets what the other transactions have at its key: the holder, for the rest of its holding time, and the requests that wait,
- * each for a whole one. Holding times have the later waits in them. These come with the probability p that a request waits, and last an
- * exponential time, so that the square of a wait is 2w²/p on average. That makes one equation for the mean wait w and the rate of the
- * other transactions, which can be solved for the rate:
+ * A request waits for the holder's remaining hold time, plus a full hold time for each request queued ahead
+ * of it. A hold time includes the holder's later waits. Each of those occurs with probability p and is
+ * exponential, so the second moment of a wait is 2w²/p. This gives one equation between the mean wait w and
+ * the rate λ' of other transactions:
  *
  *   λ'(w) = w k H / (q M A),   M = Σ m_i,   A = (Σ m_i² − w²k(k − 1)/2)/2 + w M
  *
- * where m_i = 2H − S' + i (a + w) is the mean time that the lock is held after which i more are asked for, a the time between two requests,
- * and q the chance that two accesses meet at one key and one writes.
+ * Here m_i = 2H − S' + i (a + w) is the mean hold time of a lock that is followed by i more requests, a is
+ * the time between requests, and q is the probability that two accesses conflict.
  */
 
-/** What transactions ask for; all alike. */
+/** The locking behavior of a transaction. All transactions are statistically identical. */
 export interface Locking {
-  /** Locks of a transaction. */
+  /** Number of locks per transaction. */
   readonly size: number;
-  /** Mean time that a lock is held, and time of a transaction, both without waits. */
+  /** Mean lock hold time and transaction duration, both excluding waits. */
   readonly hold: number;
   readonly duration: number;
-  /** Chance that two accesses conflict. */
+  /** Probability that two accesses conflict: they use the same key, and at least one writes. */
   readonly conflict: number;
 }
 
-/** Longest mean wait that is looked at, in durations: one lock a transaction never thrashes. */
+/**
+ * Upper limit of the search for the mean wait, in transaction durations. A limit is needed because
+ * single-lock transactions never thrash.
+ */
 const MAX_WAIT = 1e6;
 
-/** Sums over the locks of a transaction: M, and the squares of the mean times held. */
+/** Returns the sums over a transaction's locks of the mean hold times (M = Σ m_i) and of their squares. */
 function heldAt(wait: number, { size, hold, duration }: Locking): { held: number; squares: number } {
   const last = size > 1 ? 2 * hold - duration : hold;
   const between = (size > 1 ? (2 * (duration - hold)) / (size - 1) : 0) + wait;
@@ -37,7 +40,7 @@ function heldAt(wait: number, { size, hold, duration }: Locking): { held: number
   };
 }
 
-/** Rate of the other transactions at which a request waits this long on average. */
+/** Returns the rate of other transactions that causes the given mean wait per request. */
 export function othersAt(wait: number, locking: Locking): number {
   const { size, hold, conflict } = locking;
   const { held, squares } = heldAt(wait, locking);
@@ -45,12 +48,12 @@ export function othersAt(wait: number, locking: Locking): number {
   return (wait * size * hold) / (conflict * held * ((squares - spread) / 2 + wait * held));
 }
 
-/** Clients whose requests wait this long: each of them meets all others. */
+/** Returns the number of closed-loop clients that causes the given mean wait per request. */
 function clientsAt(wait: number, think: number, locking: Locking): number {
   return 1 + othersAt(wait, locking) * (locking.duration + locking.size * wait + think);
 }
 
-/** The root of a rising function in [0, high], by bisection; 0 where it never was negative. */
+/** Returns the root of an increasing function in [0, high] by bisection, or 0 if f(0) ≥ 0. */
 export function rootOf(f: (x: number) => number, high: number): number {
   if (f(0) >= 0) return 0;
   let [low, up] = [0, high];
@@ -62,7 +65,10 @@ export function rootOf(f: (x: number) => number, high: number): number {
   return up;
 }
 
-/** Where a function with one peak is largest between 0 and `MAX_WAIT` durations, by thirds of the logarithm. */
+/**
+ * Returns the wait, up to `MAX_WAIT` durations, that maximizes a unimodal function. Uses ternary search on a
+ * log scale.
+ */
 function peakOf(f: (wait: number) => number, duration: number): number {
   let [low, high] = [Math.log(1e-9 * duration), Math.log(MAX_WAIT * duration)];
   for (let i = 0; i < 100; i++) {
@@ -73,26 +79,29 @@ function peakOf(f: (wait: number) => number, duration: number): number {
   return Math.exp((low + high) / 2);
 }
 
-/** The mean wait from which on a higher rate has no steady state. */
+/** Returns the mean wait at the highest arrival rate that has a steady state. */
 export const waitAtMostOthers = (locking: Locking): number =>
   peakOf((wait) => othersAt(wait, locking), locking.duration);
 
-/** A fixed number of clients. */
+/** The solution for a fixed number of closed-loop clients. */
 export interface ClosedLocking {
-  /** Mean wait of a request; beyond the peak, that at the peak. */
+  /** Mean wait per lock request. Beyond the thrashing point, this is the wait at that point. */
   readonly wait: number;
-  /** Clients at the largest throughput, and that throughput. */
+  /** Number of clients that maximizes throughput, and that throughput. */
   readonly peakClients: number;
   readonly throughputMax: number;
 }
 
-/** Up to this peak, clients are added one by one: with more of them, one more or less makes no difference. */
+/**
+ * If the peak is above this many clients, solve the continuous model instead of adding clients one by one.
+ */
 const MAX_COUNTED = 100_000;
 
 /**
- * Waits of a fixed number of clients, as mean value analysis has them: one more client meets the locks as the others alone hold them.
+ * Computes lock waits for a fixed number of clients by mean value analysis. Each added client sees the lock
+ * state that the others produce without it.
  *
- * @param think time of a client between two transactions
+ * @param think client think time between transactions, in seconds
  */
 export function closedLocking(clients: number, think: number, locking: Locking): ClosedLocking {
   const { size, duration, conflict } = locking;
@@ -114,7 +123,8 @@ export function closedLocking(clients: number, think: number, locking: Locking):
     waits.push(rates[count] * conflict * ((squares + spread) / 2 + wait * held));
     rates.push(rateAt(count + 1, waits[count]));
   }
-  // The last rate is the first that falls; the peak is that of a parabola through the last three.
+  // Throughput has just fallen for the first time. Locate the peak with a parabola through the last three
+  // points.
   const last = rates.length - 1;
   const [before, most, after] = rates.slice(-3);
   const offset = (before - after) / (2 * (before - 2 * most + after));

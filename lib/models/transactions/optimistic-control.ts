@@ -1,10 +1,13 @@
 /**
- * Optimistic concurrency control and snapshot isolation: who fails at the end because others were faster, and begins again.
+ * Abort rates under optimistic concurrency control (OCC) and snapshot isolation, where a transaction that
+ * fails validation restarts.
  *
- * Sources: Kung and Robinson, "On optimistic methods for concurrency control", TODS 6(2), 1981, §3, for validation; Berenson et al.,
- * "A critique of ANSI SQL isolation levels", SIGMOD 1995, §4.2, for snapshot isolation, where the first committer wins. Commits that
- * write a key are those of a counter with a dead time (`hot-keys.ts`): an access is still valid after a time V with probability
- * 1 − λk(1 − r)Vp, p being the key's share of all accesses.
+ * Commits that write a key are modeled as a counter with dead time (see `hot-keys.ts`). An access is still
+ * valid after a time V with probability 1 − λk(1 − r)Vp, where p is the key's fraction of all accesses.
+ *
+ * Sources: Kung and Robinson, "On optimistic methods for concurrency control", TODS 6(2), 1981, §3, for
+ * validation; Berenson et al., "A critique of ANSI SQL isolation levels", SIGMOD 1995, §4.2, for
+ * first-committer-wins under snapshot isolation.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 import {
@@ -36,7 +39,7 @@ const validates = {
 const judgedOf = (which: Validates, readShare: number): number =>
   which === "accesses" ? 1 : which === "reads" ? readShare : 1 - readShare;
 
-/** Tries of a transaction while others commit `commits` times the share of writes in the time that an access must stay valid. */
+/** Returns the mean number of attempts per transaction. See `meanAttempts` for the meaning of `commits`. */
 function triesOf(
   commits: number,
   which: Validates,
@@ -50,7 +53,10 @@ function triesOf(
   return triesAtKeys(commits, size, judgedOf(which, readShare), which !== "reads", popularity);
 }
 
-/** Throughput of clients who begin again until they have committed: what they overwrite is what the others commit. */
+/**
+ * Returns the throughput of closed-loop clients that retry until they commit. A client conflicts only with
+ * the commits of the other clients.
+ */
 function closedThroughput(
   clients: number,
   think: number,
@@ -72,7 +78,7 @@ function closedThroughput(
   return rootOf((rate) => clientsFor(rate) - clients, clients / (duration + think));
 }
 
-/** Tries of a transaction that never commits. */
+/** Attempt count reported for a transaction that never commits. */
 const NEVER = 1e300;
 
 const RESTART_DELAY = {
@@ -150,7 +156,8 @@ const COMMON = {
 } as const;
 
 /**
- * Validation at the end under a load that comes whatever the system does.
+ * Predicts the abort rate and latency of optimistic concurrency control or snapshot isolation under open-loop
+ * load.
  *
  * @example
  * models.optimisticControl({ arrivalRate: 100, transactionSize: 5, keys: 1000, holdTime: ms(30) }).attempts.toFixed(3); // => "1.078"
@@ -205,7 +212,8 @@ export const optimisticControl = defineModel({
 });
 
 /**
- * Validation at the end with a fixed number of clients: more of them commit more, and ever less so.
+ * Predicts the throughput, abort rate, and latency of optimistic concurrency control or snapshot isolation
+ * with a fixed number of clients.
  *
  * @example
  * models.optimisticControlClosed({ clients: 1, transactionSize: 5, keys: 1000, holdTime: ms(30) }).throughput; // => 20

@@ -1,8 +1,10 @@
 /**
- * How conflicts of replicated data grow with the nodes, by who may update what, and when the others hear of it.
+ * How lock waits, reconciliations, and deadlocks grow with the number of replicas under eager and lazy
+ * replication.
  *
- * Source: Gray, Helland, O'Neil and Shasha, "The dangers of replication and a solution", SIGMOD 1996, §3 to 5. Its powers hold; its
- * deadlocks are estimated as waits squared over transactions, three to four times as many as there are (see twoPhaseLocking).
+ * Source: Gray, Helland, O'Neil, and Shasha, "The dangers of replication and a solution", SIGMOD 1996, §3 to
+ * 5. The paper's exponents hold, but its deadlock estimate (waits squared over transactions) is three to four
+ * times too high. See `twoPhaseLocking`.
  */
 import { defineModel } from "../../formula/model.ts";
 
@@ -13,7 +15,8 @@ const rate = (tex: string, meaning: string) => ({ tex, dimension: "rate", meanin
 const above = { dimension: "one", min: 1 } as const;
 
 /**
- * Lock waits, reconciliations and deadlocks a second of all nodes; one node is a database that is not replicated.
+ * Estimates the cluster-wide rates of lock waits, reconciliations, and deadlocks in a replicated database.
+ * Use one node for a database without replication.
  *
  * @example
  * models.replicationConflicts({ nodes: 1, arrivalRate: 100, transactionSize: 5, actionTime: ms(10), keys: 1000 }).conflictRate; // => 6.25

@@ -1,13 +1,17 @@
 /**
- * Sagas: a long transaction as steps that commit by themselves, and are compensated for when a later one fails.
+ * Sagas. A long transaction runs as a sequence of steps that commit separately. If a step fails,
+ * compensations undo the earlier ones in reverse order.
  *
- * Source: Garcia-Molina and Salem, "Sagas", SIGMOD 1987: either T₁ … Tₙ, or T₁ … Tⱼ Cⱼ … C₁. The means
- * are sums over the step that fails.
+ * A saga executes either T₁ … Tₙ or T₁ … Tⱼ Cⱼ … C₁ (Garcia-Molina and Salem, "Sagas", SIGMOD 1987). The
+ * means are sums over the position of the failing step.
  */
 import { defineModel } from "../../formula/model.ts";
 import { listInput, type Numbers, sameLength } from "../queueing/queue-symbols.ts";
 
-/** Probability that all steps succeed, mean time of the steps, and of their compensations. */
+/**
+ * The probability that all steps succeed, and the mean times spent in steps (`forward`) and in compensations
+ * (`back`).
+ */
 interface Run {
   readonly succeeds: number;
   readonly forward: number;
@@ -36,7 +40,7 @@ const read = (tex: string, result: string, meaning: string, of: (run: Run) => nu
 });
 
 /**
- * Mean time of a saga, and what of it goes into steps that are undone.
+ * Predicts the success rate and mean duration of a saga, and the time it spends on compensation.
  *
  * @example
  * models.saga({ stepTimes: [1, 1], failureShares: [0, 0.5], compensationTimes: [3, 3] }).sagaTime; // => 3.5

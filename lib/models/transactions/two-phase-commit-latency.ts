@@ -1,9 +1,10 @@
 /**
- * Two-phase commit by its steps: how long a transaction takes, and what it costs in messages.
+ * Latency and message count of two-phase commit without queueing. A participant's log may be replicated,
+ * which makes its writes slower and adds messages.
  *
- * Sources: Gray and Lamport, "Consensus on Transaction Commit", TODS 31(1), 2006, §3: 3N − 1 messages, four delays; Lampson and
- * Lomet, "A New Presumed Commit Optimization for Two Phase Commit", VLDB 1993, §2: who writes what before it sends what, and
- * that each participant acknowledges. That a participant's log is replicated changes only how long its writes take.
+ * Sources: Gray and Lamport, "Consensus on Transaction Commit", TODS 31(1), 2006, §3, for the 3N − 1 messages
+ * and four delays; Lampson and Lomet, "A New Presumed Commit Optimization for Two Phase Commit", VLDB 1993,
+ * §2, for the order of log writes and messages, and for acknowledgments.
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
@@ -12,7 +13,7 @@ import { majority, type SystemSpec, type WorkloadSpec } from "../../core/system.
 import { defineModel } from "../../formula/model.ts";
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 
-/** Messages that an entry costs, for each node but the leader. */
+/** Messages per follower to replicate one log entry, for each consensus protocol. */
 const PER_FOLLOWER: Readonly<Record<string, number>> = {
   raft: 2,
   "multi-paxos": 2,
@@ -20,7 +21,10 @@ const PER_FOLLOWER: Readonly<Record<string, number>> = {
   zab: 3,
 };
 
-/** The mean of the longest of so many times, drawn evenly from all of them; 0 of none. */
+/**
+ * Returns the mean of the maximum of `drawn` values sampled from `times` without replacement, or 0 if `drawn`
+ * is 0.
+ */
 function meanLongest(times: readonly number[], drawn: number): number {
   let [mean, noLonger] = [0, 1];
   const longestFirst = [...times].sort((a, b) => b - a);
@@ -33,8 +37,9 @@ function meanLongest(times: readonly number[], drawn: number): number {
 }
 
 /**
- * The mean time until a site has all votes, and how often it is a participant itself: of each transaction the group of its key is one, the
- * others are drawn.
+ * Returns the mean time until a coordinating site has all votes, and the probability that the site is itself
+ * a participant. The group that owns the transaction's key always participates. The others are chosen at
+ * random.
  */
 function votesAt(
   site: number,
@@ -72,7 +77,10 @@ function readInputs(system: SystemSpec, workload: WorkloadSpec) {
     distributionFrom(oneWay[placement[a]][placement[b]]).mean +
     distributionFrom(oneWay[placement[b]][placement[a]]).mean;
   const write = disk === null ? 0 : distributionFrom(disk.fsync).mean;
-  /** Until a majority has written an entry, the leader among them: the first of a participant's nodes. */
+  /**
+   * Returns the time until a majority of a participant's replicas has persisted an entry. Its first node is
+   * the leader.
+   */
   const logOf = (participant: number): number => {
     const leader = participant * replicas;
     const others = Array.from({ length: replicas - 1 }, (_, i) => roundTrip(leader, leader + 1 + i));
@@ -122,7 +130,7 @@ function readInputs(system: SystemSpec, workload: WorkloadSpec) {
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", min: 0, meaning }) as const;
 
 /**
- * Latency and messages of a transaction over N participants, the first of which asks for the commit.
+ * Predicts the latency and message count of two-phase commit over N participants.
  *
  * @example
  * models.twoPhaseCommitLatency({ participants: 3, roundTrip: ms(10), logLatency: ms(1), slowestVote: ms(11), write: ms(1) }).commitLatency; // => 0.023

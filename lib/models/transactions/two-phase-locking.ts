@@ -1,10 +1,12 @@
 /**
- * Strict two-phase locking under load: waits, deadlocks, and the load at which locking thrashes.
+ * Strict two-phase locking under load: lock waits, deadlocks, and the onset of thrashing.
  *
- * Sources: Tay, Goodman and Suri, "Locking performance in centralized databases", TODS 10(4), 1985: with N transactions of k locks
- * on D keys throughput falls from k²N/D of about 1.5 on; Thomasian, ICDE 1991, for waits on transactions that wait. The waits are in
- * `lock-waits.ts`. Deadlocks are pairs that wait for one another, counted request by request: a quarter to a third of what Gray et
- * al. 1996 estimate.
+ * Waits are computed in `lock-waits.ts`. Deadlocks are counted as two-transaction cycles, request by request.
+ * This gives a quarter to a third of the estimate in Gray et al. 1996.
+ *
+ * Sources: Tay, Goodman, and Suri, "Locking performance in centralized databases", TODS 10(4), 1985, who find
+ * that N transactions with k locks on D keys thrash once k²N/D exceeds about 1.5; Thomasian, ICDE 1991, for
+ * waits on blocked transactions.
  */
 import { defineModel } from "../../formula/model.ts";
 import {
@@ -30,7 +32,7 @@ const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning 
 const rate = (tex: string, meaning: string) => ({ tex, dimension: "rate", meaning }) as const;
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
-/** The arguments of every function of waits, after its own. */
+/** Dimensions of the trailing arguments that describe a `Locking`. */
 const OF_LOCKING = ["one", "time", "time", "one"] as const;
 const LOCKING = "transactionSize, holdTime, duration, conflict";
 const locking = (size: number, hold: number, duration: number, conflict: number): Locking => ({
@@ -40,7 +42,10 @@ const locking = (size: number, hold: number, duration: number, conflict: number)
   conflict,
 });
 
-/** What both loads have in common: their equations come before and after those of the wait. */
+/**
+ * Definitions shared by the open-loop and closed-loop models. Each puts its own equations for the wait
+ * between `before` and `after`.
+ */
 const COMMON = {
   cites: ["Tay, Goodman, Suri 1985", "Thomasian 1991"],
   assumes: [
@@ -74,7 +79,7 @@ const COMMON = {
 } as const;
 
 /**
- * Locking under a load that comes whatever the system does.
+ * Predicts lock waits, deadlocks, and the thrashing point of two-phase locking under open-loop load.
  *
  * @example
  * models.twoPhaseLocking({ arrivalRate: 100, transactionSize: 5, keys: 1000, holdTime: ms(30) }).waits.toFixed(3); // => "0.076"
@@ -142,7 +147,8 @@ const ofSolution = (
 ) => ({ tex, arguments: ["locking"], result, meaning, compute: (solution: ClosedLocking) => solution[name] });
 
 /**
- * Locking with a fixed number of clients, each of which begins its next transaction when it has committed.
+ * Predicts the throughput, lock waits, and thrashing point of two-phase locking with a fixed number of
+ * closed-loop clients.
  *
  * @example
  * models.twoPhaseLockingClosed({ clients: 1, transactionSize: 5, keys: 1000, holdTime: ms(30) }).throughput; // => 20
