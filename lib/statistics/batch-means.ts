@@ -15,9 +15,9 @@ import { checkFinite, checkInteger, checkSeries, type Series } from "./checks.ts
 import { DEFAULT_LEVEL, type Interval, momentsInterval } from "./interval.ts";
 import { Moments } from "./moments.ts";
 
-const LEAST_BATCHES = 10;
+const MIN_BATCHES = 10;
 /** Minimum batch size. Smaller batches do too little to reduce autocorrelation. */
-const LEAST_BATCH_SIZE = 10;
+const MIN_BATCH_SIZE = 10;
 
 /** A confidence interval from batch means. `n` is the number of batches. */
 export interface BatchInterval extends Interval {
@@ -37,7 +37,7 @@ export interface BatchInterval extends Interval {
 }
 
 function checkBatches(where: string, batches: number): void {
-  checkInteger(where, "batches", batches, LEAST_BATCHES);
+  checkInteger(where, "batches", batches, MIN_BATCHES);
 }
 
 function tooShort(where: string, batches: number, size: number, got: number): DomainError {
@@ -86,7 +86,7 @@ export function batchMeans(
   checkBatches(where, batches);
   checkSeries(where, "series", series);
   const batchSize = Math.floor(series.length / batches);
-  if (batchSize < LEAST_BATCH_SIZE) throw tooShort(where, batches, LEAST_BATCH_SIZE, series.length);
+  if (batchSize < MIN_BATCH_SIZE) throw tooShort(where, batches, MIN_BATCH_SIZE, series.length);
   const unused = series.length - batches * batchSize;
   const means = new Float64Array(batches);
   for (let j = 0, i = unused; j < batches; j++) {
@@ -151,7 +151,7 @@ export class BatchMeans {
   /** Returns the confidence interval for the mean of the observations so far. */
   interval(level = DEFAULT_LEVEL): BatchInterval {
     // Batch sizes are powers of two, so the smallest acceptable size is 16.
-    if (this.#size < LEAST_BATCH_SIZE) throw tooShort("BatchMeans", this.#least, 16, this.count);
+    if (this.#size < MIN_BATCH_SIZE) throw tooShort("BatchMeans", this.#least, 16, this.count);
     const means = this.#sums.slice(0, this.#full).map((sum) => sum / this.#size);
     return intervalOf("BatchMeans", means, this.#size, this.#inside, level);
   }

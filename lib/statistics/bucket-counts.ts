@@ -17,7 +17,7 @@ export class BucketCounts {
   private readonly min: number;
   private readonly max: number;
 
-  private constructor(buckets: Int32Array, counts: ArrayLike<number>, rest: Rest) {
+  private constructor(buckets: Int32Array, counts: ArrayLike<number>, rest: ZerosAndExtremes) {
     const above = new Float64Array(buckets.length + 1);
     for (let i = buckets.length - 1; i >= 0; i--) above[i] = above[i + 1] + counts[i];
     this.buckets = buckets;
@@ -124,7 +124,7 @@ export class BucketCounts {
   }
 }
 
-interface Rest {
+interface ZerosAndExtremes {
   readonly zeros: number;
   readonly min: number;
   readonly max: number;

@@ -47,6 +47,6 @@ export function checkSeries(where: string, name: string, values: Series): void {
 }
 
 /** Checks that `count` is at least `least`. The error reads like `where: needs at least 2 runs, got 1`. */
-export function checkEnough(where: string, count: number, least: number, what: string): void {
-  if (count < least) throw new DomainError(`${where}: needs at least ${least} ${what}, got ${count}`);
+export function checkEnough(where: string, count: number, least: number, noun: string): void {
+  if (count < least) throw new DomainError(`${where}: needs at least ${least} ${noun}, got ${count}`);
 }

@@ -52,7 +52,7 @@ const combined = (a: Products, b: Products, sign: 1 | -1): Products =>
 /**
  * Solves the normal equations by Gauss–Jordan elimination. A constant or collinear control gets a slope of 0.
  */
-function lineThrough(products: Products): ControlLine {
+function solveRegression(products: Products): ControlLine {
   const rows = products.map((row) => Float64Array.from(row));
   const value = rows.length - 1;
   let spread = 0;
@@ -82,13 +82,15 @@ export const luckOf = ({ controls }: Pick<ControlledParts, "controls">): number[
   Array.from(controls[0], (_, i) => meanOf(controls.map((part) => part[i])));
 
 /** Returns the part of a metric's value that the regression attributes to the given control deviations. */
-export const owedBy = ({ slopes }: ControlLine, luck: Series): number =>
-  slopes.reduce((sum, slope, i) => sum + slope * luck[i], 0);
+export const owedBy = ({ slopes }: ControlLine, deviations: Series): number =>
+  slopes.reduce((sum, slope, i) => sum + slope * deviations[i], 0);
 
 /** Fits the regression to the parts of all runs. */
 export function controlLine(replications: readonly ControlledParts[]): ControlLine {
   const origin = meanOf(replications.map(({ values }) => meanOf(values)));
-  return lineThrough(replications.map((one) => productsOf(one, origin)).reduce((a, b) => combined(a, b, 1)));
+  return solveRegression(
+    replications.map((one) => productsOf(one, origin)).reduce((a, b) => combined(a, b, 1)),
+  );
 }
 
 /**
@@ -106,15 +108,15 @@ export function controlledValues(values: Series, replications: readonly Controll
     throw new DomainError(
       `${where}: values and replications must have equal length, got ${n} and ${replications.length}`,
     );
-  checkEnough(where, n, 3, "replications");
+  checkEnough(where, n, 3, "runs");
   const origin = meanOf(values);
   const products = replications.map((one) => productsOf(one, origin));
   const all = products.reduce((a, b) => combined(a, b, 1));
-  const luck = replications.map(luckOf);
-  const total = luck[0].map((_, i) => luck.reduce((sum, one) => sum + one[i], 0));
-  const owed = owedBy(lineThrough(all), total);
-  return luck.map((one, i) => {
+  const deviations = replications.map(luckOf);
+  const total = deviations[0].map((_, i) => deviations.reduce((sum, one) => sum + one[i], 0));
+  const adjustment = owedBy(solveRegression(all), total);
+  return deviations.map((one, i) => {
     const others = total.map((sum, control) => sum - one[control]);
-    return values[i] - owed + owedBy(lineThrough(combined(all, products[i], -1)), others);
+    return values[i] - adjustment + owedBy(solveRegression(combined(all, products[i], -1)), others);
   });
 }

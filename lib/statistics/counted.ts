@@ -19,12 +19,12 @@ import { DEFAULT_LEVEL, type Interval, replicationInterval } from "./interval.ts
 /**
  * Minimum mean number of events per run for the normal approximation. A proportion needs as many non-events.
  */
-const MANY = 10;
+const MIN_EVENTS_PER_RUN = 10;
 /**
  * Student's interval is used only if its half-width is at most this fraction of the mean's distance from 0
  * (and from 1, for a proportion). Otherwise, skewness matters.
  */
-const NARROW = 0.25;
+const MAX_RELATIVE_HALF_WIDTH = 0.25;
 
 const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
@@ -49,31 +49,36 @@ function inverse(cdf: (x: number) => number, probability: number, high: number):
  * @param bound returns the true value at which the observed count or more has the given probability
  * @param zeroLimit the true value at which zero events have probability 2 × `tail`
  */
-const lowerBound = (bound: (chance: number) => number, tail: number, unseen: number): number =>
-  Math.max(bound(tail), Math.min(bound(2 * tail), unseen));
+const lowerBound = (bound: (probability: number) => number, tail: number, zeroLimit: number): number =>
+  Math.max(bound(tail), Math.min(bound(2 * tail), zeroLimit));
 
 /** Returns confidence bounds on a Poisson mean, given an observed count that may be fractional. */
 export function poissonBounds(events: number, level: number): readonly [low: number, high: number] {
   const tail = (1 - level) / 2;
   const most = 2 * events + 40 - 4 * Math.log(tail);
-  const bound = (chance: number): number => inverse((x) => incompleteGammaP(events, x), chance, most);
+  const bound = (probability: number): number =>
+    inverse((x) => incompleteGammaP(events, x), probability, most);
   const low = events === 0 ? 0 : lowerBound(bound, tail, -Math.log(2 * tail));
   return [low, inverse((x) => incompleteGammaP(events + 1, x), 1 - tail, most)];
 }
 
 /** Returns confidence bounds on a proportion. `events` and `trials` may be fractional. */
 function binomialBounds(events: number, trials: number, level: number): readonly [low: number, high: number] {
-  return [leastShare(events, trials, level), 1 - leastShare(trials - events, trials, level)];
+  return [
+    lowerProportionBound(events, trials, level),
+    1 - lowerProportionBound(trials - events, trials, level),
+  ];
 }
 
-function leastShare(events: number, trials: number, level: number): number {
+function lowerProportionBound(events: number, trials: number, level: number): number {
   if (events <= 0) return 0;
   const tail = (1 - level) / 2;
   const rest = Math.max(0, trials - events);
-  const bound = (chance: number): number => inverse((x) => incompleteBeta(events, rest + 1, x), chance, 1);
-  const unseen = 1 - (2 * tail) ** (1 / trials);
+  const bound = (probability: number): number =>
+    inverse((x) => incompleteBeta(events, rest + 1, x), probability, 1);
+  const zeroLimit = 1 - (2 * tail) ** (1 / trials);
   // With very few trials, a small proportion can also produce only events, so both tails are needed.
-  return unseen < 0.5 ? lowerBound(bound, tail, unseen) : bound(tail);
+  return zeroLimit < 0.5 ? lowerBound(bound, tail, zeroLimit) : bound(tail);
 }
 
 /** Estimates the variance of the ratio Σ events / Σ among from the variation between runs. */
@@ -98,13 +103,13 @@ function normalInterval(
 ): Interval | null {
   const seen = sumOf(events);
   const least = isShare ? Math.min(seen, sumOf(among) - seen) : seen;
-  if (least < MANY * events.length || among.includes(0)) return null;
+  if (least < MIN_EVENTS_PER_RUN * events.length || among.includes(0)) return null;
   const interval = replicationInterval(
     among.map((all, i) => events[i] / all),
     level,
   );
-  const room = isShare ? Math.min(interval.mean, 1 - interval.mean) : interval.mean;
-  return interval.halfWidth <= NARROW * room ? interval : null;
+  const distanceToLimit = isShare ? Math.min(interval.mean, 1 - interval.mean) : interval.mean;
+  return interval.halfWidth <= MAX_RELATIVE_HALF_WIDTH * distanceToLimit ? interval : null;
 }
 
 /** The counts from one run. */
@@ -141,14 +146,14 @@ export function countedInterval(
   const normal = normalInterval(events, among, isShare, level);
   if (normal !== null) return least === 0 ? normal : shifted(normal, least);
   const mean = seen / total;
-  const alone = (mean * (isShare ? 1 - mean : 1)) / total;
+  const independentVariance = (mean * (isShare ? 1 - mean : 1)) / total;
   const between = varianceBetween(events, among, mean, total);
   // Inflate the variance by (t/z)² to account for the small number of runs.
   const widened = between * (criticalValue(level, n - 1) / normalQuantile((1 + level) / 2)) ** 2;
   // Never use less than the variance of independent events, because a few runs may agree by coincidence.
-  const isMoreThanChance = between > alone * (1 + 1e-9) || (isTime && between > 0);
-  const variance = isMoreThanChance ? widened : alone;
-  const trials = alone === 0 ? total : total * (alone / variance);
+  const isOverdispersed = between > independentVariance * (1 + 1e-9) || (isTime && between > 0);
+  const variance = isOverdispersed ? widened : independentVariance;
+  const trials = independentVariance === 0 ? total : total * (independentVariance / variance);
   const [low, high] = isShare
     ? binomialBounds(mean * trials, trials, level)
     : poissonBounds(mean * trials, level).map((bound) => bound / trials);
@@ -175,12 +180,12 @@ function checkedRuns(where: string, events: Series, among: Series, isShare: bool
   checkSeries(where, isShare ? "trials" : "exposure", among);
   if (events.length !== among.length)
     throw new DomainError(`${where}: lists must have equal length, got ${events.length} and ${among.length}`);
-  checkEnough(where, events.length, 2, "replications");
+  checkEnough(where, events.length, 2, "runs");
   return Array.from(events, (seen, i) => {
     const all = among[i];
     if (!(seen >= 0 && all >= 0 && (!isShare || seen <= all)))
       throw new DomainError(
-        `${where}: events must be >= 0${isShare ? " and at most the trials" : ""}, got ${seen} in ${all}`,
+        `${where}: events must be >= 0${isShare ? " and at most the number of trials" : ""}, got ${seen} in ${all}`,
       );
     return { events: seen, among: all };
   });
@@ -196,7 +201,9 @@ function publicInterval(
   checkLevel(where, level);
   const interval = countedInterval(checkedRuns(where, events, among, isShare), { isShare }, level);
   if (interval !== undefined) return interval;
-  throw new DomainError(`${where}: ${isShare ? "trials" : "exposure"} must be > 0 in some run, got 0 in all`);
+  throw new DomainError(
+    `${where}: ${isShare ? "trials" : "exposure"} must be > 0 in at least one run, got 0 in all runs`,
+  );
 }
 
 /**

@@ -62,7 +62,9 @@ function readPair(where: string, x: Series, y: Series): readonly [number[], numb
 
 function checkVaries(where: string, name: string, values: Series): void {
   for (let i = 1; i < values.length; i++) if (values[i] !== values[0]) return;
-  throw new DomainError(`${where}: ${name} must not be constant, got ${values.length} times ${values[0]}`);
+  throw new DomainError(
+    `${where}: ${name} must not be constant, got ${values.length} copies of ${values[0]}`,
+  );
 }
 
 /**

@@ -2,7 +2,7 @@
 import { checkInteger } from "./checks.ts";
 
 /** Maximum number of batch sums, which take 512 KiB. */
-const MOST_SUMS = 2 ** 16;
+const MAX_BATCHES = 2 ** 16;
 
 /**
  * Accumulates a series of unknown length as sums of equal batches. When the buffer fills, adjacent batches
@@ -17,7 +17,7 @@ export class Halves {
   private size = 1;
   private count = 0;
   /** Number of batches started. The last one holds `inLast` values. */
-  private begun = 0;
+  private batches = 0;
   private inLast = 0;
 
   /**
@@ -26,19 +26,19 @@ export class Halves {
    */
   constructor(expected: number) {
     checkInteger("halves", "expected", expected, 1);
-    this.sums = new Float64Array(Math.min(MOST_SUMS, Math.max(2, expected + (expected % 2))));
+    this.sums = new Float64Array(Math.min(MAX_BATCHES, Math.max(2, expected + (expected % 2))));
   }
 
   add(value: number): void {
-    if (this.begun === 0 || this.inLast === this.size) this.begin();
-    this.sums[this.begun - 1] += value;
+    if (this.batches === 0 || this.inLast === this.size) this.startBatch();
+    this.sums[this.batches - 1] += value;
     this.inLast++;
     this.count++;
   }
 
   /** The means of the two halves, or null if there are fewer than 2 values. */
   get means(): [number, number] | null {
-    const { sums, size, begun, count } = this;
+    const { sums, size, batches: begun, count } = this;
     if (count < 2) return null;
     const middle = Math.max(1, Math.floor(count / 2 / size));
     const mean = (from: number, to: number, values: number): number => {
@@ -54,7 +54,7 @@ export class Halves {
    * null if there are fewer batches than parts.
    */
   parts(wanted: number): number[] | null {
-    const { sums, size, begun, count } = this;
+    const { sums, size, batches: begun, count } = this;
     if (begun < wanted) return null;
     const ends = Array.from({ length: wanted + 1 }, (_, part) => Math.floor((begun * part) / wanted));
     return ends.slice(1).map((end, part) => {
@@ -63,15 +63,15 @@ export class Halves {
     });
   }
 
-  private begin(): void {
+  private startBatch(): void {
     const { sums } = this;
-    if (this.begun === sums.length) {
+    if (this.batches === sums.length) {
       for (let batch = 0; batch < sums.length; batch += 2) sums[batch >> 1] = sums[batch] + sums[batch + 1];
       sums.fill(0, sums.length >> 1);
-      this.begun = sums.length >> 1;
+      this.batches = sums.length >> 1;
       this.size *= 2;
     }
-    this.begun++;
+    this.batches++;
     this.inLast = 0;
   }
 }

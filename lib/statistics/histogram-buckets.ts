@@ -63,14 +63,14 @@ export function bucketsIn(data: HistogramData): Int32Array {
     const [gap, count] = [gaps[i], counts[i]];
     bucket += gap;
     // Fast path: a study reads hundreds of thousands of buckets, so build error strings only on failure.
-    const isRight =
+    const isValid =
       Number.isSafeInteger(gap) &&
       gap >= 1 &&
       Number.isSafeInteger(count) &&
       count >= 1 &&
       bucket >= FIRST &&
       bucket < END;
-    if (!isRight) {
+    if (!isValid) {
       checkInteger(where, `gaps[${i}]`, gap, 1);
       checkInteger(where, `counts[${i}]`, count, 1);
       checkInteger(where, `bucket of gaps[${i}]`, bucket, FIRST, END - 1);
@@ -91,9 +91,9 @@ function checkExtremes(where: string, { zeros, gaps, min, max }: HistogramData, 
   checkFinite(where, "min", min);
   checkFinite(where, "max", max);
   const lowest = zeros > 0 ? 0 : gaps[0];
-  const isInPlace =
+  const isConsistent =
     min !== null && max !== null && min <= max && bucketOf(min) === lowest && bucketOf(max) === highest;
-  if (!isInPlace)
+  if (!isConsistent)
     throw new DomainError(
       `${where}: min and max must lie in the first and last bucket, got ${show(min)} and ${show(max)}`,
     );

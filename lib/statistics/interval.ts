@@ -67,7 +67,7 @@ export function studentInterval(
 export function replicationInterval(values: Series, level = DEFAULT_LEVEL): Interval {
   const where = "replicationInterval";
   checkSeries(where, "values", values);
-  checkEnough(where, values.length, 2, "replications");
+  checkEnough(where, values.length, 2, "runs");
   return momentsInterval(Moments.of(Array.from(values)), level, where);
 }
 
@@ -84,7 +84,7 @@ export function momentsInterval(
   level = DEFAULT_LEVEL,
   where = "momentsInterval",
 ): Interval {
-  checkEnough(where, moments.count, 2, "replications");
+  checkEnough(where, moments.count, 2, "runs");
   const { mean, count: n } = moments;
   const standardError = Math.sqrt(moments.variance / n);
   return studentInterval(where, { mean, standardError, degrees: n - 1, n }, level);
@@ -150,11 +150,11 @@ export function pairedDifference(a: Series, b: Series, level = DEFAULT_LEVEL): P
   checkSeries(where, "b", b);
   if (a.length !== b.length)
     throw new DomainError(`${where}: a and b must have equal length, got ${a.length} and ${b.length}`);
-  checkEnough(where, a.length, 2, "replications");
+  checkEnough(where, a.length, 2, "runs");
   const difference = new Moments();
   for (let i = 0; i < a.length; i++) difference.add(a[i] - b[i]);
-  const apart = Moments.of(Array.from(a)).variance + Moments.of(Array.from(b)).variance;
-  const varianceReduction = apart === 0 ? 0 : 1 - difference.variance / apart;
+  const unpairedVariance = Moments.of(Array.from(a)).variance + Moments.of(Array.from(b)).variance;
+  const varianceReduction = unpairedVariance === 0 ? 0 : 1 - difference.variance / unpairedVariance;
   return { ...momentsInterval(difference, level, where), varianceReduction };
 }
 

@@ -7,7 +7,7 @@ import { criticalValue } from "./critical-value.ts";
 import type { Interval } from "./interval.ts";
 
 /** Largest lag, in parts, whose autocovariance is included. Longer lags add more noise than information. */
-const ALIKE = 2;
+const MAX_LAG = 2;
 
 /**
  * Estimates the variance of one run's mean from the autocovariances of its parts (S. Asmussen and P. W.
@@ -26,7 +26,7 @@ function varianceByParts(replications: readonly Series[]): number {
   for (const values of replications)
     for (let i = 0; i < parts; i++) {
       sum += (values[i] - mean) ** 2;
-      for (let j = i + 1; j <= Math.min(i + ALIKE, parts - 1); j++)
+      for (let j = i + 1; j <= Math.min(i + MAX_LAG, parts - 1); j++)
         sum += 2 * (values[i] - mean) * (values[j] - mean);
     }
   return Math.max(0, sum / (count - 1) / parts);

@@ -21,7 +21,7 @@ const WINDOW = 0.25;
  * @param p quantile level, strictly between 0 and 1
  */
 export function quantileValues(replications: readonly BucketCounts[], p: number): number[] {
-  checkEnough("quantileValues", replications.length, 2, "replications");
+  checkEnough("quantileValues", replications.length, 2, "runs");
   const merged = BucketCounts.merged(replications);
   const quantile = merged.quantile(p);
   const shares = replications.map((part) => part.fractionAbove(quantile));

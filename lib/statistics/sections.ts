@@ -12,7 +12,7 @@ import type { Interval } from "./interval.ts";
 import { Moments } from "./moments.ts";
 
 /** Minimum expected number of observations on each side of the quantile in every run: n·min(p, 1-p) >= 5. */
-const LEAST_BEYOND = 5;
+const MIN_TAIL_COUNT = 5;
 
 /** Factor that moves a value down by a few ulps, which turns the test "> x" into ">= x". */
 const JUST_BELOW = 1 - 2 ** -50;
@@ -26,12 +26,12 @@ function shareVariance(replications: readonly BucketCounts[], edge: number): num
 
 function checkSections(where: string, replications: readonly BucketCounts[], p: number): void {
   if (!(p > 0 && p < 1)) throw new DomainError(`${where}: p must be > 0 and < 1, got ${show(p)}`);
-  checkEnough(where, replications.length, 2, "replications");
-  const least = Math.ceil(LEAST_BEYOND / Math.min(p, 1 - p) - 1e-9);
+  checkEnough(where, replications.length, 2, "runs");
+  const least = Math.ceil(MIN_TAIL_COUNT / Math.min(p, 1 - p) - 1e-9);
   for (const [i, part] of replications.entries())
     if (part.count < least)
       throw new DomainError(
-        `${where}: replication ${i} needs at least ${least} values for p = ${p}, got ${part.count}`,
+        `${where}: run ${i} needs at least ${least} values for p = ${p}, got ${part.count}`,
       );
 }
 
@@ -58,9 +58,9 @@ export function sectionedQuantiles(
       shareVariance(replications, bucket.low),
       shareVariance(replications, bucket.high),
     );
-    const reach = criticalValue(level, n - 1) * Math.sqrt(variance / n);
-    const low = p > reach ? merged.quantileBounds(p - reach).low : 0;
-    const { high } = merged.quantileBounds(Math.min(1, p + reach));
+    const margin = criticalValue(level, n - 1) * Math.sqrt(variance / n);
+    const low = p > margin ? merged.quantileBounds(p - margin).low : 0;
+    const { high } = merged.quantileBounds(Math.min(1, p + margin));
     return { mean: merged.quantile(p), low, high, halfWidth: (high - low) / 2, level, n };
   });
 }

@@ -61,7 +61,7 @@ export interface PrecisionPlan {
   decideAll(intervals: readonly Interval[]): PrecisionDecision;
 }
 
-const LEAST = 5;
+const MIN_RUNS = 5;
 const REACHED: PrecisionDecision = { done: true, next: 0, reason: "precision reached" };
 const LIMIT: PrecisionDecision = { done: true, next: 0, reason: "limit" };
 
@@ -69,15 +69,15 @@ function readTarget(given: PrecisionTarget): PrecisionPlan["target"] {
   const where = "precisionPlan";
   const known = ["precision", "absolute", "level", "minReplications", "maxReplications"];
   refuseUnknown(where, "option", Object.getOwnPropertyNames(given), known);
-  const { precision, absolute, level = DEFAULT_LEVEL, minReplications = LEAST, maxReplications } = given;
+  const { precision, absolute, level = DEFAULT_LEVEL, minReplications = MIN_RUNS, maxReplications } = given;
   if (!(typeof precision === "number" && precision > 0 && precision < 1))
     throw new DomainError(`${where}: precision must be > 0 and < 1, got ${show(precision)}`);
   if (absolute !== undefined && !(typeof absolute === "number" && absolute > 0 && Number.isFinite(absolute)))
     throw new DomainError(`${where}: absolute must be > 0, got ${show(absolute)}`);
   checkLevel(where, level);
-  checkInteger(where, "minReplications", minReplications, LEAST);
+  checkInteger(where, "minReplications", minReplications, MIN_RUNS);
   if (maxReplications === undefined) throw new UsageError(`${where}: maxReplications is missing`);
-  checkInteger(where, "maxReplications", maxReplications, LEAST);
+  checkInteger(where, "maxReplications", maxReplications, MIN_RUNS);
   if (minReplications > maxReplications)
     throw new DomainError(
       `${where}: minReplications ${minReplications} must be <= maxReplications ${maxReplications}`,
@@ -90,14 +90,14 @@ function readTarget(given: PrecisionTarget): PrecisionPlan["target"] {
  * Returns the largest acceptable half-width of an interval. A mean of 0 never meets a relative precision,
  * even with a half-width of 0, because five runs without an event do not show that the event never happens.
  */
-function allowed(target: PrecisionPlan["target"], interval: Interval): number {
+function allowedHalfWidth(target: PrecisionPlan["target"], interval: Interval): number {
   const strict = target.precision / (1 + target.precision);
   const relative = interval.mean === 0 ? Number.NEGATIVE_INFINITY : strict * Math.abs(interval.mean);
   return Math.max(relative, target.absolute ?? Number.NEGATIVE_INFINITY);
 }
 
 /** Returns the number of runs at the next checkpoint, which is a quarter more than n. */
-function step(n: number): number {
+function nextCheckpoint(n: number): number {
   return n + Math.ceil(n / 4);
 }
 
@@ -111,12 +111,12 @@ function nextTotal(target: PrecisionPlan["target"], n: number, intervals: readon
   const enough = (total: number) =>
     intervals.every((interval) => {
       const shrunk = (interval.halfWidth * Math.sqrt(n / total) * critical(total - 1)) / now;
-      return shrunk <= allowed(target, interval);
+      return shrunk <= allowedHalfWidth(target, interval);
     });
   // Count checkpoints from minReplications, so that they do not depend on earlier decisions.
   let total = target.minReplications;
-  while (total <= n) total = step(total);
-  while (step(total) <= 2 * n && !enough(total)) total = step(total);
+  while (total <= n) total = nextCheckpoint(total);
+  while (nextCheckpoint(total) <= 2 * n && !enough(total)) total = nextCheckpoint(total);
   return Math.min(total, target.maxReplications);
 }
 
@@ -136,7 +136,8 @@ function nextTotal(target: PrecisionPlan["target"], n: number, intervals: readon
 export function precisionPlan(given: PrecisionTarget): PrecisionPlan {
   const target = readTarget(given);
   const after = (n: number, intervals: readonly Interval[]): PrecisionDecision => {
-    if (intervals.every((interval) => interval.halfWidth <= allowed(target, interval))) return REACHED;
+    if (intervals.every((interval) => interval.halfWidth <= allowedHalfWidth(target, interval)))
+      return REACHED;
     if (n >= target.maxReplications) return LIMIT;
     return { done: false, next: nextTotal(target, n, intervals) - n, reason: "more replications" };
   };
@@ -158,7 +159,7 @@ export function precisionPlan(given: PrecisionTarget): PrecisionPlan {
       for (const interval of intervals) {
         if (interval.n !== n || interval.level !== target.level)
           throw new DomainError(
-            `${where}: intervals must all be of n = ${n} at level ${target.level}, got n = ${interval.n} at ${interval.level}`,
+            `${where}: all intervals must have n = ${n} and level ${target.level}, got n = ${interval.n} and level ${interval.level}`,
           );
       }
       return n < target.minReplications ? before(n) : after(n, intervals);

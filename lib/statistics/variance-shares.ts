@@ -99,7 +99,7 @@ function product(x: Series, y: Series): number {
   return (sumX * sumY - same) / (n * (n - 1));
 }
 
-const less = (x: Series, y: Series): number[] => Array.from(x, (value, i) => value - y[i]);
+const difference = (x: Series, y: Series): number[] => Array.from(x, (value, i) => value - y[i]);
 const meanOf = (values: Series): number =>
   Array.from(values).reduce((sum, value) => sum + value, 0) / values.length;
 
@@ -137,7 +137,7 @@ export function varianceShares(
     );
   };
   return parts[0][0].mixed.map((_, input) => ({
-    firstOrder: share(({ a, b, mixed }) => product(centred(b), less(mixed[input], a))),
-    total: share(({ a, mixed }) => square(less(a, mixed[input])) / 2),
+    firstOrder: share(({ a, b, mixed }) => product(centred(b), difference(mixed[input], a))),
+    total: share(({ a, mixed }) => square(difference(a, mixed[input])) / 2),
   }));
 }

@@ -22,16 +22,18 @@ export type Verdict = "agrees" | "differs" | "undecided";
 export type Tolerance = number | { readonly relative?: number; readonly absolute?: number };
 
 /** Returns the half-width of the tolerance band around a prediction, in the prediction's unit. */
-function reach(prediction: number, tolerance: Tolerance): number {
+function toleranceBand(prediction: number, tolerance: Tolerance): number {
   const where = "verdict";
   if (typeof tolerance !== "number" && (typeof tolerance !== "object" || tolerance === null))
-    throw new DomainError(`${where}: tolerance must be stated (>= 0), got ${show(tolerance)}`);
+    throw new DomainError(
+      `${where}: tolerance must be a number >= 0 or { relative, absolute }, got ${show(tolerance)}`,
+    );
   const given = typeof tolerance === "number" ? { relative: tolerance } : tolerance;
   refuseUnknown(where, "key of tolerance", Object.getOwnPropertyNames(given), ["relative", "absolute"]);
   const { relative, absolute } = given as { relative?: number; absolute?: number };
   if (relative === undefined && absolute === undefined)
     throw new DomainError(
-      `${where}: tolerance must be stated (relative or absolute), got ${show(tolerance)}`,
+      `${where}: tolerance must have a relative or an absolute value, got ${show(tolerance)}`,
     );
   for (const [name, value] of [
     ["tolerance", relative],
@@ -70,7 +72,7 @@ export function verdict(
   checkFinite("verdict", "high", high);
   checkFinite("verdict", "prediction", prediction);
   if (low > high) throw new DomainError(`verdict: low ${low} must be <= high ${high}`);
-  const band = reach(prediction, tolerance);
+  const band = toleranceBand(prediction, tolerance);
   const [bottom, top] = [prediction - band, prediction + band];
   if (low >= bottom && high <= top) return "agrees";
   return high < bottom || low > top ? "differs" : "undecided";

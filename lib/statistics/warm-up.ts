@@ -29,7 +29,7 @@ export interface MserResult {
 }
 
 /** Minimum number of batches left after truncation. With fewer, the statistic can be small by coincidence. */
-const LAST = 5;
+const MIN_REMAINING_BATCHES = 5;
 
 /**
  * Finds the warm-up length with the marginal standard error rule (MSER), on batches of `batchSize`
@@ -65,7 +65,7 @@ export function mser(series: Series, batchSize: number): MserResult {
     mean += delta / left;
     m2 += delta * (y - mean);
     const z = m2 / (left * left);
-    if (d > k - LAST) continue;
+    if (d > k - MIN_REMAINING_BATCHES) continue;
     if (d > middle) late = Math.min(late, z);
     else if (z <= best.z) best = { d, z };
   }
@@ -145,7 +145,9 @@ export function applyWarmUp(series: Series, given: WarmUpRule): WarmedUp {
   const all = series instanceof Float64Array ? series : Float64Array.from(series);
   if (rule.rule === "fixed") {
     if (rule.count >= all.length)
-      throw new DomainError(`${where}: warm-up ${rule.count} must be < the series' length ${all.length}`);
+      throw new DomainError(
+        `${where}: warm-up count ${rule.count} must be < the series length ${all.length}`,
+      );
     return { kept: all.subarray(rule.count), dropped: rule.count, tooShort: false };
   }
   const { count, tooShort } = mser5(all);

@@ -12,23 +12,39 @@ import { defineModel } from "../../formula/model.ts";
  */
 export const blockPipeline = defineModel({
   id: "blockPipeline",
-  title: "Writing a block through a pipeline",
+  title: "Block write time in a replication pipeline",
   cites: ["Shvachko et al. 2010, §III", "Ghemawat et al. 2003, §3.2"],
   assumes: [
-    "the ports carry nothing else; each node sends as fast as it receives, and its disks keep up",
-    "the client's node holds no copy: with its own copy the write is one packet and one hop shorter",
+    "the links carry no other traffic, each node forwards as fast as it receives, and the disks keep up",
+    "the client's node holds no replica; a local replica would shorten the write by one packet time and one hop",
   ],
   ignores: ["cpu", "jitter"],
   inputs: {
-    copies: { tex: "r", dimension: "one", min: 1, default: 3, meaning: "copies of the block" },
-    blockBytes: { tex: "B", dimension: "size", above: 0, default: 64e6, meaning: "size of the block" },
-    packetBytes: { tex: "p", dimension: "size", above: 0, default: 1e6, meaning: "size of a packet" },
-    bandwidth: { tex: "b", dimension: "bandwidth", above: 0, default: 1e9, meaning: "of each node's port" },
-    hop: { tex: "h", dimension: "time", min: 0, default: 0.00025, meaning: "one way between two nodes" },
+    copies: { tex: "r", dimension: "one", min: 1, default: 3, meaning: "number of replicas of the block" },
+    blockBytes: { tex: "B", dimension: "size", above: 0, default: 64e6, meaning: "block size" },
+    packetBytes: { tex: "p", dimension: "size", above: 0, default: 1e6, meaning: "packet size" },
+    bandwidth: {
+      tex: "b",
+      dimension: "bandwidth",
+      above: 0,
+      default: 1e9,
+      meaning: "link bandwidth of each node",
+    },
+    hop: {
+      tex: "h",
+      dimension: "time",
+      min: 0,
+      default: 0.00025,
+      meaning: "one-way delay between two nodes",
+    },
   },
   outputs: {
-    writeTime: { tex: "T", dimension: "time", meaning: "from the first packet until the last node has all" },
-    writeRate: { tex: "B/T", dimension: "bandwidth", meaning: "at which a client writes" },
+    writeTime: {
+      tex: "T",
+      dimension: "time",
+      meaning: "time from sending the first packet until the last replica has the whole block",
+    },
+    writeRate: { tex: "B/T", dimension: "bandwidth", meaning: "write throughput of one client" },
   },
   equations: [
     "writeTime = blockBytes * bitsPerByte / bandwidth + (copies - 1) * (min(packetBytes, blockBytes) * bitsPerByte / bandwidth + hop)",

@@ -15,23 +15,23 @@ import { defineModel } from "../../formula/model.ts";
  */
 export const consumerCatchUp = defineModel({
   id: "consumerCatchUp",
-  title: "Catching up after a pause of consumers",
+  title: "Consumer lag and catch-up time after a pause",
   cites: ["Kleinrock 1976, §2.7", "Kafka documentation, Consumers"],
   assumes: [
-    "records arrive at a constant rate, evenly over the partitions, and all take the same work",
-    "a pause stops all consumers; no consumer owns more partitions than it must",
+    "records arrive at a constant rate, are spread evenly over the partitions, and all take the same time to process",
+    "the pause stops all consumers, and partitions are assigned to consumers as evenly as possible",
   ],
   inputs: {
-    arrivalRate: { tex: "\\lambda", dimension: "rate", min: 0, meaning: "records per second" },
-    pause: { tex: "P", dimension: "time", min: 0, meaning: "time in which no consumer reads" },
-    workTime: { tex: "S", dimension: "time", above: 0, meaning: "work of a consumer for each record" },
+    arrivalRate: { tex: "\\lambda", dimension: "rate", min: 0, meaning: "records produced per second" },
+    pause: { tex: "P", dimension: "time", min: 0, meaning: "duration of the pause" },
+    workTime: { tex: "S", dimension: "time", above: 0, meaning: "processing time per record" },
     consumers: {
       tex: "c",
       dimension: "one",
       integer: true,
       min: 1,
       default: 1,
-      meaning: "members of the group",
+      meaning: "number of consumers in the group",
     },
     partitions: {
       tex: "p",
@@ -39,7 +39,7 @@ export const consumerCatchUp = defineModel({
       integer: true,
       min: 1,
       default: 1,
-      meaning: "partitions of the log",
+      meaning: "number of partitions",
     },
   },
   between: {
@@ -52,8 +52,12 @@ export const consumerCatchUp = defineModel({
   },
   outputs: {
     utilisation: { tex: "\\rho", dimension: "one", meaning: "utilization of the busiest consumer" },
-    backlog: { tex: "N", dimension: "one", meaning: "records that wait at the end of the pause" },
-    catchUpTime: { tex: "T", dimension: "time", meaning: "from the end of the pause until none waits" },
+    backlog: { tex: "N", dimension: "one", meaning: "consumer lag at the end of the pause, in records" },
+    catchUpTime: {
+      tex: "T",
+      dimension: "time",
+      meaning: "time from the end of the pause until the lag is zero",
+    },
   },
   equations: [
     "readers = partitions / ceil(partitions / consumers)",

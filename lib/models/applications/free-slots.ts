@@ -15,20 +15,27 @@ import { defineModel } from "../../formula/model.ts";
  */
 export const freeSlots = defineModel({
   id: "freeSlots",
-  title: "Jobs whose tasks all find a free slot",
+  title: "Probability that a job starts without waiting (Sparrow)",
   cites: ["Ousterhout et al. 2013, §3"],
   assumes: [
-    "workers have one slot each and are busy independently",
+    "each worker has one slot and is busy independently of the others",
     "there are many more workers than tasks",
   ],
   inputs: {
-    tasks: { tex: "m", dimension: "one", integer: true, min: 1, max: 1e6, meaning: "tasks of the job" },
+    tasks: {
+      tex: "m",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 1e6,
+      meaning: "number of tasks in the job",
+    },
     utilisation: {
       tex: "\\rho",
       dimension: "one",
       min: 0,
       max: 1,
-      meaning: "share of the slots that are taken",
+      meaning: "fraction of slots that are busy",
     },
     probes: {
       tex: "d",
@@ -37,20 +44,32 @@ export const freeSlots = defineModel({
       min: 1,
       max: 1000,
       default: 2,
-      meaning: "workers asked per task",
+      meaning: "workers probed per task",
     },
   },
   outputs: {
-    randomStart: { tex: "P_1", dimension: "one", meaning: "chance with one random worker per task" },
-    sampledStart: { tex: "P_d", dimension: "one", meaning: "chance with the best of some for each task" },
-    batchStart: { tex: "P_B", dimension: "one", meaning: "chance with the best of all asked for the job" },
+    randomStart: {
+      tex: "P_1",
+      dimension: "one",
+      meaning: "probability that no task waits, with random placement",
+    },
+    sampledStart: {
+      tex: "P_d",
+      dimension: "one",
+      meaning: "probability that no task waits, with per-task sampling",
+    },
+    batchStart: {
+      tex: "P_B",
+      dimension: "one",
+      meaning: "probability that no task waits, with batch sampling",
+    },
   },
   functions: {
     atLeast: {
       tex: "P_{\\mathrm{Bin}}",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "chance of at least k successes in n trials, by the incomplete beta function",
+      meaning: "probability of at least k successes in n trials, computed with the incomplete beta function",
       compute: (n: number, k: number, p: number) => incompleteBeta(k, n - k + 1, p),
     },
   },

@@ -6,10 +6,11 @@ import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 export const WHERE = "logCommitLatency";
 
 /** Returns the mean round-trip time between two nodes. */
-function tripBetween({ oneWay, placement }: SystemSpec["network"], from: number, to: number): number {
+function roundTripTime({ oneWay, placement }: SystemSpec["network"], from: number, to: number): number {
   if (from === to) return 0;
-  const way = (a: number, b: number): number => distributionFrom(oneWay[placement[a]][placement[b]]).mean;
-  return way(from, to) + way(to, from);
+  const meanDelay = (a: number, b: number): number =>
+    distributionFrom(oneWay[placement[a]][placement[b]]).mean;
+  return meanDelay(from, to) + meanDelay(to, from);
 }
 
 /**
@@ -25,10 +26,14 @@ export function fromSystem({ protocol, settings, network }: SystemSpec, workload
   >;
   const producer = /^node (\d+)$/.exec(clients[0].at);
   if (clients.length > 1 || producer === null || !("rate" in arrivals))
-    throw new DomainError(`${WHERE}: clients must be next to one node, such as "node 3", and come at a rate`);
+    throw new DomainError(
+      `${WHERE}: clients must be colocated with a single node, such as "node 3", and must have an arrival rate`,
+    );
   if (Number(partitions) > 1 && network.sites.length > 1)
-    throw new DomainError(`${WHERE}: partitions must be 1 where distances differ, got ${partitions}`);
-  const waits = acks === "all" ? Number(replicas) : 1;
+    throw new DomainError(
+      `${WHERE}: partitions must be 1 if the network has more than one site, got ${partitions}`,
+    );
+  const ackingReplicas = acks === "all" ? Number(replicas) : 1;
   const { mean } = distributionFrom(payload);
   const used = Math.min(Number(partitions), keys);
   return {
@@ -37,7 +42,7 @@ export function fromSystem({ protocol, settings, network }: SystemSpec, workload
     inFlight: Number(inFlight),
     linger: Number(linger),
     batchLimit: mean > 0 ? Math.ceil(Number(batchSize) / mean) : 1e6,
-    leaderTrip: acks === "none" ? 0 : tripBetween(network, Number(producer[1]), 0),
-    followerTrips: Array.from({ length: waits }, (_, i) => tripBetween(network, 0, i)),
+    leaderTrip: acks === "none" ? 0 : roundTripTime(network, Number(producer[1]), 0),
+    followerTrips: Array.from({ length: ackingReplicas }, (_, i) => roundTripTime(network, 0, i)),
   };
 }

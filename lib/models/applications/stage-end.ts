@@ -20,7 +20,7 @@ type Start = readonly [time: number, probability: number];
 type End = Start;
 
 /** Returns the times up to `until` at which a slot may start a task, in order, if tasks never run out. */
-function startsOf(slow: number, factor: number, until: number): Start[] {
+function startTimes(slow: number, factor: number, until: number): Start[] {
   const starts = new Map<number, number>();
   // Maps k to the probability that k of the slot's first `done` tasks were slow.
   let row = new Map([[0, 1]]);
@@ -73,7 +73,7 @@ export function stageEnd(tasks: number, slots: number, slow: number, factor: num
   const mean = 1 + slow * (factor - 1);
   const skipped = Math.max(0, Math.floor(tasks / slots - SETTLED_WAVES - (3 * factor) / mean));
   let waiting = tasks - skipped * slots;
-  const starts = startsOf(slow, factor, (waiting / slots) * mean);
+  const starts = startTimes(slow, factor, (waiting / slots) * mean);
   let last = 0;
   while (last < starts.length - 1 && waiting > slots * starts[last][1] + 1e-9)
     waiting -= slots * starts[last++][1];

@@ -16,7 +16,7 @@ import { serviceOf } from "../../core/service-law.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVERS, UTILISATION } from "../queueing/queue-symbols.ts";
-import { BALANCING, type Balancing, waitAndServiceQuantile, waitsOf } from "./balanced-wait.ts";
+import { BALANCING, type Balancing, waitAndServiceQuantile, waitDistribution } from "./balanced-wait.ts";
 
 const SERVICE: StructuredInput<Distribution, DistributionInput> = {
   kind: "structured",
@@ -28,13 +28,13 @@ const SERVICE: StructuredInput<Distribution, DistributionInput> = {
     const service = toDistribution(where, given);
     if (service.minimum >= 0 && service.mean > 0 && Number.isFinite(service.variance)) return service;
     throw new DomainError(
-      `${where} must be >= 0 s with a mean > 0 s and a variance, got ${service.describe()}`,
+      `${where} must be >= 0 s, with a mean > 0 s and a finite variance, got ${service.describe()}`,
     );
   },
 };
 
 /** Maps each balancer policy to the class that models its waiting time. Unlisted policies use "shortest". */
-const KIND_OF: Readonly<Record<string, Balancing>> = {
+const POLICY_CLASS: Readonly<Record<string, Balancing>> = {
   random: "random",
   "hash-affinity": "random",
   "round-robin": "in turn",
@@ -45,19 +45,23 @@ const KIND_OF: Readonly<Record<string, Balancing>> = {
 /**
  * Returns the mean latency outside queueing and service: the network round trip, transmission, and CPU time.
  */
-function besides({ network, cpu }: SystemSpec, { payload }: WorkloadSpec): number {
+function meanOverhead({ network, cpu }: SystemSpec, { payload }: WorkloadSpec): number {
   const { placement, oneWay } = network;
   const last = placement.length - 1;
-  const mean = (law: Parameters<typeof distributionFrom>[0] | undefined): number =>
-    law === undefined ? 0 : distributionFrom(law).mean;
-  const ways = mean(oneWay[placement[0]][placement[last]]) + mean(oneWay[placement[last]][placement[0]]);
+  const mean = (distribution: Parameters<typeof distributionFrom>[0] | undefined): number =>
+    distribution === undefined ? 0 : distributionFrom(distribution).mean;
+  const roundTrip = mean(oneWay[placement[0]][placement[last]]) + mean(oneWay[placement[last]][placement[0]]);
   const work = mean(cpu.request ?? cpu.receive) + mean(cpu.reply ?? cpu.send);
   // The payload travels in one direction only: in the request for a write, and in the reply for a read.
   const perByte = (port: number | null): number => (port === null ? 0 : 8 / port);
-  const passed = perByte(network.egress) + perByte(network.ingress);
-  const value = mean(payload) * (passed + 2 * cpu.perByte);
+  const linkTimePerByte = perByte(network.egress) + perByte(network.ingress);
+  const payloadTime = mean(payload) * (linkTimePerByte + 2 * cpu.perByte);
   return (
-    ways + work + value + 2 * (mean(cpu.receive) + mean(cpu.send) + mean(cpu.delay)) + mean(cpu.requestDelay)
+    roundTrip +
+    work +
+    payloadTime +
+    2 * (mean(cpu.receive) + mean(cpu.send) + mean(cpu.delay)) +
+    mean(cpu.requestDelay)
   );
 }
 
@@ -72,9 +76,9 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     service: serviceOf(settings),
     servers: Number(servers),
     workers: Number(workers),
-    policy: KIND_OF[String(policy)] ?? "shortest",
+    policy: POLICY_CLASS[String(policy)] ?? "shortest",
     choices: Number(choices),
-    overhead: besides(system, workload),
+    overhead: meanOverhead(system, workload),
   };
 }
 
@@ -89,39 +93,53 @@ export const balancedLatency = defineModel({
   title: "Response time behind a load balancer, by policy",
   cites: ["Erlang 1917", "Kleinrock 1975, §6.3", "Mitzenmacher 2001, §3", "Allen 1990, §5.3.4"],
   assumes: [
-    "arrivals are Poisson, servers alike, each with one queue, first come first served, steady state",
-    "the shortest queue of all is taken as one queue for all servers: a bound that it comes close to",
-    "the shortest of some queues is taken as among very many servers",
-    "service that is not exponential scales the wait by (1 + C²)/2: exact for one worker chosen at random, else an approximation",
+    "arrivals are Poisson, servers are identical, each has one first-come, first-served queue, and the system is in steady state",
+    "join-the-shortest-queue is modeled as one queue shared by all servers, which is a close lower bound",
+    "the power of d choices is modeled in the limit of many servers",
+    "non-exponential service scales the wait by (1 + C²)/2, which is exact for random dispatch to single-worker servers and approximate otherwise",
   ],
   inputs: {
-    arrivalRate: { ...ARRIVAL_RATE, meaning: "mean arrivals per second at all servers together" },
+    arrivalRate: { ...ARRIVAL_RATE, meaning: "total arrival rate over all servers" },
     service: SERVICE,
     servers: { ...SERVERS, tex: "n" },
-    workers: { ...SERVERS, tex: "w", default: 1, meaning: "requests that a server works on at a time" },
+    workers: {
+      ...SERVERS,
+      tex: "w",
+      default: 1,
+      meaning: "number of requests that one server can process concurrently",
+    },
     policy: {
       kind: "choice",
       choices: BALANCING,
       default: "shortest",
-      meaning: "which server a request goes to",
+      meaning: "class of load-balancing policy",
     },
-    choices: { ...SERVERS, tex: "d", default: 2, meaning: "queues looked at, for the shortest of some" },
+    choices: {
+      ...SERVERS,
+      tex: "d",
+      default: 2,
+      meaning: 'number of queues sampled by the "shortest of some" policy (power of d choices)',
+    },
     overhead: {
       tex: "o",
       dimension: "time",
       min: 0,
       default: 0,
-      meaning: "time besides: to the server and back, processors' work",
+      meaning: "network round trip and CPU time added to each request",
     },
     probability: PROBABILITY,
   },
   between: {
-    load: { tex: "a", dimension: "one", meaning: "busy workers of a server" },
-    variability: { tex: "v", dimension: "one", meaning: "what the spread of service makes of a wait" },
+    load: { tex: "a", dimension: "one", meaning: "mean number of busy workers per server" },
+    variability: {
+      tex: "v",
+      dimension: "one",
+      meaning: "factor by which service-time variability scales the wait",
+    },
   },
   outputs: {
     utilisation: UTILISATION,
-    waitProbability: { tex: "P_w", dimension: "one", meaning: "chance that a request must wait" },
+    waitProbability: { tex: "P_w", dimension: "one", meaning: "probability that a request has to wait" },
     waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue" },
     commitLatency: { tex: "T", dimension: "time", meaning: "mean response time" },
     commitLatencyQuantile: { tex: "T^{(p)}", dimension: "time", meaning: "p-quantile of the response time" },
@@ -131,7 +149,7 @@ export const balancedLatency = defineModel({
       tex: "\\mathrm{E}",
       arguments: ["distribution"],
       result: "time",
-      meaning: "mean",
+      meaning: "mean of a distribution",
       compute: (service: Distribution) => service.mean,
     },
     scv: {
@@ -145,23 +163,23 @@ export const balancedLatency = defineModel({
       tex: "p",
       arguments: ["choice", "one", "one", "one", "one"],
       result: "one",
-      meaning: "chance to wait, by policy (balanced-wait.ts)",
+      meaning: "probability of waiting under the given policy",
       compute: (policy: string, n: number, w: number, a: number, d: number) =>
-        waitsOf(policy as Balancing, n, w, a, d).chance,
+        waitDistribution(policy as Balancing, n, w, a, d).chance,
     },
     wait: {
       tex: "q",
       arguments: ["choice", "one", "one", "one", "one"],
       result: "one",
-      meaning: "mean wait for exponential service, in services ended by a busy server",
+      meaning: "mean wait with exponential service, in units of the mean service time divided by w",
       compute: (policy: string, n: number, w: number, a: number, d: number) =>
-        waitsOf(policy as Balancing, n, w, a, d).mean,
+        waitDistribution(policy as Balancing, n, w, a, d).mean,
     },
     quantile: {
       tex: "t_p",
       arguments: ["choice", "one", "one", "one", "one", "distribution", "time", "one"],
       result: "time",
-      meaning: "quantile of wait and service one after the other, by bisection",
+      meaning: "quantile of the waiting time plus the service time, found by bisection",
       compute: (
         policy: string,
         n: number,
@@ -171,7 +189,7 @@ export const balancedLatency = defineModel({
         service: Distribution,
         unit: number,
         p: number,
-      ) => waitAndServiceQuantile(waitsOf(policy as Balancing, n, w, a, d), service, unit, p),
+      ) => waitAndServiceQuantile(waitDistribution(policy as Balancing, n, w, a, d), service, unit, p),
     },
   },
   equations: [

@@ -34,17 +34,17 @@ export interface Waits {
 }
 
 /** Builds the distribution for M/M/c and GI/M/c queues, in which a nonzero wait is exponential. */
-const exponentialWait = (chance: number, rate: number): Waits => ({
-  chance,
-  mean: chance / rate,
-  survival: (time) => chance * Math.exp(-rate * time),
+const exponentialWait = (probability: number, rate: number): Waits => ({
+  chance: probability,
+  mean: probability / rate,
+  survival: (time) => probability * Math.exp(-rate * time),
 });
 
 /**
  * Returns the waiting-time distribution under a policy. `load` is the mean number of busy workers per server
  * and must be below `workers`.
  */
-export function waitsOf(
+export function waitDistribution(
   policy: Balancing,
   servers: number,
   workers: number,
@@ -56,19 +56,19 @@ export function waitsOf(
   if (policy === "shortest")
     return exponentialWait(erlangC(servers * workers, servers * load), servers * (1 - rho));
   if (policy === "in turn") {
-    const falls = rootInTurn(servers, rho);
-    return exponentialWait((erlangC(workers, load) * falls) / rho, 1 - falls);
+    const sigma = roundRobinRoot(servers, rho);
+    return exponentialWait((erlangC(workers, load) * sigma) / rho, 1 - sigma);
   }
   return policy === "random" || choices === 1
     ? exponentialWait(erlangC(workers, load), 1 - rho)
-    : shortestOfSome(workers, load, choices);
+    : dChoicesWaits(workers, load, choices);
 }
 
 /**
  * Solves σ = (1 + (1 − σ)/(nρ))^−n for the root below 1. The function is convex, so Newton's method converges
  * to that root from 0.
  */
-function rootInTurn(stages: number, rho: number): number {
+function roundRobinRoot(stages: number, rho: number): number {
   let sigma = 0;
   for (let i = 0; i < 200; i++) {
     const base = 1 + (1 - sigma) / (stages * rho);
@@ -82,7 +82,7 @@ function rootInTurn(stages: number, rho: number): number {
 
 /** Fractions of servers below this value are treated as zero. */
 const NEGLIGIBLE = 1e-12;
-const MOST_ROUNDS = 10_000;
+const MAX_ITERATIONS = 10_000;
 
 /**
  * Returns the waiting-time distribution for the power of d choices, in the limit of many servers.
@@ -91,10 +91,10 @@ const MOST_ROUNDS = 10_000;
  * the rate λ(s_k^d − s_{k+1}^d)/(s_k − s_{k+1}) and has min(k, w) busy workers. The s_k are found by
  * fixed-point iteration.
  */
-function shortestOfSome(workers: number, load: number, d: number): Waits {
+function dChoicesWaits(workers: number, load: number, d: number): Waits {
   let shares = geometric(load / workers);
-  for (let round = 0; round < MOST_ROUNDS; round++) {
-    const next = balanced(shares, workers, load, d);
+  for (let round = 0; round < MAX_ITERATIONS; round++) {
+    const next = fixedPointStep(shares, workers, load, d);
     const change = next.reduce((most, share, k) => Math.max(most, Math.abs(share - (shares[k] ?? 0))), 0);
     shares = next;
     if (change < 1e-12) break;
@@ -117,18 +117,18 @@ function geometric(rho: number): number[] {
 }
 
 /** Runs one iteration: returns the fractions s_k that balance the arrival rates implied by `before`. */
-function balanced(before: readonly number[], workers: number, load: number, d: number): number[] {
-  const chances = [1];
-  for (let k = 0; chances[k] > NEGLIGIBLE * chances[0]; k++) {
+function fixedPointStep(before: readonly number[], workers: number, load: number, d: number): number[] {
+  const weights = [1];
+  for (let k = 0; weights[k] > NEGLIGIBLE * weights[0]; k++) {
     const [least, more] = [before[k] ?? 0, before[k + 1] ?? 0];
     const arrivals =
       least > more ? (load * (least ** d - more ** d)) / (least - more) : load * d * least ** (d - 1);
-    chances.push((chances[k] * arrivals) / Math.min(k + 1, workers));
+    weights.push((weights[k] * arrivals) / Math.min(k + 1, workers));
   }
-  const total = chances.reduce((a, b) => a + b, 0);
-  const shares = Array.from(chances, () => 0);
-  for (let k = chances.length - 1, sum = 0; k >= 0; k--) {
-    sum += chances[k] / total;
+  const total = weights.reduce((a, b) => a + b, 0);
+  const shares = Array.from(weights, () => 0);
+  for (let k = weights.length - 1, sum = 0; k >= 0; k--) {
+    sum += weights[k] / total;
     shares[k] = sum;
   }
   // Damp the update by half, because full steps oscillate around the fixed point.
@@ -136,7 +136,7 @@ function balanced(before: readonly number[], workers: number, load: number, d: n
 }
 
 /** Discretizes a service-time distribution into weighted quantiles, with finer steps in the tail. */
-function servicesOf(service: Distribution): { readonly time: number; readonly share: number }[] {
+function discretizeService(service: Distribution): { readonly time: number; readonly share: number }[] {
   const parts = [0, 0.9, 0.99, 0.999, 1];
   return parts.slice(1).flatMap((end, i) =>
     Array.from({ length: 100 }, (_, k) => {
@@ -151,7 +151,7 @@ function servicesOf(service: Distribution): { readonly time: number; readonly sh
  * seconds.
  */
 export function waitAndServiceQuantile(waits: Waits, service: Distribution, unit: number, p: number): number {
-  const services = servicesOf(service);
+  const services = discretizeService(service);
   const survival = (time: number): number =>
     services.reduce(
       (sum, one) => sum + one.share * (one.time > time ? 1 : waits.survival((time - one.time) / unit)),

@@ -19,23 +19,45 @@ import { fullestBin } from "./fullest-bin.ts";
  */
 export const ballsInBins = defineModel({
   id: "ballsInBins",
-  title: "Balls in bins at random",
+  title: "Balls into bins with random placement",
   cites: ["Raab, Steger 1998, theorem 1", "Johnson, Kotz 1977, §3.2"],
-  assumes: ["every ball goes to each bin with the same chance, independently of the others"],
+  assumes: ["each ball lands in a uniformly random bin, independently of the others"],
   inputs: {
-    balls: { tex: "m", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "balls: keys or jobs" },
-    bins: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "bins: nodes or servers" },
+    balls: {
+      tex: "m",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 1e9,
+      meaning: "number of balls (keys or jobs)",
+    },
+    bins: {
+      tex: "n",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 1e9,
+      meaning: "number of bins (nodes or servers)",
+    },
   },
   outputs: {
-    meanLoad: { tex: "m/n", dimension: "one", meaning: "mean balls in a bin" },
-    loadDeviation: { tex: "\\sigma", dimension: "one", meaning: "standard deviation of the balls in a bin" },
-    emptyShare: { tex: "p_0", dimension: "one", meaning: "mean share of bins without a ball" },
-    maxLoad: { tex: "L_{\\max}", dimension: "one", meaning: "mean balls in the fullest bin" },
-    maxOverMean: { tex: "L_{\\max} n/m", dimension: "one", meaning: "fullest bin over the mean" },
+    meanLoad: { tex: "m/n", dimension: "one", meaning: "mean number of balls per bin" },
+    loadDeviation: {
+      tex: "\\sigma",
+      dimension: "one",
+      meaning: "standard deviation of the number of balls per bin",
+    },
+    emptyShare: { tex: "p_0", dimension: "one", meaning: "expected fraction of empty bins" },
+    maxLoad: { tex: "L_{\\max}", dimension: "one", meaning: "expected number of balls in the fullest bin" },
+    maxOverMean: {
+      tex: "L_{\\max} n/m",
+      dimension: "one",
+      meaning: "ratio of the maximum load to the mean load",
+    },
     manyBallsMaximum: {
       tex: "\\hat L",
       dimension: "one",
-      meaning: "m/n + √(2(m/n) ln n), what the maximum tends to when m ≫ n ln n",
+      meaning: "asymptotic maximum load for m ≫ n ln n: m/n + √(2(m/n) ln n)",
     },
   },
   functions: {
@@ -44,7 +66,7 @@ export const ballsInBins = defineModel({
       arguments: ["one", "one"],
       result: "one",
       meaning:
-        "mean of the fullest bin: exact up to 256 balls, then Poisson bins with an error below 1/(2m) of the excess",
+        "expected maximum load: exact up to 256 balls, then a Poisson approximation whose error is below 1/(2m) of the excess over the mean",
       compute: fullestBin,
     },
   },

@@ -20,15 +20,15 @@ const STEPS = 256;
 const LEVELS_ABOVE = 12;
 
 /** Cache of the last solution, because one evaluation of the model reads it several times. */
-let last: { d: number; t: number; shares: Float64Array } = { d: 0, t: 0, shares: new Float64Array(0) };
+let cache: { d: number; t: number; shares: Float64Array } = { d: 0, t: 0, shares: new Float64Array(0) };
 
-function sharesAt(d: number, t: number): Float64Array {
-  if (last.d !== d || last.t !== t) last = { d, t, shares: integrated(d, t) };
-  return last.shares;
+function tailFractions(d: number, t: number): Float64Array {
+  if (cache.d !== d || cache.t !== t) cache = { d, t, shares: integrate(d, t) };
+  return cache.shares;
 }
 
 /** Returns s_0 … s_K at time t, using the classical fourth-order Runge–Kutta method. */
-function integrated(d: number, t: number): Float64Array {
+function integrate(d: number, t: number): Float64Array {
   const levels = Math.ceil(t) + LEVELS_ABOVE;
   const steps = Math.max(1, Math.ceil(t * d * STEPS));
   const h = t / steps;
@@ -62,7 +62,7 @@ function integrated(d: number, t: number): Float64Array {
 /** Returns the fraction of bins with at least k balls. */
 export function shareAtLeast(d: number, t: number, k: number): number {
   if (d === 1) return poissonAtLeast(t, k);
-  const s = sharesAt(d, t);
+  const s = tailFractions(d, t);
   return k < s.length ? s[k] : 0;
 }
 
@@ -71,7 +71,7 @@ export function shareAtLeast(d: number, t: number, k: number): number {
  * independent.
  */
 function typicalMaximum(d: number, t: number, n: number): number {
-  const s = d === 1 ? null : sharesAt(d, t);
+  const s = d === 1 ? null : tailFractions(d, t);
   let sum = 0;
   for (let k = 1; ; k++) {
     const share = s === null ? poissonAtLeast(t, k) : (s[k] ?? 0);
@@ -88,16 +88,23 @@ function typicalMaximum(d: number, t: number, n: number): number {
  */
 export const dChoicesFluid = defineModel({
   id: "dChoicesFluid",
-  title: "Balls in bins with d choices, fluid limit",
+  title: "Balls into bins with d choices (fluid limit)",
   cites: ["Azar et al. 1999", "Mitzenmacher 1996, §3.2"],
   assumes: [
-    "each ball sees the present loads of d bins chosen independently and joins the emptiest",
-    "many bins: shares of bins follow their means",
+    "each ball sees the current loads of d independently chosen bins and joins the least loaded",
+    "there are enough bins that the fraction of bins at each load stays close to its mean",
   ],
   inputs: {
-    choices: { tex: "d", dimension: "one", integer: true, min: 1, max: 16, meaning: "bins looked at" },
-    ballsPerBin: { tex: "t", dimension: "one", above: 0, max: 16, meaning: "balls over bins" },
-    bins: { tex: "n", dimension: "one", integer: true, min: 2, max: 1e15, meaning: "bins" },
+    choices: {
+      tex: "d",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 16,
+      meaning: "number of bins sampled per ball",
+    },
+    ballsPerBin: { tex: "t", dimension: "one", above: 0, max: 16, meaning: "mean number of balls per bin" },
+    bins: { tex: "n", dimension: "one", integer: true, min: 2, max: 1e15, meaning: "number of bins" },
     level: {
       tex: "k",
       dimension: "one",
@@ -105,17 +112,17 @@ export const dChoicesFluid = defineModel({
       min: 1,
       max: 1e4,
       default: 1,
-      meaning: "load asked for",
+      meaning: "load level to evaluate, in balls",
     },
   },
   outputs: {
-    atLeast: { tex: "s_k", dimension: "one", meaning: "share of bins with at least k balls" },
-    exactly: { tex: "p_k", dimension: "one", meaning: "share of bins with k balls" },
-    emptyShare: { tex: "p_0", dimension: "one", meaning: "share of bins without a ball" },
+    atLeast: { tex: "s_k", dimension: "one", meaning: "fraction of bins with at least k balls" },
+    exactly: { tex: "p_k", dimension: "one", meaning: "fraction of bins with exactly k balls" },
+    emptyShare: { tex: "p_0", dimension: "one", meaning: "fraction of empty bins" },
     maxLoad: {
       tex: "L_{\\max}",
       dimension: "one",
-      meaning: "mean of the fullest of n bins, were they independent with these shares",
+      meaning: "expected number of balls in the fullest bin, treating bins as independent",
     },
   },
   functions: {
@@ -124,14 +131,14 @@ export const dChoicesFluid = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "share of bins with at least k balls; Poisson for d = 1, else the fluid limit integrated to 1e-10",
+        "fraction of bins with at least k balls: Poisson for d = 1, otherwise the fluid limit integrated to 1e-10",
       compute: shareAtLeast,
     },
     maximum: {
       tex: "\\mathrm{E}\\max",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "sum over k of 1 - exp(-n s_k)",
+      meaning: "expected maximum load: the sum over k of 1 - exp(-n s_k)",
       compute: typicalMaximum,
     },
   },

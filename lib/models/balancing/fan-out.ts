@@ -17,10 +17,13 @@ const servers = {
   integer: true,
   min: 1,
   max: 100_000,
-  meaning: "servers asked, all of which must answer",
+  meaning: "number of servers contacted, all of which must reply",
 } as const satisfies NumberInput;
-const assumes = ["servers answer independently and alike", "asking many adds no load to each"] as const;
-const all = (delay: Distribution, n: number): Distribution[] => new Array<Distribution>(n).fill(delay);
+const assumes = [
+  "server response times are independent and identically distributed",
+  "the fan-out does not increase the load on any server",
+] as const;
+const copiesOf = (delay: Distribution, n: number): Distribution[] => new Array<Distribution>(n).fill(delay);
 
 /**
  * Computes the fraction of fan-out requests that hit at least one slow server.
@@ -30,7 +33,7 @@ const all = (delay: Distribution, n: number): Distribution[] => new Array<Distri
  */
 export const fanOutSlow = defineModel({
   id: "fanOutSlow",
-  title: "Fan-out: requests that meet a slow server",
+  title: "Fan-out: fraction of requests that hit a slow server",
   cites: ["Dean, Barroso 2013, p. 76"],
   assumes,
   inputs: {
@@ -39,12 +42,16 @@ export const fanOutSlow = defineModel({
       dimension: "one",
       min: 0,
       below: 1,
-      meaning: "chance that one server is slow",
+      meaning: "probability that a given server is slow",
     },
     servers: { ...servers, max: 1e9 },
   },
   outputs: {
-    slowRequests: { tex: "P", dimension: "one", meaning: "share of requests with at least one slow answer" },
+    slowRequests: {
+      tex: "P",
+      dimension: "one",
+      meaning: "fraction of requests with at least one slow reply",
+    },
   },
   equations: ["slowRequests = -expm1(servers * log1p(-slowProbability))"],
 });
@@ -57,21 +64,21 @@ export const fanOutSlow = defineModel({
  */
 export const fanOutLatency = defineModel({
   id: "fanOutLatency",
-  title: "Fan-out: the slowest of n answers",
+  title: "Fan-out: latency of the slowest of n replies",
   cites: ["Dean, Barroso 2013, p. 76", "David, Nagaraja 2003, §2.1"],
   assumes,
   inputs: { response: RESPONSE, servers, probability: PROBABILITY },
   outputs: {
-    responseTime: { tex: "T", dimension: "time", meaning: "mean time until the last answer" },
+    responseTime: { tex: "T", dimension: "time", meaning: "mean time until the last reply" },
     responseTimeQuantile: {
       tex: "T^{(p)}",
       dimension: "time",
-      meaning: "p-quantile of the time until the last answer",
+      meaning: "p-quantile of the time until the last reply",
     },
     serverLevel: {
       tex: "p_1",
       dimension: "one",
-      meaning: "level of one server's quantile that is the request's p-quantile, p^(1/n)",
+      meaning: "single-server quantile level that corresponds to the request's p-quantile, p^(1/n)",
     },
   },
   functions: {
@@ -79,15 +86,15 @@ export const fanOutLatency = defineModel({
       tex: "\\mathrm{E}\\max",
       arguments: ["distribution", "one"],
       result: "time",
-      meaning: "mean of the largest of n, by adaptive quadrature to 1e-10",
-      compute: (delay: Distribution, n: number) => kthMean(all(delay, n), n),
+      meaning: "mean of the maximum of n samples, by adaptive quadrature to 1e-10",
+      compute: (delay: Distribution, n: number) => kthMean(copiesOf(delay, n), n),
     },
     quantile: {
       tex: "Q_{\\max}",
       arguments: ["distribution", "one", "one"],
       result: "time",
-      meaning: "quantile of the largest of n, by bisection on its exact law",
-      compute: (delay: Distribution, n: number, p: number) => kthQuantile(all(delay, n), n, p),
+      meaning: "quantile of the maximum of n samples, by bisection on its exact distribution",
+      compute: (delay: Distribution, n: number, p: number) => kthQuantile(copiesOf(delay, n), n, p),
     },
   },
   equations: [

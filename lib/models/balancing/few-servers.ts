@@ -16,29 +16,34 @@ import { correction, limitTime } from "./supermarket-law.ts";
  * Coefficients of a polynomial in ρ for (1/2 − lost time)/(ρ(1 − ρ)). They were fitted to the exact chain at
  * 12 loads up to 0.97 and are accurate to 4e-4 service times.
  */
-const LOST = [0.5028, -0.9715, 1.8042, -1.7144, 0.6672];
+const LOST_TIME_FIT = [0.5028, -0.9715, 1.8042, -1.7144, 0.6672];
 
 /**
  * Returns the mean response time, in service times, of two servers where each arrival joins the shorter
  * queue.
  */
 export function shorterOfTwo(rho: number): number {
-  const curve = LOST.reduceRight((sum, factor) => sum * rho + factor, 0);
+  const curve = LOST_TIME_FIT.reduceRight((sum, factor) => sum * rho + factor, 0);
   return 0.5 / (1 - rho) + 0.5 - rho * (1 - rho) * curve;
 }
 
 /** Above this many servers, the wait in a shared queue is negligible, so that lower bound is skipped. */
-const MANY = 1000;
+const MANY_SERVERS = 1000;
 
 /**
  * Returns the time to add to the mean-field limit and its first-order correction, in service times.
  *
  * @throws DomainError if too few servers are idle for the model to be within 5%
  */
-export function fewServers(rho: number, servers: number, choices: number, distinct: boolean): number {
+export function smallClusterCorrection(
+  rho: number,
+  servers: number,
+  choices: number,
+  distinct: boolean,
+): number {
   if (choices === 1) return 0;
-  const missed = missedBy(rho, servers, choices, distinct);
-  if (servers > MANY) return missed;
+  const missed = residualError(rho, servers, choices, distinct);
+  if (servers > MANY_SERVERS) return missed;
   // No dispatch policy does better than one queue shared by all servers.
   const least = 1 + erlangC(servers, servers * rho) / (servers * (1 - rho));
   return Math.max(
@@ -47,7 +52,7 @@ export function fewServers(rho: number, servers: number, choices: number, distin
   );
 }
 
-function missedBy(rho: number, servers: number, choices: number, distinct: boolean): number {
+function residualError(rho: number, servers: number, choices: number, distinct: boolean): number {
   if (choices === 2 && distinct) {
     const missed = shorterOfTwo(rho) - limitTime(rho, 2) - correction(rho, 2, true) / (2 * rho);
     return missed * (2 / servers) ** 1.5;
@@ -55,8 +60,8 @@ function missedBy(rho: number, servers: number, choices: number, distinct: boole
   const free = servers * (1 - rho);
   const least = servers >= 2 * choices ? 1 : choices / 2;
   if (free >= least * (1 - 1e-9)) return 0;
-  const drawn = distinct ? "" : " drawn independently";
+  const drawn = distinct ? "" : " sampled with replacement";
   throw new DomainError(
-    `supermarket: servers that idle on average must be >= ${least} for ${choices} choices${drawn}, got ${Number(free.toPrecision(3))} of ${servers}`,
+    `supermarket: the mean number of idle servers must be >= ${least} for ${choices} choices${drawn}, got ${Number(free.toPrecision(3))} of ${servers}`,
   );
 }

@@ -7,7 +7,7 @@
  */
 import { incompleteGammaP, incompleteGammaQ } from "../../core/special.ts";
 
-const SMALL = 256;
+const MAX_EXACT_BALLS = 256;
 /** Step in k when summing over a wide distribution, as a fraction of its standard deviation. */
 const STRIDE = 1 / 64;
 
@@ -41,9 +41,9 @@ export function atMost(m: number, n: number, k: number): number {
     if (bits % 2 === 1) whole = product(whole, power);
     if (bits > 1) power = product(power, power);
   }
-  let sure = Math.exp(-m);
-  for (let i = 1; i <= m; i++) sure *= m / i;
-  return whole[m] / sure;
+  let normalizer = Math.exp(-m);
+  for (let i = 1; i <= m; i++) normalizer *= m / i;
+  return whole[m] / normalizer;
 }
 
 /** Returns E[max] = Σ_k P(max > k) for n independent Poisson bins. */
@@ -65,7 +65,7 @@ function poissonMaximum(mean: number, n: number): number {
 /** Returns the expected number of balls in the fullest of n bins, given m balls. */
 export function fullestBin(m: number, n: number): number {
   if (n === 1) return m;
-  if (m > SMALL) return poissonMaximum(m / n, n);
+  if (m > MAX_EXACT_BALLS) return poissonMaximum(m / n, n);
   let sum = 0;
   for (let k = 0; k < m; k++) {
     const more = 1 - atMost(m, n, k);

@@ -15,7 +15,7 @@ import { kthMean, kthQuantile } from "../consensus/quorum-quadrature.ts";
 import { PROBABILITY } from "../queueing/queue-symbols.ts";
 import { RESPONSE } from "./delay-input.ts";
 
-const both = (response: Distribution, delay: number): Distribution[] => [
+const originalAndHedge = (response: Distribution, delay: number): Distribution[] => [
   response,
   new Shifted(response, delay),
 ];
@@ -28,11 +28,11 @@ const both = (response: Distribution, delay: number): Distribution[] => [
  */
 export const hedgedLatency = defineModel({
   id: "hedgedLatency",
-  title: "Hedged requests at a given law of response times",
+  title: "Hedged requests with a given response-time distribution",
   cites: ["Dean, Barroso 2013, pp. 77–78"],
   assumes: [
-    "the two servers answer independently and alike",
-    "the law of response times is that of the servers with the hedges' load already on them",
+    "the response times of the two servers are independent and identically distributed",
+    "the response-time distribution already reflects the extra load from hedging",
   ],
   inputs: {
     response: RESPONSE,
@@ -40,19 +40,23 @@ export const hedgedLatency = defineModel({
       tex: "d",
       dimension: "time",
       min: 0,
-      meaning: "time without an answer after which to ask again",
+      meaning: "time to wait for a reply before sending the hedged request",
     },
     probability: PROBABILITY,
   },
   outputs: {
-    responseTime: { tex: "T", dimension: "time", meaning: "mean time until the first answer" },
+    responseTime: { tex: "T", dimension: "time", meaning: "mean time until the first reply" },
     responseTimeQuantile: {
       tex: "T^{(p)}",
       dimension: "time",
-      meaning: "p-quantile of the time until the first answer",
+      meaning: "p-quantile of the time until the first reply",
     },
-    plainResponseTimeQuantile: { tex: "X^{(p)}", dimension: "time", meaning: "p-quantile without hedging" },
-    extraRequests: { tex: "\\bar F(d)", dimension: "one", meaning: "hedges sent for each request" },
+    plainResponseTimeQuantile: {
+      tex: "X^{(p)}",
+      dimension: "time",
+      meaning: "p-quantile of the response time without hedging",
+    },
+    extraRequests: { tex: "\\bar F(d)", dimension: "one", meaning: "fraction of requests that are hedged" },
   },
   functions: {
     mean: {
@@ -60,14 +64,15 @@ export const hedgedLatency = defineModel({
       arguments: ["distribution", "time"],
       result: "time",
       meaning: "mean of min(X, d + Y), by adaptive quadrature to 1e-10",
-      compute: (response: Distribution, delay: number) => kthMean(both(response, delay), 1),
+      compute: (response: Distribution, delay: number) => kthMean(originalAndHedge(response, delay), 1),
     },
     quantile: {
       tex: "Q_{\\min}",
       arguments: ["distribution", "time", "one"],
       result: "time",
-      meaning: "quantile of min(X, d + Y), by bisection on its exact law",
-      compute: (response: Distribution, delay: number, p: number) => kthQuantile(both(response, delay), 1, p),
+      meaning: "quantile of min(X, d + Y), by bisection on its exact distribution",
+      compute: (response: Distribution, delay: number, p: number) =>
+        kthQuantile(originalAndHedge(response, delay), 1, p),
     },
     plain: {
       tex: "Q",
@@ -80,7 +85,7 @@ export const hedgedLatency = defineModel({
       tex: "\\bar F",
       arguments: ["distribution", "time"],
       result: "one",
-      meaning: "P(X > d)",
+      meaning: "probability that a response takes longer than d",
       compute: (response: Distribution, delay: number) => response.survival(delay),
     },
   },

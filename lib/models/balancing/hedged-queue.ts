@@ -16,12 +16,12 @@ import { smallestLoad } from "./load-fixed-point.ts";
  * Returns the utilization including hedges. If there is no steady state, returns the load with every request
  * hedged, which is at least 1.
  */
-export function hedgedUtilisation(own: number, delayInServices: number): number {
-  const root = smallestLoad(own, (rho) => {
+export function hedgedUtilisation(baseLoad: number, delayInServices: number): number {
+  const root = smallestLoad(baseLoad, (rho) => {
     const hedged = Math.exp(-(1 - rho) * delayInServices);
     return [hedged, delayInServices * hedged];
   });
-  return root ?? Math.max(1, 2 * own);
+  return root ?? Math.max(1, 2 * baseLoad);
 }
 
 /** Returns the p-quantile of min(X, delay + Y), where X and Y are exponential with mean 1. */
@@ -39,46 +39,46 @@ export function firstOfTwo(delay: number, p: number): number {
  */
 export const hedgedQueue = defineModel({
   id: "hedgedQueue",
-  title: "Hedged requests with their load on the servers",
+  title: "Hedged requests, including the load they add",
   cites: ["Dean, Barroso 2013, pp. 77–78", "Kleinrock 1975, §3.2"],
   assumes: [
-    "requests and hedges are Poisson at each server and go to servers chosen at random",
-    "service times are exponential; the two answers are independent (many servers)",
-    "the slower of two requests is served to its end, not cancelled",
-    "the system starts empty: of two loads that reproduce themselves, the lower",
+    "requests and hedges go to random servers and arrive at each as a Poisson process",
+    "service times are exponential, and there are enough servers that the two response times are independent",
+    "the slower request is not canceled and runs to completion",
+    "the system starts empty, so it settles at the lower of two equilibrium loads",
   ],
   inputs: {
-    arrivalRate: { ...ARRIVAL_RATE, meaning: "mean first requests per second at each server" },
+    arrivalRate: { ...ARRIVAL_RATE, meaning: "arrival rate per server, excluding hedges" },
     serviceTime: SERVICE_TIME,
     hedgeDelay: {
       tex: "d",
       dimension: "time",
       min: 0,
-      meaning: "time without an answer after which to ask again",
+      meaning: "time to wait for a reply before sending the hedged request",
     },
     probability: PROBABILITY,
   },
   between: {
-    mean: { tex: "R", dimension: "time", meaning: "mean response of one server" },
-    wait: { tex: "x", dimension: "one", meaning: "hedge delay in mean responses" },
+    mean: { tex: "R", dimension: "time", meaning: "mean response time of one server" },
+    wait: { tex: "x", dimension: "one", meaning: "hedge delay as a multiple of the mean response time" },
   },
   outputs: {
     utilisation: {
       tex: "\\rho'",
       dimension: "one",
-      meaning: "share of time a server is busy, hedges included",
+      meaning: "server utilization, including hedges",
     },
-    extraRequests: { tex: "h", dimension: "one", meaning: "hedges sent for each request" },
-    responseTime: { tex: "T", dimension: "time", meaning: "mean time until the first answer" },
+    extraRequests: { tex: "h", dimension: "one", meaning: "fraction of requests that are hedged" },
+    responseTime: { tex: "T", dimension: "time", meaning: "mean time until the first reply" },
     responseTimeQuantile: {
       tex: "T^{(p)}",
       dimension: "time",
-      meaning: "p-quantile of the time until the first answer",
+      meaning: "p-quantile of the time until the first reply",
     },
     plainResponseTimeQuantile: {
       tex: "X^{(p)}",
       dimension: "time",
-      meaning: "p-quantile without hedging",
+      meaning: "p-quantile of the response time without hedging",
     },
   },
   functions: {
@@ -86,14 +86,14 @@ export const hedgedQueue = defineModel({
       tex: "\\rho'",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "smallest root of ρ' = ρ(1 + e^(−(1 − ρ')d/S)), by Newton from below",
+      meaning: "smallest root of ρ' = ρ(1 + e^(−(1 − ρ')d/S)), found by Newton's method",
       compute: hedgedUtilisation,
     },
     quantile: {
       tex: "q",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "quantile of min(X, x + Y), X and Y exponential of mean 1",
+      meaning: "quantile of min(X, x + Y), where X and Y are exponential with mean 1",
       compute: firstOfTwo,
     },
   },

@@ -24,15 +24,15 @@ import { erlangC } from "../queueing/station-wait.ts";
  */
 export const joinShortestQueue = defineModel({
   id: "joinShortestQueue",
-  title: "Join the shortest queue: bounds and heavy traffic",
+  title: "Join the shortest queue: bounds and heavy-traffic limit",
   cites: ["Winston 1977", "Weber 1978", "Foschini, Salz 1978"],
   assumes: [
-    "arrivals are Poisson, service times exponential and independent",
-    "each arrival sees the present lengths of all queues",
-    "servers alike, first come first served, steady state",
+    "arrivals are Poisson, and service times are independent and exponential",
+    "each arrival sees the current length of every queue",
+    "servers are identical and first come, first served, and the system is in steady state",
   ],
   inputs: {
-    arrivalRate: { ...ARRIVAL_RATE, meaning: "mean arrivals per second at all servers together" },
+    arrivalRate: { ...ARRIVAL_RATE, meaning: "total arrival rate over all servers" },
     serviceTime: SERVICE_TIME,
     servers: { ...SERVERS, tex: "n" },
   },
@@ -41,17 +41,17 @@ export const joinShortestQueue = defineModel({
     lowerResponseTime: {
       tex: "T_{M/M/n}",
       dimension: "time",
-      meaning: "mean time in system with one queue for all",
+      meaning: "lower bound: mean response time with one shared queue",
     },
     upperResponseTime: {
       tex: "T_{E_n/M/1}",
       dimension: "time",
-      meaning: "mean time in system under round robin",
+      meaning: "upper bound: mean response time under round robin",
     },
     heavyTrafficResponseTime: {
       tex: "T_{\\rho \\to 1}",
       dimension: "time",
-      meaning: "S/(n(1 − ρ)), to which the mean tends relatively as ρ → 1",
+      meaning: "asymptotic mean response time as ρ → 1: S/(n(1 − ρ))",
     },
   },
   functions: {
@@ -59,14 +59,14 @@ export const joinShortestQueue = defineModel({
       tex: "\\mathrm{C}",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "Erlang's C",
+      meaning: "probability of waiting in an M/M/n queue (Erlang C)",
       compute: erlangC,
     },
     inTurn: {
       tex: "t_{E_n/M/1}",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "mean time in system of E_n/M/1, in services",
+      meaning: "mean response time of an E_n/M/1 queue, in service times",
       compute: (n: number, rho: number) => ekM1({ arrivalRate: rho, serviceTime: 1, stages: n }).responseTime,
     },
   },

@@ -11,15 +11,18 @@
  * @param baseLoad utilization from first attempts alone, > 0
  * @param extra returns g(ρ), the extra attempts per request, and its derivative
  */
-export function smallestLoad(own: number, extra: (rho: number) => readonly [number, number]): number | null {
-  if (own >= 1) return null;
-  let rho = own;
+export function smallestLoad(
+  baseLoad: number,
+  extra: (rho: number) => readonly [number, number],
+): number | null {
+  if (baseLoad >= 1) return null;
+  let rho = baseLoad;
   for (let i = 0; i < 10_000; i++) {
     const [added, slope] = extra(rho);
-    const gap = own * (1 + added) - rho;
+    const gap = baseLoad * (1 + added) - rho;
     if (gap <= 1e-16 * rho) return rho;
     // Once the slope of the curve reaches 1, convexity keeps it above the diagonal, so there is no root.
-    const fall = 1 - own * slope;
+    const fall = 1 - baseLoad * slope;
     if (fall <= 0) return null;
     const next = rho + gap / fall;
     if (!(next < 1)) return null;

@@ -15,10 +15,10 @@ import { RETRY_INPUTS } from "./retry-symbols.ts";
 
 /** Returns the mean retries per request, p + … + p^r, and its derivative with respect to ρ. */
 function retriesAt(rho: number, timeout: number, retries: number): readonly [number, number] {
-  const late = Math.exp(-(1 - rho) * timeout);
+  const timeoutProbability = Math.exp(-(1 - rho) * timeout);
   let [sum, slope, power] = [0, 0, 1];
   for (let i = 1; i <= retries; i++) {
-    power *= late;
+    power *= timeoutProbability;
     sum += power;
     slope += i * timeout * power;
   }
@@ -32,10 +32,15 @@ function retriesAt(rho: number, timeout: number, retries: number): readonly [num
  * @param baseLoad utilization from first attempts alone
  * @param timeout client timeout, in service times
  */
-export function retriedUtilisation(own: number, timeout: number, retries: number, budget: number): number {
-  const free = smallestLoad(own, (rho) => retriesAt(rho, timeout, retries));
-  if (free !== null && free <= own * (1 + budget)) return free;
-  return own * (1 + Math.min(retries, budget));
+export function retriedUtilisation(
+  baseLoad: number,
+  timeout: number,
+  retries: number,
+  budget: number,
+): number {
+  const withoutBudget = smallestLoad(baseLoad, (rho) => retriesAt(rho, timeout, retries));
+  if (withoutBudget !== null && withoutBudget <= baseLoad * (1 + budget)) return withoutBudget;
+  return baseLoad * (1 + Math.min(retries, budget));
 }
 
 /**
@@ -50,26 +55,30 @@ export const retryAmplification = defineModel({
   title: "Retry amplification",
   cites: ["Kleinrock 1975, §3.2", "Beyer et al. 2016, ch. 21–22", "Bronson et al. 2021"],
   assumes: [
-    "attempts are Poisson at each server and go to servers chosen at random; service times are exponential",
-    "a client that gives up retries at once, up to the limit; the attempt that it gave up is still served",
-    "the times of a request's attempts are independent (many servers, or long pauses)",
-    "the system starts empty: of two loads that reproduce themselves, the lower",
+    "attempts go to random servers and arrive at each as a Poisson process, and service times are exponential",
+    "a client retries immediately after a timeout, up to the retry limit, and the server still processes the abandoned attempt",
+    "the response times of a request's attempts are independent, as with many servers or long backoffs",
+    "the system starts empty, so it settles at the lower of two equilibrium loads",
   ],
   inputs: RETRY_INPUTS,
   outputs: {
     utilisation: {
       tex: "\\rho'",
       dimension: "one",
-      meaning: "share of time a server is busy, retries included",
+      meaning: "server utilization, including retries",
     },
-    amplification: { tex: "a", dimension: "one", meaning: "attempts for each request" },
-    timeoutProbability: { tex: "p", dimension: "one", meaning: "chance that an attempt is too late" },
-    success: { tex: "P_s", dimension: "one", meaning: "share of requests answered in time by some attempt" },
-    goodput: { tex: "X", dimension: "rate", meaning: "requests answered in time, per second at each server" },
+    amplification: { tex: "a", dimension: "one", meaning: "mean attempts per request" },
+    timeoutProbability: { tex: "p", dimension: "one", meaning: "probability that an attempt times out" },
+    success: {
+      tex: "P_s",
+      dimension: "one",
+      meaning: "fraction of requests for which some attempt completes before its timeout",
+    },
+    goodput: { tex: "X", dimension: "rate", meaning: "successful requests per second per server" },
     stormUtilisation: {
       tex: "\\rho_\\infty",
       dimension: "one",
-      meaning: "load with every retry made; from 1 on a storm once begun feeds itself",
+      meaning: "load if every allowed retry is sent; at 1 or more, a retry storm sustains itself",
     },
   },
   functions: {
@@ -77,7 +86,8 @@ export const retryAmplification = defineModel({
       tex: "\\rho'",
       arguments: ["one", "one", "one", "one"],
       result: "one",
-      meaning: "smallest root of ρ' = ρ(1 + min(b, p + … + p^r)), p = e^(−(1 − ρ')τ/S), by Newton from below",
+      meaning:
+        "smallest root of ρ' = ρ(1 + min(b, p + … + p^r)) with p = e^(−(1 − ρ')τ/S), found by Newton's method",
       compute: retriedUtilisation,
     },
   },

@@ -15,38 +15,44 @@ import { defineModel } from "../../formula/model.ts";
 import { RETRY_INPUTS } from "./retry-symbols.ts";
 
 /** Returns w_k, the fraction of k-th retries that the budget allows. Earlier retries use the budget first. */
-const layer = (k: number, retries: number, budget: number): number =>
+const retryWeight = (k: number, retries: number, budget: number): number =>
   k > retries ? 0 : Math.min(1, Math.max(0, budget - (k - 1)));
 
 /** Returns the backlog at the end of the outage. All times are in service times. */
-function workAfter(stop: number, rho: number, timeout: number, retries: number, budget: number): number {
+function backlogAfterOutage(
+  stop: number,
+  rho: number,
+  timeout: number,
+  retries: number,
+  budget: number,
+): number {
   let work = stop;
   for (let k = 1; k <= retries && k * timeout < stop; k++)
-    work += layer(k, retries, budget) * (stop - k * timeout);
+    work += retryWeight(k, retries, budget) * (stop - k * timeout);
   return rho * work;
 }
 
 /** Returns the time from the end of the outage until attempts stop timing out, or −1 if they never do. */
-function drainAfter(stop: number, rho: number, timeout: number, retries: number, budget: number): number {
-  const patience = timeout - 1;
-  let work = workAfter(stop, rho, timeout, retries, budget);
-  if (work <= patience) return 0;
-  let layers = 1;
+function drainTime(stop: number, rho: number, timeout: number, retries: number, budget: number): number {
+  const maxBacklog = timeout - 1;
+  let work = backlogAfterOutage(stop, rho, timeout, retries, budget);
+  if (work <= maxBacklog) return 0;
+  let attempts = 1;
   let k = 1;
-  for (; k <= retries && k * timeout <= stop; k++) layers += layer(k, retries, budget);
+  for (; k <= retries && k * timeout <= stop; k++) attempts += retryWeight(k, retries, budget);
   for (let now = stop; ; k++) {
-    const fall = 1 - rho * layers;
+    const drainRate = 1 - rho * attempts;
     // The retry load only grows, so a backlog that is not shrinking at this point never will.
-    if (fall <= 0) return -1;
+    if (drainRate <= 0) return -1;
     const next = k <= retries ? k * timeout : Number.POSITIVE_INFINITY;
-    if (work - fall * (next - now) <= patience) return now - stop + (work - patience) / fall;
-    work -= fall * (next - now);
+    if (work - drainRate * (next - now) <= maxBacklog) return now - stop + (work - maxBacklog) / drainRate;
+    work -= drainRate * (next - now);
     now = next;
-    layers += layer(k, retries, budget);
+    attempts += retryWeight(k, retries, budget);
   }
 }
 
-const FIVE = ["one", "one", "one", "one", "one"] as const;
+const FIVE_NUMBERS = ["one", "one", "one", "one", "one"] as const;
 
 /**
  * Predicts the time to recover from an outage of all servers when clients retry.
@@ -57,49 +63,60 @@ const FIVE = ["one", "one", "one", "one", "one"] as const;
  */
 export const retryRecovery = defineModel({
   id: "retryRecovery",
-  title: "Recovery from a stop under retries",
+  title: "Recovery from an outage when clients retry",
   cites: ["Bronson et al. 2021, §2.1", "Beyer et al. 2016, ch. 21"],
   assumes: [
-    "work is a fluid, spread evenly over the servers: no chance",
-    "the stop finds empty queues and lasts longer than the timeout",
-    "a client that gives up retries at once, up to the limit; the attempt that it gave up is still served",
-    "queues have no limit",
+    "work is a deterministic fluid, spread evenly over the servers",
+    "the queues are empty when the outage starts, and the outage lasts longer than the timeout",
+    "a client retries immediately after a timeout, up to the retry limit, and the server still processes the abandoned attempt",
+    "queues are unbounded",
   ],
   inputs: {
     ...RETRY_INPUTS,
-    stop: { tex: "D", dimension: "time", above: 0, meaning: "time for which all servers stand still" },
+    stop: {
+      tex: "D",
+      dimension: "time",
+      above: 0,
+      meaning: "duration of the outage, during which all servers are paused",
+    },
   },
   outputs: {
-    stormUtilisation: { tex: "\\rho_\\infty", dimension: "one", meaning: "load with every retry made" },
-    backlog: { tex: "W_D", dimension: "time", meaning: "work at each server when the stop ends" },
+    stormUtilisation: {
+      tex: "\\rho_\\infty",
+      dimension: "one",
+      meaning: "load if every allowed retry is sent",
+    },
+    backlog: { tex: "W_D", dimension: "time", meaning: "work queued at each server when the outage ends" },
     recoveryTime: {
       tex: "T",
       dimension: "time",
-      meaning: "from the end of the stop until attempts are in time",
+      meaning: "time from the end of the outage until attempts stop timing out",
     },
   },
   functions: {
     work: {
       tex: "\\mathrm{W}",
-      arguments: FIVE,
+      arguments: FIVE_NUMBERS,
       result: "one",
-      meaning: "ρ(D + Σ w_k (D − kτ)⁺), w_k = min(1, (b − k + 1)⁺) for k ≤ r",
-      compute: workAfter,
+      meaning:
+        "backlog when the outage ends: ρ(D + Σ w_k (D − kτ)⁺), where w_k = min(1, (b − k + 1)⁺) for k ≤ r",
+      compute: backlogAfterOutage,
     },
     drain: {
       tex: "\\mathrm{T}",
-      arguments: FIVE,
+      arguments: FIVE_NUMBERS,
       result: "one",
-      meaning: "first root t ≥ D of ρ(t + Σ w_k (t − kτ)⁺) − (t − D) = τ − 1, less D",
-      compute: drainAfter,
+      meaning:
+        "recovery time t − D, where t is the first root ≥ D of ρ(t + Σ w_k (t − kτ)⁺) − (t − D) = τ − 1",
+      compute: drainTime,
     },
     lasts: {
       tex: "\\mathrm{I}",
-      arguments: FIVE,
+      arguments: FIVE_NUMBERS,
       result: "one",
-      meaning: "1 where there is no such root: the retries keep the overload up",
+      meaning: "1 if retries sustain the overload indefinitely, otherwise 0",
       compute: (stop, rho, timeout, retries, budget) =>
-        drainAfter(stop, rho, timeout, retries, budget) < 0 ? 1 : 0,
+        drainTime(stop, rho, timeout, retries, budget) < 0 ? 1 : 0,
     },
   },
   equations: [

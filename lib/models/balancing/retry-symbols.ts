@@ -3,13 +3,13 @@ import { ARRIVAL_RATE, SERVICE_TIME } from "../queueing/queue-symbols.ts";
 
 /** The load, the client timeout, and the retry limits. */
 export const RETRY_INPUTS = {
-  arrivalRate: { ...ARRIVAL_RATE, meaning: "mean requests per second at each server, retries excluded" },
+  arrivalRate: { ...ARRIVAL_RATE, meaning: "arrival rate per server, excluding retries" },
   serviceTime: SERVICE_TIME,
   timeout: {
     tex: "\\tau",
     dimension: "time",
     above: 0,
-    meaning: "time after which a client gives an attempt up",
+    meaning: "client timeout for each attempt",
   },
   retries: {
     tex: "r",
@@ -18,13 +18,13 @@ export const RETRY_INPUTS = {
     min: 0,
     max: 1000,
     default: 3,
-    meaning: "retries at most",
+    meaning: "maximum retries per request",
   },
   budget: {
     tex: "b",
     dimension: "one",
     min: 0,
     default: 1e9,
-    meaning: "retries allowed for each request on average; the default is no budget",
+    meaning: "retry budget, as mean retries allowed per request; the default is effectively unlimited",
   },
 } as const;

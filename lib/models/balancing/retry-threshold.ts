@@ -18,11 +18,11 @@ import { RETRY_INPUTS } from "./retry-symbols.ts";
  */
 export const retryThreshold = defineModel({
   id: "retryThreshold",
-  title: "Load from which retries keep an overload up",
+  title: "Load threshold for a self-sustaining retry storm",
   cites: ["Bronson et al. 2021, §2.1", "Beyer et al. 2016, ch. 21–22"],
   assumes: [
-    "a client that gives up retries, up to the limit; the attempt that it gave up is still served",
-    "every layer retries alike; queues have no limit",
+    "a client retries after a timeout, up to the retry limit, and the server still processes the abandoned attempt",
+    "every layer uses the same retry policy, and queues are unbounded",
   ],
   inputs: {
     retries: RETRY_INPUTS.retries,
@@ -34,12 +34,16 @@ export const retryThreshold = defineModel({
       min: 1,
       max: 20,
       default: 1,
-      meaning: "services in a row that retry",
+      meaning: "number of layers in the call chain that retry",
     },
   },
   outputs: {
-    attempts: { tex: "a", dimension: "one", meaning: "attempts for each request while all are too late" },
-    threshold: { tex: "\\rho^*", dimension: "one", meaning: "load from which the overload stays" },
+    attempts: { tex: "a", dimension: "one", meaning: "attempts per request while all attempts time out" },
+    threshold: {
+      tex: "\\rho^*",
+      dimension: "one",
+      meaning: "load at or above which an overload sustains itself",
+    },
   },
   equations: ["attempts = (1 + min(retries, budget))^layers", "threshold = 1 / attempts"],
 });

@@ -63,12 +63,12 @@ function meanTime(rates: Numbers, split: Numbers): number {
  */
 export const staticSplit = defineModel({
   id: "staticSplit",
-  title: "Optimal fixed split over unequal servers",
+  title: "Optimal static split over servers with different speeds",
   cites: ["Buzen, Chen 1974", "Tantawi, Towsley 1985"],
   assumes: [
-    "arrivals are Poisson and split at random with fixed shares",
-    "service times are exponential; first come first served, or shared evenly",
-    "steady state",
+    "arrivals are Poisson and are routed at random with fixed weights",
+    "service times are exponential, and each server uses first come, first served or processor sharing",
+    "the system is in steady state",
   ],
   inputs: {
     serviceRates: listInput("rates", "\\mu_{1 \\dots n}", "1/s", {
@@ -79,20 +79,28 @@ export const staticSplit = defineModel({
     arrivalRate: ARRIVAL_RATE,
     probability: PROBABILITY,
   },
-  between: { capacity: { tex: "\\mu", dimension: "rate", meaning: "all service rates together" } },
+  between: { capacity: { tex: "\\mu", dimension: "rate", meaning: "total service rate" } },
   outputs: {
-    utilisation: { tex: "\\rho", dimension: "one", meaning: "arrivals over capacity" },
-    responseTime: { tex: "T", dimension: "time", meaning: "mean time in system under the best split" },
+    utilisation: {
+      tex: "\\rho",
+      dimension: "one",
+      meaning: "arrival rate divided by the total service rate",
+    },
+    responseTime: { tex: "T", dimension: "time", meaning: "mean response time under the optimal split" },
     proportionalResponseTime: {
       tex: "T_\\propto",
       dimension: "time",
-      meaning: "mean time in system when shares are in proportion to speed",
+      meaning: "mean response time with weights proportional to server speed",
     },
     responseTimeQuantile: {
       ...QUANTILE_OUTPUTS.responseTimeQuantile,
-      meaning: "p-quantile of the time in system under the best split, first come first served",
+      meaning: "p-quantile of the response time under the optimal split, with first come, first served",
     },
-    serversUsed: { tex: "n'", dimension: "one", meaning: "servers that the best split uses" },
+    serversUsed: {
+      tex: "n'",
+      dimension: "one",
+      meaning: "number of servers that receive traffic under the optimal split",
+    },
   },
   functions: {
     sum: {
@@ -113,14 +121,14 @@ export const staticSplit = defineModel({
       tex: "T^*",
       arguments: ["rates", "rate"],
       result: "time",
-      meaning: "mean time in system under the split of the square roots",
+      meaning: "mean response time under the optimal (square-root) split",
       compute: (rates: Numbers, rate: number) => meanTime(rates, optimalSplit(rates, rate)),
     },
     quantile: {
       tex: "t_p",
       arguments: ["rates", "rate", "one"],
       result: "time",
-      meaning: "quantile of a mixture of exponential laws, one for each server",
+      meaning: "quantile of a mixture of exponential distributions, one per server",
       compute: (rates: Numbers, rate: number, p: number) =>
         splitQuantile(rates, optimalSplit(rates, rate), p),
     },
@@ -128,7 +136,7 @@ export const staticSplit = defineModel({
       tex: "n^*",
       arguments: ["rates", "rate"],
       result: "one",
-      meaning: "servers with a share in that split",
+      meaning: "number of servers that receive traffic under the optimal split",
       compute: (rates: Numbers, rate: number) => optimalSplit(rates, rate).filter((part) => part > 0).length,
     },
   },

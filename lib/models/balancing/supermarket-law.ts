@@ -73,7 +73,7 @@ export function limitQuantile(lambda: number, d: number, p: number): number {
  * Returns the tridiagonal Jacobian A of the drift, as [subdiagonal, diagonal, superdiagonal] for levels 1 …
  * K.
  */
-function slopes(lambda: number, d: number, s: readonly number[]): (readonly [number, number, number])[] {
+function jacobian(lambda: number, d: number, s: readonly number[]): (readonly [number, number, number])[] {
   return s
     .slice(1)
     .map(
@@ -117,7 +117,7 @@ export function correction(lambda: number, d: number, distinct: boolean): number
   if (d === 1) return 0;
   const s = fixedPoint(lambda, d);
   const K = s.length - 1;
-  const A = slopes(lambda, d, s);
+  const A = jacobian(lambda, d, s);
   const next = (i: number): number => s[i + 1] ?? 0;
   // At the fixed point, arrivals balance departures, so each level's jump rate is twice its departure rate.
   const W = variances(
@@ -126,7 +126,7 @@ export function correction(lambda: number, d: number, distinct: boolean): number
   );
   if (W === null) return Number.NaN;
   const curvature = (i: number): number => (i === 0 ? 0 : lambda * d * (d - 1) * s[i] ** (d - 2) * W[i - 1]);
-  const twice = (i: number): number =>
+  const samplingDrift = (i: number): number =>
     distinct ? -((lambda * d * (d - 1)) / 2) * (s[i] ** (d - 1) - s[i] ** d) : 0;
   const matrix = A.map(([below, own, above], i) => {
     const row = new Array<number>(K).fill(0);
@@ -137,7 +137,7 @@ export function correction(lambda: number, d: number, distinct: boolean): number
   });
   const V = solveLinear(
     matrix,
-    A.map((_, i) => -(curvature(i) - curvature(i + 1)) / 2 - (twice(i) - twice(i + 1))),
+    A.map((_, i) => -(curvature(i) - curvature(i + 1)) / 2 - (samplingDrift(i) - samplingDrift(i + 1))),
   );
   return V === null ? Number.NaN : V.reduce((sum, v) => sum + v, 0);
 }

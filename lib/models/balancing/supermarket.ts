@@ -8,7 +8,7 @@
  */
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVICE_TIME, UTILISATION } from "../queueing/queue-symbols.ts";
-import { fewServers } from "./few-servers.ts";
+import { smallClusterCorrection } from "./few-servers.ts";
 import { correction, limitQuantile, limitTime } from "./supermarket-law.ts";
 
 /**
@@ -24,16 +24,16 @@ export const supermarket = defineModel({
   title: "Power of d choices (supermarket model)",
   cites: ["Vvedenskaya et al. 1996", "Mitzenmacher 2001, §3", "Gast, Van Houdt 2017"],
   assumes: [
-    "arrivals are Poisson, service times exponential and independent",
-    "each arrival sees the present lengths of d queues and joins the shortest",
-    "servers alike, first come first served, steady state",
-    "two different choices: within 3 % up to load 0.95 for any number of servers, up to 10 % too low at 0.99 for 3 to 20; else within 5 % where a server idles on average (d/2 servers where n < 2d), and refused below",
-    "tail and quantile are those of infinitely many servers",
+    "arrivals are Poisson, and service times are independent and exponential",
+    "each arrival sees the current lengths of d queues and joins the shortest",
+    "servers are identical and first come, first served, and the system is in steady state",
+    "with two distinct choices, the mean is within 3% up to a load of 0.95, and up to 10% too low at a load of 0.99 with 3 to 20 servers; other settings are within 5% but require at least one idle server on average (d/2 idle servers if n < 2d)",
+    "the queue-length tail and the quantile are computed for infinitely many servers",
   ],
   inputs: {
-    arrivalRate: { ...ARRIVAL_RATE, meaning: "mean arrivals per second at all servers together" },
+    arrivalRate: { ...ARRIVAL_RATE, meaning: "total arrival rate over all servers" },
     serviceTime: SERVICE_TIME,
-    servers: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "servers" },
+    servers: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "number of servers" },
     choices: {
       tex: "d",
       dimension: "one",
@@ -41,13 +41,13 @@ export const supermarket = defineModel({
       min: 1,
       max: 100,
       default: 2,
-      meaning: "queues looked at",
+      meaning: "number of queues sampled per request",
     },
     sampling: {
       kind: "choice",
       choices: ["distinct", "independent"],
       default: "distinct",
-      meaning: "whether the d queues are all different, or may be the same one twice",
+      meaning: "whether queues are sampled without replacement (distinct) or with replacement (independent)",
     },
     level: {
       tex: "k",
@@ -56,23 +56,31 @@ export const supermarket = defineModel({
       min: 1,
       max: 1e6,
       default: 1,
-      meaning: "queue length asked for",
+      meaning: "queue length to evaluate",
     },
     probability: PROBABILITY,
   },
   between: {
-    exponent: { tex: "e_k", dimension: "one", meaning: "1 + d + … + d^(k − 1)" },
+    exponent: {
+      tex: "e_k",
+      dimension: "one",
+      meaning: "exponent of the queue-length tail, 1 + d + … + d^(k − 1)",
+    },
   },
   outputs: {
     utilisation: UTILISATION,
-    responseTime: { tex: "T_n", dimension: "time", meaning: "mean time in system with n servers" },
+    responseTime: { tex: "T_n", dimension: "time", meaning: "mean response time with n servers" },
     waitingTime: { tex: "W_n", dimension: "time", meaning: "mean time in queue with n servers" },
-    limitResponseTime: { tex: "T_\\infty", dimension: "time", meaning: "mean time in system, n → ∞" },
-    atLeast: { tex: "s_k", dimension: "one", meaning: "share of servers with at least k customers, n → ∞" },
+    limitResponseTime: { tex: "T_\\infty", dimension: "time", meaning: "mean response time as n → ∞" },
+    atLeast: {
+      tex: "s_k",
+      dimension: "one",
+      meaning: "fraction of servers with at least k requests, as n → ∞",
+    },
     responseTimeQuantile: {
       tex: "T^{(p)}",
       dimension: "time",
-      meaning: "p-quantile of the time in system, n → ∞",
+      meaning: "p-quantile of the response time as n → ∞",
     },
   },
   functions: {
@@ -80,15 +88,14 @@ export const supermarket = defineModel({
       tex: "t",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "sum over i >= 1 of λ^((d^i − d)/(d − 1)), in services",
+      meaning: "mean response time as n → ∞, in service times: the sum over i >= 1 of λ^((d^i − d)/(d − 1))",
       compute: limitTime,
     },
     correction: {
       tex: "v",
       arguments: ["one", "one", "choice"],
       result: "one",
-      meaning:
-        "n times what n servers add to the mean customers a server, to first order in 1/n, by refined mean field",
+      meaning: "coefficient of 1/n in the mean number of requests per server (refined mean field)",
       compute: (rho: number, d: number, sampling: string) => correction(rho, d, sampling === "distinct"),
     },
     few: {
@@ -96,15 +103,15 @@ export const supermarket = defineModel({
       arguments: ["one", "one", "one", "choice"],
       result: "one",
       meaning:
-        "services that this leaves out where servers are few, from two servers solved exactly (few-servers.ts)",
+        "additional correction for small clusters, in service times, scaled from the exact solution for two servers",
       compute: (rho: number, n: number, d: number, sampling: string) =>
-        fewServers(rho, n, d, sampling === "distinct"),
+        smallClusterCorrection(rho, n, d, sampling === "distinct"),
     },
     quantile: {
       tex: "q",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "quantile of the time in system in services: a mixture of Erlang laws, by bisection",
+      meaning: "response-time quantile in service times, by bisection on a mixture of Erlang distributions",
       compute: limitQuantile,
     },
   },

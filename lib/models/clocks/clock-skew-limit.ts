@@ -9,26 +9,27 @@ import { defineModel } from "../../formula/model.ts";
  */
 export const clockSkewLimit = defineModel({
   id: "clockSkewLimit",
-  title: "Best synchronisation of n clocks",
+  title: "Lower bound on clock skew among n nodes (Lundelius–Lynch)",
   cites: ["Lundelius, Lynch 1984, Theorem 1"],
   assumes: [
-    "every node can talk to every other, over links whose delays may be anywhere in a range of that width",
-    "clocks do not drift, nothing fails, and no node knows the true time",
+    "the network is fully connected, and a message can take any delay within a range of width delaySpread",
+    "clocks do not drift, there are no failures, and no node knows the true time",
   ],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "nodes" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "number of nodes" },
     delaySpread: {
       tex: "u",
       dimension: "time",
       min: 0,
-      meaning: "the longest delay of a message less the shortest",
+      meaning: "maximum message delay minus minimum message delay",
     },
   },
   outputs: {
     skew: {
       tex: "s",
       dimension: "time",
-      meaning: "distance of two clocks that no algorithm can rule out, and one attains",
+      meaning:
+        "smallest worst-case skew between two clocks that any algorithm can guarantee (the bound is tight)",
     },
   },
   equations: ["skew = delaySpread * (1 - 1 / nodes)"],

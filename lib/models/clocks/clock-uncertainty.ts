@@ -8,7 +8,7 @@ import { defineModel } from "../../formula/model.ts";
 import { meanBestRoundTrip, meanDistance, meanShortest } from "./exchange-law.ts";
 
 /** Number of samples in NTP's clock filter (RFC 5905, §10). */
-const STAGES = 8;
+const NTP_FILTER_SAMPLES = 8;
 
 const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
@@ -19,7 +19,7 @@ const mean = (values: readonly number[]): number =>
  * @throws DomainError for any other fault, or one that does not last the whole run, since the model describes
  *   a steady state
  */
-function lastingFaults(faults: readonly FaultSpec[], servers: number) {
+function permanentFaults(faults: readonly FaultSpec[], servers: number) {
   const drifts = new Map<number, number>();
   const delays: DelayFault[] = [];
   for (const spec of faults) {
@@ -31,7 +31,7 @@ function lastingFaults(faults: readonly FaultSpec[], servers: number) {
       delays.push(spec);
     else
       throw new DomainError(
-        `clockUncertainty: faults must be clients' clocks and even delays, from 0 s to the end, got ${show(spec.fault)}`,
+        `clockUncertainty: faults must be client clock faults or constant delays that last the whole run, got ${show(spec.fault)}`,
       );
   }
   const longer = (from: number, to: number): number =>
@@ -45,11 +45,11 @@ function lastingFaults(faults: readonly FaultSpec[], servers: number) {
 function roundTripOf(settings: SystemSpec["settings"], there: Distribution, back: Distribution): number {
   const { method, servers, maxDrift, pollInterval } = settings;
   if (method === "ntp")
-    return meanBestRoundTrip(there, back, STAGES, 2 * Number(maxDrift) * Number(pollInterval));
+    return meanBestRoundTrip(there, back, NTP_FILTER_SAMPLES, 2 * Number(maxDrift) * Number(pollInterval));
   // TrueTime intersects the intervals from all servers, so the shortest delay in each direction sets the
   // bound.
-  const asked = method === "truetime" ? Number(servers) : 1;
-  return meanShortest(there, asked) + meanShortest(back, asked);
+  const serversPolled = method === "truetime" ? Number(servers) : 1;
+  return meanShortest(there, serversPolled) + meanShortest(back, serversPolled);
 }
 
 /** Derives the model's inputs from a `clockSync` system. */
@@ -59,24 +59,28 @@ function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
   const [servers, pollInterval, maxDrift] = [settings.servers, settings.pollInterval, settings.maxDrift].map(
     Number,
   );
-  const { drifts, longer } = lastingFaults(faults, servers);
+  const { drifts, longer } = permanentFaults(faults, servers);
   const { oneWay, placement } = network;
-  const way = (from: number, to: number): Distribution =>
+  const delayBetween = (from: number, to: number): Distribution =>
     shifted(distributionFrom(oneWay[placement[from]][placement[to]]), longer(from, to));
   const clients = placement.map((_, node) => node).slice(servers);
   // Cache the result, because many clients have the same delay distributions.
-  const known = new Map<string, number>();
+  const cache = new Map<string, number>();
   const roundTrips = clients.map((client) => {
-    const [there, back] = [way(client, client % servers), way(client % servers, client)];
+    const [there, back] = [delayBetween(client, client % servers), delayBetween(client % servers, client)];
     const pair = JSON.stringify([there.spec, back.spec]);
-    const roundTrip = known.get(pair) ?? roundTripOf(settings, there, back);
-    known.set(pair, roundTrip);
+    const roundTrip = cache.get(pair) ?? roundTripOf(settings, there, back);
+    cache.set(pair, roundTrip);
     return roundTrip;
   });
   const rates = clients.map((client) => drifts.get(client) ?? 0);
   return {
     roundTrip: mean(roundTrips),
-    asymmetry: mean(clients.map((node) => way(node, node % servers).mean - way(node % servers, node).mean)),
+    asymmetry: mean(
+      clients.map(
+        (node) => delayBetween(node, node % servers).mean - delayBetween(node % servers, node).mean,
+      ),
+    ),
     leastDelay: Number(settings.leastDelay),
     maxDrift,
     pollInterval,
@@ -96,23 +100,26 @@ const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meanin
  */
 export const clockUncertainty = defineModel({
   id: "clockUncertainty",
-  title: "Uncertainty of a synchronised clock",
+  title: "Uncertainty of a synchronized clock",
   cites: ["Cristian 1989, §3", "RFC 5905, §8", "Corbett et al. 2012, §3"],
   assumes: [
-    "every question is answered, and servers show the true time",
-    "the error of the clock is that of even delays; such as vary add theirs",
-    "where several servers are asked, they are equally far away",
-    "clocks that drift differently count with the mean size of their drift",
+    "every poll gets a reply, and the time servers have the true time",
+    "the clock error is computed for constant delays, so jitter adds further error",
+    "if a client polls several servers, they are all equally far away",
+    "clocks with different drift rates are represented by their mean absolute drift",
   ],
   ignores: allFeaturesBut("jitter", "unequal links", "in-order links"),
   inputs: {
     roundTrip: {
-      ...time("D", "mean round trip of the exchange that the clock goes by: the best of eight, say"),
+      ...time(
+        "D",
+        "mean round-trip time of the sample used to set the clock, such as the best of eight in NTP",
+      ),
       min: 0,
     },
-    leastDelay: { ...time("d_{\\min}", "what a message takes at the least, one way"), min: 0, default: 0 },
+    leastDelay: { ...time("d_{\\min}", "known minimum one-way delay"), min: 0, default: 0 },
     asymmetry: {
-      ...time("a", "by how much the way to the server takes longer than the way back"),
+      ...time("a", "delay to the server minus delay from the server"),
       default: 0,
     },
     maxDrift: {
@@ -121,31 +128,31 @@ export const clockUncertainty = defineModel({
       min: 0,
       max: 0.5,
       default: 200e-6,
-      meaning: "the worst drift that a node reckons with",
+      meaning: "maximum drift rate that a node assumes",
     },
     drift: {
       tex: "r",
       dimension: "one",
       above: -1,
       default: 0,
-      meaning: "the drift that its clock has",
+      meaning: "actual drift rate of the clock",
     },
-    pollInterval: { ...time("T", "time between exchanges"), above: 0, default: 30 },
+    pollInterval: { ...time("T", "polling interval"), above: 0, default: 30 },
   },
   outputs: {
-    uncertainty: time("\\bar\\varepsilon", "mean half width of the interval that holds the true time"),
-    uncertaintyP99: time("\\varepsilon_{99}", "half width that it has for 99 of 100 moments"),
-    uncertaintyMax: time("\\varepsilon_{\\max}", "half width just before the next exchange"),
-    skewBound: time("s", "how far apart two such clocks can be: each may be wrong the other way"),
-    clockError: time("e", "mean distance of the clock from the true time"),
+    uncertainty: time("\\bar\\varepsilon", "mean half-width of the interval that contains the true time"),
+    uncertaintyP99: time("\\varepsilon_{99}", "99th percentile of the uncertainty over time"),
+    uncertaintyMax: time("\\varepsilon_{\\max}", "maximum uncertainty, reached just before the next poll"),
+    skewBound: time("s", "maximum skew between two such clocks, which may err in opposite directions"),
+    clockError: time("e", "mean absolute difference between the clock and the true time"),
   },
-  between: { least: time("\\varepsilon_0", "half width just after an exchange") },
+  between: { least: time("\\varepsilon_0", "minimum uncertainty, just after a poll") },
   functions: {
     meanDistance: {
       tex: "\\mathrm{E}\\,|\\cdot|",
       arguments: ["time", "time"],
       result: "time",
-      meaning: "mean of |x + y| with y spread evenly from 0 to the second",
+      meaning: "mean of |x + y|, where y is uniform between 0 and the second argument",
       compute: meanDistance,
     },
   },

@@ -13,9 +13,9 @@ function fromSystem({ protocol, settings, network, disk }: SystemSpec) {
   if (protocol !== "commit-wait")
     throw new DomainError(`commitWait: protocol must be commit-wait, got ${show(protocol)}`);
   const { oneWay, placement } = network;
-  const way = (from: number, to: number): number =>
+  const meanDelay = (from: number, to: number): number =>
     distributionFrom(oneWay[placement[from]][placement[to]]).mean;
-  const roundTrip = (other: number): number => way(0, other) + way(other, 0);
+  const roundTrip = (other: number): number => meanDelay(0, other) + meanDelay(other, 0);
   const replicas = Number(settings.replicas);
   const others = Array.from({ length: replicas - 1 }, (_, i) => roundTrip(i + 1)).sort((a, b) => a - b);
   const write = disk === null ? 0 : distributionFrom(disk.fsync).mean;
@@ -48,29 +48,29 @@ export const commitWait = defineModel({
   title: "Commit wait (Spanner, TrueTime)",
   cites: ["Corbett et al. 2012, §4.1.2 and §4.2.1"],
   assumes: [
-    "a leader gives a commit the latest possible time, and answers when that time has certainly passed",
-    "the uncertainty lies evenly within its swing, as that of a clock between polls",
+    "the leader timestamps a commit with the upper end of its uncertainty interval, and replies once that time has certainly passed",
+    "the uncertainty is uniformly distributed over its swing, as for a clock that drifts between polls",
   ],
   ignores: allFeaturesBut("disk", "unequal links"),
   inputs: {
     uncertainty: time("\\bar\\varepsilon", "mean uncertainty of the leader's clock"),
-    swing: { ...time("\\Delta", "by how much the uncertainty grows from one poll to the next"), default: 0 },
-    logLatency: { ...time("L", "time until the log has the commit"), default: 0 },
+    swing: { ...time("\\Delta", "growth of the uncertainty between two polls"), default: 0 },
+    logLatency: { ...time("L", "time to replicate the commit record"), default: 0 },
     overlap: {
-      ...time("o", "how much of that passes after the time stamp was chosen"),
+      ...time("o", "part of the replication time that elapses after the timestamp is chosen"),
       default: 0,
     },
   },
   outputs: {
-    commitWait: { ...time("w", "mean wait once the log has the commit") },
-    commitLatency: { ...time("t", "mean time until the commit is answered") },
+    commitWait: { ...time("w", "mean additional wait after the commit record is replicated") },
+    commitLatency: { ...time("t", "mean time until the commit is acknowledged") },
   },
   functions: {
     meanExcess: {
       tex: "\\mathrm{E}\\,(2\\varepsilon - \\cdot)^+",
       arguments: ["time", "time", "time"],
       result: "time",
-      meaning: "mean of what twice the uncertainty exceeds a time by: of its mean, its swing and that time",
+      meaning: "mean of max(0, 2ε − t), given the mean of ε, its swing, and t",
       compute: meanExcess,
     },
   },

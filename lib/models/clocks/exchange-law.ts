@@ -8,7 +8,7 @@ import type { Distribution } from "../../core/distributions.ts";
 const POINTS = 200;
 
 /** Tail probability at which the integral is truncated. */
-const NEVER = 1e-5;
+const TAIL_CUTOFF = 1e-5;
 
 /** Integrates f over [0, to] with the midpoint rule. */
 function integral(to: number, f: (x: number) => number): number {
@@ -22,7 +22,7 @@ function integral(to: number, f: (x: number) => number): number {
 export function meanShortest(delay: Distribution, draws: number): number {
   if (delay.variance === 0 || draws === 1) return delay.mean;
   const rest = (x: number): number => delay.survival(delay.minimum + x) ** draws;
-  const longest = delay.quantile(1 - NEVER ** (1 / draws));
+  const longest = delay.quantile(1 - TAIL_CUTOFF ** (1 / draws));
   return delay.minimum + integral(longest - delay.minimum, rest);
 }
 
@@ -38,14 +38,15 @@ export function meanBestRoundTrip(
 ): number {
   const least = there.minimum + back.minimum;
   if (there.variance === 0 && back.variance === 0) return least;
-  const ways = Array.from({ length: POINTS }, (_, i) => there.quantile((i + 0.5) / POINTS));
-  const longer = (x: number): number =>
-    ways.reduce((sum, way) => sum + (x <= way + back.minimum ? 1 : back.survival(x - way)), 0) / POINTS;
+  const outboundDelays = Array.from({ length: POINTS }, (_, i) => there.quantile((i + 0.5) / POINTS));
+  const roundTripSurvival = (x: number): number =>
+    outboundDelays.reduce((sum, way) => sum + (x <= way + back.minimum ? 1 : back.survival(x - way)), 0) /
+    POINTS;
   return (
     least +
     integral(there.quantile(0.9999) + back.quantile(0.9999) - least, (x) => {
       let all = 1;
-      for (let age = 0; age < samples; age++) all *= longer(least + x - age * aging);
+      for (let age = 0; age < samples; age++) all *= roundTripSurvival(least + x - age * aging);
       return all;
     })
   );

@@ -13,38 +13,38 @@ export const hybridClock = defineModel({
   title: "Bounds of a hybrid logical clock (HLC)",
   cites: ["Kulkarni, Demirbas, Madappa, Avva, Leone 2014, Theorems 3 and 4", "Charron-Bost 1991"],
   assumes: [
-    "no two physical clocks are farther apart than the skew",
-    "a node's physical clock advances by at least one tick between two of its events",
+    "no two physical clocks differ by more than the skew",
+    "a node's physical clock advances by at least one tick between its events",
   ],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "nodes" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "number of nodes" },
     skew: {
       tex: "\\varepsilon",
       dimension: "time",
       min: 0,
-      meaning: "the farthest that two physical clocks are apart",
+      meaning: "maximum difference between two physical clocks",
     },
     tick: {
       tex: "\\tau",
       dimension: "time",
       above: 0,
       default: 1e-6,
-      meaning: "step in which physical clocks count",
+      meaning: "resolution of the physical clocks",
     },
-    timeBytes: { tex: "b", dimension: "size", above: 0, default: 8, meaning: "bytes of one number" },
+    timeBytes: { tex: "b", dimension: "size", above: 0, default: 8, meaning: "size of one clock value" },
   },
   outputs: {
     aheadBound: {
       tex: "|l - pt|",
       dimension: "time",
-      meaning: "how far a hybrid time can be from its node's physical clock",
+      meaning: "maximum difference between a node's hybrid time and its physical clock",
     },
-    counterBound: { tex: "c", dimension: "one", meaning: "the greatest counter" },
-    hybridBytes: { tex: "B_h", dimension: "size", meaning: "time stamp of a hybrid clock, or of Lamport's" },
+    counterBound: { tex: "c", dimension: "one", meaning: "maximum value of the logical counter" },
+    hybridBytes: { tex: "B_h", dimension: "size", meaning: "size of a hybrid or Lamport timestamp" },
     vectorBytes: {
       tex: "B_v",
       dimension: "size",
-      meaning: "time stamp of a vector clock: no smaller one can distinguish concurrent events",
+      meaning: "size of a vector timestamp, the smallest that can detect concurrent events",
     },
   },
   equations: [

@@ -39,7 +39,7 @@ function signatures(protocol: Protocol, n: number): number {
 /**
  * Message delays from proposal to commit. HotStuff is missing because its count depends on the chain length.
  */
-const DELAYS: Partial<Record<Protocol, number>> = {
+const COMMIT_DELAYS: Partial<Record<Protocol, number>> = {
   pbft: 3,
   tendermint: 3,
   tusk: 11,
@@ -64,7 +64,7 @@ const count = (tex: string, meaning: string, compute: (protocol: Protocol, n: nu
  */
 export const byzantineCosts = defineModel({
   id: "byzantineCosts",
-  title: "Messages and signatures of a decision among nodes that may lie",
+  title: "Message and signature costs of BFT consensus",
   cites: [
     "Castro, Liskov 1999, §4",
     "Yin et al. 2019, §5",
@@ -73,16 +73,16 @@ export const byzantineCosts = defineModel({
     "Spiegelman et al. 2022, §5",
     "Babel et al. 2023",
   ],
-  assumes: ["good nodes, no time-outs; the client's request and the answers are not counted"],
+  assumes: ["all nodes are honest, there are no timeouts, and client requests and replies are not counted"],
   inputs: {
     protocol: {
       kind: "choice",
       choices: PROTOCOLS,
       default: "pbft",
       tex: "\\mathit{protocol}",
-      meaning: "the count",
+      meaning: "BFT protocol",
     },
-    nodes: { tex: "n", dimension: "one", integer: true, min: 4, meaning: "nodes" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 4, meaning: "number of nodes" },
     chain: {
       tex: "k",
       dimension: "one",
@@ -90,32 +90,40 @@ export const byzantineCosts = defineModel({
       min: 2,
       max: 3,
       default: 3,
-      meaning: "views in a row that commit a block of HotStuff",
+      meaning: "number of consecutive views that HotStuff needs to commit a block",
     },
   },
   outputs: {
-    messages: { tex: "M", dimension: "one", meaning: "messages between nodes for a block, or a header" },
+    messages: {
+      tex: "M",
+      dimension: "one",
+      meaning: "messages between nodes per block, or per header in DAG protocols",
+    },
     signatures: {
       tex: "S",
       dimension: "one",
-      meaning: "signatures that a node checks for a block, on average",
+      meaning: "mean signature verifications per node per block",
     },
     delays: {
       tex: "D",
       dimension: "one",
-      meaning: "one-way delays from the proposal until the first node has committed",
+      meaning: "one-way message delays from the proposal until the first node commits",
     },
   },
   functions: {
-    messagesOf: count("M", "messages counted phase by phase", messages),
-    signaturesOf: count("S", "signatures counted phase by phase", signatures),
+    messagesOf: count("M", "number of messages, summed over the protocol's phases", messages),
+    signaturesOf: count(
+      "S",
+      "number of signature verifications, summed over the protocol's phases",
+      signatures,
+    ),
     delaysOf: {
       tex: "D",
       arguments: ["choice", "one"],
       result: "one",
       meaning:
-        "3, or 2 for each view, or 3 for each round; a leader of tusk waits for the votes of the fourth",
-      compute: (protocol: Protocol, chain: number) => DELAYS[protocol] ?? 2 * chain,
+        "message delays to commit: 3 for PBFT, Tendermint, and Mysticeti; 2 per view for HotStuff; 6 for Bullshark; 11 for Tusk",
+      compute: (protocol: Protocol, chain: number) => COMMIT_DELAYS[protocol] ?? 2 * chain,
     },
   },
   equations: [
@@ -133,27 +141,36 @@ export const byzantineCosts = defineModel({
  */
 export const blockBandwidth = defineModel({
   id: "blockBandwidth",
-  title: "Transactions per second that a leader's bandwidth allows",
+  title: "Bandwidth limit on BFT throughput",
   cites: ["Danezis et al. 2022, §1"],
   assumes: [
     "votes and certificates are small compared with transactions",
-    "leaders take turns, or one stays: it makes no difference",
+    "the limit is the same for a fixed leader and for rotating leaders",
   ],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 2, meaning: "nodes" },
-    bandwidth: { tex: "b", dimension: "bandwidth", above: 0, meaning: "what the port of a node sends" },
-    transactionSize: { tex: "s", dimension: "size", above: 0, meaning: "bytes of a transaction" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 2, meaning: "number of nodes" },
+    bandwidth: { tex: "b", dimension: "bandwidth", above: 0, meaning: "outbound bandwidth per node" },
+    transactionSize: { tex: "s", dimension: "size", above: 0, meaning: "transaction size" },
     digestSize: {
       tex: "h",
       dimension: "size",
       min: 0,
       default: 32,
-      meaning: "bytes that stand for a transaction in a block, where all nodes spread them",
+      meaning:
+        "size of the digest that replaces a transaction in a block when all nodes disseminate transactions",
     },
   },
   outputs: {
-    byLeader: { tex: "X_L", dimension: "rate", meaning: "where the leader sends every transaction to all" },
-    byAll: { tex: "X_n", dimension: "rate", meaning: "where each node spreads its clients' transactions" },
+    byLeader: {
+      tex: "X_L",
+      dimension: "rate",
+      meaning: "maximum throughput if the leader broadcasts every transaction",
+    },
+    byAll: {
+      tex: "X_n",
+      dimension: "rate",
+      meaning: "maximum throughput if each node broadcasts its own clients' transactions",
+    },
   },
   equations: [
     "byLeader = bandwidth / ((nodes - 1) * transactionSize * bitsPerByte)",

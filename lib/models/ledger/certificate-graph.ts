@@ -11,9 +11,10 @@ export type Rule = "tusk" | "bullshark";
  * Number of full leader rotations to compute. The averages skip the first rotation as warm-up. The ordering
  * time also skips the last two, whose headers may not be ordered yet.
  */
-const TURNS = 7;
+const ROTATIONS = 7;
 
-const ranked = (times: readonly number[], rank: number): number => [...times].sort((a, b) => a - b)[rank - 1];
+const kthSmallest = (times: readonly number[], rank: number): number =>
+  [...times].sort((a, b) => a - b)[rank - 1];
 const mean = (times: readonly number[]): number => times.reduce((sum, time) => sum + time, 0) / times.length;
 
 /**
@@ -21,7 +22,7 @@ const mean = (times: readonly number[]): number => times.reduce((sum, time) => s
  * and which certificates of the previous round its header references.
  */
 interface Round {
-  readonly begun: readonly number[];
+  readonly proposedAt: readonly number[];
   readonly arrivals: readonly (readonly number[])[];
   readonly links: readonly (readonly boolean[])[];
 }
@@ -35,32 +36,34 @@ const leaderOf = (round: number, nodes: number): number => (round / 2) % nodes;
 export function roundsOf(rule: Rule, delays: Delays, pace: number): Round[] {
   const nodes = delays.length;
   const quorum = quorumOf(nodes);
-  const way = (from: number, to: number): number => (from === to ? 0 : delays[from][to].mean);
+  const meanDelay = (from: number, to: number): number => (from === to ? 0 : delays[from][to].mean);
   const votes = delays.map((_, author) =>
-    ranked(
-      delays.map((_, voter) => way(author, voter) + way(voter, author)),
+    kthSmallest(
+      delays.map((_, voter) => meanDelay(author, voter) + meanDelay(voter, author)),
       quorum,
     ),
   );
   const certified = (begun: readonly number[], links: Round["links"]): Round => ({
-    begun,
+    proposedAt: begun,
     links,
-    arrivals: delays.map((_, to) => begun.map((time, author) => time + votes[author] + way(author, to))),
+    arrivals: delays.map((_, to) =>
+      begun.map((time, author) => time + votes[author] + meanDelay(author, to)),
+    ),
   });
   const all = [certified(new Array<number>(nodes).fill(0), [])];
-  while (all.length < 2 * TURNS * nodes) {
-    const { begun, arrivals } = all[all.length - 1];
+  while (all.length < 2 * ROTATIONS * nodes) {
+    const { proposedAt: begun, arrivals } = all[all.length - 1];
     const round = all.length - 1;
     const waits = rule === "bullshark" && pace === 0 && round % 2 === 0;
-    const first = arrivals.map((times) => ranked(times, quorum));
+    const first = arrivals.map((times) => kthSmallest(times, quorum));
     const next = arrivals.map((times, node) =>
       Math.max(begun[node] + pace, first[node], waits ? times[leaderOf(round, nodes)] : 0),
     );
     // Tusk references exactly the first quorum of certificates. Bullshark references all that have arrived.
     const links = arrivals.map((times, node) => {
-      const inTurn = times.map((_, author) => author).sort((a, b) => times[a] - times[b] || a - b);
+      const byArrival = times.map((_, author) => author).sort((a, b) => times[a] - times[b] || a - b);
       const count = rule === "tusk" ? quorum : times.filter((time) => time <= next[node]).length;
-      const linked = new Set(inTurn.slice(0, count));
+      const linked = new Set(byArrival.slice(0, count));
       return times.map((_, author) => linked.has(author));
     });
     all.push(certified(next, links));
@@ -72,14 +75,14 @@ export function roundsOf(rule: Rule, delays: Delays, pace: number): Round[] {
 export function roundTime(rule: Rule, delays: Delays, pace: number): number {
   const all = roundsOf(rule, delays, pace);
   const from = 2 * delays.length;
-  return (mean(all[all.length - 1].begun) - mean(all[from].begun)) / (all.length - 1 - from);
+  return (mean(all[all.length - 1].proposedAt) - mean(all[from].proposedAt)) / (all.length - 1 - from);
 }
 
 /**
  * Returns the time at which the first node commits the leader, or null if the leader never gets f + 1
  * references.
  */
-function committed(rule: Rule, all: readonly Round[], round: number, leader: number): number | null {
+function commitTime(rule: Rule, all: readonly Round[], round: number, leader: number): number | null {
   const { arrivals, links } = all[round + 1];
   const support = arrivals.length - quorumOf(arrivals.length) + 1;
   const voters = links.flatMap((refers, node) => (refers[leader] ? [node] : []));
@@ -87,7 +90,7 @@ function committed(rule: Rule, all: readonly Round[], round: number, leader: num
   if (rule === "tusk") return Math.min(...all[round + 3].arrivals.flat());
   return Math.min(
     ...arrivals.map((times) =>
-      ranked(
+      kthSmallest(
         voters.map((node) => times[node]),
         support,
       ),
@@ -105,11 +108,11 @@ export function orderTime(rule: Rule, delays: Delays, pace: number): number {
   const ordered = all.map(() => new Set<number>());
   const waits: number[] = [];
   for (let round = 2; round + 3 < all.length; round += 2) {
-    const end = committed(rule, all, round, leaderOf(round, nodes));
+    const end = commitTime(rule, all, round, leaderOf(round, nodes));
     if (end === null) continue;
     let reached = [leaderOf(round, nodes)];
     for (let at = round; at > 0 && reached.length > 0; at--) {
-      const { begun, links } = all[at];
+      const { proposedAt: begun, links } = all[at];
       const found = reached.filter((author) => !ordered[at].has(author));
       for (const author of found) ordered[at].add(author);
       if (at > 2 * nodes && at < all.length - 4 * nodes)

@@ -26,9 +26,12 @@ const timeOf = (
  */
 export const certifiedRounds = defineModel({
   id: "certifiedRounds",
-  title: "Time to order a batch by a graph of certificates",
+  title: "Ordering latency of DAG-based consensus (Tusk, Bullshark)",
   cites: ["Danezis et al. 2022, §5", "Spiegelman et al. 2022, §5"],
-  assumes: ["propagation only; delays are their means", "small messages leave at once, and no node is dead"],
+  assumes: [
+    "only propagation delay counts, and every link has its mean delay",
+    "small messages are sent immediately, and all nodes are up",
+  ],
   ignores: [
     "jitter",
     "cpu",
@@ -46,7 +49,7 @@ export const certifiedRounds = defineModel({
       choices: RULES,
       default: "bullshark",
       tex: "\\mathit{rule}",
-      meaning: "when leaders commit",
+      meaning: "commit rule",
     },
     headerDelay: {
       tex: "h",
@@ -54,22 +57,26 @@ export const certifiedRounds = defineModel({
       min: 0,
       default: 0,
       meaning:
-        "time between two headers of a node that batches do not fill; 0: they do, and bullshark waits for leaders",
+        "interval between a node's headers when they are not full, or 0 if headers fill immediately, in which case Bullshark waits for the leader",
     },
   },
   outputs: {
-    roundTime: { tex: "R", dimension: "time", meaning: "mean time between two rounds" },
+    roundTime: { tex: "R", dimension: "time", meaning: "mean duration of a round" },
     orderTime: {
       tex: "T",
       dimension: "time",
-      meaning: "from a header until the first node has ordered it, mean",
+      meaning: "mean time from proposing a header until the first node orders it",
     },
   },
   functions: {
-    timeOfRound: timeOf("R", "a quorum of votes and a quorum of certificates, round after round", roundTime),
+    timeOfRound: timeOf(
+      "R",
+      "mean time per round to collect a quorum of votes and then a quorum of certificates",
+      roundTime,
+    ),
     timeToOrder: timeOf(
       "T",
-      "from each header until enough certificates support a leader that refers to it",
+      "mean time from proposing a header until a leader that references it is committed",
       orderTime,
     ),
   },
@@ -82,7 +89,9 @@ export const certifiedRounds = defineModel({
     const { oneWay } = readFlowInputs("certifiedRounds", "narwhal", "any", system, workload);
     const { rule, headerSize, headerDelay, noDelay } = system.settings;
     if (noDelay !== true)
-      throw new DomainError("certifiedRounds: noDelay must be true, got false: small messages would wait");
+      throw new DomainError(
+        "certifiedRounds: noDelay must be true, got false; the model assumes that small messages are sent immediately",
+      );
     return {
       oneWay,
       rule: rule as Rule,

@@ -9,11 +9,11 @@ import { defineModel } from "../../formula/model.ts";
  */
 export const chainForks = defineModel({
   id: "chainForks",
-  title: "Forks and growth of a chain",
+  title: "Fork rate and growth of a proof-of-work chain",
   cites: ["Decker, Wattenhofer 2013", "Sompolinsky, Zohar 2015"],
   assumes: [
-    "blocks are found as a Poisson process by many small miners, and reach all others after the same time",
-    "of miners of unequal size only the delay between different ones matters: weight each pair by both shares",
+    "many small miners find blocks as a Poisson process, and each block reaches all other miners after the same delay",
+    "for miners of unequal size, use the mean delay between distinct miners, weighting each pair by the product of their hash power",
   ],
   ignores: ["jitter", "unequal links"],
   inputs: {
@@ -22,27 +22,27 @@ export const chainForks = defineModel({
       dimension: "time",
       above: 0,
       default: 600,
-      meaning: "mean time between two blocks that any miner finds",
+      meaning: "mean time between mined blocks, including stale ones",
     },
     delay: {
       tex: "\\Delta",
       dimension: "time",
       min: 0,
-      meaning: "time until the other miners have a block, on average over hash power",
+      meaning: "block propagation delay, averaged over hash power",
     },
   },
   outputs: {
     forkShare: {
       tex: "p_f",
       dimension: "one",
-      meaning: "share of the blocks during whose travel another one is found",
+      meaning: "probability that another block is mined while a block propagates",
     },
     staleBlockShare: {
       tex: "s",
       dimension: "one",
-      meaning: "share of the blocks that do not stay in the chain",
+      meaning: "fraction of blocks that do not end up in the main chain",
     },
-    blockRate: { tex: "g", dimension: "rate", meaning: "blocks per second that stay" },
+    blockRate: { tex: "g", dimension: "rate", meaning: "growth of the main chain, in blocks per second" },
   },
   equations: [
     "forkShare = -expm1(-delay / interval)",

@@ -8,10 +8,14 @@ const ATTACKER_SHARE = {
   dimension: "one",
   min: 0,
   max: 1,
-  meaning: "attacker's share of all hash power",
+  meaning: "attacker's fraction of the total hash power",
 } as const satisfies NumberInput;
 
-const ofRace = (tex: string, meaning: string, compute: (a: number, b: number) => number): ModelFunction => ({
+const raceFunction = (
+  tex: string,
+  meaning: string,
+  compute: (a: number, b: number) => number,
+): ModelFunction => ({
   tex,
   arguments: ["one", "one"],
   result: "one",
@@ -20,8 +24,8 @@ const ofRace = (tex: string, meaning: string, compute: (a: number, b: number) =>
 });
 
 const ASSUMES = [
-  "blocks travel in no time; the attacker never gives up",
-  "exact: the attacker has one secret block when it pays. Nakamoto: none, and success is a chain as long as the public one",
+  "blocks propagate instantly, and the attacker never gives up",
+  "in the exact result, the attacker has pre-mined one block when it pays; in Nakamoto's, it has none and wins by matching the length of the public chain",
 ];
 
 const IGNORES = ["egress bandwidth", "ingress bandwidth", "jitter", "unequal links"] as const;
@@ -48,20 +52,33 @@ export const doubleSpend = defineModel({
       min: 0,
       max: 1e5,
       default: 6,
-      meaning: "blocks after which the payment is final, its own included",
+      meaning: "number of blocks that the recipient waits for, including the one with the payment",
     },
   },
   outputs: {
-    doubleSpendShare: { tex: "r", dimension: "one", meaning: "chance that the payment is undone, exactly" },
+    doubleSpendShare: {
+      tex: "r",
+      dimension: "one",
+      meaning: "probability of a successful double spend (exact)",
+    },
     nakamotoRisk: {
       tex: "P",
       dimension: "one",
-      meaning: "the same by Nakamoto's approximation, too low where the risk is small",
+      meaning:
+        "probability of a successful double spend by Nakamoto's approximation, which underestimates small risks",
     },
   },
   functions: {
-    exact: ofRace("r", "negative binomial law, and the ruin of a gambler", exactRisk),
-    poisson: ofRace("P", "the same with a Poisson law", poissonRisk),
+    exact: raceFunction(
+      "r",
+      "double-spend probability from the negative binomial distribution and the gambler's ruin",
+      exactRisk,
+    ),
+    poisson: raceFunction(
+      "P",
+      "double-spend probability from the Poisson distribution and the gambler's ruin",
+      poissonRisk,
+    ),
   },
   equations: [
     "doubleSpendShare = exact(attackerShare, confirmations)",
@@ -89,7 +106,7 @@ export const doubleSpend = defineModel({
  */
 export const confirmationsNeeded = defineModel({
   id: "confirmationsNeeded",
-  title: "Confirmations needed",
+  title: "Confirmations needed to limit double-spend risk",
   cites: ["Rosenfeld 2014", "Nakamoto 2008, §11"],
   assumes: ASSUMES,
   ignores: IGNORES,
@@ -97,7 +114,8 @@ export const confirmationsNeeded = defineModel({
     attackerShare: {
       ...ATTACKER_SHARE,
       max: 0.49,
-      meaning: "attacker's share of all hash power; from one half on, no number is enough",
+      meaning:
+        "attacker's fraction of the total hash power; at 0.5 or more, no number of confirmations is enough",
     },
     risk: {
       tex: "\\varepsilon",
@@ -105,16 +123,26 @@ export const confirmationsNeeded = defineModel({
       min: 1e-12,
       max: 1,
       default: 0.001,
-      meaning: "chance of a double spend that is too high",
+      meaning: "limit on the probability of a double spend",
     },
   },
   outputs: {
-    confirmations: { tex: "z", dimension: "one", meaning: "blocks needed, exactly" },
-    nakamotoConfirmations: { tex: "z_P", dimension: "one", meaning: "the same by Nakamoto's approximation" },
+    confirmations: { tex: "z", dimension: "one", meaning: "confirmations needed (exact)" },
+    nakamotoConfirmations: {
+      tex: "z_P",
+      dimension: "one",
+      meaning: "confirmations needed by Nakamoto's approximation",
+    },
   },
   functions: {
-    exact: ofRace("z", "fewest blocks with a lower risk", (q, risk) => blocksFor(exactRisk, q, risk)),
-    poisson: ofRace("z_P", "the same by Nakamoto", (q, risk) => blocksFor(poissonRisk, q, risk)),
+    exact: raceFunction("z", "fewest confirmations whose exact risk is below the limit", (q, risk) =>
+      blocksFor(exactRisk, q, risk),
+    ),
+    poisson: raceFunction(
+      "z_P",
+      "fewest confirmations whose risk by Nakamoto's approximation is below the limit",
+      (q, risk) => blocksFor(poissonRisk, q, risk),
+    ),
   },
   equations: [
     "confirmations = exact(attackerShare, risk)",

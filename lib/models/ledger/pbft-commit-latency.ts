@@ -12,7 +12,7 @@ import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../f
 import { quorumOf } from "./byzantine-costs.ts";
 
 /** Builds the message flow for a request that arrives at node `entry`. Node 0 is the primary. */
-function askedAt(asked: number, nodes: number): Flow {
+function flowFrom(entry: number, nodes: number): Flow {
   const needed = quorumOf(nodes);
   const all = Array.from({ length: nodes }, (_, node) => node);
   // The pre-prepare counts as the primary's vote.
@@ -27,8 +27,8 @@ function askedAt(asked: number, nodes: number): Flow {
     ...sendAll(allBut(0, nodes), OPERATION, prepare),
   ];
   return {
-    at: asked,
-    does: asked === 0 ? order : [{ send: OPERATION, to: 0, does: order }],
+    at: entry,
+    does: entry === 0 ? order : [{ send: OPERATION, to: 0, does: order }],
     quorums: [
       ...all.map((node) => ({
         name: `prepared ${node}`,
@@ -45,7 +45,7 @@ function askedAt(asked: number, nodes: number): Flow {
         at: node,
         needed,
         inOrder: true,
-        does: node === asked ? ([{ answer: true }] as const) : [],
+        does: node === entry ? ([{ answer: true }] as const) : [],
       })),
     ],
   };
@@ -61,10 +61,10 @@ export const pbftCommitLatency = defineFlowModel({
   id: "pbftCommitLatency",
   title: "Commit latency of PBFT",
   cites: ["Castro, Liskov 1999, §4.2"],
-  assumes: ["node 0 is the primary; no view change; each operation is a separate batch"],
+  assumes: ["node 0 is the primary, there are no view changes, and requests are not batched"],
   ignores: ["reads", "overtaken appends"],
   own: {},
-  flows: (nodes) => Array.from({ length: nodes }, (_, asked) => askedAt(asked, nodes)),
+  flows: (nodes) => Array.from({ length: nodes }, (_, entry) => flowFrom(entry, nodes)),
   requires: ["size(oneWay) >= 4"],
   view: "0",
   reads: "pbft",

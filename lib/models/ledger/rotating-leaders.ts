@@ -10,11 +10,11 @@ import { quorumOf } from "./byzantine-costs.ts";
 function viewTime(delays: Delays): number {
   const nodes = delays.length;
   const quorum = quorumOf(nodes);
-  const way = (from: number, to: number): number => (from === to ? 0 : delays[from][to].mean);
+  const meanDelay = (from: number, to: number): number => (from === to ? 0 : delays[from][to].mean);
   let sum = 0;
   for (let leader = 0; leader < nodes; leader++) {
     const next = (leader + 1) % nodes;
-    const votes = delays.map((_, voter) => way(leader, voter) + way(voter, next));
+    const votes = delays.map((_, voter) => meanDelay(leader, voter) + meanDelay(voter, next));
     sum += votes.sort((a, b) => a - b)[quorum - 1];
   }
   return sum / nodes;
@@ -28,11 +28,11 @@ function viewTime(delays: Delays): number {
  */
 export const rotatingLeaders = defineModel({
   id: "rotatingLeaders",
-  title: "Time to commit a block where leaders take turns",
+  title: "Block commit latency with rotating leaders (HotStuff)",
   cites: ["Yin et al. 2019, §5"],
   assumes: [
-    "propagation only; delays are their means",
-    "leaders take turns in the order of their numbers, and none is dead",
+    "only propagation delay counts, and every link has its mean delay",
+    "leadership rotates in node order, and all nodes are up",
   ],
   ignores: [
     "jitter",
@@ -53,15 +53,19 @@ export const rotatingLeaders = defineModel({
       min: 2,
       max: 3,
       default: 3,
-      meaning: "views in a row that commit a block",
+      meaning: "number of consecutive views needed to commit a block",
     },
   },
   outputs: {
-    viewTime: { tex: "V", dimension: "time", meaning: "mean time between two blocks" },
+    viewTime: {
+      tex: "V",
+      dimension: "time",
+      meaning: "mean duration of a view, which is the block interval",
+    },
     blockTime: {
       tex: "T",
       dimension: "time",
-      meaning: "from a proposal until the first node has committed it, mean",
+      meaning: "mean time from proposing a block until the first node commits it",
     },
   },
   functions: {
@@ -71,7 +75,7 @@ export const rotatingLeaders = defineModel({
       result: "time",
       compute: viewTime,
       meaning:
-        "way to the voters and from them to the next leader: the (n − f)-th shortest, mean over leaders",
+        "(n − f)-th shortest delay from the leader through a voter to the next leader, averaged over leaders",
     },
   },
   equations: ["viewTime = timeOfView(oneWay)", "blockTime = chain * viewTime"],
@@ -85,7 +89,7 @@ export const rotatingLeaders = defineModel({
 const RULES = ["hotstuff", "tendermint"] as const;
 
 /** Returns the mean number of failed views per successful view, with the crashed nodes placed at random. */
-function lost(rule: (typeof RULES)[number], n: number, dead: number): number {
+function failedViewsPerSuccess(rule: (typeof RULES)[number], n: number, dead: number): number {
   // Each Tendermint height starts at the next node and loses one round per consecutive crashed node.
   if (rule === "tendermint") return dead / (n - dead + 1);
   // HotStuff sends votes to the next leader, so a view succeeds only if both leaders are up.
@@ -101,38 +105,43 @@ function lost(rule: (typeof RULES)[number], n: number, dead: number): number {
  */
 export const lostViews = defineModel({
   id: "lostViews",
-  title: "Block interval with dead validators",
+  title: "Block interval with crashed validators",
   cites: ["Yin et al. 2019, §5", "Buchman, Kwon, Milosevic 2018, Algorithm 1"],
-  assumes: ["dead nodes are spread at random among the others, and their turns are not skipped"],
+  assumes: ["crashed nodes are at random positions in the leader rotation, and their turns are not skipped"],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 4, meaning: "nodes" },
-    dead: { tex: "d", dimension: "one", integer: true, min: 0, meaning: "dead nodes" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 4, meaning: "number of nodes" },
+    dead: { tex: "d", dimension: "one", integer: true, min: 0, meaning: "number of crashed nodes" },
     blockInterval: {
       tex: "T_0",
       dimension: "time",
       min: 0,
-      meaning: "time between two blocks without dead nodes",
+      meaning: "block interval when all nodes are up",
     },
-    timeout: { tex: "\\tau", dimension: "time", min: 0, meaning: "time until nodes give a leader up" },
+    timeout: {
+      tex: "\\tau",
+      dimension: "time",
+      min: 0,
+      meaning: "time that nodes wait for a leader before moving to the next view",
+    },
     rule: {
       kind: "choice",
       choices: RULES,
       default: "hotstuff",
       tex: "\\mathit{rule}",
-      meaning: "whose turns: HotStuff's votes go to the next leader, so a dead one costs two views",
+      meaning: "protocol; HotStuff sends votes to the next leader, so each crashed leader costs two views",
     },
   },
   outputs: {
-    lostShare: { tex: "p", dimension: "one", meaning: "share of the views, or rounds, that are lost" },
-    meanInterval: { tex: "T", dimension: "time", meaning: "mean time between two blocks" },
+    lostShare: { tex: "p", dimension: "one", meaning: "fraction of views or rounds that time out" },
+    meanInterval: { tex: "T", dimension: "time", meaning: "mean block interval" },
   },
   functions: {
     lostFor: {
       tex: "\\ell",
       arguments: ["choice", "one", "one"],
       result: "one",
-      compute: lost,
-      meaning: "lost views for each that is not lost",
+      compute: failedViewsPerSuccess,
+      meaning: "mean number of failed views per successful view",
     },
   },
   equations: [

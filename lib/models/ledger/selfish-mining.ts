@@ -15,8 +15,8 @@ export const selfishMining = defineModel({
   title: "Revenue of selfish mining",
   cites: ["Eyal, Sirer 2014, eq. (8)"],
   assumes: [
-    "blocks travel in no time; the others mine honestly",
-    "difficulty has been adjusted: rewards are proportional to the blocks in the chain",
+    "blocks propagate instantly, and all other miners are honest",
+    "the difficulty has adjusted, so rewards are proportional to blocks in the main chain",
   ],
   ignores: ["egress bandwidth", "ingress bandwidth", "jitter", "unequal links"],
   inputs: {
@@ -25,7 +25,7 @@ export const selfishMining = defineModel({
       dimension: "one",
       min: 0,
       below: 0.5,
-      meaning: "attacker's share of all hash power",
+      meaning: "attacker's fraction of the total hash power",
     },
     followers: {
       tex: "\\gamma",
@@ -33,20 +33,19 @@ export const selfishMining = defineModel({
       min: 0,
       max: 1,
       default: 0,
-      meaning:
-        "share of the honest hash power that mines after the attacker's block when two chains are equal",
+      meaning: "fraction of the honest hash power that mines on the attacker's block during a tie",
     },
   },
   outputs: {
     attackerRevenue: {
       tex: "R",
       dimension: "one",
-      meaning: "share of the blocks in the chain that are the attacker's",
+      meaning: "fraction of main-chain blocks mined by the attacker",
     },
     profitableFrom: {
       tex: "\\alpha_0",
       dimension: "one",
-      meaning: "share of the hash power above which it pays",
+      meaning: "fraction of the hash power above which selfish mining is profitable",
     },
   },
   equations: [

@@ -21,40 +21,55 @@ const time = (tex: string, meaning: string) =>
  */
 export const leaseTimes = defineModel({
   id: "leaseTimes",
-  title: "Leases: trust and outage (Chubby, Redlock)",
+  title: "Lease validity and outage after a crash (Chubby, Redlock)",
   cites: [
     "Gray, Cheriton 1989, §2 and §3.1",
     "Burrows 2006, §2.4",
     "Sanfilippo, Distributed Locks with Redis",
   ],
   assumes: [
-    "the holder counts from its request, the grantor from its grant",
-    "a crash is equally likely at any time between two renewals; renewals take no time compared with that",
+    "the holder times the lease from sending its request, and the grantor from granting it",
+    "a crash is equally likely at any time between two renewals, and renewals take negligible time",
   ],
   inputs: {
-    lease: { tex: "L", dimension: "time", above: 0, meaning: "length of the lease" },
-    renewEvery: time("r", "time between two renewals"),
-    lockDelay: time("d", "time that a lock is kept back after its lease"),
-    acquireTime: time("t_a", "time from asking the first server until a majority has granted it"),
-    precision: { ...time("\\delta", "by how much Redis may expire a key too early"), default: 0.002 },
+    lease: { tex: "L", dimension: "time", above: 0, meaning: "lease duration" },
+    renewEvery: time("r", "renewal interval"),
+    lockDelay: time(
+      "d",
+      "time that the lock stays unavailable after the lease expires (Chubby's lock-delay)",
+    ),
+    acquireTime: time("t_a", "time from contacting the first server until a majority has granted the lock"),
+    precision: { ...time("\\delta", "allowance for Redis expiring a key early"), default: 0.002 },
     drift: {
       tex: "\\rho",
       dimension: "one",
       min: 0,
       below: 1,
       default: 0,
-      meaning: "share by which a clock may be fast or slow",
+      meaning: "maximum relative clock drift, in either direction",
     },
   },
   outputs: {
-    trusted: { tex: "V", dimension: "time", meaning: "time that the holder may act, by its own clock" },
+    trusted: {
+      tex: "V",
+      dimension: "time",
+      meaning: "time that the holder can safely use the lease, on its own clock",
+    },
     redlockValidity: {
       tex: "V_R",
       dimension: "time",
-      meaning: "time that is left to a holder by Redlock's own rule, which takes off the drift once",
+      meaning: "remaining validity under Redlock's rule, which subtracts the drift only once",
     },
-    outage: { tex: "O", dimension: "time", meaning: "mean time without a holder after a crash" },
-    longestOutage: { tex: "O_{\\max}", dimension: "time", meaning: "the longest, right after a renewal" },
+    outage: {
+      tex: "O",
+      dimension: "time",
+      meaning: "mean time that the lock is unavailable after the holder crashes",
+    },
+    longestOutage: {
+      tex: "O_{\\max}",
+      dimension: "time",
+      meaning: "maximum time that the lock is unavailable, after a crash just after a renewal",
+    },
   },
   equations: [
     "trusted = lease * (1 - drift) / (1 + drift)",

@@ -50,7 +50,7 @@ function meanDistance(n: number, branches: number): number {
  *
  * @param idleHops hops that a circulating token makes between two entries
  */
-function alone(algorithm: Algorithm, n: number, branches: number, ways: number): number {
+function uncontendedMessages(algorithm: Algorithm, n: number, branches: number, idleHops: number): number {
   const others = n - 1;
   switch (algorithm) {
     case "central":
@@ -66,20 +66,20 @@ function alone(algorithm: Algorithm, n: number, branches: number, ways: number):
     case "raymond":
       return 2 * meanDistance(n, branches);
     case "token-ring":
-      return ways;
+      return idleHops;
   }
 }
 
 /** Returns the messages per critical-section entry when every node is always requesting the lock. */
-function crowded(algorithm: Algorithm, n: number): number {
+function contendedMessages(algorithm: Algorithm, n: number): number {
   if (algorithm === "suzuki-kasami") return n;
   if (algorithm === "maekawa") return 4 * (quorumOf(n) - 1);
   if (algorithm === "raymond") return (4 * (n - 1)) / n;
-  return algorithm === "token-ring" ? 1 : alone(algorithm, n, 1, 1);
+  return algorithm === "token-ring" ? 1 : uncontendedMessages(algorithm, n, 1, 1);
 }
 
 /** Returns the number of sequential message delays from request to entry, without contention. */
-function waysToEnter(algorithm: Algorithm, n: number, branches: number): number {
+function hopsToEnter(algorithm: Algorithm, n: number, branches: number): number {
   if (algorithm === "raymond") return 2 * meanDistance(n, branches);
   if (algorithm === "token-ring") return n / 2;
   return algorithm === "central" || algorithm === "suzuki-kasami" ? (2 * (n - 1)) / n : 2;
@@ -89,7 +89,7 @@ function waysToEnter(algorithm: Algorithm, n: number, branches: number): number 
  * Returns the synchronization delay: the sequential message delays from one node's exit to the next node's
  * entry.
  */
-function waysBetween(algorithm: Algorithm, n: number): number {
+function handoffHops(algorithm: Algorithm, n: number): number {
   if (algorithm === "maekawa") return 2;
   return algorithm === "central" || algorithm === "raymond" ? (2 * (n - 1)) / n : 1;
 }
@@ -98,7 +98,7 @@ function fromSystem({ protocol, settings, network }: SystemSpec, { arrivals }: W
   const where = "mutualExclusion";
   if (protocol !== "mutex") throw new DomainError(`${where}: protocol must be mutex, got ${show(protocol)}`);
   if (arrivals.process === "closed")
-    throw new DomainError(`${where}: arrivals must have a rate, got clients that wait for their answers`);
+    throw new DomainError(`${where}: arrivals must be open-loop with a rate, got closed-loop clients`);
   return {
     algorithm: settings.algorithm as Algorithm,
     nodes: network.placement.length,
@@ -109,7 +109,7 @@ function fromSystem({ protocol, settings, network }: SystemSpec, { arrivals }: W
   };
 }
 
-type Count = (algorithm: Algorithm, n: number, branches: number, ways: number) => number;
+type Count = (algorithm: Algorithm, n: number, branches: number, idleHops: number) => number;
 
 /** Declares a model function that counts messages. The count is 0 for a single node. */
 const count = (tex: string, meaning: string, compute: Count) => ({
@@ -129,13 +129,13 @@ const count = (tex: string, meaning: string, compute: Count) => ({
  */
 export const mutualExclusion = defineModel({
   id: "mutualExclusion",
-  title: "Mutual exclusion: messages and waits",
+  title: "Distributed mutual exclusion: messages and latency",
   cites: ["Ricart, Agrawala 1981, §4", "Maekawa 1985, §4", "Raymond 1989, §4", "Singhal 1993"],
   assumes: [
-    "every message takes the same time, and handling one takes none",
-    "all visits take the same time, and begin at random moments at random nodes; few meet another visit of the same node",
-    "Maekawa's quorums are a projective plane's; under load every visit finds one before it, whose end it waits for",
-    "Raymond's token, and that of a ring, serve no other node on their way: their response time is that of rare visits",
+    "all messages have the same delay, and processing them takes no time",
+    "the lock is held for a constant time, requests arrive as a Poisson process at random nodes, and a node rarely has two requests pending",
+    "Maekawa's quorums form a projective plane, and under heavy load every request waits for an earlier holder to exit",
+    "in Raymond's algorithm and the token ring, the token serves no other node on its way, so their latency is accurate only at light load",
   ],
   inputs: {
     algorithm: {
@@ -143,11 +143,11 @@ export const mutualExclusion = defineModel({
       choices: ALGORITHMS,
       default: "ricart-agrawala",
       tex: "\\mathit{algorithm}",
-      meaning: "who decides",
+      meaning: "mutual exclusion algorithm",
     },
-    nodes: { tex: "N", dimension: "one", integer: true, min: 1, max: 1e6, meaning: "nodes" },
-    oneWay: { tex: "T", dimension: "time", above: 0, meaning: "time of a message" },
-    hold: { tex: "E", dimension: "time", min: 0, meaning: "time inside" },
+    nodes: { tex: "N", dimension: "one", integer: true, min: 1, max: 1e6, meaning: "number of nodes" },
+    oneWay: { tex: "T", dimension: "time", above: 0, meaning: "one-way message delay" },
+    hold: { tex: "E", dimension: "time", min: 0, meaning: "time spent in the critical section" },
     branches: {
       tex: "b",
       dimension: "one",
@@ -155,43 +155,59 @@ export const mutualExclusion = defineModel({
       min: 1,
       max: 1e6,
       default: 2,
-      meaning: "children of a node of Raymond's tree",
+      meaning: "number of children per node in Raymond's tree",
     },
-    arrivalRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "visits asked for" },
+    arrivalRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "lock requests per second" },
   },
   between: {
     ways: {
       tex: "w_i",
       dimension: "one",
-      meaning: "messages that fit between two visits, one after the other",
+      meaning: "mean idle time between two entries, in message delays",
     },
-    turn: { tex: "S", dimension: "time", meaning: "from one entering to the next, where others wait" },
-    utilisation: { tex: "\\rho", dimension: "one", meaning: "share of the visits that there can be" },
+    turn: { tex: "S", dimension: "time", meaning: "time between consecutive entries under contention" },
+    utilisation: {
+      tex: "\\rho",
+      dimension: "one",
+      meaning: "request rate divided by the maximum throughput",
+    },
   },
   outputs: {
     messagesPerEntry: {
       tex: "M",
       dimension: "one",
-      meaning: "messages of a visit while no other node asks",
+      meaning: "messages per critical-section entry without contention",
     },
     messagesUnderLoad: {
       tex: "M_h",
       dimension: "one",
-      meaning: "messages of a visit where all nodes always ask",
+      meaning: "messages per critical-section entry when every node is always requesting the lock",
     },
-    synchronisationDelay: { tex: "D", dimension: "time", meaning: "from one leaving to the next entering" },
-    throughputMax: { tex: "X", dimension: "rate", meaning: "visits a second, at most" },
+    synchronisationDelay: {
+      tex: "D",
+      dimension: "time",
+      meaning: "time from one node's exit to the next node's entry",
+    },
+    throughputMax: { tex: "X", dimension: "rate", meaning: "maximum critical-section entries per second" },
     commitLatency: {
       tex: "R",
       dimension: "time",
-      meaning: "response time: from the request until it has left",
+      meaning: "mean time from requesting the lock until leaving the critical section",
     },
   },
   functions: {
-    alone: count("m", "messages counted one by one", alone),
-    crowded: count("m_h", "the same where all always ask", crowded),
-    waysToEnter: count("w", "messages one after the other until a node may enter", waysToEnter),
-    waysBetween: count("w_h", "messages one after the other from leaving to entering", waysBetween),
+    alone: count("m", "messages per entry without contention", uncontendedMessages),
+    crowded: count("m_h", "messages per entry under heavy contention", contendedMessages),
+    waysToEnter: count(
+      "w",
+      "sequential message delays from request to entry, without contention",
+      hopsToEnter,
+    ),
+    waysBetween: count(
+      "w_h",
+      "sequential message delays from one node's exit to the next node's entry",
+      handoffHops,
+    ),
   },
   equations: [
     "ways = (1 / arrivalRate - hold) / oneWay",

@@ -16,43 +16,51 @@ export const outageGrace = defineModel({
   title: "Outages hidden by a grace period (Chubby)",
   cites: ["Burrows 2006, §2.9 and §4.1", "Gray, Cheriton 1989, §3.1"],
   assumes: [
-    "outages are short compared with the time between them, and independent",
-    "a client that has waited out its grace does nothing until the service is back",
+    "outages are independent and short compared with the time between them",
+    "once the grace period ends, a client makes no progress until the service is back",
   ],
   inputs: {
-    outage: { ...RESPONSE, tex: "L", meaning: "length of an outage" },
-    outageRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "outages a second" },
+    outage: { ...RESPONSE, tex: "L", meaning: "outage duration" },
+    outageRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "outages per second" },
     grace: {
       tex: "g",
       dimension: "time",
       min: 0,
       default: 0,
-      meaning: "time that clients keep working without the service",
+      meaning: "time that clients can keep working without the service",
     },
   },
   outputs: {
-    feltShare: { tex: "\\bar F(g)", dimension: "one", meaning: "share of the outages that clients feel" },
-    feltRate: { tex: "\\lambda_g", dimension: "rate", meaning: "outages a second that they feel" },
+    feltShare: {
+      tex: "\\bar F(g)",
+      dimension: "one",
+      meaning: "fraction of outages that outlast the grace period",
+    },
+    feltRate: {
+      tex: "\\lambda_g",
+      dimension: "rate",
+      meaning: "rate of outages that outlast the grace period",
+    },
     feltUnavailability: {
       tex: "U_g",
       dimension: "one",
-      meaning: "share of time in which clients make no progress",
+      meaning: "fraction of time that clients make no progress",
     },
-    unavailability: { tex: "U", dimension: "one", meaning: "share of time without the service" },
+    unavailability: { tex: "U", dimension: "one", meaning: "fraction of time that the service is down" },
   },
   functions: {
     longer: {
       tex: "\\bar F",
       arguments: ["distribution", "time"],
       result: "one",
-      meaning: "P(L > g)",
+      meaning: "probability that an outage lasts longer than g",
       compute: (outage: Distribution, grace: number) => outage.survival(grace),
     },
     meanBeyond: {
       tex: "\\mathrm{E}\\,(L - \\cdot)^+",
       arguments: ["distribution", "time"],
       result: "time",
-      meaning: "mean of what an outage exceeds a time by",
+      meaning: "mean of max(0, L − t), the part of an outage beyond time t",
       compute: (outage: Distribution, time: number) =>
         time === 0 ? outage.mean : outage.mean - kthMean([outage, deterministic(time)], 1),
     },

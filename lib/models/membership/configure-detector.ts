@@ -45,7 +45,7 @@ const KEYS = ["detectionTime", "mistakeRecurrence", "mistakeDuration", "loss", "
 /** Number of search steps between the intervals that fit k and k + 1 heartbeats into the detection time. */
 const STEPS = 64;
 /** The search gives up beyond this many heartbeats per detection time. */
-const MOST_HEARTBEATS = 10_000;
+const MAX_HEARTBEATS = 10_000;
 
 const time = (name: string, given: TimeInput): number =>
   checkNumber(WHERE, name, parseQuantity(`${WHERE}: ${name}`, given, "time"), {
@@ -78,12 +78,12 @@ function procedureOf(detection: number, loss: number, given: DetectorWanted): Pr
   const isMoments = typeof delay === "object" && "variance" in delay && !("cdf" in delay);
   if (isMoments) refuseStray(WHERE, "delay", delay, ["mean", "variance"]);
   if (!isMoments && clocks === "together") {
-    const law: Distribution = toDistribution(`${WHERE}: delay`, delay as DistributionInput);
-    const inTime = (1 - loss) * law.cdf(detection);
+    const distribution: Distribution = toDistribution(`${WHERE}: delay`, delay as DistributionInput);
+    const inTime = (1 - loss) * distribution.cdf(detection);
     return {
       span: detection,
       inTime,
-      missing: (age) => loss + (1 - loss) * law.survival(age),
+      missing: (age) => loss + (1 - loss) * distribution.survival(age),
       recurrence: (interval, allMissing) => interval / (inTime * allMissing),
     };
   }
@@ -113,7 +113,7 @@ function procedureOf(detection: number, loss: number, given: DetectorWanted): Pr
 export function configureDetector(wanted: DetectorWanted): DetectorConfiguration {
   if (wanted === null || typeof wanted !== "object")
     throw new DomainError(
-      `${WHERE}: wanted must be { detectionTime, mistakeRecurrence, … }, got ${show(wanted)}`,
+      `${WHERE}: requirements must be { detectionTime, mistakeRecurrence, … }, got ${show(wanted)}`,
     );
   refuseUnknown(WHERE, "option", Object.keys(wanted), KEYS);
   const detection = time("detectionTime", wanted.detectionTime);
@@ -134,10 +134,10 @@ export function configureDetector(wanted: DetectorWanted): DetectorConfiguration
       allMissing *= procedure.missing(span - j * interval);
     return procedure.recurrence(interval, allMissing) >= recurrence;
   };
-  const interval = longestEnough(longest, span, isEnough);
+  const interval = findLongestInterval(longest, span, isEnough);
   if (interval === null)
     throw new DomainError(
-      `${WHERE}: detectionTime must be long enough for the other two, got ${detection} s: no interval down to ${span / MOST_HEARTBEATS} s gives them`,
+      `${WHERE}: detectionTime must be long enough to meet mistakeRecurrence and mistakeDuration, got ${detection} s; no heartbeat interval down to ${span / MAX_HEARTBEATS} s meets them`,
     );
   return { heartbeatInterval: interval, margin: detection - interval };
 }
@@ -146,7 +146,7 @@ export function configureDetector(wanted: DetectorWanted): DetectorConfiguration
  * Returns the longest interval that meets the requirements, or null if there is none. The mistake rate is not
  * monotonic in the interval, so this scans from long to short before bisecting.
  */
-function longestEnough(
+function findLongestInterval(
   longest: number,
   span: number,
   isEnough: (interval: number) => boolean,
@@ -154,11 +154,11 @@ function longestEnough(
   if (longest <= 0) return null;
   if (isEnough(longest)) return longest;
   let above = longest;
-  for (let beats = Math.ceil(span / longest); beats <= MOST_HEARTBEATS; beats++) {
+  for (let beats = Math.ceil(span / longest); beats <= MAX_HEARTBEATS; beats++) {
     const [low, high] = [span / (beats + 1), Math.min(longest, span / beats)];
     for (let step = 0; step <= STEPS; step++) {
       const interval = high - ((high - low) * step) / STEPS;
-      if (isEnough(interval)) return refined(interval, above, isEnough);
+      if (isEnough(interval)) return bisect(interval, above, isEnough);
       above = interval;
     }
   }
@@ -166,7 +166,7 @@ function longestEnough(
 }
 
 /** Bisects between an interval that meets the requirements and a longer one that does not. */
-function refined(enough: number, tooLong: number, isEnough: (interval: number) => boolean): number {
+function bisect(enough: number, tooLong: number, isEnough: (interval: number) => boolean): number {
   let [low, high] = [enough, tooLong];
   while (high - low > 1e-12 * high) {
     const middle = (low + high) / 2;

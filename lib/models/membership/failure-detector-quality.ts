@@ -7,10 +7,10 @@ import type { SystemSpec } from "../../core/system.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 import { delayInput } from "../consensus/split-vote-variable.ts";
 import {
+  type ArrivalStatistics,
+  arrivalStatistics,
   type DetectorQuality,
   freshnessQuality,
-  type HeardHeartbeats,
-  heardHeartbeats,
   timeoutQuality,
 } from "./heartbeat-law.ts";
 
@@ -28,10 +28,13 @@ function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
   if (protocol !== "failure-detector")
     throw new DomainError(`${where}: protocol must be failure-detector, got ${show(protocol)}`);
   if (new Set(network.placement).size > 1)
-    throw new DomainError(`${where}: nodes must be in one place, got ${new Set(network.placement).size}`);
+    throw new DomainError(
+      `${where}: all nodes must be at one site, got ${new Set(network.placement).size} sites`,
+    );
   const site = network.placement[0];
-  let kept = 1;
-  for (const spec of faults) if (spec.fault === "loss" && spec.links === null) kept *= 1 - spec.probability;
+  let deliveryProbability = 1;
+  for (const spec of faults)
+    if (spec.fault === "loss" && spec.links === null) deliveryProbability *= 1 - spec.probability;
   return {
     detector: settings.detector as (typeof DETECTORS)[number],
     nodes: network.placement.length,
@@ -40,7 +43,7 @@ function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
     margin: Number(settings.margin),
     threshold: Number(settings.threshold),
     minDeviation: Number(settings.minDeviation),
-    loss: 1 - kept,
+    loss: 1 - deliveryProbability,
     delay: distributionFrom(network.oneWay[site][site]),
   };
 }
@@ -57,7 +60,7 @@ function quality(
 }
 
 /** Declares a model function that returns one field of `quality`. */
-const part = (
+const qualityFunction = (
   tex: string,
   result: "time" | "rate" | "one",
   name: keyof DetectorQuality,
@@ -70,13 +73,13 @@ const part = (
   compute: (...given: Parameters<typeof quality>) => quality(...given)[name],
 });
 
-const heard = (tex: string, name: keyof HeardHeartbeats, meaning: string) => ({
+const arrivalFunction = (tex: string, name: keyof ArrivalStatistics, meaning: string) => ({
   tex,
   arguments: ["time", "one", "distribution"],
   result: "time",
-  meaning: `${meaning}, without heartbeats that a later one has overtaken (heartbeat-law.ts)`,
+  meaning: `${meaning}, ignoring heartbeats that are overtaken by later ones`,
   compute: (interval: number, loss: number, delay: Distribution) =>
-    heardHeartbeats({ interval, loss, delay })[name],
+    arrivalStatistics({ interval, loss, delay })[name],
 });
 
 /**
@@ -101,9 +104,9 @@ export const failureDetectorQuality = defineModel({
   title: "Quality of service of a failure detector",
   cites: ["Chen, Toueg, Aguilera 2002, Theorem 5, §6", "Hayashibara et al. 2004, §4"],
   assumes: [
-    "heartbeats are lost and late independently of each other",
-    "estimates of `nfd-e` and `phi-accrual` are of a long window: `phi-accrual` makes 2 % more mistakes with the last 1,000 intervals, 9 % more with 200",
-    "the watched node crashes at any time, the node that watches never pauses",
+    "heartbeats are lost and delayed independently",
+    "`nfd-e` and `phi-accrual` estimate from a very long window (`phi-accrual` makes 2% more mistakes with a window of 1,000 intervals, and 9% more with 200)",
+    "the monitored node crashes at a random time, and the monitor never pauses",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
@@ -112,7 +115,7 @@ export const failureDetectorQuality = defineModel({
       choices: DETECTORS,
       default: "fixed-timeout",
       tex: "\\mathit{detector}",
-      meaning: "until when a heartbeat buys trust",
+      meaning: "failure detection algorithm",
     },
     nodes: {
       tex: "n",
@@ -120,111 +123,129 @@ export const failureDetectorQuality = defineModel({
       integer: true,
       min: 2,
       default: 2,
-      meaning: "nodes, each of which watches all others",
+      meaning: "number of nodes, each of which monitors all others",
     },
     interval: {
       tex: "\\eta",
       dimension: "time",
       above: 0,
       default: 1,
-      meaning: "time from a heartbeat to the next",
+      meaning: "heartbeat interval",
     },
-    timeout: time("\\mathit{TO}", "of `fixed-timeout`: silence after which a node is suspected"),
-    margin: time("\\alpha", "of `nfd-s` and `nfd-e`: how late the next heartbeat may be"),
+    timeout: time("\\mathit{TO}", "time without a heartbeat after which `fixed-timeout` suspects a node"),
+    margin: time("\\alpha", "how late a heartbeat may be before `nfd-s` or `nfd-e` suspects a node"),
     threshold: {
       tex: "\\Phi",
       dimension: "one",
       min: 0,
       max: 300,
       default: 8,
-      meaning: "of `phi-accrual`: suspected from this φ on",
+      meaning: "value of φ at which `phi-accrual` suspects a node",
     },
-    minDeviation: time("\\sigma_0", "of `phi-accrual`: least standard deviation of intervals"),
+    minDeviation: time(
+      "\\sigma_0",
+      "minimum standard deviation of interarrival times that `phi-accrual` assumes",
+    ),
     loss: {
       tex: "p_L",
       dimension: "one",
       min: 0,
       below: 1,
       default: 0,
-      meaning: "chance that a heartbeat is lost",
+      meaning: "probability that a heartbeat is lost",
     },
-    delay: delayInput("D", "time that a heartbeat takes"),
+    delay: delayInput("D", "one-way delay of a heartbeat"),
   },
   between: {
     suspected: {
       tex: "U",
       dimension: "one",
-      meaning: "share of the time in which a node that lives is suspected",
+      meaning: "fraction of time that a live node is suspected",
     },
     after: {
       tex: "\\delta",
       dimension: "time",
       meaning:
-        "time until trust ends, after the next heartbeat is sent (`nfd-s`, `nfd-e`) or after the last one arrived",
+        "time until suspicion, measured from when the next heartbeat is sent (`nfd-s`, `nfd-e`) or from when the last one arrived (other detectors)",
     },
   },
   outputs: {
     arrivalInterval: {
       tex: "\\mu",
       dimension: "time",
-      meaning: "mean time from one heartbeat that is heard to the next; overtaken ones are ignored",
+      meaning: "mean time between heartbeat arrivals, ignoring heartbeats that are overtaken by later ones",
     },
-    arrivalDeviation: { tex: "\\sigma", dimension: "time", meaning: "its standard deviation" },
+    arrivalDeviation: {
+      tex: "\\sigma",
+      dimension: "time",
+      meaning: "standard deviation of the time between heartbeat arrivals",
+    },
     detectionTime: {
       tex: "E[T_D]",
       dimension: "time",
-      meaning: "mean time from a crash until it is suspected for good",
+      meaning: "mean time from a crash until the node is permanently suspected",
     },
     detectionTimeMax: {
       tex: "T_D^U",
       dimension: "time",
-      meaning: "longest such time; where trust counts from an arrival, without that heartbeat's delay",
+      meaning:
+        "maximum detection time; for `fixed-timeout` and `phi-accrual`, add the delay of the last heartbeat",
     },
-    mistakeRate: { tex: "\\lambda_M", dimension: "rate", meaning: "mistakes a second" },
+    mistakeRate: { tex: "\\lambda_M", dimension: "rate", meaning: "false suspicions per second" },
     mistakeRecurrence: {
       tex: "E[T_{MR}]",
       dimension: "time",
-      meaning: "mean time from a mistake to the next; 1e300 intervals are never",
+      meaning: "mean time between false suspicions, or 1e300 heartbeat intervals if there are none",
     },
-    mistakeDuration: { tex: "E[T_M]", dimension: "time", meaning: "mean time until a mistake is taken back" },
-    queryAccuracy: { tex: "P_A", dimension: "one", meaning: "chance that a node that lives is trusted" },
-    messageRate: { tex: "m", dimension: "rate", meaning: "messages that a node sends a second" },
+    mistakeDuration: { tex: "E[T_M]", dimension: "time", meaning: "mean duration of a false suspicion" },
+    queryAccuracy: {
+      tex: "P_A",
+      dimension: "one",
+      meaning: "probability that a live node is trusted at a random time",
+    },
+    messageRate: { tex: "m", dimension: "rate", meaning: "heartbeats sent per node per second" },
   },
   functions: {
-    heardInterval: heard("\\mathrm{E}_A", "interval", "mean time between arrivals"),
-    heardDeviation: heard("\\mathrm{sd}_A", "deviation", "standard deviation of the times between arrivals"),
-    heardDelay: heard("\\mathrm{E}_D", "delay", "mean delay"),
+    heardInterval: arrivalFunction("\\mathrm{E}_A", "interval", "mean time between arrivals"),
+    heardDeviation: arrivalFunction(
+      "\\mathrm{sd}_A",
+      "deviation",
+      "standard deviation of the times between arrivals",
+    ),
+    heardDelay: arrivalFunction("\\mathrm{E}_D", "delay", "mean delay"),
     upperNormal: {
       tex: "z",
       arguments: ["choice", "one"],
       result: "one",
-      meaning: "of φ: deviations above the mean beyond which a normal variable lies with the chance 10^−Φ",
+      meaning:
+        "number of standard deviations above the mean at which φ reaches Φ: the normal quantile for a tail probability of 10^−Φ",
       compute: deviationsOf,
     },
     trust: {
       tex: "\\mathrm{after}",
       arguments: ["choice", "time", "time", "time", "time"],
       result: "time",
-      meaning: "what holds for the detector, of a timeout, NFD-S's margin, NFD-E's and φ's",
+      meaning:
+        "selects the argument for the chosen detector, in the order `fixed-timeout`, `nfd-s`, `nfd-e`, `phi-accrual`",
       compute: (detector: (typeof DETECTORS)[number], ...each: number[]) => each[DETECTORS.indexOf(detector)],
     },
-    detection: part(
+    detection: qualityFunction(
       "\\mathrm{E}_{T_D}",
       "time",
       "detectionTime",
-      "mean over a crash at any time, by quadrature (heartbeat-law.ts)",
+      "detection time averaged over a random crash time, by quadrature",
     ),
-    mistakes: part(
+    mistakes: qualityFunction(
       "\\mathrm{rate}",
       "rate",
       "mistakeRate",
-      "by the chance that no newer heartbeat is there when trust ends",
+      "false suspicion rate, from the probability that no newer heartbeat has arrived by the deadline",
     ),
-    wrong: part(
+    wrong: qualityFunction(
       "\\mathrm{wrong}",
       "one",
       "suspected",
-      "share of the time in which none is there that would buy trust",
+      "fraction of time that no sufficiently recent heartbeat has arrived",
     ),
   },
   equations: [

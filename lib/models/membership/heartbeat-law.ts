@@ -109,18 +109,18 @@ function sumFromNewest(term: (j: number) => number, left: (j: number) => number)
  * Given a heartbeat sent `age` seconds ago, returns the probability that no heartbeat sent `first` or more
  * intervals after it has arrived.
  */
-function noneOf(beats: Heartbeats, age: number, first: number): number {
-  let chance = 1;
-  for (let k = first; k * beats.interval <= age && chance > 0; k++)
-    chance *= missing(beats, age - k * beats.interval);
-  return chance;
+function noneArrived(beats: Heartbeats, age: number, first: number): number {
+  let probability = 1;
+  for (let k = first; k * beats.interval <= age && probability > 0; k++)
+    probability *= missing(beats, age - k * beats.interval);
+  return probability;
 }
 
 /**
  * Statistics of the heartbeats that arrive in order. A detector ignores any heartbeat that a later one has
  * overtaken, also in its estimates.
  */
-export interface HeardHeartbeats {
+export interface ArrivalStatistics {
   /** Mean and standard deviation of the time between arrivals. */
   readonly interval: number;
   readonly deviation: number;
@@ -129,14 +129,14 @@ export interface HeardHeartbeats {
 }
 
 /** Reordering that is less likely than this is ignored. */
-const RARELY_OVERTAKEN = 1e-12;
+const NEGLIGIBLE_REORDERING = 1e-12;
 
 /** Returns the arrival statistics of the heartbeats that are neither lost nor overtaken. */
-export function heardHeartbeats(beats: Heartbeats): HeardHeartbeats {
+export function arrivalStatistics(beats: Heartbeats): ArrivalStatistics {
   const { interval, loss, delay } = beats;
-  const isNews = meanOverDelay(beats, (late) => noneOf(beats, late, 1));
-  const mean = interval / ((1 - loss) * isNews);
-  if (1 - isNews < RARELY_OVERTAKEN)
+  const inOrder = meanOverDelay(beats, (late) => noneArrived(beats, late, 1));
+  const mean = interval / ((1 - loss) * inOrder);
+  if (1 - inOrder < NEGLIGIBLE_REORDERING)
     return { interval: mean, deviation: Math.sqrt(loss * mean ** 2 + 2 * delay.variance), delay: delay.mean };
   const edges = LEVELS.map((level) => delay.quantile(level)).filter(Number.isFinite);
   // For interarrival times X, the mean time since the last arrival is E[X²]/(2·E[X]), which gives the
@@ -161,7 +161,7 @@ export function heardHeartbeats(beats: Heartbeats): HeardHeartbeats {
   return {
     interval: mean,
     deviation: Math.sqrt(Math.max(0, 2 * sinceLast * mean - mean ** 2)),
-    delay: meanOverDelay(beats, (late) => late * noneOf(beats, late, 1)) / isNews,
+    delay: meanOverDelay(beats, (late) => late * noneArrived(beats, late, 1)) / inOrder,
   };
 }
 
@@ -173,7 +173,7 @@ export function freshnessQuality(beats: Heartbeats, shift: number): DetectorQual
   const { interval, loss, delay } = beats;
   const inTime = (1 - loss) * delay.cdf(shift + interval);
   // The paper's u(x): the probability that no fresh heartbeat has arrived x seconds after a freshness point.
-  const none = (since: number): number => noneOf(beats, shift + since, 0);
+  const none = (since: number): number => noneArrived(beats, shift + since, 0);
   return {
     mistakeRate: (inTime * none(0)) / interval,
     suspected: meanOverInterval(beats, [-shift], none),
@@ -187,7 +187,7 @@ export function freshnessQuality(beats: Heartbeats, shift: number): DetectorQual
 }
 
 /** Returns E[max(0, time + D)] for the delay D. */
-function meanLeft(beats: Heartbeats, time: number): number {
+function meanPositivePart(beats: Heartbeats, time: number): number {
   if (time >= 0) return time + beats.delay.mean;
   return beats.delay.survival(-time) < NEGLIGIBLE
     ? 0
@@ -201,7 +201,8 @@ function meanLeft(beats: Heartbeats, time: number): number {
 export function timeoutQuality(beats: Heartbeats, timeout: number): DetectorQuality {
   const { interval, loss, delay } = beats;
   return {
-    mistakeRate: ((1 - loss) / interval) * meanOverDelay(beats, (late) => noneOf(beats, timeout + late, 1)),
+    mistakeRate:
+      ((1 - loss) / interval) * meanOverDelay(beats, (late) => noneArrived(beats, timeout + late, 1)),
     suspected: meanOverInterval(beats, [0, timeout], (since) => {
       let newer = 1;
       return sumFromNewest(
@@ -216,7 +217,7 @@ export function timeoutQuality(beats: Heartbeats, timeout: number): DetectorQual
     }),
     detectionTime: meanOverInterval(beats, [timeout], (since) =>
       sumFromNewest(
-        (j) => loss ** j * (1 - loss) * meanLeft(beats, timeout - since - j * interval),
+        (j) => loss ** j * (1 - loss) * meanPositivePart(beats, timeout - since - j * interval),
         (j) => loss ** (j + 1),
       ),
     ),

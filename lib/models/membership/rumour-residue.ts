@@ -54,11 +54,11 @@ function fromSystem({ protocol, settings }: SystemSpec): { interest: number; fee
  */
 export const rumourResidue = defineModel({
   id: "rumourResidue",
-  title: "Residue of a rumour (gossip)",
+  title: "Residue of rumor mongering (gossip)",
   cites: ["Demers et al. 1987, §1.4"],
   assumes: [
-    "many sites, drawn at random, that push one after the other",
-    "each loses interest by a coin, not a counter",
+    "there are many nodes, and each pushes to one random node at a time",
+    "a node stops gossiping by a coin flip, not a counter",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
@@ -68,14 +68,15 @@ export const rumourResidue = defineModel({
       above: 0,
       max: 700,
       default: 1,
-      meaning: "unnecessary messages until a site stops, on average",
+      meaning: "mean number of unnecessary messages that a node sends before it stops",
     },
     feedback: {
       kind: "choice",
       choices: ["yes", "no"],
       default: "yes",
       tex: "\\mathit{feedback}",
-      meaning: "whether only messages to sites that already knew count; no: all do (blind)",
+      meaning:
+        "whether only messages to already informed nodes count toward stopping (yes), or all messages do (no, the blind variant)",
     },
     susceptible: {
       tex: "s",
@@ -83,28 +84,28 @@ export const rumourResidue = defineModel({
       above: 0,
       max: 1,
       default: 1,
-      meaning: "share that has not heard of it, where the share that spreads it is asked for",
+      meaning: "fraction of uninformed nodes at which to evaluate `infective`",
     },
     updates: {
       tex: "m",
       dimension: "one",
       min: 0,
       default: 0,
-      meaning: "messages sent for each site, where its residue is asked for",
+      meaning: "messages per node at which to evaluate `residueByTraffic`",
     },
   },
   outputs: {
-    residue: { tex: "s", dimension: "one", meaning: "share that never hears of it" },
-    traffic: { tex: "m", dimension: "one", meaning: "messages sent for each site" },
+    residue: { tex: "s", dimension: "one", meaning: "fraction of nodes that never receive the update" },
+    traffic: { tex: "m", dimension: "one", meaning: "messages sent per node" },
     infective: {
       tex: "i(s)",
       dimension: "one",
-      meaning: "share that spreads it while a given share has not heard of it",
+      meaning: "fraction of nodes that are gossiping when the fraction `susceptible` is still uninformed",
     },
     residueByTraffic: {
       tex: "e^{-m}",
       dimension: "one",
-      meaning: "share that is not reached by a given number of messages per site, however they are pushed",
+      meaning: "fraction of nodes still uninformed after `updates` messages per node, for any push variant",
     },
   },
   functions: {
@@ -113,13 +114,13 @@ export const rumourResidue = defineModel({
       arguments: ["one", "choice"],
       result: "one",
       compute: contacts,
-      meaning: "k + 1 with feedback, k without",
+      meaning: "mean messages sent by an informed node: k + 1 with feedback, k without",
     },
     residueOf: {
       tex: "\\mathrm{residue}",
       arguments: ["one", "choice"],
       result: "one",
-      meaning: "the s < 1 at which no site spreads it any more: s = e^(−a(1 − s))",
+      meaning: "uninformed fraction when the gossip dies out: the root s < 1 of s = e^(−a(1 − s))",
       compute: residueOf,
     },
   },

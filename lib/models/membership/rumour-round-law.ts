@@ -18,42 +18,42 @@ const MAX_EXACT = 256;
 const NEGLIGIBLE = 1e-15;
 
 /** Returns the distribution of the number of uninformed nodes that one round of pushes reaches. */
-function pushed(know: number, nodes: number): Float64Array {
-  const left = nodes - know;
-  const chances = new Float64Array(Math.min(know, left) + 1);
-  chances[0] = 1;
-  for (let call = 0; call < know; call++)
-    for (let m = Math.min(call + 1, chances.length - 1); m >= 0; m--) {
-      const stays = chances[m] * (1 - (left - m) / (nodes - 1));
-      chances[m] = stays + (m > 0 ? (chances[m - 1] * (left - m + 1)) / (nodes - 1) : 0);
+function pushDistribution(informed: number, nodes: number): Float64Array {
+  const left = nodes - informed;
+  const probabilities = new Float64Array(Math.min(informed, left) + 1);
+  probabilities[0] = 1;
+  for (let call = 0; call < informed; call++)
+    for (let m = Math.min(call + 1, probabilities.length - 1); m >= 0; m--) {
+      const stays = probabilities[m] * (1 - (left - m) / (nodes - 1));
+      probabilities[m] = stays + (m > 0 ? (probabilities[m - 1] * (left - m + 1)) / (nodes - 1) : 0);
     }
-  return chances;
+  return probabilities;
 }
 
 /** Returns the binomial distribution of the number of successful pulls, without its negligible upper tail. */
-function pulled(asking: number, share: number): number[] {
-  if (share >= 1) return [...new Array<number>(asking).fill(0), 1];
-  const chances: number[] = [];
-  let chance = Math.exp(asking * Math.log1p(-share));
-  for (let k = 0; k <= asking; k++) {
-    chances.push(chance);
-    if (k > asking * share && chance < NEGLIGIBLE) break;
-    chance *= ((asking - k) / (k + 1)) * (share / (1 - share));
+function pullDistribution(pullers: number, share: number): number[] {
+  if (share >= 1) return [...new Array<number>(pullers).fill(0), 1];
+  const probabilities: number[] = [];
+  let probability = Math.exp(pullers * Math.log1p(-share));
+  for (let k = 0; k <= pullers; k++) {
+    probabilities.push(probability);
+    if (k > pullers * share && probability < NEGLIGIBLE) break;
+    probability *= ((pullers - k) / (k + 1)) * (share / (1 - share));
   }
-  return chances;
+  return probabilities;
 }
 
 /**
  * Approximates the mean number of remaining rounds when many nodes are informed, by iterating the expected
  * counts.
  */
-function roundsFromMany(know: number, nodes: number, mode: RumourMode): number {
-  const first = nodes - know;
+function roundsFromMany(informed: number, nodes: number, mode: RumourMode): number {
+  const first = nodes - informed;
   let [left, rounds] = [first, 0];
   for (;;) {
-    const allKnow = left >= first ? (first === 0 ? 1 : 0) : Math.exp(first * Math.log1p(-left / first));
-    if (1 - allKnow < 1e-12) return rounds;
-    rounds += 1 - allKnow;
+    const allInformed = left >= first ? (first === 0 ? 1 : 0) : Math.exp(first * Math.log1p(-left / first));
+    if (1 - allInformed < 1e-12) return rounds;
+    rounds += 1 - allInformed;
     const knowing = nodes - left;
     if (mode !== "pull") left *= Math.exp(knowing * Math.log1p(-1 / (nodes - 1)));
     if (mode !== "push") left *= Math.max(0, 1 - knowing / (nodes - 1));
@@ -63,24 +63,24 @@ function roundsFromMany(know: number, nodes: number, mode: RumourMode): number {
 /** Returns the mean number of rounds until all nodes are informed, starting from one informed node. */
 export function meanRounds(nodes: number, mode: RumourMode): number {
   const exact = Math.min(MAX_EXACT, nodes - 1);
-  const known = new Map<number, number>([[nodes, 0]]);
-  const from = (know: number): number => {
-    const found = known.get(know) ?? roundsFromMany(know, nodes, mode);
-    known.set(know, found);
+  const cache = new Map<number, number>([[nodes, 0]]);
+  const from = (informed: number): number => {
+    const found = cache.get(informed) ?? roundsFromMany(informed, nodes, mode);
+    cache.set(informed, found);
     return found;
   };
   for (let know = exact; know >= 1; know--) {
     const left = nodes - know;
     let [stays, more] = [0, 0];
-    const byPush = mode === "pull" ? [1] : pushed(know, nodes);
-    for (const [m, chance] of byPush.entries()) {
-      if (chance < NEGLIGIBLE) continue;
-      const byPull = mode === "push" ? [1] : pulled(left - m, know / (nodes - 1));
-      for (const [k, asked] of byPull.entries())
-        if (m + k === 0) stays += chance * asked;
-        else more += chance * asked * from(know + m + k);
+    const byPush = mode === "pull" ? [1] : pushDistribution(know, nodes);
+    for (const [m, pushProbability] of byPush.entries()) {
+      if (pushProbability < NEGLIGIBLE) continue;
+      const byPull = mode === "push" ? [1] : pullDistribution(left - m, know / (nodes - 1));
+      for (const [k, pullProbability] of byPull.entries())
+        if (m + k === 0) stays += pushProbability * pullProbability;
+        else more += pushProbability * pullProbability * from(know + m + k);
     }
-    known.set(know, (1 + more) / (1 - stays));
+    cache.set(know, (1 + more) / (1 - stays));
   }
   return from(1);
 }

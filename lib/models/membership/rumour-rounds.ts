@@ -7,7 +7,7 @@ const roundsOf = (mode: RumourMode, tex: string, meaning: string) =>
     tex,
     arguments: ["one"],
     result: "one",
-    meaning: `mean of the chain of the number of nodes that know, ${meaning} (rumour-round-law.ts)`,
+    meaning: `mean rounds until all nodes are informed ${meaning}, from a Markov chain on the number of informed nodes`,
     compute: (nodes: number) => meanRounds(nodes, mode),
   }) as const;
 
@@ -20,37 +20,37 @@ const roundsOf = (mode: RumourMode, tex: string, meaning: string) =>
  */
 export const rumourRounds = defineModel({
   id: "rumourRounds",
-  title: "Rounds of a rumour (gossip)",
+  title: "Gossip rounds to reach all nodes (push, pull, push-pull)",
   cites: [
     "Pittel 1987, Theorem",
     "Karp, Schindelhauer, Shenker, Vöcking 2000, §2",
     "Doerr, Künnemann 2014, Theorem 1",
   ],
-  assumes: ["each node calls one other in a round, all at the same moment"],
+  assumes: ["rounds are synchronous, and each node calls one random peer per round"],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 1e12, meaning: "nodes" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 1e12, meaning: "number of nodes" },
   },
   outputs: {
     pushRounds: {
       tex: "r_{\\mathrm{push}}",
       dimension: "one",
-      meaning: "rounds of push: nodes that know call; about log₂ n + ln n",
+      meaning: "mean rounds with push, in which informed nodes call; about log₂ n + ln n",
     },
     pullRounds: {
       tex: "r_{\\mathrm{pull}}",
       dimension: "one",
-      meaning: "rounds of pull: nodes that do not know ask",
+      meaning: "mean rounds with pull, in which uninformed nodes call",
     },
     pushPullRounds: {
       tex: "r_{\\mathrm{pp}}",
       dimension: "one",
-      meaning: "rounds of push-pull: both; about log₃ n + log₂ ln n",
+      meaning: "mean rounds with push-pull, in which all nodes call; about log₃ n + log₂ ln n",
     },
   },
   functions: {
-    byPush: roundsOf("push", "R_{\\to}", "where nodes that know call"),
-    byPull: roundsOf("pull", "R_{\\leftarrow}", "where nodes that do not know ask"),
-    byBoth: roundsOf("push-pull", "R_{\\leftrightarrow}", "where all nodes call"),
+    byPush: roundsOf("push", "R_{\\to}", "with push"),
+    byPull: roundsOf("pull", "R_{\\leftarrow}", "with pull"),
+    byBoth: roundsOf("push-pull", "R_{\\leftrightarrow}", "with push-pull"),
   },
   equations: ["pushRounds = byPush(nodes)", "pullRounds = byPull(nodes)", "pushPullRounds = byBoth(nodes)"],
 });

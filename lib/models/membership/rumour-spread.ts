@@ -2,7 +2,7 @@
 import { DomainError, show } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/system.ts";
 import { defineModel } from "../../formula/model.ts";
-import { meanShare } from "./spread-law.ts";
+import { meanInformedFraction } from "./spread-law.ts";
 
 /**
  * Returns the harmonic number 1 + 1/2 + … + 1/n. Above 1,000 terms, it uses the Euler–Maclaurin expansion,
@@ -27,7 +27,9 @@ function fromSystem({ protocol, settings, network }: SystemSpec): {
   if (settings.mode !== "push")
     throw new DomainError(`${where}: mode must be push, got ${show(settings.mode)}`);
   if (settings.aligned === true)
-    throw new DomainError(`${where}: aligned must be false, got true (rumourRounds is of rounds together)`);
+    throw new DomainError(
+      `${where}: aligned must be false, got true (use rumourRounds for synchronous rounds)`,
+    );
   return { nodes: network.placement.length, fanout: Number(settings.fanout), round: Number(settings.round) };
 }
 
@@ -41,27 +43,41 @@ function fromSystem({ protocol, settings, network }: SystemSpec): {
  */
 export const rumourSpread = defineModel({
   id: "rumourSpread",
-  title: "Spread of a pushed rumour (gossip, epidemic)",
+  title: "Spread of push gossip (epidemic model)",
   cites: ["Bailey 1975, §5", "Demers et al. 1987, §1.3"],
   assumes: [
-    "each node calls at random moments, as often as it has rounds: even rounds are some half a round ahead",
-    "a message takes no time compared with a round",
+    "each node pushes at Poisson times, at the same mean rate as with periodic rounds (periodic rounds finish about half a round earlier)",
+    "message delays are negligible compared with a round",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 1e12, meaning: "nodes" },
-    fanout: { tex: "f", dimension: "one", above: 0, default: 1, meaning: "nodes called in a round" },
-    round: { tex: "T", dimension: "time", above: 0, default: 1, meaning: "time of a round" },
-    after: { tex: "t", dimension: "time", min: 0, default: 0, meaning: "time since the first node knows" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 1e12, meaning: "number of nodes" },
+    fanout: { tex: "f", dimension: "one", above: 0, default: 1, meaning: "peers contacted per round" },
+    round: { tex: "T", dimension: "time", above: 0, default: 1, meaning: "gossip interval" },
+    after: {
+      tex: "t",
+      dimension: "time",
+      min: 0,
+      default: 0,
+      meaning: "time since the first node was informed",
+    },
   },
   outputs: {
-    untilAllKnow: { tex: "t_n", dimension: "time", meaning: "mean time until every node knows" },
-    untilHalfKnow: { tex: "t_{n/2}", dimension: "time", meaning: "mean time until half of them know" },
-    messagesPerNode: { tex: "m", dimension: "one", meaning: "messages a node sends until every node knows" },
+    untilAllKnow: { tex: "t_n", dimension: "time", meaning: "mean time until all nodes are informed" },
+    untilHalfKnow: {
+      tex: "t_{n/2}",
+      dimension: "time",
+      meaning: "mean time until half of the nodes are informed",
+    },
+    messagesPerNode: {
+      tex: "m",
+      dimension: "one",
+      meaning: "mean messages sent per node until all nodes are informed",
+    },
     shareThatKnows: {
       tex: "x(t)",
       dimension: "one",
-      meaning: "mean share that knows after the time",
+      meaning: "mean fraction of nodes informed at time t",
     },
   },
   functions: {
@@ -84,8 +100,8 @@ export const rumourSpread = defineModel({
       arguments: ["one", "one"],
       result: "one",
       meaning:
-        "mean of the birth process with the rates i(n − i)/(n − 1); beyond 300 nodes of its limit, within 1.5 %",
-      compute: meanShare,
+        "mean informed fraction of the birth process with rates i(n − i)/(n − 1); above 300 nodes, its large-n limit, which is within 1.5%",
+      compute: meanInformedFraction,
     },
   },
   equations: [

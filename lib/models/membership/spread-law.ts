@@ -9,9 +9,9 @@
 import { integratePieces } from "../consensus/gauss-legendre.ts";
 
 /** The Markov chain is solved directly up to this many nodes. Above it, the large-n limit is within 1.5%. */
-const FEW = 300;
+const MAX_EXACT_NODES = 300;
 /** Number of rounds after which the uninformed fraction is zero to machine precision. */
-const LONG = 60;
+const MAX_ROUNDS = 60;
 
 /**
  * Returns the mean informed fraction by integrating the Markov chain with the fourth-order Runge–Kutta
@@ -21,19 +21,20 @@ function byChain(nodes: number, rounds: number): number {
   const rate = Float64Array.from({ length: nodes + 1 }, (_, i) => (i * (nodes - i)) / (nodes - 1));
   const steps = Math.ceil(rounds * Math.max(50, nodes));
   const step = rounds / steps;
-  let chances = new Float64Array(nodes + 1);
-  chances[1] = 1;
+  let probabilities = new Float64Array(nodes + 1);
+  probabilities[1] = 1;
   const slope = (at: Float64Array): Float64Array =>
     at.map((chance, i) => (i === 0 ? 0 : rate[i - 1] * at[i - 1] - rate[i] * chance));
-  const moved = (by: Float64Array, time: number): Float64Array => chances.map((x, i) => x + time * by[i]);
+  const moved = (by: Float64Array, time: number): Float64Array =>
+    probabilities.map((x, i) => x + time * by[i]);
   for (let i = 0; i < steps; i++) {
-    const a = slope(chances);
+    const a = slope(probabilities);
     const b = slope(moved(a, step / 2));
     const c = slope(moved(b, step / 2));
     const d = slope(moved(c, step));
-    chances = chances.map((x, k) => x + (step / 6) * (a[k] + 2 * b[k] + 2 * c[k] + d[k]));
+    probabilities = probabilities.map((x, k) => x + (step / 6) * (a[k] + 2 * b[k] + 2 * c[k] + d[k]));
   }
-  return Math.min(1, chances.reduce((sum, chance, i) => sum + chance * i, 0) / nodes);
+  return Math.min(1, probabilities.reduce((sum, chance, i) => sum + chance * i, 0) / nodes);
 }
 
 /**
@@ -43,7 +44,7 @@ function byChain(nodes: number, rounds: number): number {
 function byLimit(nodes: number, rounds: number): number {
   const y = (nodes - 1) * Math.exp(-rounds);
   const share = (w: number): number => (Math.exp(-w) * w) / (w + y);
-  return integratePieces(share, 0, LONG, [y / 100, y / 10, y, 0.1, 1, 3, 8, 20], 16);
+  return integratePieces(share, 0, MAX_ROUNDS, [y / 100, y / 10, y, 0.1, 1, 3, 8, 20], 16);
 }
 
 /**
@@ -51,8 +52,8 @@ function byLimit(nodes: number, rounds: number): number {
  *
  * @param rounds time since the first node was informed, in units of one node's mean time between pushes
  */
-export function meanShare(nodes: number, rounds: number): number {
+export function meanInformedFraction(nodes: number, rounds: number): number {
   if (rounds === 0) return 1 / nodes;
-  if (rounds > Math.log(nodes) + LONG) return 1;
-  return nodes <= FEW ? byChain(nodes, Math.min(rounds, LONG)) : byLimit(nodes, rounds);
+  if (rounds > Math.log(nodes) + MAX_ROUNDS) return 1;
+  return nodes <= MAX_EXACT_NODES ? byChain(nodes, Math.min(rounds, MAX_ROUNDS)) : byLimit(nodes, rounds);
 }

@@ -1,7 +1,7 @@
 /** Detection time, false positives, and message load of the SWIM failure detector. */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
-const chance = (tex: string, fallback: number, meaning: string) =>
+const probabilityInput = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "one", min: 0, max: 1, default: fallback, meaning }) as const satisfies NumberInput;
 
 /**
@@ -13,11 +13,11 @@ const chance = (tex: string, fallback: number, meaning: string) =>
  */
 export const swimDetection = defineModel({
   id: "swimDetection",
-  title: "SWIM's failure detector",
+  title: "SWIM failure detection time and false positives",
   cites: ["Das, Gupta, Motivala 2002, §3.1, §4.2", "Gupta, Chandra, Goldszmidt 2001"],
   assumes: [
-    "many members, who probe at random; whose failure is not yet known",
-    "messages are lost independently; an answer comes within the period or not at all",
+    "there are many members, each probes a random target, and failed members have not yet been removed",
+    "messages are lost independently, and an ack arrives within the protocol period or not at all",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
@@ -28,55 +28,59 @@ export const swimDetection = defineModel({
       integer: true,
       min: 0,
       default: 3,
-      meaning: "members asked to probe a member that did not answer",
+      meaning: "number of members that probe indirectly after a ping times out",
     },
-    nonFaulty: { ...chance("q_f", 1, "share of the members that have not failed"), min: 1e-9 },
-    delivery: chance("q_{ml}", 1, "chance that a message comes in time"),
+    nonFaulty: { ...probabilityInput("q_f", 1, "fraction of members that have not failed"), min: 1e-9 },
+    delivery: probabilityInput("q_{ml}", 1, "probability that a message is delivered in time"),
     suspicion: {
       tex: "S",
       dimension: "time",
       min: 0,
       default: 0,
-      meaning: "time that a suspect has to answer; 0: none",
+      meaning: "suspicion timeout, or 0 for no suspicion phase",
     },
   },
   between: {
     unanswered: {
       tex: "u",
       dimension: "one",
-      meaning: "chance that a member that lives does not answer a ping",
+      meaning: "probability that a direct ping to a live member fails",
     },
-    unheard: { tex: "v", dimension: "one", meaning: "chance that it is not heard through one of the others" },
-    probed: { tex: "P", dimension: "one", meaning: "chance that a member is probed in a period" },
+    unheard: {
+      tex: "v",
+      dimension: "one",
+      meaning: "probability that one indirect probe of a live member fails",
+    },
+    probed: { tex: "P", dimension: "one", meaning: "probability that a given member is probed in a period" },
   },
   outputs: {
     detectionTime: {
       tex: "E[T_D]",
       dimension: "time",
-      meaning: "mean time from a failure until the first member detects it, if all periods begin together",
+      meaning: "mean time from a failure until its first detection, if all protocol periods are aligned",
     },
     detectionTimeApart: {
       tex: "E[T_D']",
       dimension: "time",
-      meaning:
-        "the same if members' periods begin at different times: until it is probed, and to the end of that period",
+      meaning: "mean time from a failure until its first detection, if protocol periods are not aligned",
     },
     failedProbes: {
       tex: "p",
       dimension: "one",
-      meaning: "chance that a member that lives answers a probe neither itself nor through others",
+      meaning: "probability that the direct ping and all indirect probes of a live member fail",
     },
     falsePositives: {
       tex: "PM(T)",
       dimension: "one",
       meaning:
-        "how often a member that lives is suspected in the mean detection time: the accuracy of the paper",
+        "mean number of times that a live member is suspected within one mean detection time (the paper's accuracy metric)",
     },
-    messageRate: { tex: "m", dimension: "rate", meaning: "messages that a member sends a second" },
+    messageRate: { tex: "m", dimension: "rate", meaning: "messages sent per member per second" },
     messageRateMax: {
       tex: "m^U",
       dimension: "rate",
-      meaning: "its bound in the paper: of those for others none is lost",
+      meaning:
+        "the paper's upper bound on the message rate, which assumes that indirect probes lose no messages",
     },
   },
   equations: [

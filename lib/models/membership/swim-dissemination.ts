@@ -15,8 +15,8 @@ export const swimDissemination = defineModel({
   title: "SWIM's infection-style dissemination",
   cites: ["Das, Gupta, Motivala 2002, §4.1", "Bailey 1975"],
   assumes: [
-    "many members, who probe at random",
-    "no message is lost, and each carries the change while it is passed on",
+    "there are many members, and each probes a random target",
+    "no message is lost, and every message from an informed member carries the update until its retransmission limit",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
@@ -26,7 +26,7 @@ export const swimDissemination = defineModel({
       integer: true,
       min: 2,
       max: 1e12,
-      meaning: "members of the group",
+      meaning: "number of members",
     },
     period: { tex: "T'", dimension: "time", above: 0, default: 1, meaning: "protocol period" },
     retransmissions: {
@@ -34,26 +34,40 @@ export const swimDissemination = defineModel({
       dimension: "one",
       above: 0,
       default: 3,
-      meaning: "periods in which a member passes a change on, times the natural logarithm of the members",
+      meaning: "retransmission multiplier: a member piggybacks an update for λ ln n periods",
     },
-    after: { tex: "t", dimension: "time", min: 0, default: 0, meaning: "time since the first member knows" },
+    after: {
+      tex: "t",
+      dimension: "time",
+      min: 0,
+      default: 0,
+      meaning: "time since the first member learned of the update",
+    },
   },
   between: {
-    contacts: { tex: "\\beta", dimension: "one", meaning: "contacts of a member in a period" },
-    left: { tex: "u", dimension: "one", meaning: "members that do not know, for each that does, at the end" },
+    contacts: { tex: "\\beta", dimension: "one", meaning: "contacts per member per period" },
+    left: {
+      tex: "u",
+      dimension: "one",
+      meaning: "ratio of uninformed to informed members when dissemination ends",
+    },
   },
   outputs: {
-    infected: { tex: "x(t)", dimension: "one", meaning: "members that know after the time" },
-    untilHalfKnow: { tex: "t_{1/2}", dimension: "time", meaning: "time until half of them know" },
+    infected: { tex: "x(t)", dimension: "one", meaning: "number of informed members at time t" },
+    untilHalfKnow: {
+      tex: "t_{1/2}",
+      dimension: "time",
+      meaning: "time until half of the members are informed",
+    },
     infectedAtEnd: {
       tex: "x",
       dimension: "one",
-      meaning: "members that know once it is no longer passed on",
+      meaning: "number of informed members when dissemination ends",
     },
     uninfected: {
       tex: "n - x",
       dimension: "one",
-      meaning: "members that never hear of it: for many about n^{−(2λ − 2)}",
+      meaning: "number of members that never learn of the update; about n^{−(2λ − 2)} for large n",
     },
   },
   equations: [

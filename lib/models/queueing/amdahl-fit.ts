@@ -9,7 +9,7 @@
  */
 
 import { readPoints, type UslPoint } from "./usl-fit.ts";
-import { bestLaw, type Face, firstGuess } from "./usl-search.ts";
+import { bestFit, type Face, firstGuess } from "./usl-search.ts";
 
 /** The parameters of Amdahl's law, fitted to measurements. */
 export interface AmdahlFit {
@@ -40,7 +40,7 @@ const ROUNDING = 1e-20;
 export function fitAmdahl(points: readonly UslPoint[]): AmdahlFit {
   const data = readPoints("fitAmdahl", points);
   const guess = firstGuess(data);
-  const [line, curve] = [bestLaw(data, [LINE], guess), bestLaw(data, [LINE, FREE], guess)];
+  const [line, curve] = [bestFit(data, [LINE], guess), bestFit(data, [LINE, FREE], guess)];
   const whole = data.x.reduce((sum, x, i) => sum + data.w[i] * x * x, 0);
   const best = line.squares - curve.squares <= ROUNDING * whole ? line : curve;
   return {

@@ -17,9 +17,11 @@ import { BUSIEST, CUSTOMERS, DEMANDS, STATION_SERVERS, SUMS, THINK } from "./clo
  */
 export const closedBounds = defineModel({
   id: "closedBounds",
-  title: "Asymptotic bounds of a closed network",
+  title: "Asymptotic bounds for a closed network",
   cites: ["Denning and Buzen 1978", "Lazowska et al. 1984, §5.2"],
-  assumes: ["operational: no law of service or routing is assumed"],
+  assumes: [
+    "only operational laws are used, so the bounds hold for any service-time distribution and routing",
+  ],
   inputs: {
     demands: DEMANDS,
     thinkTime: THINK,
@@ -27,19 +29,27 @@ export const closedBounds = defineModel({
     servers: STATION_SERVERS,
   },
   between: {
-    demand: { tex: "D", dimension: "time", meaning: "demand at all stations together" },
-    bottleneck: { tex: "D_{\\max}", dimension: "time", meaning: "demand on one server of the bottleneck" },
+    demand: { tex: "D", dimension: "time", meaning: "total service demand over all stations" },
+    bottleneck: {
+      tex: "D_{\\max}",
+      dimension: "time",
+      meaning: "service demand per server at the bottleneck station",
+    },
   },
   outputs: {
     throughputMax: { tex: "X^+", dimension: "rate", meaning: "upper bound on throughput" },
     throughputMin: {
       tex: "X^-",
       dimension: "rate",
-      meaning: "lower bound: every customer waits for all others",
+      meaning: "lower bound on throughput, reached if every customer waits for all others",
     },
     responseMin: { tex: "R^-", dimension: "time", meaning: "lower bound on response time" },
     responseMax: { tex: "R^+", dimension: "time", meaning: "upper bound on response time" },
-    knee: { tex: "N^*", dimension: "one", meaning: "customers from which the bottleneck must queue" },
+    knee: {
+      tex: "N^*",
+      dimension: "one",
+      meaning: "saturation point: the number of customers above which the bottleneck must queue",
+    },
   },
   functions: { sum: SUMS.sum, busiest: BUSIEST },
   equations: [

@@ -7,7 +7,7 @@
  */
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
-import { CLOSED_ASSUMES, CLOSED_OUTPUTS, READ, SOLUTION, totalOf } from "./closed-symbols.ts";
+import { CLOSED_ASSUMES, CLOSED_OUTPUTS, SOLUTION, SOLUTION_ACCESSORS, totalOf } from "./closed-symbols.ts";
 import { approximateMva, exactMvaClasses, MAX_STEPS } from "./mva.ts";
 import { listInput, matrixInput, type Numbers, sameLength } from "./queue-symbols.ts";
 
@@ -36,14 +36,14 @@ function checkClasses(demands: readonly Numbers[], thinks: Numbers, customers: N
  */
 export const closedClasses = defineModel({
   id: "closedClasses",
-  title: "Closed network of several classes, mean value analysis",
+  title: "Multiclass closed network (mean value analysis)",
   cites: ["Reiser and Lavenberg 1980", "Schweitzer 1979", "Bard 1979", "Lazowska et al. 1984, §7.4"],
   assumes: CLOSED_ASSUMES,
   inputs: {
     demands: matrixInput("matrix", "D", "s", {
       dimension: "time",
       min: 0,
-      meaning: "mean service that a customer of the row's class needs at the column's station in one cycle",
+      meaning: "mean service demand per cycle, with one row per class and one column per station",
     }),
     thinkTimes: listInput("times", "Z", "s", {
       dimension: "time",
@@ -55,7 +55,7 @@ export const closedClasses = defineModel({
       integer: true,
       min: 0,
       max: MAX_STEPS,
-      meaning: "customers of each class",
+      meaning: "number of customers in each class",
     }),
     rank: {
       tex: "k",
@@ -64,24 +64,25 @@ export const closedClasses = defineModel({
       min: 1,
       max: 10_000,
       default: 1,
-      meaning: "class that the outputs are of",
+      meaning: "class to report, numbered from 1",
     },
     method: {
       kind: "choice",
       choices: ["exact", "approximate"],
       default: "exact",
-      meaning: "exact costs the product of the populations, approximate does not depend on them",
+      meaning:
+        "solver; the cost of exact grows with the product of the class populations, while that of approximate does not depend on them",
     },
   },
   between: { solution: SOLUTION },
   outputs: CLOSED_OUTPUTS,
   functions: {
-    ...READ,
+    ...SOLUTION_ACCESSORS,
     solve: {
       tex: "\\mathrm{MVA}",
       arguments: ["matrix", "times", "counts", "one", "choice"],
       result: "network",
-      meaning: "exact recursion over all populations, or the fixed point of Schweitzer and Bard",
+      meaning: "solution by exact mean value analysis or by the Bard–Schweitzer fixed point",
       compute: (
         demands: readonly Numbers[],
         thinks: Numbers,
@@ -97,7 +98,7 @@ export const closedClasses = defineModel({
       tex: "N",
       arguments: ["counts", "one"],
       result: "one",
-      meaning: "customers of a class",
+      meaning: "number of customers in a class",
       compute: (customers: Numbers, k: number) => customers[k - 1],
     },
     thinkOf: {

@@ -16,12 +16,12 @@ import {
   CLOSED_OUTPUTS,
   CUSTOMERS,
   DEMANDS,
-  ofEachStation,
-  READ,
   SERVERS_ASSUMES,
   SOLUTION,
+  SOLUTION_ACCESSORS,
   STATION_SERVERS,
   SUMS,
+  serversPerStation,
   THINK,
 } from "./closed-symbols.ts";
 import { approximateMva, type ClosedSolution, exactMva } from "./mva.ts";
@@ -32,7 +32,11 @@ const ONE_CLASS = {
   between: { solution: SOLUTION },
   outputs: {
     ...CLOSED_OUTPUTS,
-    utilisation: { tex: "\\rho_{\\max}", dimension: "one", meaning: "share of time the bottleneck is busy" },
+    utilisation: {
+      tex: "\\rho_{\\max}",
+      dimension: "one",
+      meaning: "fraction of time that the bottleneck is busy",
+    },
   },
   equations: [
     "solution = solve(demands, thinkTime, customers)",
@@ -51,7 +55,7 @@ function solveWithServers(
   customers: number,
   servers: Numbers,
 ): ClosedSolution {
-  const each = ofEachStation("closedMva", demands, servers);
+  const each = serversPerStation("closedMva", demands, servers);
   return each.every((one) => one === 1)
     ? exactMva(demands, thinkTime, customers)
     : exactWithServers(demands, each, thinkTime, customers);
@@ -74,19 +78,19 @@ const solve = (meaning: string, compute: (demands: Numbers, think: number, n: nu
  */
 export const closedMva = defineModel({
   id: "closedMva",
-  title: "Closed network, exact mean value analysis",
+  title: "Closed network (exact mean value analysis)",
   cites: ["Reiser and Lavenberg 1980", "Buzen 1973", "Lazowska et al. 1984, §6.4", "Bolch et al. 1998, §8.2"],
   assumes: SERVERS_ASSUMES,
   ...ONE_CLASS,
   inputs: { ...ONE_CLASS.inputs, servers: STATION_SERVERS },
   functions: {
     ...SUMS,
-    ...READ,
+    ...SOLUTION_ACCESSORS,
     solve: {
       tex: "\\mathrm{MVA}",
       arguments: ["times", "time", "one", "servers"],
       result: "network",
-      meaning: "exact recursion over customers; normalising constants where a station has several servers",
+      meaning: "solution by exact mean value analysis, or by convolution if any station has several servers",
       compute: solveWithServers,
     },
     busiest: BUSIEST,
@@ -109,15 +113,16 @@ export const closedMva = defineModel({
  */
 export const closedSchweitzer = defineModel({
   id: "closedSchweitzer",
-  title: "Closed network, approximate mean value analysis (Schweitzer)",
+  title: "Closed network (Schweitzer's approximate mean value analysis)",
   cites: ["Schweitzer 1979", "Bard 1979", "Lazowska et al. 1984, §6.4"],
-  assumes: [...CLOSED_ASSUMES, "a customer away shortens each queue by the share 1/N"],
+  assumes: [...CLOSED_ASSUMES, "removing one customer shortens every queue by the fraction 1/N"],
   ...ONE_CLASS,
   functions: {
     ...SUMS,
-    ...READ,
-    solve: solve("fixed point of Schweitzer and Bard, to 1e-14", (demands, think, n) =>
-      approximateMva([demands], [think], [n]),
+    ...SOLUTION_ACCESSORS,
+    solve: solve(
+      "solution of the Bard–Schweitzer fixed point, to a tolerance of 1e-14",
+      (demands, think, n) => approximateMva([demands], [think], [n]),
     ),
   },
 });

@@ -34,18 +34,22 @@ function withStation(before: Float64Array, { demand, servers }: Station): Float6
   for (let n = 0; n < before.length; n++) {
     const more = Math.min(n + 1, terms.length);
     const carried = last + log - Math.log(servers);
-    let most = carried;
-    for (let j = 0; j < more; j++) most = Math.max(most, terms[j] + before[n - j]);
-    let sum = Math.exp(carried - most);
-    for (let j = 0; j < more; j++) sum += Math.exp(terms[j] + before[n - j] - most);
-    last = most + Math.log(sum);
+    let largest = carried;
+    for (let j = 0; j < more; j++) largest = Math.max(largest, terms[j] + before[n - j]);
+    let sum = Math.exp(carried - largest);
+    for (let j = 0; j < more; j++) sum += Math.exp(terms[j] + before[n - j] - largest);
+    last = largest + Math.log(sum);
     after[n] = last;
   }
   return after;
 }
 
 /** Returns ln G(0) … ln G(N) for a network of `stations` plus a pure delay. */
-function constants(delay: number, stations: readonly Station[], customers: number): Float64Array {
+function logNormalizingConstants(
+  delay: number,
+  stations: readonly Station[],
+  customers: number,
+): Float64Array {
   const delays = new Float64Array(customers + 1);
   for (let n = 1; n <= customers; n++) delays[n] = delays[n - 1] + Math.log(delay) - Math.log(n);
   return stations.reduce<Float64Array>(withStation, delays);
@@ -55,12 +59,12 @@ function constants(delay: number, stations: readonly Station[], customers: numbe
  * Returns the mean number of customers at a multi-server station. `others` holds ln G(n) for the network
  * without that station, and `logTotal` is ln G(N) for the full network.
  */
-function meanAt({ demand, servers }: Station, others: Float64Array, whole: number): number {
+function meanAt({ demand, servers }: Station, others: Float64Array, logTotal: number): number {
   const customers = others.length - 1;
   let [weight, mean] = [0, 0];
   for (let j = 1; j <= customers; j++) {
     weight += Math.log(demand) - Math.log(Math.min(j, servers));
-    mean += j * Math.exp(weight + others[customers - j] - whole);
+    mean += j * Math.exp(weight + others[customers - j] - logTotal);
   }
   return mean;
 }
@@ -94,7 +98,7 @@ export function exactWithServers(
     throw new DomainError(
       `closedMva: customers times servers must be <= ${MAX_ADDITIONS / (several.length + 1)}, got ${additions / (several.length + 1)}`,
     );
-  const all = constants(delay / unit, queues, customers);
+  const all = logNormalizingConstants(delay / unit, queues, customers);
   const rates = Array.from({ length: customers }, (_, n) => Math.exp(all[n] - all[n + 1]));
   const throughput = rates[customers - 1] / unit;
   const inQueue = demands.map((demand) => throughput * demand);
@@ -103,7 +107,7 @@ export function exactWithServers(
     inQueue[station.k] =
       station.servers === 1
         ? rates.reduce((queue, rate) => rate * station.demand * (1 + queue), 0)
-        : meanAt(station, constants(delay / unit, others, customers), all[customers]);
+        : meanAt(station, logNormalizingConstants(delay / unit, others, customers), all[customers]);
   }
   return { throughput: [throughput], responseTime: [customers / throughput - thinkTime], inQueue };
 }

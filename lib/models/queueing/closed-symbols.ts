@@ -7,14 +7,14 @@ import { listInput, type Numbers } from "./queue-symbols.ts";
 export const DEMANDS = listInput("times", "D", "s", {
   dimension: "time",
   min: 0,
-  meaning: "mean service a customer needs at each station in one cycle: visits times service time",
+  meaning: "mean service demand per cycle at each station: visits times service time",
 });
 export const THINK = {
   tex: "Z",
   dimension: "time",
   min: 0,
   default: 0,
-  meaning: "mean time between an answer and the next request, and all delay without a queue",
+  meaning: "mean think time between a reply and the next request, plus any delay that involves no queueing",
 } as const;
 export const CUSTOMERS = {
   tex: "N",
@@ -22,12 +22,12 @@ export const CUSTOMERS = {
   integer: true,
   min: 1,
   max: 1e6,
-  meaning: "number of customers",
+  meaning: "number of customers, such as closed-loop clients",
 } as const;
 export const CLOSED_ASSUMES = [
-  "every station is a single server; with first come first served its service is exponential and alike for all classes, with processor sharing it may be of any law",
-  "the number of customers is fixed; each waits for its answer",
-  "steady state",
+  "every station has one server, and uses either processor sharing with any service-time distribution, or first come, first served with the same exponential service time for all classes",
+  "the number of customers is fixed, and each waits for a reply before sending its next request",
+  "the system is in steady state",
 ] as const;
 
 export const STATION_SERVERS = {
@@ -36,17 +36,17 @@ export const STATION_SERVERS = {
     integer: true,
     min: 1,
     max: 1e6,
-    meaning: "servers at each station; one number is that of all",
+    meaning: "number of servers at each station; a single value applies to all stations",
   }),
   default: [1] as Numbers,
 };
 export const SERVERS_ASSUMES = [
-  "with first come first served, service is exponential; with processor sharing and one server it may be of any law",
+  "service times are exponential at first-come, first-served stations, and may have any distribution at single-server processor-sharing stations",
   ...CLOSED_ASSUMES.slice(1),
 ] as const;
 
 /** Returns the number of servers at each station, expanding a single value to all stations. */
-export function ofEachStation(where: string, demands: Numbers, servers: Numbers): Numbers {
+export function serversPerStation(where: string, demands: Numbers, servers: Numbers): Numbers {
   if (servers.length === demands.length) return servers;
   if (servers.length === 1) return demands.map(() => servers[0]);
   throw new DomainError(`${where}: servers must have 1 or ${demands.length} entries, got ${servers.length}`);
@@ -56,9 +56,9 @@ export const BUSIEST = {
   tex: "\\max D/m",
   arguments: ["times", "servers"],
   result: "time",
-  meaning: "largest demand on one server of a station",
+  meaning: "largest service demand per server",
   compute: (demands: Numbers, servers: Numbers) => {
-    const each = ofEachStation("closed network", demands, servers);
+    const each = serversPerStation("closed network", demands, servers);
     return Math.max(...demands.map((demand, k) => demand / each[k]));
   },
 } as const;
@@ -78,16 +78,20 @@ export const SUMS = {
 export const SOLUTION = {
   tex: "\\mathcal{N}",
   type: "network",
-  meaning: "throughput, times and queues of the network",
+  meaning: "throughput, response times, and queue lengths of the network",
 } as const;
 
 export const CLOSED_OUTPUTS = {
-  throughput: { tex: "X", dimension: "rate", meaning: "cycles per second" },
-  responseTime: { tex: "R", dimension: "time", meaning: "mean time of a cycle without thinking" },
-  longestQueue: { tex: "Q_{\\max}", dimension: "one", meaning: "mean number at the fullest station" },
+  throughput: { tex: "X", dimension: "rate", meaning: "cycles completed per second" },
+  responseTime: { tex: "R", dimension: "time", meaning: "mean time per cycle, excluding think time" },
+  longestQueue: {
+    tex: "Q_{\\max}",
+    dimension: "one",
+    meaning: "mean number of customers at the station with the longest queue",
+  },
 } as const;
 
-export const READ = {
+export const SOLUTION_ACCESSORS = {
   rateOf: {
     tex: "X",
     arguments: ["network", "one"],
@@ -99,7 +103,7 @@ export const READ = {
     tex: "\\max Q",
     arguments: ["network"],
     result: "one",
-    meaning: "mean number at the fullest station",
+    meaning: "mean number of customers at the station with the longest queue",
     compute: (solution: ClosedSolution) => Math.max(...solution.inQueue),
   },
 } as const;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { RandomStream } from "../../core/random.ts";
-import { clusterWaits, leftAfter, mixedClusterWaits } from "./cluster-wait.ts";
+import { clusterWaits, mixedClusterWaits, residualFraction } from "./cluster-wait.ts";
 import { gammaQuantile, waitQuantile } from "./gamma-wait.ts";
 import { md1WaitQuantile } from "./md1-wait.ts";
 import { stationWait, WAITING } from "./station-wait.ts";
@@ -75,10 +75,10 @@ test("clusters of several kinds: M/G/1 of their mixture, and a load that rounds 
 });
 
 test("what is left of a job: all at once, nothing later; less with time, more with load", () => {
-  assert.equal(leftAfter(0, 1, 0.5, 1), 1);
-  near(leftAfter(0.25, 1, 0, 0), 0.75);
-  assert.equal(leftAfter(2, 1, 0, 0), 0);
-  assert.ok(leftAfter(100, 1, 0.5, 0.5) < 1e-6);
+  assert.equal(residualFraction(0, 1, 0.5, 1), 1);
+  near(residualFraction(0.25, 1, 0, 0), 0.75);
+  assert.equal(residualFraction(2, 1, 0, 0), 0);
+  assert.ok(residualFraction(100, 1, 0.5, 0.5) < 1e-6);
   fc.assert(
     fc.property(
       fc.double({ min: 0.01, max: 0.95, noNaN: true }),
@@ -86,9 +86,9 @@ test("what is left of a job: all at once, nothing later; less with time, more wi
       fc.double({ min: 1.01, max: 3, noNaN: true }),
       (rho, gap, more) => {
         const wait = rho / (2 * (1 - rho));
-        const here = leftAfter(gap, 1, rho, wait);
+        const here = residualFraction(gap, 1, rho, wait);
         assert.ok(here >= 0 && here <= 1);
-        assert.ok(leftAfter(gap * more, 1, rho, wait) <= here + 1e-9);
+        assert.ok(residualFraction(gap * more, 1, rho, wait) <= here + 1e-9);
       },
     ),
     { seed: 51, numRuns: cases(1000) },
@@ -122,7 +122,7 @@ test("work found is worn off as a regulated Brownian motion says, checked by hit
     }
     share += chance / mass / cuts;
   }
-  near(leftAfter(gap, size, rho, wait), share, 0.02);
+  near(residualFraction(gap, size, rho, wait), share, 0.02);
 });
 
 test("station waits: the four methods where they are exact", () => {

@@ -69,7 +69,7 @@ const WEIGHTS = [
  * time t is Φ(w) + φ(w)·[M(z)(1 + θσ√t·z) − θσ√t]. Here w = (u − ct)/σ√t, z = (u + ct)/σ√t, θ = 1/V, and M is
  * Mills' ratio.
  */
-export function leftAfter(gap: number, size: number, rho: number, wait: number): number {
+export function residualFraction(gap: number, size: number, rho: number, wait: number): number {
   if (size === 0) return 0;
   if (gap <= 0) return 1;
   if (rho === 0 || wait <= NO_WAIT * gap) return Math.max(0, 1 - gap / size);
@@ -83,7 +83,7 @@ export function leftAfter(gap: number, size: number, rho: number, wait: number):
   };
   // For a small backlog, the integrand is nearly a step at ct. Split the integral there, or the quadrature
   // points would miss the step.
-  const [low, high] = [drift - STEP * spread, drift + STEP * spread];
+  const [low, high] = [drift - STEP_HALF_WIDTH * spread, drift + STEP_HALF_WIDTH * spread];
   let share = 0;
   if (low <= 0 && high >= size) share = integral(left, 0, size);
   else if (low >= size) return 0;
@@ -95,7 +95,7 @@ export function leftAfter(gap: number, size: number, rho: number, wait: number):
 }
 
 /** Half-width of the integrand's step, in standard deviations. */
-const STEP = 5;
+const STEP_HALF_WIDTH = 5;
 
 function integral(of: (x: number) => number, from: number, to: number): number {
   let sum = 0;
@@ -104,7 +104,7 @@ function integral(of: (x: number) => number, from: number, to: number): number {
 }
 
 /** Returns each job's wait if the cluster had the server to itself (Lindley's recursion). */
-function aloneWaits(jobs: readonly ClusterJob[]): number[] {
+function isolatedWaits(jobs: readonly ClusterJob[]): number[] {
   let free = 0;
   return jobs.map(({ time, mean }) => {
     const begun = Math.max(time, free);
@@ -145,7 +145,7 @@ export function mixedClusterWaits(
   // The caller has checked that the load is below 1, but rounding may push this sum to 1.
   const rho = load >= 1 && load < 1 + ROUNDING ? 1 - ROUNDING : load;
   const rounded = load > 0 ? rho / load : 1;
-  const alone = clusters.map(({ jobs }) => aloneWaits(jobs));
+  const alone = clusters.map(({ jobs }) => isolatedWaits(jobs));
   let others = 0;
   let own: number[][] = alone;
   let typicalJob = 0;
@@ -156,7 +156,7 @@ export function mixedClusterWaits(
         let behind = 0;
         for (let i = 0; i < j; i++) {
           if (jobs[i].visit !== job.visit) continue;
-          behind += jobs[i].mean * leftAfter(job.time - jobs[i].time, jobs[i].mean, rho, others);
+          behind += jobs[i].mean * residualFraction(job.time - jobs[i].time, jobs[i].mean, rho, others);
         }
         const wait = Math.max(alone[c][j], behind);
         square += rate * (job.mean * job.mean + job.variance + 2 * job.mean * wait);

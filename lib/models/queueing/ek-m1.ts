@@ -13,8 +13,8 @@ import {
   RENEWAL_ASSUMES,
   RENEWAL_BETWEEN,
   RENEWAL_CITES,
+  RENEWAL_EQUATIONS,
   RENEWAL_OUTPUTS,
-  RENEWAL_REST,
 } from "./renewal-symbols.ts";
 
 /**
@@ -28,9 +28,12 @@ export const ekM1 = defineModel({
   id: "ekM1",
   title: "E_k/M/1 queue (round robin)",
   cites: RENEWAL_CITES,
-  assumes: ["times between arrivals are Erlang: every k-th of a Poisson stream", ...RENEWAL_ASSUMES],
+  assumes: [
+    "interarrival times are Erlang distributed, as when a server receives every k-th arrival of a Poisson stream",
+    ...RENEWAL_ASSUMES,
+  ],
   inputs: {
-    arrivalRate: { ...ARRIVAL_RATE, meaning: "mean arrivals per second at this server" },
+    arrivalRate: { ...ARRIVAL_RATE, meaning: "arrival rate at this server" },
     serviceTime: SERVICE_TIME,
     stages: {
       tex: "k",
@@ -38,7 +41,7 @@ export const ekM1 = defineModel({
       integer: true,
       min: 1,
       max: 1e6,
-      meaning: "servers dealt to in turn",
+      meaning: "number of Erlang stages, which is the number of servers in the round robin",
     },
     probability: PROBABILITY,
   },
@@ -58,7 +61,7 @@ export const ekM1 = defineModel({
     "utilisation = arrivalRate * serviceTime",
     "idle = root(stages, utilisation)",
     "waitProbability = exp(-stages * log1p(idle / (stages * utilisation)))",
-    ...RENEWAL_REST,
+    ...RENEWAL_EQUATIONS,
   ],
   stable: ["utilisation < 1"],
 });
@@ -73,7 +76,7 @@ export const dM1 = defineModel({
   id: "dM1",
   title: "D/M/1 queue (paced arrivals)",
   cites: RENEWAL_CITES,
-  assumes: ["arrivals come at equal intervals", ...RENEWAL_ASSUMES],
+  assumes: ["requests arrive at constant intervals", ...RENEWAL_ASSUMES],
   inputs: { arrivalRate: ARRIVAL_RATE, serviceTime: SERVICE_TIME, probability: PROBABILITY },
   between: RENEWAL_BETWEEN,
   outputs: RENEWAL_OUTPUTS,
@@ -90,7 +93,7 @@ export const dM1 = defineModel({
     "utilisation = arrivalRate * serviceTime",
     "idle = root(utilisation)",
     "waitProbability = exp(-idle / utilisation)",
-    ...RENEWAL_REST,
+    ...RENEWAL_EQUATIONS,
   ],
   stable: ["utilisation < 1"],
 });

@@ -28,13 +28,13 @@ export function loadForBlocking(servers: number, blocking: number): number {
 }
 
 /** Upper limit of the linear search for the number of servers. */
-const MOST = 10_000_000;
+const MAX_SERVERS = 10_000_000;
 
 /** Returns the fewest servers for which the blocking probability is at most `blocking`. */
 export function serversForBlocking(load: number, blocking: number): number {
   let blocked = 1;
   let servers = 0;
-  while (blocked > blocking && servers < MOST) {
+  while (blocked > blocking && servers < MAX_SERVERS) {
     servers++;
     blocked = (load * blocked) / (servers + load * blocked);
   }
@@ -46,7 +46,7 @@ const BLOCKING = {
   dimension: "one",
   above: 0,
   below: 1,
-  meaning: "share of arrivals that may be lost",
+  meaning: "target blocking probability: the fraction of requests that may be rejected",
 } as const;
 
 /**
@@ -57,13 +57,13 @@ const BLOCKING = {
  */
 export const erlangBCapacity = defineModel({
   id: "erlangBCapacity",
-  title: "Erlang B: load for a tolerated loss",
+  title: "Erlang B: maximum load for a target blocking probability",
   cites: ERLANG_CITES,
   assumes: ERLANG_ASSUMES,
   inputs: { servers: SERVERS, serviceTime: SERVICE_TIME, blocking: BLOCKING },
   outputs: {
     load: LOAD,
-    arrivalRate: { tex: "\\lambda", dimension: "rate", meaning: "arrivals per second that may be offered" },
+    arrivalRate: { tex: "\\lambda", dimension: "rate", meaning: "maximum arrival rate" },
     inSystem: CARRIED,
     utilisation: UTILISATION,
   },
@@ -72,7 +72,8 @@ export const erlangBCapacity = defineModel({
       tex: "\\mathrm{B}^{-1}",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "the load with a given Erlang B, by bisection; relative error below 1e-11",
+      meaning:
+        "offered load at a given blocking probability, by bisection, with a relative error below 1e-11",
       compute: loadForBlocking,
     },
   },
@@ -92,7 +93,7 @@ export const erlangBCapacity = defineModel({
  */
 export const erlangBServers = defineModel({
   id: "erlangBServers",
-  title: "Erlang B: servers for a tolerated loss",
+  title: "Erlang B: servers needed for a target blocking probability",
   cites: ERLANG_CITES,
   assumes: ERLANG_ASSUMES,
   inputs: {
@@ -102,8 +103,12 @@ export const erlangBServers = defineModel({
   },
   outputs: {
     load: LOAD,
-    servers: { tex: "c", dimension: "one", meaning: "fewest servers that keep the loss" },
-    achieved: { tex: "B(c)", dimension: "one", meaning: "share lost with them" },
+    servers: { tex: "c", dimension: "one", meaning: "fewest servers that meet the target" },
+    achieved: {
+      tex: "B(c)",
+      dimension: "one",
+      meaning: "fraction of requests rejected with that many servers",
+    },
     utilisation: UTILISATION,
   },
   functions: {
@@ -112,7 +117,7 @@ export const erlangBServers = defineModel({
       tex: "c",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "the fewest servers whose Erlang B is at most the target, counted up",
+      meaning: "fewest servers whose blocking probability is at most the target, by linear search",
       compute: serversForBlocking,
     },
   },

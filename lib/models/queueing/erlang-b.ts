@@ -20,26 +20,26 @@ export function erlangBlocking(servers: number, load: number): number {
 }
 
 export const ERLANG_ASSUMES = [
-  "arrivals are Poisson and independent of service; who finds all servers busy is lost and does not come back",
-  "service times are independent and alike, of any law",
-  "steady state",
+  "arrivals are Poisson and independent of service times, and a request that finds all servers busy is rejected and not retried",
+  "service times are independent and identically distributed, with any distribution",
+  "the system is in steady state",
 ] as const;
 export const ERLANG_CITES = ["Erlang 1917", "Kleinrock 1975, §3.6", "Harchol-Balter 2013, §15.4"] as const;
-export const LOAD = { tex: "a", dimension: "one", meaning: "offered load in servers (Erlang)" } as const;
+export const LOAD = { tex: "a", dimension: "one", meaning: "offered load, in erlangs" } as const;
 export const CARRIED = { tex: "a(1-B)", dimension: "one", meaning: "mean number of busy servers" } as const;
-const LOST = { tex: "B", dimension: "one", meaning: "chance that an arrival is lost" } as const;
+const LOST = { tex: "B", dimension: "one", meaning: "probability that a request is rejected" } as const;
 const passing = {
   tex: "\\bar{\\mathrm{B}}",
   arguments: ["one", "one"],
   result: "one",
-  meaning: "1 − B with its own digits, where nearly all are lost",
+  meaning: "probability of admission, 1 − B, computed directly to stay accurate when B is near 1",
   compute: (servers: number, load: number) => boundedQueue(servers, servers, load).taken,
 } as const;
 export const erlang = {
   tex: "\\mathrm{B}",
   arguments: ["one", "one"],
   result: "one",
-  meaning: "Erlang's B by his recursion B(n) = aB(n−1)/(n + aB(n−1)); relative error below 1e-11",
+  meaning: "Erlang B, by the recursion B(n) = aB(n−1)/(n + aB(n−1)), with a relative error below 1e-11",
   compute: erlangBlocking,
 } as const;
 
@@ -59,7 +59,7 @@ export const erlangB = defineModel({
     load: LOAD,
     blocking: LOST,
     inSystem: CARRIED,
-    throughput: { tex: "X", dimension: "rate", meaning: "arrivals served per second" },
+    throughput: { tex: "X", dimension: "rate", meaning: "requests served per second" },
     utilisation: UTILISATION,
   },
   functions: { erlang, passing },

@@ -25,9 +25,12 @@ import { GG1_ASSUMES, GG1_INPUTS, GG1_OUTPUTS } from "./gg1-symbols.ts";
  */
 export const kingman = defineModel({
   id: "kingman",
-  title: "G/G/1 queue, Kingman's approximation and bound",
+  title: "G/G/1 queue (Kingman's approximation and bound)",
   cites: ["Kingman 1961", "Kingman 1962"],
-  assumes: [...GG1_ASSUMES, "the approximation is for heavy traffic; the bound holds always"],
+  assumes: [
+    ...GG1_ASSUMES,
+    "the approximation is meant for heavy traffic, while the bound holds at any load",
+  ],
   inputs: GG1_INPUTS,
   outputs: {
     ...GG1_OUTPUTS,
@@ -55,9 +58,9 @@ export const kingman = defineModel({
  */
 export const marchal = defineModel({
   id: "marchal",
-  title: "G/G/1 queue, Marchal's approximation",
+  title: "G/G/1 queue (Marchal's approximation)",
   cites: ["Marchal 1985"],
-  assumes: [...GG1_ASSUMES, "two moments of each are enough"],
+  assumes: [...GG1_ASSUMES, "only the mean and variance of each distribution matter"],
   inputs: GG1_INPUTS,
   outputs: GG1_OUTPUTS,
   equations: [
@@ -79,13 +82,13 @@ export const marchal = defineModel({
  */
 export const kraemerLangenbachBelz = defineModel({
   id: "kraemerLangenbachBelz",
-  title: "G/G/1 queue, Kraemer and Langenbach-Belz's approximation",
+  title: "G/G/1 queue (Kraemer and Langenbach-Belz's approximation)",
   cites: ["Kraemer and Langenbach-Belz 1976"],
-  assumes: [...GG1_ASSUMES, "two moments of each are enough"],
+  assumes: [...GG1_ASSUMES, "only the mean and variance of each distribution matter"],
   inputs: GG1_INPUTS,
   between: {
     spread: { tex: "v", dimension: "one", meaning: "sum of the two squared coefficients of variation" },
-    exponent: { tex: "g", dimension: "one", meaning: "logarithm of the correction" },
+    exponent: { tex: "g", dimension: "one", meaning: "logarithm of the correction factor" },
   },
   outputs: GG1_OUTPUTS,
   equations: [

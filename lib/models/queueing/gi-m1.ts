@@ -17,8 +17,8 @@ import {
   RENEWAL_ASSUMES,
   RENEWAL_BETWEEN,
   RENEWAL_CITES,
+  RENEWAL_EQUATIONS,
   RENEWAL_OUTPUTS,
-  RENEWAL_REST,
 } from "./renewal-symbols.ts";
 
 export { dM1, ekM1 } from "./ek-m1.ts";
@@ -28,7 +28,7 @@ const interarrival: StructuredInput<Distribution, DistributionInput> = {
   kind: "structured",
   type: "distribution",
   tex: "A",
-  meaning: "time between arrivals",
+  meaning: "interarrival time",
   unit: "s",
   read(where, given) {
     const time = toDistribution(where, given);
@@ -48,11 +48,11 @@ export const giM1 = defineModel({
   id: "giM1",
   title: "GI/M/1 queue",
   cites: RENEWAL_CITES,
-  assumes: ["times between arrivals are independent and alike", ...RENEWAL_ASSUMES],
+  assumes: ["interarrival times are independent and identically distributed", ...RENEWAL_ASSUMES],
   inputs: { interarrival, serviceTime: SERVICE_TIME, probability: PROBABILITY },
   between: {
     ...RENEWAL_BETWEEN,
-    arrivalRate: { tex: "\\lambda", dimension: "rate", meaning: "mean arrivals per second" },
+    arrivalRate: { tex: "\\lambda", dimension: "rate", meaning: "mean arrival rate" },
   },
   outputs: RENEWAL_OUTPUTS,
   functions: {
@@ -60,14 +60,15 @@ export const giM1 = defineModel({
       tex: "\\mathrm{E}",
       arguments: ["distribution"],
       result: "time",
-      meaning: "mean",
+      meaning: "mean of a distribution",
       compute: (time: Distribution) => time.mean,
     },
     root: {
       tex: "\\tau",
       arguments: ["distribution", "time"],
       result: "one",
-      meaning: "root of 1 − A*(τ/S) = τ, by bisection on the transform (laplace.ts)",
+      meaning:
+        "root of 1 − A*(τ/S) = τ, by bisection, where A* is the Laplace transform of the interarrival time",
       compute: (time: Distribution, service: number) =>
         idleRoot((s) => laplaceComplement(time.spec, s), service),
     },
@@ -75,7 +76,7 @@ export const giM1 = defineModel({
       tex: "A^*",
       arguments: ["distribution", "time", "one"],
       result: "one",
-      meaning: "E[e^(−τA/S)], which is σ with the digits of a small chance",
+      meaning: "probability of waiting, σ = E[e^(−τA/S)]",
       compute: (time: Distribution, service: number, tau: number) =>
         Math.max(0, 1 - laplaceComplement(time.spec, tau / service)),
     },
@@ -85,7 +86,7 @@ export const giM1 = defineModel({
     "utilisation = arrivalRate * serviceTime",
     "idle = root(interarrival, serviceTime)",
     "waitProbability = meets(interarrival, serviceTime, idle)",
-    ...RENEWAL_REST,
+    ...RENEWAL_EQUATIONS,
   ],
   stable: ["utilisation < 1"],
 });

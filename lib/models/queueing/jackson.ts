@@ -40,7 +40,9 @@ export function trafficRates(external: Numbers, routing: readonly Numbers[]): nu
   const matrix = Array.from({ length: n }, (_, i) => routing.map((row, j) => (i === j ? 1 : 0) - row[i]));
   const rates = solveLinear(matrix, external);
   if (rates === null)
-    throw new DomainError("jackson: routing must let every job leave, got stations that none leaves");
+    throw new DomainError(
+      "jackson: routing must let every job leave the network, got a set of stations with no exit",
+    );
   return rates.map((rate) => Math.max(0, rate));
 }
 
@@ -83,44 +85,51 @@ export const jackson = defineModel({
   title: "Open Jackson network",
   cites: ["Jackson 1957", "Kleinrock 1975, §4.8", "Harchol-Balter 2013, ch. 17–18"],
   assumes: [
-    "arrivals from outside are Poisson",
-    "service times are exponential, independent at each visit",
-    "where a job goes next depends on where it is and on nothing else",
-    "every station is first come first served without bound",
-    "steady state",
+    "external arrivals are Poisson",
+    "service times are exponential and independent across visits",
+    "a job's next station depends only on its current station",
+    "every station has an unbounded first-come, first-served queue",
+    "the system is in steady state",
   ],
   inputs: {
     externalRates: listInput("rates", "\\gamma", "1/s", {
       dimension: "rate",
       min: 0,
-      meaning: "arrivals from outside at each station",
+      meaning: "external arrival rate at each station",
     }),
     serviceTimes: listInput("times", "S", "s", {
       dimension: "time",
       above: 0,
-      meaning: "mean service time of a visit to each station",
+      meaning: "mean service time per visit at each station",
     }),
     servers: listInput("counts", "c", "1", {
       dimension: "one",
       integer: true,
       min: 1,
       max: 1e6,
-      meaning: "servers of each station",
+      meaning: "number of servers at each station",
     }),
     routing: matrixInput("matrix", "P", "1", {
       dimension: "one",
       min: 0,
       max: 1,
-      meaning: "chance that a job goes from the station of the row to that of the column; the rest leaves",
+      meaning:
+        "probability of moving from the row's station to the column's station; a job leaves the network with the remaining probability",
     }),
   },
-  between: { stations: { tex: "\\Lambda", type: "stations", meaning: "every station in steady state" } },
+  between: {
+    stations: { tex: "\\Lambda", type: "stations", meaning: "steady-state metrics of every station" },
+  },
   outputs: {
-    throughput: { tex: "X", dimension: "rate", meaning: "jobs entering, and leaving, per second" },
-    busiest: { tex: "\\rho_{\\max}", dimension: "one", meaning: "utilisation of the busiest station" },
-    visits: { tex: "V", dimension: "one", meaning: "mean visits of a job to all stations together" },
+    throughput: { tex: "X", dimension: "rate", meaning: "jobs that pass through the network per second" },
+    busiest: { tex: "\\rho_{\\max}", dimension: "one", meaning: "utilization of the bottleneck station" },
+    visits: { tex: "V", dimension: "one", meaning: "mean total number of station visits per job" },
     inSystem: { tex: "L", dimension: "one", meaning: "mean number of jobs in the network" },
-    responseTime: { tex: "T", dimension: "time", meaning: "mean time from entry to exit" },
+    responseTime: {
+      tex: "T",
+      dimension: "time",
+      meaning: "mean time from entering the network until leaving it",
+    },
   },
   functions: {
     sum: { tex: "\\Sigma", arguments: ["rates"], result: "rate", meaning: "sum of rates", compute: total },
@@ -128,28 +137,28 @@ export const jackson = defineModel({
       tex: "\\mathrm{J}",
       arguments: ["rates", "times", "counts", "matrix"],
       result: "stations",
-      meaning: "traffic equations by elimination, then M/M/c at each station",
+      meaning: "solves the traffic equations, then treats each station as an M/M/c queue",
       compute: jacksonStations,
     },
     busy: {
       tex: "\\max\\rho",
       arguments: ["stations"],
       result: "one",
-      meaning: "utilisation of the busiest station",
+      meaning: "utilization of the bottleneck station",
       compute: (stations: Stations) => Math.max(...stations.map((station) => station.utilisation)),
     },
     flow: {
       tex: "\\Sigma\\lambda",
       arguments: ["stations"],
       result: "rate",
-      meaning: "arrivals at all stations together",
+      meaning: "sum of the arrival rates at all stations",
       compute: (stations: Stations) => total(stations.map((station) => station.arrivalRate)),
     },
     numbers: {
       tex: "\\Sigma L",
       arguments: ["stations"],
       result: "one",
-      meaning: "mean number at all stations together",
+      meaning: "mean total number of jobs at all stations",
       compute: (stations: Stations) => total(stations.map((station) => station.inSystem)),
     },
   },

@@ -14,13 +14,13 @@ const STEP = 1 / 32;
 /**
  * Distance in ln t from the smaller of the median and the upper limit down to the lower limit of integration.
  */
-const BELOW = 42;
+const LOG_RANGE = 42;
 
 function bySurvival(of: Distribution, s: number): number {
   const start = Math.max(0, of.minimum);
   // The integrand is zero beyond the maximum, and negligible beyond t = 45/s.
   const last = Math.log(Math.min(of.maximum - start, 45 / s));
-  const first = Math.min(last, Math.log(of.quantile(0.5) - start)) - BELOW;
+  const first = Math.min(last, Math.log(of.quantile(0.5) - start)) - LOG_RANGE;
   let sum = 0;
   for (let y = last; y > first; y -= STEP) {
     const t = Math.exp(y);
@@ -29,7 +29,7 @@ function bySurvival(of: Distribution, s: number): number {
   return -Math.expm1(-s * start) + s * Math.exp(-s * start) * sum * STEP;
 }
 
-const one = (mean: number, s: number): number => (s * mean) / (1 + s * mean);
+const exponentialComplement = (mean: number, s: number): number => (s * mean) / (1 + s * mean);
 
 /**
  * Returns 1 − E[e^(−sX)] for a nonnegative random variable X.
@@ -41,12 +41,12 @@ export function laplaceComplement(spec: DistributionSpec, s: number): number {
     case "deterministic":
       return -Math.expm1(-s * spec.value);
     case "exponential":
-      return one(spec.mean, s);
+      return exponentialComplement(spec.mean, s);
     case "erlang":
       return -Math.expm1(-spec.shape * Math.log1p((s * spec.mean) / spec.shape));
     case "hyperexponential": {
       const total = spec.p.reduce((a, b) => a + b, 0);
-      return spec.p.reduce((sum, p, i) => sum + (p / total) * one(spec.means[i], s), 0);
+      return spec.p.reduce((sum, p, i) => sum + (p / total) * exponentialComplement(spec.means[i], s), 0);
     }
     case "mixture": {
       const total = spec.parts.reduce((sum, part) => sum + part.weight, 0);

@@ -9,12 +9,12 @@
 import type { Phases } from "./mg1-wait.ts";
 
 /** Ratio of the total variance of the logarithm to that of one Erlang component. */
-const NARROW = 16;
+const VARIANCE_RATIO = 16;
 /**
  * The components' centers span this many standard deviations on each side, spaced at most one component's
  * width apart.
  */
-const REACH = 6;
+const HALF_RANGE = 6;
 
 /**
  * Returns an Erlang mixture that approximates a lognormal distribution.
@@ -23,11 +23,11 @@ const REACH = 6;
  */
 export function lognormalPhases(mean: number, scv: number): Phases[] {
   const variance = Math.log1p(scv);
-  const shape = Math.ceil(NARROW / variance);
+  const shape = Math.ceil(VARIANCE_RATIO / variance);
   const spread = Math.sqrt(variance - Math.log1p(1 / shape));
-  const steps = Math.ceil(2 * REACH * spread * Math.sqrt(shape));
+  const steps = Math.ceil(2 * HALF_RANGE * spread * Math.sqrt(shape));
   const parts = Array.from({ length: steps + 1 }, (_, i) => {
-    const z = REACH * ((2 * i) / steps - 1);
+    const z = HALF_RANGE * ((2 * i) / steps - 1);
     return { weight: Math.exp((-z * z) / 2), mean: Math.exp(spread * z) };
   });
   const total = parts.reduce((sum, { weight }) => sum + weight, 0);

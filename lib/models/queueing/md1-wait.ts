@@ -15,9 +15,9 @@
  */
 
 /** Wait, in service times, beyond which only the leading exponential term is used. */
-const FAR = 20;
+const TAIL_START = 20;
 /** Queue-length probabilities are computed up to this length and extrapolated geometrically beyond it. */
-const DEEP = 60;
+const MAX_LENGTH = 60;
 
 /** Returns P(N > k) for a Poisson variable N with a mean of at most 1, by summing the tail directly. */
 function poissonTail(mean: number, k: number): number {
@@ -35,13 +35,13 @@ function poissonTail(mean: number, k: number): number {
  * Returns the probabilities that a departure leaves 0 … `MAX_LENGTH` requests behind, from the level-crossing
  * equations.
  */
-function leftBehind(rho: number): Float64Array {
-  const more = new Float64Array(DEEP + 1);
-  for (let k = 0; k <= DEEP; k++) more[k] = poissonTail(rho, k);
-  const left = new Float64Array(DEEP + 1);
+function lengthAtDeparture(rho: number): Float64Array {
+  const more = new Float64Array(MAX_LENGTH + 1);
+  for (let k = 0; k <= MAX_LENGTH; k++) more[k] = poissonTail(rho, k);
+  const left = new Float64Array(MAX_LENGTH + 1);
   left[0] = 1 - rho;
   const downward = Math.exp(rho);
-  for (let j = 0; j < DEEP; j++) {
+  for (let j = 0; j < MAX_LENGTH; j++) {
     let flow = left[0] * more[j];
     for (let i = 1; i <= j; i++) flow += left[i] * more[j - i + 1];
     left[j + 1] = flow * downward;
@@ -53,13 +53,13 @@ function leftBehind(rho: number): Float64Array {
  * Returns P(more than k requests are waiting) for k = 0, 1, …. The sum starts from the geometric tail, whose
  * ratio is e^(−ζ).
  */
-function moreWaiting(rho: number, decay: number): Float64Array {
-  const left = leftBehind(rho);
-  const beyond = new Float64Array(FAR + 1);
-  let sum = left[DEEP] / Math.expm1(decay);
-  for (let i = DEEP; i >= 2; i--) {
+function queueLengthTail(rho: number, decay: number): Float64Array {
+  const left = lengthAtDeparture(rho);
+  const beyond = new Float64Array(TAIL_START + 1);
+  let sum = left[MAX_LENGTH] / Math.expm1(decay);
+  for (let i = MAX_LENGTH; i >= 2; i--) {
     sum += left[i];
-    if (i - 2 <= FAR) beyond[i - 2] = sum;
+    if (i - 2 <= TAIL_START) beyond[i - 2] = sum;
   }
   return beyond;
 }
@@ -95,18 +95,18 @@ export function decayRate(rho: number): number {
 /** Returns the survival function x ↦ P(W > x) at utilization `rho`, with x in service times. */
 export function md1Survival(rho: number): (x: number) => number {
   const decay = decayRate(rho);
-  const beyond = moreWaiting(rho, decay);
+  const beyond = queueLengthTail(rho, decay);
   const scale = (1 - rho) / (decay - (1 - rho));
   return (x) => {
     if (x < 0) return 1;
-    if (x >= FAR) return scale * Math.exp(-decay * x);
+    if (x >= TAIL_START) return scale * Math.exp(-decay * x);
     const k = Math.floor(x) + 1;
     const mean = rho * (k - x);
-    let chance = Math.exp(-mean);
+    let probability = Math.exp(-mean);
     let above = poissonTail(mean, k - 1);
     for (let j = 0; j < k; j++) {
-      above += chance * beyond[k - 1 - j];
-      chance *= mean / (j + 1);
+      above += probability * beyond[k - 1 - j];
+      probability *= mean / (j + 1);
     }
     return above;
   };
@@ -118,7 +118,7 @@ export function md1WaitQuantile(rho: number, p: number): number {
   const survival = md1Survival(rho);
   const above = 1 - p;
   let low = 0;
-  let high = FAR;
+  let high = TAIL_START;
   while (survival(high) > above) {
     low = high;
     high *= 2;

@@ -14,7 +14,13 @@
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
 import { priorityQuantile } from "./priority-quantile.ts";
-import { ASKED_PROBABILITY, listInput, type Numbers, QUANTILE_OUTPUTS, sameLength } from "./queue-symbols.ts";
+import {
+  listInput,
+  type Numbers,
+  OPTIONAL_PROBABILITY,
+  QUANTILE_OUTPUTS,
+  sameLength,
+} from "./queue-symbols.ts";
 
 /**
  * Returns the total load of the first `count` classes.
@@ -35,7 +41,7 @@ function loadOfFirst(where: string, rates: Numbers, times: Numbers, scvs: Number
 /**
  * Returns the mean residual service time that an arrival finds, Σ λE[S²]/2 over the first `count` classes.
  */
-function restOfFirst(rates: Numbers, times: Numbers, scvs: Numbers, count: number): number {
+function residualOfFirst(rates: Numbers, times: Numbers, scvs: Numbers, count: number): number {
   let rest = 0;
   for (let i = 0; i < count; i++) rest += (rates[i] * times[i] * times[i] * (1 + scvs[i])) / 2;
   return rest;
@@ -47,7 +53,7 @@ const INPUTS = {
   arrivalRates: listInput("rates", "\\lambda_{1 \\dots n}", "1/s", {
     dimension: "rate",
     above: 0,
-    meaning: "mean arrivals per second of each class, the first ranking first",
+    meaning: "arrival rate of each class, from highest to lowest priority",
   }),
   serviceTimes: listInput("times", "S_{1 \\dots n}", "s", {
     dimension: "time",
@@ -57,7 +63,7 @@ const INPUTS = {
   serviceScvs: listInput("scvs", "C^2_{1 \\dots n}", "1", {
     dimension: "one",
     min: 0,
-    meaning: "squared coefficient of variation of each class's service",
+    meaning: "squared coefficient of variation of each class's service time",
   }),
   rank: {
     tex: "k",
@@ -66,9 +72,9 @@ const INPUTS = {
     min: 1,
     max: 10_000,
     default: 1,
-    meaning: "class that the times are of",
+    meaning: "class to report, where 1 is the highest priority",
   },
-  probability: ASKED_PROBABILITY,
+  probability: OPTIONAL_PROBABILITY,
 } as const;
 
 /**
@@ -77,20 +83,20 @@ const INPUTS = {
  * @param where the model's name, for error messages
  * @param preemptive whether a higher-priority arrival preempts the job in service
  */
-const functionsOf = (where: string, interrupts: boolean) => ({
+const functionsOf = (where: string, preemptive: boolean) => ({
   quantile: {
     tex: "t_p",
     arguments: [...CLASS_LISTS, "one", "one"],
     result: "time",
-    meaning: "quantile of the time in system from its inverted transform (priority-quantile.ts)",
+    meaning: "response-time quantile, by numerical inversion of its Laplace transform",
     compute: (rates: Numbers, times: Numbers, scvs: Numbers, k: number, p: number) =>
-      priorityQuantile(rates, times, scvs, k, interrupts, p),
+      priorityQuantile(rates, times, scvs, k, preemptive, p),
   },
   loadOf: {
     tex: "\\sigma",
     arguments: [...CLASS_LISTS, "one"],
     result: "one",
-    meaning: "load of the first classes, Σ λS",
+    meaning: "total load of the first k classes, Σ λS",
     compute: (rates: Numbers, times: Numbers, scvs: Numbers, count: number) =>
       loadOfFirst(where, rates, times, scvs, count),
   },
@@ -98,8 +104,8 @@ const functionsOf = (where: string, interrupts: boolean) => ({
     tex: "R",
     arguments: [...CLASS_LISTS, "one"],
     result: "time",
-    meaning: "mean rest of the job in service, Σ λE[S²]/2 over the first classes",
-    compute: restOfFirst,
+    meaning: "mean residual service time, Σ λE[S²]/2 over the first k classes",
+    compute: residualOfFirst,
   },
   at: {
     tex: "S",
@@ -125,23 +131,35 @@ const functionsOf = (where: string, interrupts: boolean) => ({
 });
 
 const BETWEEN = {
-  before: { tex: "\\sigma_{k-1}", dimension: "one", meaning: "load of the classes that rank higher" },
+  before: { tex: "\\sigma_{k-1}", dimension: "one", meaning: "total load of the higher-priority classes" },
 } as const;
 
 const OUTPUTS = {
-  upTo: { tex: "\\sigma_k", dimension: "one", meaning: "load of this class and those that rank higher" },
-  utilisation: { tex: "\\rho", dimension: "one", meaning: "load of all classes" },
-  waitingTime: { tex: "W_k", dimension: "time", meaning: "mean time in system less the own service time" },
-  responseTime: { tex: "T_k", dimension: "time", meaning: "mean time in system" },
+  upTo: {
+    tex: "\\sigma_k",
+    dimension: "one",
+    meaning: "total load of this class and the higher-priority classes",
+  },
+  utilisation: { tex: "\\rho", dimension: "one", meaning: "total load of all classes" },
+  waitingTime: {
+    tex: "W_k",
+    dimension: "time",
+    meaning: "mean response time of this class minus its service time",
+  },
+  responseTime: { tex: "T_k", dimension: "time", meaning: "mean response time of this class" },
   responseTimeQuantile: QUANTILE_OUTPUTS.responseTimeQuantile,
-  inSystem: { tex: "L_k", dimension: "one", meaning: "mean number of this class in system" },
+  inSystem: {
+    tex: "L_k",
+    dimension: "one",
+    meaning: "mean number of requests of this class waiting or in service",
+  },
 } as const;
 
 const ASSUMES = [
-  "arrivals of each class are Poisson, independent of one another and of service",
-  "within a class first come first served",
-  "quantiles: services are exponential for scv = 1, constant for 0 and lognormal else; within 2 %",
-  "steady state",
+  "each class arrives as a Poisson process, independent of the other classes and of service times",
+  "service within a class is first come, first served",
+  "quantiles are within 2% and treat service times as exponential if scv = 1, constant if scv = 0, and lognormal otherwise",
+  "the system is in steady state",
 ] as const;
 
 const LOADS = [
@@ -160,11 +178,7 @@ export const mg1Priority = defineModel({
   id: "mg1Priority",
   title: "M/G/1 queue with non-preemptive priorities (Cobham)",
   cites: ["Cobham 1954", "Kleinrock 1976, §3.5", "Harchol-Balter 2013, §31.2"],
-  assumes: [
-    ...ASSUMES,
-    "the job in service is finished, whatever arrives",
-    "all classes together are stable",
-  ],
+  assumes: [...ASSUMES, "a job in service is never interrupted", "the total load of all classes is below 1"],
   inputs: INPUTS,
   between: BETWEEN,
   outputs: OUTPUTS,
@@ -190,7 +204,10 @@ export const mg1Preemptive = defineModel({
   id: "mg1Preemptive",
   title: "M/G/1 queue with preemptive-resume priorities",
   cites: ["Kleinrock 1976, §3.5", "Harchol-Balter 2013, §32.3"],
-  assumes: [...ASSUMES, "a higher class interrupts at once, without cost; the interrupted job resumes"],
+  assumes: [
+    ...ASSUMES,
+    "a higher-priority arrival preempts immediately and at no cost, and the preempted job later resumes where it stopped",
+  ],
   inputs: INPUTS,
   between: BETWEEN,
   outputs: OUTPUTS,

@@ -9,7 +9,7 @@ import { holds, near, within } from "./checks.fixture.ts";
 import { md1 } from "./md1.ts";
 import { mg1 } from "./mg1.ts";
 import { mg1GammaQuantile, mg1Quantiles } from "./mg1-quantiles.ts";
-import { mg1WaitLaw } from "./mg1-wait.ts";
+import { mg1WaitDistribution } from "./mg1-wait.ts";
 import { mm1 } from "./mm1.ts";
 
 /** Two phases of mean 1/2 and 3: mean 1, scv 3. */
@@ -42,8 +42,8 @@ function area(survival: (t: number) => number, piece: number): number {
 test("published: the law of the wait integrates to the tabulated Pollaczek–Khinchine means", () => {
   for (const row of publishedTable("queue_mg1_pk").rows.filter((r) => Number(r.rho) <= 0.9)) {
     const rho = Number(row.rho);
-    within(area(mg1WaitLaw("test", rho, SCV4).wait, 0.5), Number(row.Wq_MG1_cv2_4), 6e-6);
-    within(area(mg1WaitLaw("test", rho, exponential(1)).wait, 0.5), Number(row.Wq_MM1), 6e-6);
+    within(area(mg1WaitDistribution("test", rho, SCV4).wait, 0.5), Number(row.Wq_MG1_cv2_4), 6e-6);
+    within(area(mg1WaitDistribution("test", rho, exponential(1)).wait, 0.5), Number(row.Wq_MM1), 6e-6);
   }
 });
 
@@ -123,7 +123,7 @@ test("the inverted transform is the phase-type law of the wait, far into the tai
   for (const rho of [0.1, 0.5, 0.9])
     for (const t of [0.05, 1, 7, 30, 100]) {
       const exact = phaseSurvival(rho, [0.8, 0.2], [0.5, 3], t);
-      near(mg1WaitLaw("test", rho, TWO).wait(t), exact, 1e-9);
+      near(mg1WaitDistribution("test", rho, TWO).wait(t), exact, 1e-9);
     }
 });
 
@@ -146,7 +146,11 @@ test("Erlang service: the wait is that of the discrete work in exponential piece
     }
     return sum;
   };
-  const law = mg1WaitLaw("test", rho, distributionFrom({ distribution: "erlang", shape: 3, mean: 1 }));
+  const law = mg1WaitDistribution(
+    "test",
+    rho,
+    distributionFrom({ distribution: "erlang", shape: 3, mean: 1 }),
+  );
   for (const t of [0.1, 1, 4, 12]) {
     near(
       law.wait(t),
@@ -187,7 +191,7 @@ test("properties: quantiles rise with level and load, the response is later than
         if (shape > 3) return;
         const exact = mg1Quantiles({ arrivalRate: rho / 2, service, probability });
         holds(exact.responseTimeQuantile >= exact.waitingTimeQuantile, "the response is before the wait");
-        const law = mg1WaitLaw("test", rho / 2, service);
+        const law = mg1WaitDistribution("test", rho / 2, service);
         near(law.response(exact.responseTimeQuantile), 1 - probability, 1e-8);
       },
     ),

@@ -11,7 +11,7 @@ import { DomainError } from "../../core/errors.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
 import { waitQuantile } from "./gamma-wait.ts";
 import { md1WaitQuantile } from "./md1-wait.ts";
-import { erlangMixture, mg1WaitLaw, survivalQuantile } from "./mg1-wait.ts";
+import { erlangMixture, mg1WaitDistribution, survivalQuantile } from "./mg1-wait.ts";
 import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS } from "./queue-symbols.ts";
 
 const serviceInput = (check: (where: string, service: Distribution) => void) =>
@@ -36,7 +36,7 @@ const mean = {
   tex: "\\mathrm{E}",
   arguments: ["distribution"],
   result: "time",
-  meaning: "mean",
+  meaning: "mean of a distribution",
   compute: (service: Distribution) => service.mean,
 } as const;
 const scv = {
@@ -48,15 +48,15 @@ const scv = {
 } as const;
 
 const ASSUMES = [
-  "arrivals are Poisson and independent of service",
-  "service times are independent and alike",
-  "one server, unlimited queue, first come first served",
-  "steady state",
+  "arrivals are Poisson and independent of service times",
+  "service times are independent and identically distributed",
+  "there is one server with an unbounded first-come, first-served queue",
+  "the system is in steady state",
 ] as const;
 const INPUTS = { arrivalRate: ARRIVAL_RATE, probability: PROBABILITY } as const;
 const OUTPUTS = {
-  utilisation: { tex: "\\rho", dimension: "one", meaning: "share of time the server is busy" },
-  waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue, service excluded" },
+  utilisation: { tex: "\\rho", dimension: "one", meaning: "fraction of time that the server is busy" },
+  waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue, excluding service" },
 } as const;
 const MEANS = [
   "utilisation = arrivalRate * mean(service)",
@@ -74,9 +74,12 @@ const MEANS = [
  */
 export const mg1Quantiles = defineModel({
   id: "mg1Quantiles",
-  title: "M/G/1 queue, exact percentiles",
+  title: "M/G/1 queue (exact percentiles)",
   cites: ["Kleinrock 1975, §5.7", "Abate and Whitt 1995", "Franx 2001"],
-  assumes: [...ASSUMES, "a lognormal service law is taken as a mixture of Erlang laws: within 2 %"],
+  assumes: [
+    ...ASSUMES,
+    "lognormal service times are approximated by an Erlang mixture, with an error below 2%",
+  ],
   inputs: {
     ...INPUTS,
     service: serviceInput((where, service) => {
@@ -91,21 +94,31 @@ export const mg1Quantiles = defineModel({
       tex: "w_p",
       arguments: ["rate", "distribution", "one"],
       result: "time",
-      meaning: "quantile of the wait from its inverted transform; relative error below 1e-8",
+      meaning:
+        "waiting-time quantile, by numerical inversion of its Laplace transform, with a relative error below 1e-8",
       compute: (rate: number, service: Distribution, p: number) =>
         isConstant(service)
           ? service.mean * md1WaitQuantile(rate * service.mean, p)
-          : survivalQuantile(mg1WaitLaw("mg1Quantiles: service", rate, service).wait, p, service.mean),
+          : survivalQuantile(
+              mg1WaitDistribution("mg1Quantiles: service", rate, service).wait,
+              p,
+              service.mean,
+            ),
     },
     response: {
       tex: "t_p",
       arguments: ["rate", "distribution", "one"],
       result: "time",
-      meaning: "quantile of the response from its inverted transform; relative error below 1e-8",
+      meaning:
+        "response-time quantile, by numerical inversion of its Laplace transform, with a relative error below 1e-8",
       compute: (rate: number, service: Distribution, p: number) =>
         isConstant(service)
           ? service.mean * (1 + md1WaitQuantile(rate * service.mean, p))
-          : survivalQuantile(mg1WaitLaw("mg1Quantiles: service", rate, service).response, p, service.mean),
+          : survivalQuantile(
+              mg1WaitDistribution("mg1Quantiles: service", rate, service).response,
+              p,
+              service.mean,
+            ),
     },
   },
   equations: [
@@ -125,9 +138,12 @@ export const mg1Quantiles = defineModel({
  */
 export const mg1GammaQuantile = defineModel({
   id: "mg1GammaQuantile",
-  title: "M/G/1 queue, percentile of the wait as a gamma law (approximation)",
+  title: "M/G/1 queue (gamma approximation of waiting-time percentiles)",
   cites: ["Kleinrock 1975, §5.7", "Takács 1962"],
-  assumes: [...ASSUMES, "a wait that is not 0 has a gamma law with the right two moments: an approximation"],
+  assumes: [
+    ...ASSUMES,
+    "a nonzero wait is approximated by a gamma distribution with the same mean and variance",
+  ],
   inputs: {
     ...INPUTS,
     service: serviceInput((where, service) => {
@@ -143,14 +159,14 @@ export const mg1GammaQuantile = defineModel({
       tex: "S^*",
       arguments: ["distribution"],
       result: "time",
-      meaning: "E[S³]/E[S²], the size of a typical job that one waits for",
+      meaning: "size of the typical job that an arrival waits for, E[S³]/E[S²]",
       compute: (service: Distribution) => service.thirdMoment / (service.variance + service.mean ** 2),
     },
     gamma: {
       tex: "\\Gamma^{-1}",
       arguments: ["one", "time", "one", "time"],
       result: "time",
-      meaning: "quantile of an atom and a gamma law with two given moments (gamma-wait.ts)",
+      meaning: "quantile of a point mass at 0 plus a gamma distribution, matched to two moments",
       compute: waitQuantile,
     },
   },

@@ -68,7 +68,7 @@ export function erlangMixture(where: string, spec: DistributionSpec): Phases[] {
     }
     default:
       throw new DomainError(
-        `${where} must be exponential, erlang, hyperexponential, lognormal or a mixture of them, got ${spec.distribution}`,
+        `${where} must be exponential, erlang, hyperexponential, lognormal, or a mixture of them, got ${spec.distribution}`,
       );
   }
 }
@@ -138,7 +138,7 @@ export function invert(of: (s: Complex) => Complex): (t: number) => number {
 }
 
 /** Survival functions of the waiting time and the response time. */
-export interface WaitLaw {
+export interface WaitDistribution {
   readonly wait: (t: number) => number;
   readonly response: (t: number) => number;
 }
@@ -149,12 +149,13 @@ export interface WaitLaw {
  * @param service a distribution that `erlangMixture` supports
  * @throws DomainError for any other distribution, or if λE[S] >= 1
  */
-export function mg1WaitLaw(where: string, rate: number, service: Distribution): WaitLaw {
+export function mg1WaitDistribution(where: string, rate: number, service: Distribution): WaitDistribution {
   const phases = erlangMixture(where, service.spec);
   const rho = rate * service.mean;
-  if (!(rho < 1)) throw new DomainError(`${where} must have rate times mean < 1, got ${rho}`);
+  if (!(rho < 1))
+    throw new DomainError(`${where} must have a mean below 1 / arrival rate, got a utilization of ${rho}`);
   const eta = decay(phases, rate);
-  const survival = (whole: boolean) =>
+  const survival = (includeService: boolean) =>
     invert((shifted) => {
       const s: Complex = [shifted[0] - eta, shifted[1]];
       const left = complement(phases, s);
@@ -163,8 +164,8 @@ export function mg1WaitLaw(where: string, rate: number, service: Distribution): 
         [(1 - rho) * s[0], (1 - rho) * s[1]],
         [s[0] - rate * left[0], s[1] - rate * left[1]],
       );
-      const law = whole ? times(waiting, [1 - left[0], -left[1]]) : waiting;
-      return over([1 - law[0], -law[1]], s);
+      const transform = includeService ? times(waiting, [1 - left[0], -left[1]]) : waiting;
+      return over([1 - transform[0], -transform[1]], s);
     });
   const [wait, response] = [survival(false), survival(true)];
   return {

@@ -17,19 +17,19 @@ const formula = defineModel({
   title: "M/G/1 queue (Pollaczek–Khinchine)",
   cites: ["Pollaczek 1930", "Khinchine 1932", "Kleinrock 1975, §5.6–5.7", "Harchol-Balter 2013, ch. 23"],
   assumes: [
-    "arrivals are Poisson and independent of service",
-    "service times are independent and alike, with finite second (third) moment",
-    "one server, unlimited queue, first come first served",
-    "steady state",
+    "arrivals are Poisson and independent of service times",
+    "service times are independent and identically distributed, with a finite second moment (and a finite third moment for the standard deviations)",
+    "there is one server with an unbounded first-come, first-served queue",
+    "the system is in steady state",
   ],
   inputs: {
-    arrivalRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "mean arrivals per second" },
+    arrivalRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "mean arrival rate" },
     serviceTime: { tex: "S", dimension: "time", above: 0, meaning: "mean service time" },
     serviceScv: {
       tex: "C_S^2",
       dimension: "one",
       min: 0,
-      meaning: "squared coefficient of variation of service",
+      meaning: "squared coefficient of variation of service times",
     },
     thirdMomentRatio: {
       tex: "m_3",
@@ -37,19 +37,19 @@ const formula = defineModel({
       min: 0,
       default: 0,
       meaning:
-        "E[S³]/E[S]³, read by the deviations only; 0 takes that of a gamma law with the same scv, (1 + C²)(1 + 2C²)",
+        "E[S³]/E[S]³, which affects only the standard deviations; 0 selects the value for a gamma distribution with the same scv, (1 + C²)(1 + 2C²)",
     },
   },
   between: {
-    third: { tex: "m_3'", dimension: "one", meaning: "third moment ratio in force" },
+    third: { tex: "m_3'", dimension: "one", meaning: "third-moment ratio after applying the default" },
     waitingVariance: { tex: "\\sigma_W^2", dimension: "s^2", meaning: "variance of the time in queue" },
   },
   outputs: {
-    utilisation: { tex: "\\rho", dimension: "one", meaning: "share of time the server is busy" },
-    waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue, service excluded" },
-    responseTime: { tex: "T", dimension: "time", meaning: "mean time in system" },
-    inQueue: { tex: "L_q", dimension: "one", meaning: "mean number waiting" },
-    inSystem: { tex: "L", dimension: "one", meaning: "mean number in system" },
+    utilisation: { tex: "\\rho", dimension: "one", meaning: "fraction of time that the server is busy" },
+    waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue, excluding service" },
+    responseTime: { tex: "T", dimension: "time", meaning: "mean response time" },
+    inQueue: { tex: "L_q", dimension: "one", meaning: "mean number of requests waiting" },
+    inSystem: { tex: "L", dimension: "one", meaning: "mean number of requests waiting or in service" },
     waitingDeviation: {
       tex: "\\sigma_W",
       dimension: "time",
@@ -58,7 +58,7 @@ const formula = defineModel({
     responseDeviation: {
       tex: "\\sigma_T",
       dimension: "time",
-      meaning: "standard deviation of the time in system",
+      meaning: "standard deviation of the response time",
     },
   },
   equations: [
@@ -84,10 +84,10 @@ const formula = defineModel({
  */
 function evaluate(given: Parameters<typeof formula>[0]): ReturnType<typeof formula.evaluate> {
   if (given?.serviceScv !== Number.POSITIVE_INFINITY) return formula.evaluate(given);
-  const answer = formula.evaluate({ ...given, serviceScv: 0, thirdMomentRatio: 0 });
-  if (!answer.stable) return answer;
+  const result = formula.evaluate({ ...given, serviceScv: 0, thirdMomentRatio: 0 });
+  if (!result.stable) return result;
   const reason = "unstable: no steady mean, serviceScv must be finite, got Infinity";
-  return { stable: false, reason, utilisation: answer.outputs.utilisation };
+  return { stable: false, reason, utilisation: result.outputs.utilisation };
 }
 
 /**
@@ -102,9 +102,9 @@ function evaluate(given: Parameters<typeof formula>[0]): ReturnType<typeof formu
  */
 export const mg1: typeof formula = Object.assign(
   (given: Parameters<typeof formula>[0]) => {
-    const answer = evaluate(given);
-    if (answer.stable) return answer.outputs;
-    throw new DomainError(`mg1: ${comma(answer.reason)}`);
+    const result = evaluate(given);
+    if (result.stable) return result.outputs;
+    throw new DomainError(`mg1: ${comma(result.reason)}`);
   },
   formula,
   { evaluate },

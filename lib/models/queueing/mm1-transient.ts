@@ -33,12 +33,12 @@ function poissonWeights(mean: number): { readonly first: number; readonly weight
 }
 
 /** Returns the mean over the states low … high, renormalized to correct for rounding drift. */
-function meanOf(chances: Float64Array, low: number, high: number): number {
+function meanOf(probabilities: Float64Array, low: number, high: number): number {
   let sum = 0;
   let mass = 0;
   for (let i = low; i <= high; i++) {
-    sum += i * chances[i];
-    mass += chances[i];
+    sum += i * probabilities[i];
+    mass += probabilities[i];
   }
   return sum / mass;
 }
@@ -56,27 +56,28 @@ export function mm1MeanAt(rho: number, services: number, start: number): number 
   const up = rho / (1 + rho);
   const down = 1 / (1 + rho);
   const steps = first + weights.length;
-  let chances = new Float64Array(start + steps + 3);
+  let probabilities = new Float64Array(start + steps + 3);
   let next = new Float64Array(start + steps + 3);
-  chances[start] = 1;
+  probabilities[start] = 1;
   // All states outside low … high have probability 0.
   let [low, high] = [start, start];
-  let answer = 0;
+  let mean = 0;
   for (let k = 0; k < steps; k++) {
-    if (k >= first) answer += weights[k - first] * meanOf(chances, low, high);
+    if (k >= first) mean += weights[k - first] * meanOf(probabilities, low, high);
     // A departure event leaves an empty system empty.
-    next[0] = low === 0 ? down * (chances[0] + chances[1]) : low === 1 ? down * chances[1] : 0;
+    next[0] =
+      low === 0 ? down * (probabilities[0] + probabilities[1]) : low === 1 ? down * probabilities[1] : 0;
     for (let i = Math.max(1, low - 1); i <= high + 1; i++)
-      next[i] = up * chances[i - 1] + down * chances[i + 1];
+      next[i] = up * probabilities[i - 1] + down * probabilities[i + 1];
     // Clear the buffer, because it is reused as the output of the next step.
-    chances.fill(0, Math.max(0, low - 1), high + 2);
-    [chances, next] = [next, chances];
+    probabilities.fill(0, Math.max(0, low - 1), high + 2);
+    [probabilities, next] = [next, probabilities];
     low = Math.max(0, low - 1);
     high++;
-    while (low < high && chances[low] < NEGLIGIBLE) chances[low++] = 0;
-    while (high > low && chances[high] < NEGLIGIBLE) chances[high--] = 0;
+    while (low < high && probabilities[low] < NEGLIGIBLE) probabilities[low++] = 0;
+    while (high > low && probabilities[high] < NEGLIGIBLE) probabilities[high--] = 0;
   }
-  return answer;
+  return mean;
 }
 
 /**
@@ -88,13 +89,13 @@ export function mm1MeanAt(rho: number, services: number, start: number): number 
  */
 export const mm1Transient = defineModel({
   id: "mm1Transient",
-  title: "M/M/1 queue before the steady state",
+  title: "M/M/1 queue (transient behavior)",
   cites: ["Grassmann 1977", "Cohen 1982, §II.2.1", "Abate and Whitt 1987"],
   assumes: [
-    "arrivals are Poisson and independent of service",
+    "arrivals are Poisson and independent of service times",
     "service times are exponential and independent",
-    "one server, unlimited queue",
-    "a known number in system at time 0",
+    "there is one server with an unbounded queue",
+    "the number of requests in the system at time 0 is known",
   ],
   inputs: {
     arrivalRate: ARRIVAL_RATE,
@@ -107,20 +108,25 @@ export const mm1Transient = defineModel({
       min: 0,
       max: 10_000,
       default: 0,
-      meaning: "number in system at time 0",
+      meaning: "number of requests in the system at time 0",
     },
   },
   between: {
-    utilisation: { tex: "\\rho", dimension: "one", meaning: "load" },
-    services: { tex: "t/S", dimension: "one", meaning: "time in service times" },
+    utilisation: { tex: "\\rho", dimension: "one", meaning: "server utilization" },
+    services: { tex: "t/S", dimension: "one", meaning: "elapsed time, in mean service times" },
   },
   outputs: {
-    inSystem: { tex: "L(t)", dimension: "one", meaning: "mean number in system at time t" },
-    steadyInSystem: { tex: "L", dimension: "one", meaning: "mean number in the steady state" },
+    inSystem: { tex: "L(t)", dimension: "one", meaning: "mean number of requests in the system at time t" },
+    steadyInSystem: {
+      tex: "L",
+      dimension: "one",
+      meaning: "mean number of requests in the system in steady state",
+    },
     relaxationTime: {
       tex: "\\tau",
       dimension: "time",
-      meaning: "time in which the rest of the way shrinks by e, in the long run",
+      meaning:
+        "time constant of convergence: the distance to steady state eventually shrinks by a factor of e in this time",
     },
   },
   functions: {
@@ -128,7 +134,8 @@ export const mm1Transient = defineModel({
       tex: "\\mathrm{E}[N_t]",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "mean number after some service times, by uniformisation; error below 1e-11",
+      meaning:
+        "mean number in the system after a given number of service times, by uniformization, with an error below 1e-11",
       compute: mm1MeanAt,
     },
   },

@@ -25,13 +25,13 @@ export const mmc = defineModel({
   title: "M/M/c queue (Erlang C)",
   cites: ["Erlang 1917", "Kleinrock 1975, §3.5", "Harchol-Balter 2013, ch. 14"],
   assumes: [
-    "arrivals are Poisson and independent of service",
-    "service times are exponential and independent, the same at every server",
-    "one queue for all servers, unlimited, first come first served",
-    "steady state",
+    "arrivals are Poisson and independent of service times",
+    "service times are exponential and independent, and all servers have the same speed",
+    "all servers share one unbounded first-come, first-served queue",
+    "the system is in steady state",
   ],
   inputs: {
-    arrivalRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "mean arrivals per second" },
+    arrivalRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "mean arrival rate" },
     serviceTime: { tex: "S", dimension: "time", above: 0, meaning: "mean service time" },
     servers: { tex: "c", dimension: "one", integer: true, min: 1, max: 1e6, meaning: "number of servers" },
     probability: {
@@ -40,22 +40,22 @@ export const mmc = defineModel({
       min: 0,
       below: 1,
       default: 0.99,
-      meaning: "level of the quantile",
+      meaning: "quantile level, such as 0.99 for the 99th percentile",
     },
   },
   between: {
-    load: { tex: "a", dimension: "one", meaning: "offered load in servers" },
-    relief: { tex: "r", dimension: "time", meaning: "mean wait of those who wait" },
+    load: { tex: "a", dimension: "one", meaning: "offered load, in erlangs" },
+    relief: { tex: "r", dimension: "time", meaning: "mean wait of the requests that have to wait" },
   },
   outputs: {
-    utilisation: { tex: "\\rho", dimension: "one", meaning: "share of time each server is busy" },
-    waitProbability: { tex: "P_w", dimension: "one", meaning: "chance that an arrival must wait" },
-    waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue, service excluded" },
-    responseTime: { tex: "T", dimension: "time", meaning: "mean time in system" },
-    inQueue: { tex: "L_q", dimension: "one", meaning: "mean number waiting" },
-    inSystem: { tex: "L", dimension: "one", meaning: "mean number in system" },
+    utilisation: { tex: "\\rho", dimension: "one", meaning: "fraction of time that each server is busy" },
+    waitProbability: { tex: "P_w", dimension: "one", meaning: "probability that a request has to wait" },
+    waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue, excluding service" },
+    responseTime: { tex: "T", dimension: "time", meaning: "mean response time" },
+    inQueue: { tex: "L_q", dimension: "one", meaning: "mean number of requests waiting" },
+    inSystem: { tex: "L", dimension: "one", meaning: "mean number of requests waiting or in service" },
     waitingTimeQuantile: { tex: "W_q^{(p)}", dimension: "time", meaning: "p-quantile of the time in queue" },
-    responseTimeQuantile: { tex: "T^{(p)}", dimension: "time", meaning: "p-quantile of the time in system" },
+    responseTimeQuantile: { tex: "T^{(p)}", dimension: "time", meaning: "p-quantile of the response time" },
   },
   functions: {
     erlangC: {
@@ -63,7 +63,7 @@ export const mmc = defineModel({
       arguments: ["one", "one"],
       result: "one",
       meaning:
-        "Erlang's C from the recursion B(n) = aB(n−1)/(n + aB(n−1)) for his B; relative error below 1e-11",
+        "Erlang C, computed from the Erlang B recursion B(n) = aB(n−1)/(n + aB(n−1)), with a relative error below 1e-11",
       compute: erlangC,
     },
     response: {
@@ -71,7 +71,7 @@ export const mmc = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "quantile of a service and, with the chance of waiting, an exponential wait before it, in services",
+        "response-time quantile in service times: an exponential service, preceded by an exponential wait with probability P_w",
       compute: sharedQueueQuantile,
     },
   },

@@ -39,10 +39,10 @@ export function boundedQueue(servers: number, capacity: number, load: number): B
 }
 
 const ASSUMES = [
-  "arrivals are Poisson and independent of service; who finds all places taken is lost",
+  "arrivals are Poisson and independent of service times, and a request that finds the system full is rejected",
   "service times are exponential and independent",
-  "first come first served",
-  "steady state, which there is at any load",
+  "service is first come, first served",
+  "the system is in steady state, which exists at any load",
 ] as const;
 
 const CAPACITY = {
@@ -51,12 +51,12 @@ const CAPACITY = {
   integer: true,
   min: 1,
   max: 1e6,
-  meaning: "places in the system, those in service included",
+  meaning: "maximum number of requests in the system, including those in service",
 } as const;
 
 const BOUNDED_OUTPUTS = {
-  blocking: { tex: "P_K", dimension: "one", meaning: "chance that an arrival is turned away" },
-  throughput: { tex: "X", dimension: "rate", meaning: "arrivals served per second" },
+  blocking: { tex: "P_K", dimension: "one", meaning: "probability that a request is rejected" },
+  throughput: { tex: "X", dimension: "rate", meaning: "requests served per second" },
   utilisation: UTILISATION,
   ...QUEUE_OUTPUTS,
 } as const;
@@ -66,35 +66,39 @@ const FUNCTIONS = {
     tex: "\\mathrm{B}",
     arguments: ["one", "one", "one"],
     result: "bounded queue",
-    meaning: "chances and mean number waiting by adding one place at a time; relative error below 1e-11",
+    meaning: "steady state of the queue, by recursion over its capacity, with a relative error below 1e-11",
     compute: boundedQueue,
   },
   full: {
     tex: "\\pi_K",
     arguments: ["bounded queue"],
     result: "one",
-    meaning: "chance that all places are taken",
+    meaning: "probability that the system is full",
     compute: (queue: BoundedQueue) => queue.blocked,
   },
   open: {
     tex: "\\bar\\pi_K",
     arguments: ["bounded queue"],
     result: "one",
-    meaning: "chance that a place is free",
+    meaning: "probability that the system is not full",
     compute: (queue: BoundedQueue) => queue.taken,
   },
   waiting: {
     tex: "\\mathrm{E}[N_q]",
     arguments: ["bounded queue"],
     result: "one",
-    meaning: "mean number waiting",
+    meaning: "mean number of requests waiting",
     compute: (queue: BoundedQueue) => queue.waiting,
   },
 } as const;
 
-const QUEUE = { tex: "\\pi", type: "bounded queue", meaning: "chances of the numbers in system" } as const;
+const QUEUE = {
+  tex: "\\pi",
+  type: "bounded queue",
+  meaning: "steady-state distribution of the number of requests in the system",
+} as const;
 
-const REST = [
+const SHARED_EQUATIONS = [
   "blocking = full(queue)",
   "throughput = arrivalRate * open(queue)",
   "inQueue = waiting(queue)",
@@ -121,7 +125,7 @@ export const mmck = defineModel({
   functions: FUNCTIONS,
   equations: [
     "queue = places(servers, capacity, arrivalRate * serviceTime)",
-    ...REST,
+    ...SHARED_EQUATIONS,
     "utilisation = throughput * serviceTime / servers",
   ],
   requires: ["capacity >= servers"],
@@ -137,14 +141,14 @@ export const mm1k = defineModel({
   id: "mm1k",
   title: "M/M/1/K queue (bounded)",
   cites: ["Kleinrock 1975, §3.6"],
-  assumes: [...ASSUMES, "one server"],
+  assumes: [...ASSUMES, "there is one server"],
   inputs: { arrivalRate: ARRIVAL_RATE, serviceTime: SERVICE_TIME, capacity: CAPACITY },
   between: { queue: QUEUE },
   outputs: BOUNDED_OUTPUTS,
   functions: FUNCTIONS,
   equations: [
     "queue = places(1, capacity, arrivalRate * serviceTime)",
-    ...REST,
+    ...SHARED_EQUATIONS,
     "utilisation = throughput * serviceTime",
   ],
 });

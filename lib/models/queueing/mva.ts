@@ -37,10 +37,10 @@ export function exactMva(demands: readonly number[], thinkTime: number, customer
   let throughput = 0;
   let responseTime = demands.reduce((a, b) => a + b, 0);
   for (let n = 1; n <= customers; n++) {
-    const stays = demands.map((demand, i) => demand * (1 + queues[i]));
-    responseTime = stays.reduce((a, b) => a + b, 0);
+    const residenceTimes = demands.map((demand, i) => demand * (1 + queues[i]));
+    responseTime = residenceTimes.reduce((a, b) => a + b, 0);
     throughput = n / (thinkTime + responseTime);
-    queues = stays.map((stay) => throughput * stay);
+    queues = residenceTimes.map((stay) => throughput * stay);
   }
   return { throughput: [throughput], responseTime: [responseTime], inQueue: queues };
 }
@@ -63,10 +63,10 @@ function strides(customers: readonly number[]): {
 }
 
 /** Advances `population` to the next vector in storage order, in which the first class varies fastest. */
-function countUp(here: number[], customers: readonly number[]): void {
+function nextPopulation(population: number[], customers: readonly number[]): void {
   let r = 0;
-  while (here[r] === customers[r]) here[r++] = 0;
-  here[r]++;
+  while (population[r] === customers[r]) population[r++] = 0;
+  population[r]++;
 }
 
 /**
@@ -84,22 +84,22 @@ export function exactMvaClasses(
   const { count, stride } = strides(customers);
   if (count * stations > MAX_STEPS)
     throw new DomainError(
-      `mva: populations times stations must be <= ${MAX_STEPS}, got ${count * stations} (take the approximation)`,
+      `mva: populations times stations must be <= ${MAX_STEPS}, got ${count * stations} (use method "approximate")`,
     );
   const queues = new Float64Array(count * stations);
   const throughput = customers.map(() => 0);
   const responseTime = demands.map((row) => row.reduce((a, b) => a + b, 0));
-  const here = customers.map(() => 0);
+  const population = customers.map(() => 0);
   for (let at = 1; at < count; at++) {
-    countUp(here, customers);
+    nextPopulation(population, customers);
     for (let r = 0; r < customers.length; r++) {
       throughput[r] = 0;
-      if (here[r] === 0) continue;
+      if (population[r] === 0) continue;
       const less = (at - stride[r]) * stations;
       let stay = 0;
       for (let k = 0; k < stations; k++) stay += demands[r][k] * (1 + queues[less + k]);
       responseTime[r] = stay;
-      throughput[r] = here[r] / (thinkTimes[r] + stay);
+      throughput[r] = population[r] / (thinkTimes[r] + stay);
       for (let k = 0; k < stations; k++)
         queues[at * stations + k] += throughput[r] * demands[r][k] * (1 + queues[less + k]);
     }
@@ -108,7 +108,7 @@ export function exactMvaClasses(
 }
 
 /** Iteration limit for the fixed point. */
-const ROUNDS = 100_000;
+const MAX_ITERATIONS = 100_000;
 
 /**
  * Solves a closed network with the Bard–Schweitzer approximation, whose cost does not depend on the number of
@@ -123,14 +123,14 @@ export function approximateMva(
 ): ClosedSolution {
   const stations = demands[0].length;
   let queues = customers.map((n) => demands[0].map(() => n / stations));
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < MAX_ITERATIONS; round++) {
     const all = Array.from({ length: stations }, (_, k) => queues.reduce((sum, row) => sum + row[k], 0));
-    const stays = demands.map((row, r) =>
+    const residenceTimes = demands.map((row, r) =>
       row.map((demand, k) => demand * (1 + all[k] - (customers[r] > 0 ? queues[r][k] / customers[r] : 0))),
     );
-    const responseTime = stays.map((row) => row.reduce((a, b) => a + b, 0));
+    const responseTime = residenceTimes.map((row) => row.reduce((a, b) => a + b, 0));
     const throughput = customers.map((n, r) => n / (thinkTimes[r] + responseTime[r]));
-    const next = stays.map((row, r) => row.map((stay) => throughput[r] * stay));
+    const next = residenceTimes.map((row, r) => row.map((stay) => throughput[r] * stay));
     let change = 0;
     for (const [r, row] of next.entries())
       for (const [k, x] of row.entries()) change = Math.max(change, Math.abs(x - queues[r][k]) / (1 + x));
@@ -142,5 +142,5 @@ export function approximateMva(
         inQueue: all.map((_, k) => next.reduce((sum, row) => sum + row[k], 0)),
       };
   }
-  throw new DomainError(`mva: the approximation must settle within ${ROUNDS} rounds`);
+  throw new DomainError(`mva: the approximation did not converge within ${MAX_ITERATIONS} iterations`);
 }

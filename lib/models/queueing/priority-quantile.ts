@@ -26,10 +26,10 @@ function phasesOf(mean: number, scv: number): readonly Phases[] {
 
 const plus = ([a, b]: Complex, [c, d]: Complex, by = 1): Complex => [a + by * c, b + by * d];
 const ONE: Complex = [1, 0];
-const NONE: Complex = [0, 0];
+const ZERO: Complex = [0, 0];
 
 /** Iteration limit for σ. Convergence is slowest when the higher classes are near saturation. */
-const ROUNDS = 10_000;
+const MAX_ITERATIONS = 10_000;
 
 /**
  * Returns the p-quantile of the response time of one class.
@@ -42,22 +42,22 @@ export function priorityQuantile(
   means: Numbers,
   scvs: Numbers,
   rank: number,
-  interrupts: boolean,
+  preemptive: boolean,
   p: number,
 ): number {
   if (p === 0) return 0;
   const services = means.map((mean, i) => phasesOf(mean, scvs[i]));
   /** Returns Σ λ(1 − S*(s)) over the classes `from` to `to` − 1. */
   const arriving = (from: number, to: number, s: Complex): Complex => {
-    let sum = NONE;
+    let sum = ZERO;
     for (let i = from; i < to; i++) sum = plus(sum, complement(services[i], s), rates[i]);
     return sum;
   };
-  const [own, counted] = [rank - 1, interrupts ? rank : rates.length];
+  const [own, counted] = [rank - 1, preemptive ? rank : rates.length];
   const idle = 1 - rates.slice(0, counted).reduce((load, rate, i) => load + rate * means[i], 0);
   const stretched = (s: Complex): Complex => {
     let sigma = s;
-    for (let round = 0; round < ROUNDS && own > 0; round++) {
+    for (let round = 0; round < MAX_ITERATIONS && own > 0; round++) {
       const next = plus(s, arriving(0, own, sigma));
       const moved = Math.abs(next[0] - sigma[0]) + Math.abs(next[1] - sigma[1]);
       sigma = next;
@@ -69,7 +69,7 @@ export function priorityQuantile(
     const sigma = stretched(s);
     const start = plus([idle * sigma[0], idle * sigma[1]], arriving(rank, counted, sigma));
     const wait = over(start, plus(s, arriving(own, rank, sigma), -1));
-    const service = plus(ONE, complement(services[own], interrupts ? sigma : s), -1);
+    const service = plus(ONE, complement(services[own], preemptive ? sigma : s), -1);
     return over(plus(ONE, times(wait, service), -1), s);
   });
   return survivalQuantile((t) => (t <= 0 ? 1 : survival(t)), p, means[own]);

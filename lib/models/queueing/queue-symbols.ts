@@ -7,7 +7,7 @@ export const ARRIVAL_RATE = {
   tex: "\\lambda",
   dimension: "rate",
   above: 0,
-  meaning: "mean arrivals per second",
+  meaning: "mean arrival rate",
 } as const satisfies NumberInput;
 
 export const SERVICE_TIME = {
@@ -32,36 +32,36 @@ export const PROBABILITY = {
   min: 0,
   below: 1,
   default: 0.99,
-  meaning: "level of the quantiles",
+  meaning: "quantile level, such as 0.99 for the 99th percentile",
 } as const satisfies NumberInput;
 
 /**
  * A quantile level that is off by default, for models whose quantiles are far slower to compute than their
  * means.
  */
-export const ASKED_PROBABILITY = {
+export const OPTIONAL_PROBABILITY = {
   ...PROBABILITY,
   default: 0,
-  meaning: "level of the quantile, such as 0.99; 0: not asked",
+  meaning: "quantile level, such as 0.99, or 0 to skip the quantile",
 } as const satisfies NumberInput;
 
 export const UTILISATION = {
   tex: "\\rho",
   dimension: "one",
-  meaning: "share of time each server is busy",
+  meaning: "fraction of time that each server is busy",
 } as const satisfies Quantity;
 
 /** The mean times and queue lengths that every queue reports. */
 export const QUEUE_OUTPUTS = {
-  waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue, service excluded" },
-  responseTime: { tex: "T", dimension: "time", meaning: "mean time in system" },
-  inQueue: { tex: "L_q", dimension: "one", meaning: "mean number waiting" },
-  inSystem: { tex: "L", dimension: "one", meaning: "mean number in system" },
+  waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue, excluding service" },
+  responseTime: { tex: "T", dimension: "time", meaning: "mean response time" },
+  inQueue: { tex: "L_q", dimension: "one", meaning: "mean number of requests waiting" },
+  inSystem: { tex: "L", dimension: "one", meaning: "mean number of requests waiting or in service" },
 } as const satisfies Record<string, Quantity>;
 
 export const QUANTILE_OUTPUTS = {
   waitingTimeQuantile: { tex: "W_q^{(p)}", dimension: "time", meaning: "p-quantile of the time in queue" },
-  responseTimeQuantile: { tex: "T^{(p)}", dimension: "time", meaning: "p-quantile of the time in system" },
+  responseTimeQuantile: { tex: "T^{(p)}", dimension: "time", meaning: "p-quantile of the response time" },
 } as const satisfies Record<string, Quantity>;
 
 export type Numbers = readonly number[];
@@ -122,7 +122,7 @@ export function sameLength(
   for (const [name, list] of rest) {
     if (list.length !== wanted.length)
       throw new DomainError(
-        `${where}: ${name} of length ${list.length} must be as long as ${first}, ${wanted.length}`,
+        `${where}: ${name} must have as many entries as ${first} (${wanted.length}), got ${list.length}`,
       );
   }
 }

@@ -25,24 +25,28 @@ export function idleRoot(complement: (s: number) => number, serviceTime: number)
 
 export const RENEWAL_ASSUMES = [
   "service times are exponential and independent",
-  "one server, unlimited queue, first come first served",
-  "steady state",
+  "there is one server with an unbounded first-come, first-served queue",
+  "the system is in steady state",
 ] as const;
 
 export const RENEWAL_CITES = ["Kleinrock 1975, §6.2–6.4", "Gross et al. 2008, §5.3"] as const;
 
 export const RENEWAL_OUTPUTS = {
-  utilisation: { tex: "\\rho", dimension: "one", meaning: "share of time the server is busy" },
-  waitProbability: { tex: "\\sigma", dimension: "one", meaning: "chance that an arrival must wait" },
+  utilisation: { tex: "\\rho", dimension: "one", meaning: "fraction of time that the server is busy" },
+  waitProbability: { tex: "\\sigma", dimension: "one", meaning: "probability that a request has to wait" },
   ...QUEUE_OUTPUTS,
   ...QUANTILE_OUTPUTS,
 } as const;
 
 export const RENEWAL_BETWEEN = {
-  idle: { tex: "\\tau", dimension: "one", meaning: "chance that an arrival finds the server idle, 1 − σ" },
+  idle: {
+    tex: "\\tau",
+    dimension: "one",
+    meaning: "probability that an arrival finds the server idle, 1 − σ",
+  },
 } as const;
 
-export const RENEWAL_REST = [
+export const RENEWAL_EQUATIONS = [
   "waitingTime = waitProbability / idle * serviceTime",
   "responseTime = serviceTime / idle",
   "inQueue = arrivalRate * waitingTime",

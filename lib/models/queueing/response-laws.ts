@@ -35,7 +35,7 @@ export function splitQuantile(rates: readonly number[], split: readonly number[]
 /** Terms whose weight is below this fraction of the largest are dropped. */
 const NEGLIGIBLE = 1e-14;
 /** Maximum number of mixture terms. A longer mixture is subsampled. */
-const MOST = 100;
+const MAX_TERMS = 100;
 
 /**
  * Returns the p-quantile of the response time of one server with closed-loop clients.
@@ -60,7 +60,7 @@ export function closedQuantile(clients: number, think: number, p: number): numbe
     weight *= think / (others - k + 1);
     weights.set(k - 1, weight);
   }
-  const stride = Math.ceil(weights.size / MOST);
+  const stride = Math.ceil(weights.size / MAX_TERMS);
   const found = [...weights.keys()].sort((a, b) => a - b).filter((_, i) => i % stride === 0);
   return erlangMixtureQuantile(
     found,

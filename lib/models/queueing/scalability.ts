@@ -23,14 +23,14 @@ export const little = defineModel({
   title: "Little's law",
   cites: ["Little 1961", "Little and Graves 2008"],
   assumes: [
-    "every request that enters leaves; averages exist",
-    "no law, discipline or independence is assumed",
+    "every request eventually leaves, and the long-run averages exist",
+    "the result holds for any distributions and scheduling policy, and does not require independence",
   ],
   inputs: {
-    arrivalRate: { ...ARRIVAL_RATE, meaning: "mean passing per second" },
-    responseTime: { tex: "T", dimension: "time", min: 0, meaning: "mean time inside" },
+    arrivalRate: { ...ARRIVAL_RATE, meaning: "mean arrival rate, which equals the throughput" },
+    responseTime: { tex: "T", dimension: "time", min: 0, meaning: "mean time in the system" },
   },
-  outputs: { inSystem: { tex: "L", dimension: "one", meaning: "mean number inside" } },
+  outputs: { inSystem: { tex: "L", dimension: "one", meaning: "mean number of requests in the system" } },
   equations: ["inSystem = arrivalRate * responseTime"],
 });
 
@@ -39,14 +39,14 @@ const NODES = {
   dimension: "one",
   min: 1,
   max: 1e12,
-  meaning: "processors, nodes or clients",
+  meaning: "number of CPUs, nodes, or clients",
 } as const;
 const CONTENTION = {
   tex: "\\alpha",
   dimension: "one",
   min: 0,
   max: 1,
-  meaning: "share of the work that cannot be done in parallel",
+  meaning: "serial fraction: the part of the work that cannot run in parallel",
 } as const;
 
 /**
@@ -59,15 +59,22 @@ export const amdahl = defineModel({
   id: "amdahl",
   title: "Amdahl's law",
   cites: ["Amdahl 1967", "Gunther 2007, §4.3"],
-  assumes: ["the work is fixed", "its parallel share is divided without cost"],
+  assumes: [
+    "the total amount of work is fixed",
+    "the parallel part is divided evenly among the nodes at no cost",
+  ],
   inputs: {
     nodes: NODES,
     contention: { tex: CONTENTION.tex, dimension: "one", above: 0, max: 1, meaning: CONTENTION.meaning },
   },
   outputs: {
-    speedup: { tex: "S(N)", dimension: "one", meaning: "throughput over that of one" },
-    efficiency: { tex: "S(N)/N", dimension: "one", meaning: "share of the N that is put to use" },
-    limit: { tex: "1/\\alpha", dimension: "one", meaning: "speed-up of infinitely many" },
+    speedup: { tex: "S(N)", dimension: "one", meaning: "throughput relative to one node" },
+    efficiency: {
+      tex: "S(N)/N",
+      dimension: "one",
+      meaning: "fraction of the ideal linear speedup that is achieved",
+    },
+    limit: { tex: "1/\\alpha", dimension: "one", meaning: "speedup with infinitely many nodes" },
   },
   equations: [
     "speedup = nodes / (1 + contention * (nodes - 1))",
@@ -88,8 +95,8 @@ export const usl = defineModel({
   title: "Universal scalability law",
   cites: ["Gunther 2007, ch. 4–6"],
   assumes: [
-    "a shape for a whole system, not a cause: its constants come from a fit",
-    "contention grows with the number of nodes, exchange with the number of pairs",
+    "the curve describes the system as a whole, and its coefficients come from a fit rather than from a mechanism",
+    "the contention cost grows with the number of nodes, and the coherency cost with the number of node pairs",
   ],
   inputs: {
     nodes: NODES,
@@ -99,14 +106,18 @@ export const usl = defineModel({
       tex: "\\beta",
       dimension: "one",
       above: 0,
-      meaning: "cost of exchange for each pair of nodes",
+      meaning: "coherency (crosstalk) cost per pair of nodes",
     },
   },
   outputs: {
     throughput: { tex: "X(N)", dimension: "rate", meaning: "throughput of N nodes" },
-    speedup: { tex: "C(N)", dimension: "one", meaning: "throughput over that of one" },
-    peakNodes: { tex: "N^*", dimension: "one", meaning: "nodes of greatest throughput, not rounded" },
-    peakThroughput: { tex: "X(N^*)", dimension: "rate", meaning: "greatest throughput" },
+    speedup: { tex: "C(N)", dimension: "one", meaning: "throughput relative to one node" },
+    peakNodes: {
+      tex: "N^*",
+      dimension: "one",
+      meaning: "number of nodes that maximizes throughput, not rounded",
+    },
+    peakThroughput: { tex: "X(N^*)", dimension: "rate", meaning: "maximum throughput" },
   },
   equations: [
     "speedup = nodes / (1 + contention * (nodes - 1) + coherency * nodes * (nodes - 1))",

@@ -15,7 +15,7 @@
 import { DomainError, refuseStray, show } from "../../core/errors.ts";
 import { checkNumber } from "../../core/parameters.ts";
 import { studentQuantile } from "../../core/special.ts";
-import { ALL_FACES, bestLaw, type Candidate, type Face, firstGuess, type UslData } from "./usl-search.ts";
+import { ALL_FACES, bestFit, type Candidate, type Face, firstGuess, type UslData } from "./usl-search.ts";
 
 /** One throughput measurement at a given number of nodes. */
 export interface UslPoint {
@@ -75,7 +75,9 @@ export function readPoints(where: string, points: readonly UslPoint[]): UslData 
     );
   const n = column("nodes", { min: 1 });
   if (new Set(n).size < 3)
-    throw new DomainError(`${where}: points must have at least 3 different nodes, got ${new Set(n).size}`);
+    throw new DomainError(
+      `${where}: points must include at least 3 different node counts, got ${new Set(n).size}`,
+    );
   return { n, x: column("throughput", { above: 0 }), w: column("weight", { above: 0 }) };
 }
 
@@ -138,16 +140,16 @@ export function fitUsl(points: readonly UslPoint[], level = 0.95): UslFit {
     dimension: "one",
     above: 0,
     below: 1,
-    meaning: "level of the intervals",
+    meaning: "confidence level",
   });
   const guess = firstGuess(data);
-  const best = bestLaw(data, ALL_FACES, guess);
+  const best = bestFit(data, ALL_FACES, guess);
   const freedom = points.length - 3;
   const t = studentQuantile((1 + level) / 2, freedom);
   const limit = best.squares * (1 + (t * t) / freedom);
   const near: readonly [number, number] = [best.a || guess[0], best.b || guess[1]];
   const beyond = (faces: readonly Face[], single?: number): number =>
-    bestLaw(data, faces, near, single).squares - limit;
+    bestFit(data, faces, near, single).squares - limit;
   const along = (name: keyof typeof FIXED, value: number, bound: number, unit: number): UslInterval =>
     profile((v) => beyond(FIXED[name](v)), value, bound, unit);
   const coherency = along("coherency", best.b, 0, near[1]);

@@ -42,7 +42,7 @@ export const ALL_FACES: readonly Face[] = [
 const shape = (n: number, a: number, b: number): number => n / (1 + a * (n - 1) + b * n * (n - 1));
 
 /** Evaluates the fit for given α and β. Uses the best λ unless `single` fixes it. */
-function judge({ n, x, w }: UslData, a: number, b: number, single?: number): Candidate {
+function evaluateFit({ n, x, w }: UslData, a: number, b: number, single?: number): Candidate {
   const f = n.map((value) => shape(value, a, b));
   let cross = 0;
   let square = 0;
@@ -59,59 +59,59 @@ function judge({ n, x, w }: UslData, a: number, b: number, single?: number): Can
  * Returns the damped Gauss–Newton step, (JᵀJ + damping·diag(JᵀJ))⁻¹ Jᵀr, or null if that matrix is singular.
  */
 function gaussNewton(
-  slopes: readonly (readonly number[])[],
+  jacobian: readonly (readonly number[])[],
   r: readonly number[],
   damping: number,
 ): number[] | null {
   const dot = (p: readonly number[], q: readonly number[]): number =>
     p.reduce((sum, v, i) => sum + v * q[i], 0);
-  const gram = slopes.map((p, j) => slopes.map((q, k) => dot(p, q) * (j === k ? 1 + damping : 1)));
+  const gram = jacobian.map((p, j) => jacobian.map((q, k) => dot(p, q) * (j === k ? 1 + damping : 1)));
   // Scale the columns, because α and β differ by orders of magnitude.
   const size = gram.map((row, j) => Math.sqrt(row[j]) || 1);
   const scaled = gram.map((row, j) => row.map((v, k) => v / (size[j] * size[k])));
   return (
     solveLinear(
       scaled,
-      slopes.map((p, j) => dot(p, r) / size[j]),
+      jacobian.map((p, j) => dot(p, r) / size[j]),
     )?.map((v, j) => v / size[j]) ?? null
   );
 }
 
 /** Minimizes the sum of squares on one face, starting from `guess`. */
 function descend(data: UslData, face: Face, guess: readonly [number, number], single?: number): Candidate {
-  const law = (u: readonly number[]): Candidate => judge(data, ...face.at(u), single);
+  const fitAt = (u: readonly number[]): Candidate => evaluateFit(data, ...face.at(u), single);
   const residuals = ({ a, b, single: best }: Candidate): number[] =>
     data.n.map((n, i) => Math.sqrt(data.w[i]) * (data.x[i] - best * shape(n, a, b)));
   let u = face.from(...guess);
-  let here = law(u);
+  let current = fitAt(u);
   let damping = 1e-3;
   for (let round = 0; round < 200 && u.length > 0 && damping < 1e9; round++) {
-    const slopes = u.map((value, k) => {
+    const jacobian = u.map((value, k) => {
       const h = 1e-6 * Math.abs(value) + 1e-10;
-      const moved = (by: number) => residuals(law(u.map((v, j) => (j === k ? v + by : v))));
+      const moved = (by: number) => residuals(fitAt(u.map((v, j) => (j === k ? v + by : v))));
       const down = moved(-h);
       return moved(h).map((r, i) => (r - down[i]) / (2 * h));
     });
-    const step = gaussNewton(slopes, residuals(here), damping);
+    const step = gaussNewton(jacobian, residuals(current), damping);
     if (step === null) break;
     const next = u.map((value, k) => value - step[k]);
-    const there = law(next);
+    const candidate = fitAt(next);
     const settled = step.every((by, k) => Math.abs(by) <= 1e-12 * Math.abs(u[k]));
-    if (there.squares < here.squares) {
+    if (candidate.squares < current.squares) {
       u = next;
-      here = there;
+      current = candidate;
       damping = Math.max(1e-14, damping / 10);
     } else damping *= 10;
     if (settled) break;
   }
-  return here;
+  return current;
 }
 
 /**
  * Returns the best fit with α, β ≥ 0 over the given faces. They must include a feasible single point, such as
  * the corner, so that a result always exists.
  */
-export function bestLaw(
+export function bestFit(
   data: UslData,
   faces: readonly Face[],
   guess: readonly [number, number],

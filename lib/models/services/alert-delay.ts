@@ -16,26 +16,34 @@ const time = (tex: string, fallback: number, meaning: string) =>
  */
 export const alertDelay = defineModel({
   id: "alertDelay",
-  title: "Delay of an alert",
+  title: "Alerting delay (Prometheus, Alertmanager)",
   cites: ["Prometheus, rules/alerting.go", "Alertmanager, dispatch/dispatch.go"],
   assumes: [
-    "a problem begins at any time and lasts for longer than the delay; readings and evaluations are independent",
-    "the alert is the first of its group; one that joins a group that was notified waits for the next interval",
+    "the problem starts at a random time and outlasts the delay, and scrapes and rule evaluations are not aligned",
+    "the alert is the first of its group (an alert that joins an already notified group waits for the next group interval)",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
-    scrapeInterval: { ...time("S", 60, "time between two readings of a target"), above: 0 },
-    evaluationInterval: { ...time("E", 60, "time between two evaluations of a rule"), above: 0 },
-    hold: time("F", 0, "`for`: time that a rule must be true before its alert fires"),
-    groupWait: time("W", 30, "time from the first alert of a group to its notification"),
+    scrapeInterval: { ...time("S", 60, "interval between scrapes of a target"), above: 0 },
+    evaluationInterval: { ...time("E", 60, "interval between rule evaluations"), above: 0 },
+    hold: time("F", 0, "the rule's `for` duration: how long its condition must hold before the alert fires"),
+    groupWait: time("W", 30, "time from the first alert of a group until its notification (`group_wait`)"),
   },
   between: {
-    held: { tex: "H", dimension: "time", meaning: "`for` in whole evaluations" },
+    held: {
+      tex: "H",
+      dimension: "time",
+      meaning: "`for` duration, rounded up to a multiple of the evaluation interval",
+    },
   },
   outputs: {
-    alertDelay: { tex: "E[D]", dimension: "time", meaning: "mean time from a problem to its notification" },
-    alertDelayMin: { tex: "D_{min}", dimension: "time", meaning: "shortest" },
-    alertDelayMax: { tex: "D_{max}", dimension: "time", meaning: "longest" },
+    alertDelay: {
+      tex: "E[D]",
+      dimension: "time",
+      meaning: "mean time from the start of the problem until the notification",
+    },
+    alertDelayMin: { tex: "D_{min}", dimension: "time", meaning: "minimum time until the notification" },
+    alertDelayMax: { tex: "D_{max}", dimension: "time", meaning: "maximum time until the notification" },
   },
   equations: [
     "held = evaluationInterval * ceil(hold / evaluationInterval)",

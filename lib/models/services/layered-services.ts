@@ -23,21 +23,26 @@ import { erlangC } from "../queueing/station-wait.ts";
 interface Layer {
   readonly mean: number;
   readonly variance: number;
-  readonly taken: number;
+  readonly utilisation: number;
 }
 
 /**
  * Solves an M/G/c queue in which each job holds a worker for a time with mean `hold` and the given variance.
  */
 function queueOf(rate: number, hold: number, variance: number, workers: number): Layer {
-  if (hold === 0) return { mean: 0, variance: 0, taken: 0 };
+  if (hold === 0) return { mean: 0, variance: 0, utilisation: 0 };
   const load = rate * hold;
   const taken = load / workers;
-  if (!(taken < 1)) return { mean: Number.POSITIVE_INFINITY, variance: Number.POSITIVE_INFINITY, taken };
-  const chance = load === 0 ? 0 : erlangC(workers, load);
+  if (!(taken < 1))
+    return { mean: Number.POSITIVE_INFINITY, variance: Number.POSITIVE_INFINITY, utilisation: taken };
+  const waitProbability = load === 0 ? 0 : erlangC(workers, load);
   const wait = ((hold / (workers - load)) * (1 + variance / hold ** 2)) / 2;
-  const waits = chance * wait;
-  return { mean: hold + waits, variance: variance + 2 * chance * wait ** 2 - waits ** 2, taken };
+  const waits = waitProbability * wait;
+  return {
+    mean: hold + waits,
+    variance: variance + 2 * waitProbability * wait ** 2 - waits ** 2,
+    utilisation: taken,
+  };
 }
 
 /**
@@ -54,7 +59,7 @@ export function layersOf(
   const rates = work.map((_, i) => (i === 0 ? rate : 0));
   const order: number[] = [];
   const visit = (at: number, path: readonly number[]): void => {
-    if (path.includes(at)) throw new DomainError("layeredServices: calls must not go in a circle");
+    if (path.includes(at)) throw new DomainError("layeredServices: calls must not form a cycle");
     if (order.includes(at)) return;
     for (const [to, count] of calls[at].entries()) if (count > 0) visit(to, [...path, at]);
     order.push(at);
@@ -65,20 +70,21 @@ export function layersOf(
   const layers: Layer[] = work.map(() => ({ mean: 0, variance: 0, taken: 0 }));
   for (const at of order) {
     const called = calls[at].map((count, to) => [count, layers[to]] as const).filter(([count]) => count > 0);
-    const away = called.reduce((sum, [count, { mean }]) => sum + count * (mean + roundTrip), 0);
-    const spread = called.reduce((sum, [count, { variance }]) => sum + count * variance, 0);
+    const callTime = called.reduce((sum, [count, { mean }]) => sum + count * (mean + roundTrip), 0);
+    const callVariance = called.reduce((sum, [count, { variance }]) => sum + count * variance, 0);
     const own = work[at] ** 2;
-    const each = rates[at] / servers[at];
-    if (waits[at] > 0) layers[at] = queueOf(each, work[at] + away, own + spread, workers[at]);
+    const ratePerServer = rates[at] / servers[at];
+    if (waits[at] > 0)
+      layers[at] = queueOf(ratePerServer, work[at] + callTime, own + callVariance, workers[at]);
     else {
-      const { mean, variance, taken } = queueOf(each, work[at], own, workers[at]);
+      const { mean, variance, utilisation: taken } = queueOf(ratePerServer, work[at], own, workers[at]);
       // A request that begins with a call queues for a worker twice: once to make the call, and once for its
       // own work.
       const again = callsFirst[at] ?? 0;
       layers[at] = {
-        mean: mean + away + (again && mean - work[at]),
-        variance: variance + spread + (again && variance - own),
-        taken,
+        mean: mean + callTime + (again && mean - work[at]),
+        variance: variance + callVariance + (again && variance - own),
+        utilisation: taken,
       };
     }
   }
@@ -91,9 +97,13 @@ function fromSystem({ protocol, settings, network }: SystemSpec, { arrivals }: W
   const services = readServices("layeredServices", String(settings.services));
   for (const { name, store, steps } of services) {
     if (store !== null)
-      throw new DomainError(`layeredServices: ${name} must have steps, got the store ${store.protocol}`);
+      throw new DomainError(
+        `layeredServices: service ${name} must be defined by steps, got a ${store.protocol} store`,
+      );
     if (steps.some(({ kind }) => kind === "queue"))
-      throw new DomainError(`layeredServices: ${name} must wait for what it calls, got a queue`);
+      throw new DomainError(
+        `layeredServices: service ${name} must wait for the replies to its calls, got a queue step`,
+      );
   }
   const { oneWay, placement } = network;
   const link = oneWay[placement[0]][placement[0]];
@@ -131,45 +141,56 @@ const counts = (tex: string, min: number, max: number, meaning: string) =>
  */
 export const layeredServices = defineModel({
   id: "layeredServices",
-  title: "Response time of services that call services",
+  title: "Response time of a service call graph (layered queueing network)",
   cites: ["Jackson 1957", "Rolia and Sevcik 1995", "Allen 1990, §5.3.4"],
   assumes: [
-    "arrivals are Poisson at every server, work is exponential, calls follow one after another",
-    "every call is answered: no timeouts, retries, pools, caches, limits of queues or breakers",
-    "queues have no limit, steady state",
+    "arrivals at every server are Poisson, work times are exponential, and calls are sequential",
+    "every call succeeds, and there are no timeouts, retries, connection pools, caches, or circuit breakers",
+    "queues are unbounded, and the system is in steady state",
   ],
   inputs: {
     arrivalRate: ARRIVAL_RATE,
     workTimes: listInput("times", "S", "s", {
       dimension: "time",
       min: 0,
-      meaning: "work of a request at each service",
+      meaning: "mean work time per request at each service",
     }),
-    workers: counts("c", 1, 1e6, "workers of a server of each service"),
-    servers: counts("n", 1, 1e6, "servers of each service"),
-    waits: counts("h", 0, 1, "1 where a worker stays taken while it waits for a call, else 0"),
+    workers: counts("c", 1, 1e6, "number of workers per server, for each service"),
+    servers: counts("n", 1, 1e6, "number of servers for each service"),
+    waits: counts(
+      "h",
+      0,
+      1,
+      "for each service, 1 if a worker blocks during a call, or 0 if calls are asynchronous",
+    ),
     callsFirst: {
       ...counts(
         "f",
         0,
         1,
-        "1 where a request makes a call before its first work, else 0; missing entries are 0",
+        "for each service, 1 if a request makes a call before doing any work, otherwise 0; missing entries are 0",
       ),
       default: [0],
     },
     calls: matrixInput("matrix", "V", "1", {
       dimension: "one",
       min: 0,
-      meaning: "calls of the service of the column per request at that of the row",
+      meaning: "number of calls to the column's service per request at the row's service",
     }),
-    roundTrip: { tex: "d", dimension: "time", min: 0, default: 0, meaning: "round trip of a call" },
+    roundTrip: {
+      tex: "d",
+      dimension: "time",
+      min: 0,
+      default: 0,
+      meaning: "network round-trip time of a call",
+    },
   },
-  between: { layers: { tex: "\\Lambda", type: "layers", meaning: "every service in steady state" } },
+  between: { layers: { tex: "\\Lambda", type: "layers", meaning: "steady-state metrics of every service" } },
   outputs: {
     busiest: {
       tex: "\\rho_{\\max}",
       dimension: "one",
-      meaning: "share of the workers taken at the busiest service",
+      meaning: "fraction of workers that are busy at the bottleneck service",
     },
     commitLatency: { tex: "T", dimension: "time", meaning: "mean response time" },
   },
@@ -179,7 +200,7 @@ export const layeredServices = defineModel({
       arguments: ["rate", "times", "counts", "counts", "counts", "counts", "matrix", "time"],
       result: "layers",
       meaning:
-        "M/G/c at each service, from the last called to the first; a worker is held for its work and its calls",
+        "solves each service as an M/G/c queue, callees first; a blocking worker is held for its own work and its calls",
       compute: (
         rate: number,
         work: Numbers,
@@ -195,17 +216,17 @@ export const layeredServices = defineModel({
       tex: "\\max\\rho",
       arguments: ["layers"],
       result: "one",
-      meaning: "share of the workers taken at the busiest service",
+      meaning: "fraction of workers that are busy at the bottleneck service",
       // Callers of an overloaded service have infinite utilization. Skip them, so that the root cause is
       // reported.
       compute: (layers: readonly Layer[]) =>
-        Math.max(...layers.map(({ taken }) => taken).filter(Number.isFinite)),
+        Math.max(...layers.map(({ utilisation: taken }) => taken).filter(Number.isFinite)),
     },
     first: {
       tex: "T_1",
       arguments: ["layers"],
       result: "time",
-      meaning: "mean time of a visit to the first service",
+      meaning: "mean response time of the first service",
       compute: (layers: readonly Layer[]) => layers[0].mean,
     },
   },

@@ -21,32 +21,45 @@ const time = (tex: string, fallback: number, meaning: string) =>
  */
 export const restartHerd = defineModel({
   id: "restartHerd",
-  title: "Clients that keep a restarted service down",
+  title: "Thundering herd after a restart",
   cites: ["Amazon 2015", "Bronson et al. 2021, §2"],
   assumes: [
-    "all clients wait for the service when it is back, and attempts that were given up are still in its queue",
-    "a client that gives up pauses and tries again, without a limit; the attempt that it gave up is still served",
+    "all clients are waiting when the service returns, and its queue still holds abandoned attempts",
+    "after a timeout, a client backs off and retries without limit, and the service still processes the abandoned attempt",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
-    clients: { tex: "N", dimension: "one", min: 1, meaning: "clients of the service" },
-    capacity: { tex: "\\mu", dimension: "rate", above: 0, meaning: "requests per second that it can do" },
-    timeout: { ...time("\\tau", 1, "time after which a client gives up an attempt"), above: 0 },
-    pause: time("b", 0, "mean pause before the next attempt"),
-    every: { ...time("Z", 60, "time between two requests of a client on an ordinary day"), above: 0 },
+    clients: { tex: "N", dimension: "one", min: 1, meaning: "number of clients" },
+    capacity: {
+      tex: "\\mu",
+      dimension: "rate",
+      above: 0,
+      meaning: "maximum requests per second that the service can process",
+    },
+    timeout: { ...time("\\tau", 1, "client timeout for each attempt"), above: 0 },
+    pause: time("b", 0, "mean backoff before a retry"),
+    every: { ...time("Z", 60, "time between a client's requests in normal operation"), above: 0 },
   },
   outputs: {
     load: {
       tex: "\\rho",
       dimension: "one",
-      meaning: "offered load on an ordinary day; from 1 on the service can never keep up",
+      meaning: "offered load in normal operation; at 1 or more, the service is always overloaded",
     },
-    stormLoad: { tex: "\\rho_\\infty", dimension: "one", meaning: "load while every client tries again" },
-    threshold: { tex: "N^*", dimension: "one", meaning: "clients from which the service stays down" },
+    stormLoad: {
+      tex: "\\rho_\\infty",
+      dimension: "one",
+      meaning: "offered load while all clients are retrying",
+    },
+    threshold: {
+      tex: "N^*",
+      dimension: "one",
+      meaning: "number of clients at or above which the service never recovers",
+    },
     safePause: {
       tex: "b^*",
       dimension: "time",
-      meaning: "mean pause above which the service comes back",
+      meaning: "mean backoff above which the service recovers",
     },
   },
   equations: [

@@ -17,40 +17,41 @@ import { defineModel } from "../../formula/model.ts";
  */
 export const rolloutLimit = defineModel({
   id: "rolloutLimit",
-  title: "Servers that a bad version may reach",
+  title: "Safe rollout pace for a version that is slower",
   cites: ["Elhemali et al. 2022, §6"],
   assumes: [
-    "requests go to servers that are free: a slow server gets fewer",
-    "the rollout changes one server after another, until an alarm rolls all of them back",
+    "requests go to idle servers, so a slow server receives fewer of them",
+    "the rollout upgrades one server at a time, until an alarm rolls all of them back",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
-    servers: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "servers" },
-    load: { tex: "\\rho", dimension: "one", above: 0, below: 1, meaning: "utilisation before the rollout" },
+    servers: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "number of servers" },
+    load: { tex: "\\rho", dimension: "one", above: 0, below: 1, meaning: "utilization before the rollout" },
     slowdown: {
       tex: "f",
       dimension: "one",
       above: 1,
-      meaning: "times as long as before that the new version takes for a request",
+      meaning: "service time of the new version, as a multiple of the old one",
     },
     alarmDelay: {
       tex: "d",
       dimension: "time",
       min: 0,
       default: 60,
-      meaning: "time from the first changed server to the roll-back",
+      meaning: "time from the first upgrade until the rollback",
     },
   },
   outputs: {
     changed: {
       tex: "k^*",
       dimension: "one",
-      meaning: "changed servers from which the load is too much; above n if it never is",
+      meaning: "number of upgraded servers that causes overload; greater than n if overload is impossible",
     },
     leastStep: {
       tex: "w^*",
       dimension: "time",
-      meaning: "time between two servers below which the rollout gets that far; 0 if it cannot",
+      meaning:
+        "minimum time between upgrades that lets the rollback happen before overload; 0 if overload is impossible",
     },
   },
   equations: [

@@ -21,32 +21,44 @@ const rate = (tex: string, meaning: string) =>
  */
 export const scalingDelay = defineModel({
   id: "scalingDelay",
-  title: "Delay of an autoscaler",
+  title: "Autoscaler reaction time and backlog",
   cites: ["Kubernetes, Cluster Autoscaler FAQ"],
   assumes: [
-    "the load rises at once, at the beginning of an interval; at other moments the delay is up to an interval shorter or longer",
-    "work is a fluid, spread evenly over the servers: no chance",
+    "the load rises in one step at the start of a scaling interval (other timings change the delay by up to one interval)",
+    "work is a deterministic fluid, spread evenly over the servers",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
-    metricAge: time("a", 60, "age of the metrics that the autoscaler decides by"),
-    scaleInterval: time("I", 15, "time between two decisions"),
-    scaleDelay: time("s", 0, "time until a new server is ready"),
-    arrivalRate: rate("\\lambda", "requests per second after the rise"),
-    capacity: rate("C", "requests per second that the running servers can do"),
-    timeout: { ...time("\\tau", 10, "time after which a client gives up"), above: 0 },
+    metricAge: time("a", 60, "age of the metrics that the autoscaler uses"),
+    scaleInterval: time("I", 15, "interval between scaling decisions"),
+    scaleDelay: time("s", 0, "startup time of a new server"),
+    arrivalRate: rate("\\lambda", "arrival rate after the load step"),
+    capacity: rate("C", "maximum requests per second that the existing servers can process"),
+    timeout: { ...time("\\tau", 10, "client timeout"), above: 0 },
   },
   between: {
-    surplus: { tex: "x", dimension: "rate", meaning: "requests per second beyond what the servers can do" },
+    surplus: { tex: "x", dimension: "rate", meaning: "arrival rate in excess of capacity" },
   },
   outputs: {
-    scalingDelay: { tex: "D", dimension: "time", meaning: "from the rise until new servers serve" },
-    backlog: { tex: "Q", dimension: "one", meaning: "requests that wait by then" },
-    longestWait: { tex: "W", dimension: "time", meaning: "time that the last of them waits" },
+    scalingDelay: {
+      tex: "D",
+      dimension: "time",
+      meaning: "time from the load step until new servers take traffic",
+    },
+    backlog: {
+      tex: "Q",
+      dimension: "one",
+      meaning: "number of queued requests when the new servers take traffic",
+    },
+    longestWait: {
+      tex: "W",
+      dimension: "time",
+      meaning: "wait of the last queued request, at the existing capacity",
+    },
     latestDelay: {
       tex: "D^*",
       dimension: "time",
-      meaning: "delay from which clients give up before new servers serve",
+      meaning: "longest scaling delay that avoids client timeouts",
     },
   },
   equations: [

@@ -15,17 +15,17 @@ import { incompleteBeta } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /** Sums over k take steps of about k divided by this value, and at least 1. */
-const FINE = 100;
+const RESOLUTION = 100;
 
 /**
  * Sums `of(k, x)` over the lengths k < n/c of a run of full nodes, where x is the fraction of the ring that
  * fills k nodes.
  */
-function overRuns(nodes: number, factor: number, of: (k: number, x: number) => number): number {
+function sumOverRuns(nodes: number, factor: number, of: (k: number, x: number) => number): number {
   const longest = nodes / factor;
   let sum = 0;
   for (let k = 1; k < longest; ) {
-    const block = Math.max(1, Math.floor(Math.min(k, longest - k) / FINE));
+    const block = Math.max(1, Math.floor(Math.min(k, longest - k) / RESOLUTION));
     const middle = k + (block - 1) / 2;
     const part = block * of(middle, middle / longest);
     sum += part;
@@ -39,10 +39,10 @@ function overRuns(nodes: number, factor: number, of: (k: number, x: number) => n
 const atMost = (n: number, k: number, x: number): number => (k < 0 ? 0 : incompleteBeta(n - k, k + 1, 1 - x));
 
 const fullShare = (nodes: number, factor: number): number =>
-  overRuns(nodes, factor, (k, x) => (atMost(nodes - 1, k - 1, x) - atMost(nodes - 1, k - 2, x)) / k);
+  sumOverRuns(nodes, factor, (k, x) => (atMost(nodes - 1, k - 1, x) - atMost(nodes - 1, k - 2, x)) / k);
 
 const nodesPassed = (nodes: number, factor: number): number =>
-  overRuns(nodes, factor, (k, x) => atMost(nodes, k, x) - factor * atMost(nodes - 1, k - 1, x));
+  sumOverRuns(nodes, factor, (k, x) => atMost(nodes, k, x) - factor * atMost(nodes - 1, k - 1, x));
 
 /**
  * Predicts the maximum load, the fraction of full nodes, and the displacement of keys under consistent
@@ -56,33 +56,47 @@ export const boundedLoad = defineModel({
   title: "Consistent hashing with bounded loads",
   cites: ["Mirrokni et al. 2018, §1", "Takács 1967, §6", "Spitzer 1956"],
   assumes: [
-    "one point per node, hashes uniform; many keys per node",
-    "a key goes to the first node clockwise with room",
+    "each node has one position on the ring, hashes are uniform, and there are many keys per node",
+    "a key goes to the first node clockwise that is not full",
   ],
   inputs: {
-    keys: { tex: "m", dimension: "one", integer: true, min: 1, max: 1e12, meaning: "keys" },
-    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "nodes" },
-    factor: { tex: "c", dimension: "one", above: 1, max: 700, meaning: "bound over the mean load, 1 + ε" },
+    keys: { tex: "m", dimension: "one", integer: true, min: 1, max: 1e12, meaning: "number of keys" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "number of nodes" },
+    factor: {
+      tex: "c",
+      dimension: "one",
+      above: 1,
+      max: 700,
+      meaning: "load cap as a multiple of the mean load, 1 + ε",
+    },
   },
   outputs: {
-    capacity: { tex: "C", dimension: "one", meaning: "keys that a node may hold" },
-    maxOverMean: { tex: "C n/m", dimension: "one", meaning: "largest possible load over the mean" },
-    fullShare: { tex: "\\sigma", dimension: "one", meaning: "share of nodes that pass keys on" },
-    nodesPassed: { tex: "h", dimension: "one", meaning: "mean number of full nodes that a key passes" },
+    capacity: { tex: "C", dimension: "one", meaning: "maximum number of keys per node" },
+    maxOverMean: {
+      tex: "C n/m",
+      dimension: "one",
+      meaning: "ratio of the maximum possible load to the mean load",
+    },
+    fullShare: {
+      tex: "\\sigma",
+      dimension: "one",
+      meaning: "fraction of nodes that are full and overflow to their successor",
+    },
+    nodesPassed: { tex: "h", dimension: "one", meaning: "mean number of full nodes that a key skips" },
   },
   functions: {
     full: {
       tex: "P_{\\mathrm{full}}",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "chance that some run of arcs up to a node is longer than its nodes may hold",
+      meaning: "probability that some run of arcs ending at a node holds more keys than its nodes may store",
       compute: fullShare,
     },
     passed: {
       tex: "\\mathrm{E}\\max",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "mean of the longest such excess, in mean loads",
+      meaning: "mean overflow from a node to its successor, as a multiple of the mean load",
       compute: nodesPassed,
     },
   },

@@ -63,13 +63,13 @@ function product(a: readonly number[], b: readonly number[]): number[] {
  */
 function largestOfFew(n: number, k: number, keys: number): number {
   /** Returns the probability that the counts sum to `keys` and none exceeds x. */
-  const ways = (x: number): number => {
+  const probabilityAtMost = (x: number): number => {
     // Independent negative binomial counts, conditioned on their sum, have the ring's exact joint
     // distribution.
     const mean = keys / n;
     let power = [(k / (k + mean)) ** k];
     for (let j = 1; j <= keys; j++) power.push((power[j - 1] * (k + j - 1) * mean) / (j * (k + mean)));
-    power = power.map((chance, j) => (j > x ? 0 : chance));
+    power = power.map((probability, j) => (j > x ? 0 : probability));
     let all = power.map((_, j): number => (j === 0 ? 1 : 0));
     for (let left = n; left > 0; left = Math.floor(left / 2)) {
       if (left % 2 === 1) all = product(all, power);
@@ -77,9 +77,9 @@ function largestOfFew(n: number, k: number, keys: number): number {
     }
     return all[keys];
   };
-  const whole = ways(keys);
+  const whole = probabilityAtMost(keys);
   let sum = 0;
-  for (let x = 0; x < keys; x++) sum += 1 - ways(x) / whole;
+  for (let x = 0; x < keys; x++) sum += 1 - probabilityAtMost(x) / whole;
   return (sum * n) / keys;
 }
 
@@ -130,18 +130,18 @@ function quantileOfKeys(n: number, k: number, keys: number, p: number): number {
   /** P(x + 1)/P(x). */
   const ratio = (x: number): number => ((keys - x) * (k + x)) / ((x + 1) * (others + keys - x - 1));
   const middle = Math.floor(keys / n);
-  const chances = new Map([[middle, 1]]);
+  const weights = new Map([[middle, 1]]);
   let [first, last, sum] = [middle, middle, 1];
   for (let at = 1; first > 0 && at > 1e-18 * sum; sum += at) {
     at /= ratio(--first);
-    chances.set(first, at);
+    weights.set(first, at);
   }
   for (let at = 1; last < keys && at > 1e-18 * sum; sum += at) {
     at *= ratio(last++);
-    chances.set(last, at);
+    weights.set(last, at);
   }
-  let [x, upTo] = [first, chances.get(first) ?? 0];
+  let [x, upTo] = [first, weights.get(first) ?? 0];
   // Allow for rounding error when the cumulative probability equals p exactly.
-  while (upTo < p * sum * (1 - 1e-12) && x < last) upTo += chances.get(++x) ?? 0;
+  while (upTo < p * sum * (1 - 1e-12) && x < last) upTo += weights.get(++x) ?? 0;
   return (x * n) / keys;
 }

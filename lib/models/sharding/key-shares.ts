@@ -18,21 +18,28 @@ import { largestLoad, loadQuantile } from "./key-share-law.ts";
  */
 export const keyShares = defineModel({
   id: "keyShares",
-  title: "Shares of keys on a ring with virtual nodes",
+  title: "Load balance of consistent hashing with virtual nodes",
   cites: ["Lamping, Veach 2014, figure 2", "Stoica et al. 2001, §6.2", "David, Nagaraja 2003, §6.4"],
   assumes: [
-    "points and keys are hashed independently and uniformly",
-    "all nodes have the same number of points; keys are alike in load",
+    "virtual nodes and keys are hashed independently and uniformly",
+    "all nodes have the same number of virtual nodes, and all keys carry the same load",
   ],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 100_000, meaning: "nodes on the ring" },
+    nodes: {
+      tex: "n",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 100_000,
+      meaning: "number of nodes on the ring",
+    },
     points: {
       tex: "k",
       dimension: "one",
       integer: true,
       min: 1,
       max: 100_000,
-      meaning: "points of each node",
+      meaning: "number of virtual nodes per node",
     },
     keysPerNode: {
       tex: "c",
@@ -40,7 +47,7 @@ export const keyShares = defineModel({
       min: 0,
       max: 1e7,
       default: 0,
-      meaning: "keys over nodes; 0: enough that only the ring counts",
+      meaning: "mean number of keys per node, or 0 for infinitely many",
     },
     probability: {
       tex: "p",
@@ -48,17 +55,21 @@ export const keyShares = defineModel({
       min: 0,
       below: 1,
       default: 0.99,
-      meaning: "level of the quantile",
+      meaning: "quantile level, such as 0.99 for the 99th percentile",
     },
   },
   outputs: {
     loadDeviation: {
       tex: "\\sigma",
       dimension: "one",
-      meaning: "standard deviation of a node's load, over the mean",
+      meaning: "standard deviation of a node's load, relative to the mean load",
     },
-    maxOverMean: { tex: "M", dimension: "one", meaning: "mean of the largest load, over the mean" },
-    quantileOverMean: { tex: "q_p", dimension: "one", meaning: "p-quantile of a node's load, over the mean" },
+    maxOverMean: { tex: "M", dimension: "one", meaning: "expected maximum load, relative to the mean load" },
+    quantileOverMean: {
+      tex: "q_p",
+      dimension: "one",
+      meaning: "p-quantile of a node's load, relative to the mean load",
+    },
   },
   functions: {
     largest: {
@@ -66,14 +77,14 @@ export const keyShares = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "mean of the largest load over the mean: quadrature of gamma laws, or a sum over negative binomial ones",
+        "expected maximum load relative to the mean, from gamma distributions (infinitely many keys) or negative binomial distributions",
       compute: largestLoad,
     },
     quantile: {
       tex: "Q",
       arguments: ["one", "one", "one", "one"],
       result: "one",
-      meaning: "quantile of the beta, or of the beta-binomial law",
+      meaning: "load quantile relative to the mean, from the beta or beta-binomial distribution",
       compute: loadQuantile,
     },
   },

@@ -26,20 +26,35 @@ function leastCommonMultiple(a: number, b: number): number {
  */
 export const keysMoved = defineModel({
   id: "keysMoved",
-  title: "Keys moved when nodes come or go",
+  title: "Keys moved when nodes are added or removed",
   cites: ["Karger et al. 1997, §4", "Lamping, Veach 2014, §2"],
-  assumes: ["hashes are uniform, all nodes alike; many keys"],
+  assumes: ["hashes are uniform, all nodes have equal weight, and there are many keys"],
   inputs: {
-    nodesBefore: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e7, meaning: "nodes before" },
-    nodesAfter: { tex: "n'", dimension: "one", integer: true, min: 1, max: 1e7, meaning: "nodes after" },
+    nodesBefore: {
+      tex: "n",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 1e7,
+      meaning: "number of nodes before the change",
+    },
+    nodesAfter: {
+      tex: "n'",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 1e7,
+      meaning: "number of nodes after the change",
+    },
   },
   outputs: {
     consistentShare: {
       tex: "f",
       dimension: "one",
-      meaning: "mean share of keys moved by ring, rendezvous and jump, the least that keeps the balance",
+      meaning:
+        "mean fraction of keys moved by ring, rendezvous, or jump hashing, which is the minimum that keeps the load balanced",
     },
-    moduloShare: { tex: "f_{\\bmod}", dimension: "one", meaning: "share of keys moved by modulo" },
+    moduloShare: { tex: "f_{\\bmod}", dimension: "one", meaning: "fraction of keys moved by modulo hashing" },
   },
   functions: {
     lcm: {

@@ -37,7 +37,7 @@ function touchedWithin(
  * Returns the number of operations that access `entries` distinct keys on average. The count is concave in
  * time, so Newton's method converges from below.
  */
-function stayOf(entries: number, keys: number, exponent: number): number {
+function characteristicTime(entries: number, keys: number, exponent: number): number {
   let time = entries;
   for (;;) {
     const { number, growth } = touchedWithin(time, keys, exponent);
@@ -57,40 +57,52 @@ function stayOf(entries: number, keys: number, exponent: number): number {
  */
 export const lruHitShare = defineModel({
   id: "lruHitShare",
-  title: "Hits of a least-recently-used cache",
+  title: "Hit rate of an LRU cache (Che's approximation)",
   cites: ["Che, Tung, Wang 2002, §III", "Fricker, Robert, Roberts 2012, §2"],
   assumes: [
-    "every operation draws its key independently: no key is more likely because it was just requested",
-    "all keys stay equally long after their last use: true of large caches, close for small ones",
-    "a key that missed is in the cache before it is asked for again",
+    "each operation picks its key independently, so there is no temporal locality",
+    "all keys stay cached equally long after their last use, which is accurate for large caches and close for small ones",
+    "after a miss, the key is cached before it is requested again",
   ],
   inputs: {
-    keys: { tex: "N", dimension: "one", integer: true, min: 1, max: 1e6, meaning: "keys" },
+    keys: { tex: "N", dimension: "one", integer: true, min: 1, max: 1e6, meaning: "number of keys" },
     exponent: {
       tex: "s",
       dimension: "one",
       min: 0,
       max: 20,
       default: 0.99,
-      meaning: "exponent of Zipf's law",
+      meaning: "Zipf exponent of key popularity",
     },
-    entries: { tex: "c", dimension: "one", integer: true, min: 1, max: 1e6, meaning: "keys in the cache" },
+    entries: {
+      tex: "c",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 1e6,
+      meaning: "cache capacity, in keys",
+    },
     reads: {
       tex: "r",
       dimension: "one",
       above: 0,
       max: 1,
       default: 1,
-      meaning: "share of reads; writes drop their key",
+      meaning: "fraction of operations that are reads; a write invalidates its key",
     },
   },
   outputs: {
-    stay: { tex: "T", dimension: "one", meaning: "operations for which a key stays after it was read last" },
-    hitShare: { tex: "h", dimension: "one", meaning: "share of the reads that the cache answers" },
+    stay: {
+      tex: "T",
+      dimension: "one",
+      meaning:
+        "characteristic time: the number of operations for which a key stays cached after its last read",
+    },
+    hitShare: { tex: "h", dimension: "one", meaning: "fraction of reads that hit the cache" },
     perfectShare: {
       tex: "h^*",
       dimension: "one",
-      meaning: "the same of a cache that holds the most popular keys and no other",
+      meaning: "fraction of reads that would hit a cache holding only the most popular keys",
     },
   },
   functions: {
@@ -98,21 +110,21 @@ export const lruHitShare = defineModel({
       tex: "\\mathrm{T}",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "root T of Σ (1 − e^(−p_i T)) = c",
-      compute: stayOf,
+      meaning: "characteristic time: the root T of Σ (1 − e^(−p_i T)) = c",
+      compute: characteristicTime,
     },
     touched: {
       tex: "\\mathrm{A}",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "Σ p_i (1 − e^(−p_i T))",
+      meaning: "fraction of operations on keys used within the past T, Σ p_i (1 − e^(−p_i T))",
       compute: (time, keys, exponent) => touchedWithin(time, keys, exponent).share,
     },
     harmonic: {
       tex: "\\mathrm{H}",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "generalised harmonic number, sum of i^−s",
+      meaning: "generalized harmonic number, the sum of i^−s",
       compute: harmonicNumber,
     },
   },

@@ -17,7 +17,7 @@ import { defineModel } from "../../formula/model.ts";
 
 const count = (tex: string, min: number, meaning: string) =>
   ({ tex, dimension: "one", integer: true, min, max: 1e6, meaning }) as const;
-const share = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
+const ratio = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
 
 /**
  * Predicts the maximum throughput of Multi-Raft from the number of messages that the busiest node handles per
@@ -28,35 +28,38 @@ const share = (tex: string, meaning: string) => ({ tex, dimension: "one", meanin
  */
 export const multiRaftThroughput = defineModel({
   id: "multiRaftThroughput",
-  title: "Multi-Raft: highest rate against the number of groups",
+  title: "Multi-Raft throughput by number of groups",
   cites: ["Ongaro 2014, §10.2", "Huang et al. 2020, §3"],
   assumes: [
-    "keys are even over the groups and clients even over the nodes; every operation passes the log",
-    "putting out and taking in a message, a request or an answer costs every node the same; processors set the limit",
-    "nothing fails, so that the first node of each group leads it; heartbeats are few",
+    "keys are spread evenly over the groups and clients evenly over the nodes, and every operation goes through the log",
+    "CPUs are the bottleneck, and all messages, including client requests and replies, cost the same on every node",
+    "there are no failures, so the first node of each group is its leader, and heartbeats are negligible",
   ],
   inputs: {
-    nodes: count("n", 1, "nodes"),
-    groups: count("G", 1, "groups"),
-    replicas: count("r", 1, "nodes of each group"),
+    nodes: count("n", 1, "number of nodes"),
+    groups: count("G", 1, "number of Raft groups"),
+    replicas: count("r", 1, "number of replicas per group"),
     messageTime: {
       tex: "m",
       dimension: "time",
       above: 0,
-      meaning: "processor time of a message, put out and taken in",
+      meaning: "CPU time to send one message and receive one message",
     },
     arrivalRate: { tex: "\\lambda", dimension: "rate", min: 0, default: 0, meaning: "operations per second" },
   },
   between: {
-    whole: share("w", "groups that every node leads"),
-    more: share("e", "nodes that lead one more"),
-    led: share("l", "share of the operations that the busiest node leads"),
-    followed: share("f", "share of the operations that it follows, each replica counted"),
+    whole: ratio("w", "number of groups that every node leads"),
+    more: ratio("e", "number of nodes that lead one extra group"),
+    led: ratio("l", "fraction of operations for which the busiest node is the leader"),
+    followed: ratio("f", "fraction of operations for which the busiest node is a follower"),
   },
   outputs: {
-    messages: share("k", "messages of an operation at the busiest node, put out and taken in"),
-    maxThroughput: { tex: "X_{max}", dimension: "rate", meaning: "highest rate of operations" },
-    cpuUtilisation: share("\\rho", "utilisation of the busiest processor"),
+    messages: ratio(
+      "k",
+      "mean number of messages that the busiest node sends per operation; it receives as many",
+    ),
+    maxThroughput: { tex: "X_{max}", dimension: "rate", meaning: "maximum operations per second" },
+    cpuUtilisation: ratio("\\rho", "utilization of the busiest node's CPU"),
   },
   equations: [
     "whole = floor(groups / nodes)",

@@ -32,9 +32,12 @@ export function untouched(others: number, points: number): number {
  */
 export const ringHeirs = defineModel({
   id: "ringHeirs",
-  title: "Heirs of a node that leaves a ring",
+  title: "Nodes that take over keys when a node leaves a hash ring",
   cites: ["Feller 1968, §II.5", "DeCandia et al. 2007, §4.2"],
-  assumes: ["points are hashed independently and uniformly", "all nodes have the same number of points"],
+  assumes: [
+    "virtual nodes are hashed independently and uniformly",
+    "all nodes have the same number of virtual nodes",
+  ],
   inputs: {
     nodes: {
       tex: "n",
@@ -42,7 +45,7 @@ export const ringHeirs = defineModel({
       integer: true,
       min: 2,
       max: 1e6,
-      meaning: "nodes, the one that goes or comes included",
+      meaning: "number of nodes, including the one that leaves or joins",
     },
     points: {
       tex: "k",
@@ -50,19 +53,23 @@ export const ringHeirs = defineModel({
       integer: true,
       min: 1,
       max: 1e6,
-      meaning: "points of each node",
+      meaning: "number of virtual nodes per node",
     },
   },
   outputs: {
-    heirs: { tex: "h", dimension: "one", meaning: "mean number of nodes that take over a part" },
-    heirShare: { tex: "h/(n - 1)", dimension: "one", meaning: "the same, of the nodes that stay" },
+    heirs: { tex: "h", dimension: "one", meaning: "mean number of nodes that take over some of the keys" },
+    heirShare: {
+      tex: "h/(n - 1)",
+      dimension: "one",
+      meaning: "mean fraction of the remaining nodes that take over some of the keys",
+    },
   },
   functions: {
     untouched: {
       tex: "p_0",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "chance that a node inherits nothing, C(Nk − 1, k)/C(Nk + k − 1, k), as a product",
+      meaning: "probability that a given node takes over no keys, C(Nk − 1, k)/C(Nk + k − 1, k)",
       compute: untouched,
     },
   },

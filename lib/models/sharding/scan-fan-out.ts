@@ -14,7 +14,7 @@ import { defineModel } from "../../formula/model.ts";
  * Returns the mean number of hash slots that a scan touches: Σ P(length ≥ j)·(1 − 1/slots)^(j−1). Scans are
  * cut short at the last key.
  */
-function slotsMet(keys: number, longest: number, slots: number): number {
+function slotsTouched(keys: number, longest: number, slots: number): number {
   const other = 1 - 1 / slots;
   let power = 1;
   let sum = 0;
@@ -35,40 +35,47 @@ function slotsMet(keys: number, longest: number, slots: number): number {
  */
 export const scanFanOut = defineModel({
   id: "scanFanOut",
-  title: "Pieces that a scan meets",
+  title: "Shards touched by a scan: range versus hash partitioning",
   cites: ["DeWitt, Gray 1992, p. 91", "Cooper et al. 2010, §4"],
   assumes: [
-    "scans begin at every key alike, have every length up to the longest alike, and end at the last key",
-    "ranges are equal and no shorter than the longest scan; hashes are independent and even",
+    "the start key and the scan length are uniformly distributed, and a scan stops at the last key",
+    "ranges have equal size and are at least as long as the longest scan, and hashes are independent and uniform",
   ],
   inputs: {
-    keys: { tex: "N", dimension: "one", integer: true, min: 1, max: 1e12, meaning: "keys" },
+    keys: { tex: "N", dimension: "one", integer: true, min: 1, max: 1e12, meaning: "number of keys" },
     longest: {
       tex: "\\ell",
       dimension: "one",
       integer: true,
       min: 1,
       max: 1e6,
-      meaning: "keys of the longest scan",
+      meaning: "maximum scan length, in keys",
     },
-    ranges: { tex: "r", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "ranges of keys" },
+    ranges: {
+      tex: "r",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 1e9,
+      meaning: "number of key ranges under range partitioning",
+    },
     slots: {
       tex: "m",
       dimension: "one",
       integer: true,
       min: 1,
       max: 1e9,
-      meaning: "slots of hashes that are asked apart",
+      meaning: "number of hash slots, each of which needs a separate request",
     },
   },
   outputs: {
-    meanLength: { tex: "E[\\ell]", dimension: "one", meaning: "mean number of keys of a scan" },
-    rangeParts: { tex: "k_r", dimension: "one", meaning: "mean number of ranges that a scan meets" },
-    hashParts: { tex: "k_h", dimension: "one", meaning: "mean number of slots that a scan meets" },
+    meanLength: { tex: "E[\\ell]", dimension: "one", meaning: "mean scan length, in keys" },
+    rangeParts: { tex: "k_r", dimension: "one", meaning: "mean number of ranges that a scan touches" },
+    hashParts: { tex: "k_h", dimension: "one", meaning: "mean number of hash slots that a scan touches" },
     spread: {
       tex: "k_h/k_r",
       dimension: "one",
-      meaning: "how many times as many requests hashing makes of it",
+      meaning: "ratio of requests per scan under hash partitioning to those under range partitioning",
     },
   },
   functions: {
@@ -76,8 +83,8 @@ export const scanFanOut = defineModel({
       tex: "\\mathrm{K}",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "Σ P(length ≥ j)(1 − 1/m)^(j−1)",
-      compute: slotsMet,
+      meaning: "mean number of slots touched, Σ P(length ≥ j)(1 − 1/m)^(j−1)",
+      compute: slotsTouched,
     },
   },
   equations: [

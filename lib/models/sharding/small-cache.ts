@@ -20,7 +20,7 @@ import { defineModel } from "../../formula/model.ts";
  * Up to this many uncached keys per node, the imbalance is computed directly, because the asymptotic bound is
  * unreliable.
  */
-const FEW = 4;
+const FEW_KEYS_PER_NODE = 4;
 
 /**
  * Returns the busiest node's load relative to an even split, when `entries` keys are cached and `missing`
@@ -38,7 +38,7 @@ function imbalance(nodes: number, entries: number, missing: number): number {
 /** Returns the number of uncached keys, up to a few per node, that maximizes the imbalance. */
 function worstFew(nodes: number, entries: number): number {
   let [worst, most] = [1, 0];
-  for (let missing = 1; missing <= FEW * nodes; missing = Math.ceil(1.2 * missing)) {
+  for (let missing = 1; missing <= FEW_KEYS_PER_NODE * nodes; missing = Math.ceil(1.2 * missing)) {
     const load = imbalance(nodes, entries, missing);
     if (load > most) [worst, most] = [missing, load];
   }
@@ -53,42 +53,60 @@ function worstFew(nodes: number, entries: number): number {
  */
 export const smallCache = defineModel({
   id: "smallCache",
-  title: "Small cache, big effect",
+  title: "Worst-case imbalance behind a front cache (small cache, big effect)",
   cites: ["Fan et al. 2011, §3", "Raab, Steger 1998, theorem 1"],
   assumes: [
-    "the cache holds the most popular keys; keys are placed at random",
-    "of many keys that miss, the fullest node has as many as its bound says, which is up to a tenth more",
-    "an adversary knows cache and nodes, but not the hash",
+    "the cache holds the most popular keys, and keys are placed on nodes at random",
+    "when many keys miss the cache, the busiest node's load equals its asymptotic bound, which overestimates it by up to 10%",
+    "the adversary knows the cache size and the number of nodes, but not the hash function",
   ],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 1e9, meaning: "nodes behind the cache" },
-    entries: { tex: "c", dimension: "one", integer: true, min: 1, max: 1e12, meaning: "keys in the cache" },
+    nodes: {
+      tex: "n",
+      dimension: "one",
+      integer: true,
+      min: 2,
+      max: 1e9,
+      meaning: "number of nodes behind the cache",
+    },
+    entries: {
+      tex: "c",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 1e12,
+      meaning: "cache capacity, in keys",
+    },
   },
   between: {
-    scatter: { tex: "a", dimension: "one", meaning: "√(2n ln n)" },
+    scatter: { tex: "a", dimension: "one", meaning: "coefficient of the balls-into-bins bound, √(2n ln n)" },
     root: {
       tex: "z",
       dimension: "one",
-      meaning: "square root of the missing keys at which the bound is worst",
+      meaning: "square root of the number of uncached keys that maximizes the asymptotic bound",
     },
-    bound: { tex: "G_b", dimension: "one", meaning: "imbalance there" },
-    few: { tex: "y_1", dimension: "one", meaning: "missing keys that are worst if they are few" },
-    fewLoad: { tex: "G_1", dimension: "one", meaning: "imbalance there" },
+    bound: {
+      tex: "G_b",
+      dimension: "one",
+      meaning: "worst imbalance with many uncached keys (asymptotic bound)",
+    },
+    few: { tex: "y_1", dimension: "one", meaning: "worst number of uncached keys, among those up to 4n" },
+    fewLoad: { tex: "G_1", dimension: "one", meaning: "worst imbalance with at most 4n uncached keys" },
   },
   functions: {
     worstFew: {
       tex: "y_1",
       arguments: ["one", "one"],
       result: "one",
-      meaning:
-        "keys thrown into n nodes, up to 4n of them, for which the fullest node has the largest share of the load",
+      meaning: "number of uncached keys, up to 4n, that maximizes the busiest node's load",
       compute: worstFew,
     },
     imbalance: {
       tex: "G",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "load of the fullest node over the mean, with nodes as independent but for the first key",
+      meaning:
+        "busiest node's load relative to an even split, treating nodes as independent but with a maximum of at least one key",
       compute: imbalance,
     },
   },
@@ -96,13 +114,17 @@ export const smallCache = defineModel({
     cacheScale: {
       tex: "n \\ln n",
       dimension: "one",
-      meaning: "entries that the theorem's order of growth names",
+      meaning: "n ln n, the order of the cache size that the theorem requires",
     },
-    worstKeys: { tex: "x^*", dimension: "one", meaning: "keys that the worst load asks evenly" },
+    worstKeys: {
+      tex: "x^*",
+      dimension: "one",
+      meaning: "number of keys that the worst-case workload requests uniformly",
+    },
     worstImbalance: {
       tex: "G",
       dimension: "one",
-      meaning: "load of the fullest node under the worst load, over the whole load divided by n",
+      meaning: "worst-case load on the busiest node, relative to the total load divided by n",
     },
   },
   equations: [

@@ -24,62 +24,74 @@ import { COMMIT_VARIANTS, type CommitVariant } from "./commit-costs.ts";
  */
 interface Transaction {
   readonly variant: CommitVariant;
-  readonly asked: number;
+  readonly origin: number;
   readonly participants: readonly number[];
   readonly acceptors: readonly number[];
 }
 
-const FORCE: Action = { persist: HEADER };
+const FORCED_WRITE: Action = { persist: HEADER };
 
 /** Sends a message that makes `to` run `does`. If `to` is the sender, runs the actions directly. */
-const tell = (from: number, to: number, carried: Carried, does: readonly Action[]): readonly Action[] =>
+const send = (from: number, to: number, carried: Carried, does: readonly Action[]): readonly Action[] =>
   from === to ? does : [{ send: carried, to, does }];
 
 /**
  * Calls `send` for each node in `to`. The sender's own actions come last, because handlers send before they
  * do local work.
  */
-const tellAll = (
+const sendToAll = (
   from: number,
   to: readonly number[],
   carried: Carried,
   does: (node: number) => readonly Action[],
 ): Action[] =>
   [...to.filter((one) => one !== from), ...to.filter((one) => one === from)].flatMap((one) =>
-    tell(from, one, carried, does(one)),
+    send(from, one, carried, does(one)),
   );
 
 /** Broadcasts the outcome to the participants, which log and acknowledge it if the variant requires that. */
-function decided({ variant, asked, participants, acceptors: [leader] }: Transaction): Action[] {
+function broadcastOutcome({
+  variant,
+  origin: asked,
+  participants,
+  acceptors: [leader],
+}: Transaction): Action[] {
   const isAcknowledged = variant === "two-phase" || variant === "presumed-abort";
-  return tellAll(leader, participants, HEADER, (one) => [
+  return sendToAll(leader, participants, HEADER, (one) => [
     ...(one === asked ? [{ answer: true } as const] : []),
-    ...(isAcknowledged ? [FORCE, ...tell(one, leader, HEADER, [])] : []),
+    ...(isAcknowledged ? [FORCED_WRITE, ...send(one, leader, HEADER, [])] : []),
   ]);
 }
 
 /**
  * Builds the flow of 2PC or 3PC. The coordinator collects the votes, logs its decision, and broadcasts it.
  */
-function coordinated(transaction: Transaction): Flow {
-  const { variant, asked, participants, acceptors } = transaction;
+function coordinatorFlow(transaction: Transaction): Flow {
+  const { variant, origin: asked, participants, acceptors } = transaction;
   const [leader] = acceptors;
   const [votes, ready] = ["votes", "ready"];
-  const ask = (some: readonly number[]): Action[] =>
-    tellAll(leader, some, OPERATION, (one) => [FORCE, ...tell(one, leader, HEADER, [{ vote: votes }])]);
+  const requestVotes = (some: readonly number[]): Action[] =>
+    sendToAll(leader, some, OPERATION, (one) => [
+      FORCED_WRITE,
+      ...send(one, leader, HEADER, [{ vote: votes }]),
+    ]);
   const others = participants.filter((one) => one !== asked);
   // If the coordinating site is not a participant, it has no vote of its own.
   const isApart = !participants.includes(asked);
   const does = isApart
-    ? [...(variant === "presumed-commit" ? [FORCE] : []), ...ask(participants)]
+    ? [...(variant === "presumed-commit" ? [FORCED_WRITE] : []), ...requestVotes(participants)]
     : variant === "presumed-commit"
-      ? tell(asked, leader, OPERATION, [FORCE, ...ask(participants)])
-      : [FORCE, ...tell(asked, leader, OPERATION, [{ vote: votes }, ...ask(others)])];
+      ? send(asked, leader, OPERATION, [FORCED_WRITE, ...requestVotes(participants)])
+      : [FORCED_WRITE, ...send(asked, leader, OPERATION, [{ vote: votes }, ...requestVotes(others)])];
   const all = { at: leader, needed: participants.length };
-  const outcome = [FORCE, ...(isApart ? [{ answer: true } as const] : []), ...decided(transaction)];
-  const preCommit = tellAll(leader, participants, HEADER, (one) => [
-    FORCE,
-    ...tell(one, leader, HEADER, [{ vote: ready }]),
+  const outcome = [
+    FORCED_WRITE,
+    ...(isApart ? [{ answer: true } as const] : []),
+    ...broadcastOutcome(transaction),
+  ];
+  const preCommit = sendToAll(leader, participants, HEADER, (one) => [
+    FORCED_WRITE,
+    ...send(one, leader, HEADER, [{ vote: ready }]),
   ]);
   const quorums: readonly Quorum[] =
     variant === "three-phase"
@@ -95,27 +107,30 @@ function coordinated(transaction: Transaction): Flow {
  * Builds the flow of Paxos Commit. Each acceptor collects all votes and reports to the leader, or directly to
  * the participants in the faster variant.
  */
-function accepted(transaction: Transaction): Flow {
-  const { variant, asked, participants, acceptors } = transaction;
+function paxosCommitFlow(transaction: Transaction): Flow {
+  const { variant, origin: asked, participants, acceptors } = transaction;
   const [leader, ...further] = acceptors;
   const votesAt = (acceptor: number) => `votes at ${acceptor}`;
   const vote = (from: number, to: readonly number[]): Action[] =>
-    tellAll(from, to, HEADER, (acceptor) => [{ vote: votesAt(acceptor) }]);
+    sendToAll(from, to, HEADER, (acceptor) => [{ vote: votesAt(acceptor) }]);
   const others = participants.filter((one) => one !== asked);
-  const ask = tellAll(leader, others, OPERATION, (one) => [FORCE, ...vote(one, acceptors)]);
-  const begin = tell(asked, leader, OPERATION, [{ vote: votesAt(leader) }, ...ask]);
+  const requestVotes = sendToAll(leader, others, OPERATION, (one) => [FORCED_WRITE, ...vote(one, acceptors)]);
+  const begin = send(asked, leader, OPERATION, [{ vote: votesAt(leader) }, ...requestVotes]);
   const learns = variant === "paxos" ? leader : asked;
   const learners = variant === "paxos" ? [leader] : participants;
   const accepts: readonly Action[] = [{ vote: "accepted" }];
   return {
     at: asked,
-    does: [FORCE, ...begin, ...vote(asked, further)],
+    does: [FORCED_WRITE, ...begin, ...vote(asked, further)],
     quorums: [
       ...acceptors.map((acceptor) => ({
         name: votesAt(acceptor),
         at: acceptor,
         needed: participants.length,
-        does: [FORCE, ...tellAll(acceptor, learners, HEADER, (one) => (one === learns ? accepts : []))],
+        does: [
+          FORCED_WRITE,
+          ...sendToAll(acceptor, learners, HEADER, (one) => (one === learns ? accepts : [])),
+        ],
       })),
       {
         name: "accepted",
@@ -123,7 +138,7 @@ function accepted(transaction: Transaction): Flow {
         needed: acceptors.length,
         // The acceptors' delays are correlated, because all of them wait for the same slowest participant.
         inStep: true,
-        does: variant === "paxos" ? decided(transaction) : [{ answer: true }],
+        does: variant === "paxos" ? broadcastOutcome(transaction) : [{ answer: true }],
       },
     ],
   };
@@ -141,7 +156,7 @@ export const atomicCommitLatency = defineFlowModel({
   id: "atomicCommitLatency",
   title: "Latency of atomic commit",
   cites: ["Mohan, Lindsay, Obermarck 1986, §2 to 4", "Skeen 1981", "Gray, Lamport 2006, §3 to 5"],
-  assumes: ["all participants vote yes; no node crashes"],
+  assumes: ["all participants vote yes, and no node crashes"],
   ignores: ["reads"],
   own: {
     variant: {
@@ -149,28 +164,33 @@ export const atomicCommitLatency = defineFlowModel({
       choices: COMMIT_VARIANTS,
       default: "presumed-abort",
       tex: "\\mathit{variant}",
-      meaning: "how the participants commit",
+      meaning: "commit protocol",
     },
     coordinator: {
       kind: "choice",
       choices: ["one", "site"],
       default: "one",
       tex: "\\mathit{coordinator}",
-      meaning: "what coordinates a transaction: one node for all of them, or the site where it began",
+      meaning:
+        "whether one dedicated node coordinates all transactions (one), or each is coordinated by the site where it began (site)",
     },
     participants: {
       ...count,
       tex: "N",
       meaning:
-        "participants, the first nodes or the next ones after the site; 0 is all but the coordinator, or the acceptors",
+        "number of participants, counted from the first node or from the coordinating site; 0 means all nodes except a separate coordinator and acceptors",
     },
-    toleratedFaults: { ...count, tex: "F", meaning: "acceptors that may be down; there are 2F + 1" },
+    toleratedFaults: {
+      ...count,
+      tex: "F",
+      meaning: "number of acceptor failures to tolerate, out of 2F + 1 acceptors",
+    },
     colocated: {
       kind: "choice",
       choices: ["no", "yes"],
       default: "no",
       tex: "\\mathit{colocated}",
-      meaning: "whether the first participants' nodes are coordinator and acceptors as well",
+      meaning: "whether the coordinator and acceptors run on the first participants' nodes",
     },
   },
   flows(nodes, { variant, participants, toleratedFaults, colocated, coordinator }) {
@@ -183,16 +203,16 @@ export const atomicCommitLatency = defineFlowModel({
     if (coordinator === "site" && !isPaxos) {
       const after = isTogether ? 0 : 1;
       return Array.from({ length: nodes }, (_, asked) =>
-        coordinated({
+        coordinatorFlow({
           variant,
-          asked,
+          origin: asked,
           acceptors: [asked],
           participants: all.map((one) => (asked + after + one) % nodes),
         }),
       );
     }
-    const flowOf = isPaxos ? accepted : coordinated;
-    return all.map((asked) => flowOf({ variant, asked, participants: all, acceptors }));
+    const flowOf = isPaxos ? paxosCommitFlow : coordinatorFlow;
+    return all.map((asked) => flowOf({ variant, origin: asked, participants: all, acceptors }));
   },
   requires: ["participants <= size(oneWay)", "2 * toleratedFaults < size(oneWay)"],
   view: "0",

@@ -33,7 +33,7 @@ function tooManyDown(f: number, u: number): number {
  *
  * @param odds ratio of one node's downtime to its uptime
  */
-function upToLast(f: number, odds: number): number {
+function availableRatio(f: number, odds: number): number {
   let [sum, term] = [0, 1];
   for (let fewer = 0; fewer <= f; fewer++) {
     sum += term;
@@ -41,15 +41,15 @@ function upToLast(f: number, odds: number): number {
   }
   return sum;
 }
-const FOR_EVER = 1e250;
+const MAX_RATIO = 1e250;
 /** Returns P(more than F nodes are down)/P(exactly F are down), capped to stay finite. */
-function beyondLast(f: number, odds: number): number {
+function unavailableRatio(f: number, odds: number): number {
   let [sum, term] = [0, 1];
   for (let more = 0; more <= f; more++) {
     term *= ((f + 1 - more) / (f + 1 + more)) * odds;
     sum += term;
   }
-  return Math.min(sum, FOR_EVER);
+  return Math.min(sum, MAX_RATIO);
 }
 
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", above: 0, meaning }) as const;
@@ -72,16 +72,16 @@ const ofNodes = (tex: string, meaning: string, compute: (f: number, u: number) =
  */
 export const commitBlocking = defineModel({
   id: "commitBlocking",
-  title: "Blocking of atomic commit",
+  title: "Blocking in atomic commit after coordinator crashes",
   cites: ["Bernstein, Hadzilacos, Goodman 1987, §7.3", "Gray, Lamport 2006, §4", "Trivedi 2002, §8.2"],
   assumes: [
-    "coordinators crash independently, after exponential times; participants stay up",
-    "participants that could still abort do so at once, and who takes over for a dead leader needs no time",
+    "coordinators crash independently after exponentially distributed uptimes, and participants never crash",
+    "participants that can still abort do so immediately, and leader failover takes no time",
   ],
   inputs: {
-    uncertaintyWindow: time("W", "from the coordinator's question for votes until its decision is out"),
-    timeToFailure: time("M_f", "mean time a coordinator, or an acceptor, is up"),
-    timeToRepair: time("M_r", "mean time it is down"),
+    uncertaintyWindow: time("W", "time from the coordinator's prepare request until it sends its decision"),
+    timeToFailure: time("M_f", "mean time to failure of a coordinator or acceptor"),
+    timeToRepair: time("M_r", "mean time to repair of a coordinator or acceptor"),
     toleratedFaults: {
       tex: "F",
       dimension: "one",
@@ -89,43 +89,50 @@ export const commitBlocking = defineModel({
       min: 0,
       max: 100,
       default: 0,
-      meaning: "coordinators that may be down, of 2F + 1; 0 is two-phase commit",
+      meaning: "number of failures tolerated by 2F + 1 coordinators; 0 is two-phase commit",
     },
     arrivalRate: {
       tex: "\\lambda",
       dimension: "rate",
       min: 0,
       default: 0,
-      meaning: "transactions begun a second",
+      meaning: "transactions started per second",
     },
   },
   between: {
-    down: one("u", "share of time that one node is down"),
-    odds: one("M_r/M_f", "time down over time up"),
+    down: one("u", "fraction of time that one node is down"),
+    odds: one("M_r/M_f", "ratio of one node's downtime to its uptime"),
   },
   outputs: {
-    unavailability: one("U", "share of time in which nothing can be decided"),
+    unavailability: one("U", "fraction of time that no decision can be made"),
     outageRate: {
       tex: "\\nu",
       dimension: "rate",
-      meaning: "how often that begins, while things can be decided",
+      meaning: "rate at which outages begin while the system is available",
     },
-    blockedShare: one("p_b", "share of the transactions begun meanwhile that are blocked"),
+    blockedShare: one(
+      "p_b",
+      "fraction of transactions that block, among those that start while the system is available",
+    ),
     blockedTime: {
       tex: "T_b",
       dimension: "time",
-      meaning: "how long they are, mean; 1e250 lifetimes are for ever",
+      meaning: "mean time that a blocked transaction waits; about 1e250 times `timeToFailure` means forever",
     },
-    timeBlocked: one("B", "share of time in which some transaction is blocked"),
+    timeBlocked: one("B", "fraction of time that at least one transaction is blocked"),
   },
   functions: {
     tooManyDown: ofNodes("P_{>F}", "probability that more than F of 2F + 1 nodes are down", tooManyDown),
     upToLast: ofNodes(
       "P_{\\le F}/P_F",
-      "chance that up to F of 2F + 1 nodes are down over that of F, by the odds of one",
-      upToLast,
+      "probability that at most F of 2F + 1 nodes are down, divided by the probability that exactly F are",
+      availableRatio,
     ),
-    beyondLast: ofNodes("P_{>F}/P_F", "the same of more than F", beyondLast),
+    beyondLast: ofNodes(
+      "P_{>F}/P_F",
+      "probability that more than F of 2F + 1 nodes are down, divided by the probability that exactly F are",
+      unavailableRatio,
+    ),
   },
   equations: [
     "odds = timeToRepair / timeToFailure",

@@ -22,7 +22,7 @@ export type CommitVariant = (typeof COMMIT_VARIANTS)[number];
  * A transaction with `n` participants, of which `no` vote no and `read` are read-only. `together` is true if
  * the coordinators run on participants' nodes.
  */
-interface Counted {
+interface Transaction {
   readonly variant: CommitVariant;
   readonly n: number;
   readonly f: number;
@@ -36,37 +36,37 @@ interface Counted {
 const isPaxos = (variant: CommitVariant): boolean => variant === "paxos" || variant === "faster-paxos";
 const isApart = (variant: CommitVariant, colocated: string, coordinator: string): boolean =>
   coordinator === "site" && colocated === "no" && !isPaxos(variant);
-const isAcknowledged = ({ variant, no }: Counted): boolean =>
+const isAcknowledged = ({ variant, no }: Transaction): boolean =>
   variant === "two-phase" || variant === (no > 0 ? "presumed-commit" : "presumed-abort");
 /** Returns the number of participants that voted yes and need the outcome. */
-const prepared = ({ n, no, read }: Counted): number => n - no - read;
+const prepared = ({ n, no, read }: Transaction): number => n - no - read;
 
-function messagesOf(t: Counted): number {
+function messagesOf(t: Transaction): number {
   const { variant, n, f, together, apart, no } = t;
   // A colocated participant exchanges no messages with the coordinator, which saves one message per phase.
   const own = together ? 1 : 0;
   const begin = 1 - own;
-  const told = prepared(t) - own;
+  const notified = prepared(t) - own;
   if (isPaxos(variant)) {
     // Each vote goes to F + 1 acceptors. The initiator's begin message also carries its vote to the leader.
     const votes = n * (f + 1) - (together ? f + 1 : 1);
-    const outcome = variant === "paxos" ? f + told : (f + 1) * (prepared(t) - own);
+    const outcome = variant === "paxos" ? f + notified : (f + 1) * (prepared(t) - own);
     return begin + (n - 1) + votes + outcome;
   }
   // In presumed commit, the coordinator must log the participant list before anyone prepares, so even the
   // initiator needs a prepare request.
-  const asked = apart || variant === "presumed-commit" ? n - own : n - 1;
+  const prepareRequests = apart || variant === "presumed-commit" ? n - own : n - 1;
   const thirdPhase = variant === "three-phase" && no === 0 ? 2 * (n - own) : 0;
-  return (apart ? 0 : begin) + 2 * asked + thirdPhase + told;
+  return (apart ? 0 : begin) + 2 * prepareRequests + thirdPhase + notified;
 }
 
-function delaysOf({ variant, f, together, apart, no }: Counted): number {
+function delaysOf({ variant, f, together, apart, no }: Transaction): number {
   const more = variant === "three-phase" && no === 0 ? 2 : variant === "paxos" && f > 0 ? 1 : 0;
   return (together || apart ? 3 : 4) + more;
 }
 
 /** Counts the forced writes by participants and coordinators until the outcome is decided. */
-function stableWritesOf(t: Counted): number {
+function stableWritesOf(t: Transaction): number {
   const { variant, n, f, no } = t;
   const yes = prepared(t);
   if (isPaxos(variant)) return yes + f + 1;
@@ -76,20 +76,20 @@ function stableWritesOf(t: Counted): number {
 }
 
 /** Counts the forced writes of the outcome by participants that must acknowledge it. */
-const forcedAfterwards = (t: Counted): number => (isAcknowledged(t) ? prepared(t) : 0);
+const forcedAfterwards = (t: Transaction): number => (isAcknowledged(t) ? prepared(t) : 0);
 
-function lazyWritesOf(t: Counted): number {
+function lazyWritesOf(t: Transaction): number {
   // With acknowledgments, only the coordinator's end record is lazy. Without them, each participant logs the
   // outcome lazily, because it can query the coordinator again.
   return isAcknowledged(t) ? Math.min(1, prepared(t)) : prepared(t) + t.no;
 }
 
-function writeDelaysOf({ variant, no }: Counted): number {
+function writeDelaysOf({ variant, no }: Transaction): number {
   if (no > 0) return variant === "presumed-abort" || variant === "three-phase" ? 1 : 2;
   return variant === "presumed-commit" || variant === "three-phase" ? 3 : 2;
 }
 
-const count = (tex: string, meaning: string, of: (transaction: Counted) => number) => ({
+const count = (tex: string, meaning: string, of: (transaction: Transaction) => number) => ({
   tex,
   arguments: ["choice", "one", "one", "choice", "one", "one", "choice"],
   result: "one",
@@ -110,7 +110,7 @@ const count = (tex: string, meaning: string, of: (transaction: Counted) => numbe
 
 const whole = { dimension: "one", integer: true, max: 1e6 } as const;
 /** Declares an integer input that defaults to 0. */
-const some = (tex: string, meaning: string) => ({ ...whole, tex, min: 0, default: 0, meaning });
+const optionalCount = (tex: string, meaning: string) => ({ ...whole, tex, min: 0, default: 0, meaning });
 const result = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
 
 const ARGUMENTS = "(variant, participants, toleratedFaults, colocated, noVoters, readers, coordinator)";
@@ -125,13 +125,13 @@ const ARGUMENTS = "(variant, participants, toleratedFaults, colocated, noVoters,
  */
 export const commitCosts = defineModel({
   id: "commitCosts",
-  title: "What atomic commit costs (2PC, 3PC, Paxos Commit)",
+  title: "Message and log costs of atomic commit (2PC, 3PC, Paxos Commit)",
   cites: ["Gray, Lamport 2006, Fig. 4", "Mohan, Lindsay, Obermarck 1986, §2 to 4", "Skeen 1981"],
   assumes: [
-    "no node crashes, nothing is resent",
-    "a participant begins unless the site where it began coordinates; it votes yes, and its vote and the wish to commit are one message",
-    "the coordinator waits for every vote before it sends the outcome, and sends it to the participants that voted yes",
-    "colocated: the first participant shares a node with the coordinator, and the acceptors with participants that vote yes",
+    "no node crashes, and no message is retransmitted",
+    "unless a separate site coordinates, one participant initiates the commit and sends its yes vote with the commit request",
+    "the coordinator waits for all votes, then sends the outcome only to participants that voted yes",
+    "if colocated, the coordinator shares a node with the first participant, and the acceptors share nodes with participants that vote yes",
   ],
   inputs: {
     variant: {
@@ -139,16 +139,19 @@ export const commitCosts = defineModel({
       choices: COMMIT_VARIANTS,
       default: "presumed-abort",
       tex: "\\mathit{variant}",
-      meaning: "how the participants commit",
+      meaning: "commit protocol",
     },
-    participants: { ...whole, tex: "N", min: 2, meaning: "participants, or resource managers" },
-    toleratedFaults: some("F", "acceptors that may be down in Paxos Commit; the others have one coordinator"),
+    participants: { ...whole, tex: "N", min: 2, meaning: "number of participants (resource managers)" },
+    toleratedFaults: optionalCount(
+      "F",
+      "number of acceptor failures that Paxos Commit tolerates; other variants have a single coordinator",
+    ),
     colocated: {
       kind: "choice",
       choices: ["no", "yes"],
       default: "no",
       tex: "\\mathit{colocated}",
-      meaning: "whether coordinator and acceptors share the participants' nodes",
+      meaning: "whether the coordinator and acceptors run on participants' nodes",
     },
     coordinator: {
       kind: "choice",
@@ -156,43 +159,57 @@ export const commitCosts = defineModel({
       default: "one",
       tex: "\\mathit{coordinator}",
       meaning:
-        "what coordinates: one node that a participant asks, or the site where the transaction began; not in Paxos Commit",
+        "whether a participant sends the commit request to a dedicated coordinator (one), or the originating site coordinates (site); ignored by Paxos Commit",
     },
-    noVoters: some("n", "participants that vote no"),
-    readers: some("r", "participants that have only read, and vote so; none in three-phase and Paxos Commit"),
+    noVoters: optionalCount("n", "number of participants that vote no"),
+    readers: optionalCount(
+      "r",
+      "number of participants that vote read-only; use 0 for three-phase commit and Paxos Commit",
+    ),
   },
   outputs: {
     messages: result("M", "messages until every participant knows the outcome"),
-    acknowledgements: result("M_a", "messages after that, by which the coordinator may forget"),
+    acknowledgements: result(
+      "M_a",
+      "acknowledgments of the outcome, which let the coordinator forget the transaction",
+    ),
     messageDelays: result("D", "message delays until every participant knows the outcome"),
     stableWrites: result("W", "forced writes until the outcome is decided"),
     writeDelays: result(
       "D_w",
-      "forced writes one after the other until then, if the participants prepare together; one more if one prepares before it begins",
+      "sequential forced writes until the outcome is decided, if all participants prepare in parallel; add one if the initiator prepares first",
     ),
-    forcedWrites: result("W_f", "forced writes in all, the participants' of the outcome among them"),
-    lazyWrites: result("W_l", "writes that no message waits for"),
+    forcedWrites: result("W_f", "total forced writes, including the participants' outcome records"),
+    lazyWrites: result("W_l", "non-forced log writes, which no message waits for"),
   },
   functions: {
     beginners: {
       tex: "b",
       arguments: ["choice", "choice", "choice"],
       result: "one",
-      meaning: "participants that begin the transaction, and so vote yes",
+      meaning: "1 if a participant initiates the commit and therefore votes yes, otherwise 0",
       compute: (variant: CommitVariant, colocated: string, coordinator: string): number =>
         isApart(variant, colocated, coordinator) ? 0 : 1,
     },
-    messagesOf: count("M", "messages, phase by phase", messagesOf),
+    messagesOf: count("M", "number of messages, summed over the protocol's phases", messagesOf),
     acknowledgementsOf: count(
       "M_a",
-      "one from each participant that got the outcome, if the variant has them",
+      "one acknowledgment per participant that received the outcome, if the variant requires them",
       (t) => (isAcknowledged(t) ? prepared(t) - (t.together ? 1 : 0) : 0),
     ),
-    delaysOf: count("D", "begin, ask, vote, outcome, and those that a variant adds", delaysOf),
-    stableWritesOf: count("W", "of being prepared and of the decision", stableWritesOf),
-    writeDelaysOf: count("D_w", "those that wait for one another", writeDelaysOf),
-    forcedAfterwards: count("W_p", "the outcome, by participants that acknowledge it", forcedAfterwards),
-    lazyWritesOf: count("W_l", "what a crash may lose", lazyWritesOf),
+    delaysOf: count(
+      "D",
+      "message delays for begin, prepare, vote, and outcome, plus any that the variant adds",
+      delaysOf,
+    ),
+    stableWritesOf: count("W", "forced writes of prepare records and of the decision", stableWritesOf),
+    writeDelaysOf: count("D_w", "forced writes on the critical path", writeDelaysOf),
+    forcedAfterwards: count(
+      "W_p",
+      "forced writes of the outcome by participants that acknowledge it",
+      forcedAfterwards,
+    ),
+    lazyWritesOf: count("W_l", "log writes that may safely be lost in a crash", lazyWritesOf),
   },
   equations: [
     `messages = messagesOf${ARGUMENTS}`,

@@ -46,12 +46,12 @@ const count = (tex: string, at: number, meaning: string) => ({
  */
 export const commitRounds = defineModel({
   id: "commitRounds",
-  title: "Commits by their rounds: Percolator, two-phase, parallel, Spanner",
+  title: "Commit latency of Percolator, two-phase commit, parallel commit, and Spanner",
   cites: ["Peng, Dabek 2010, §2.2", "Taft et al. 2020, §3", "Corbett et al. 2012, §4.2.1"],
   assumes: [
-    "all keys of a round are written at the same time, the slowest of them as fast as stated, except Percolator's locks",
-    "no other transaction has the keys; the client is answered as soon as the outcome is decided",
-    "Spanner's groups are as far from one another as from the client, and its commit wait is over when the outcome is decided",
+    "all keys in a round are written in parallel, except for Percolator's sequential prewrites, and the given times are those of the slowest key",
+    "there is no contention, and the client gets a reply as soon as the outcome is decided",
+    "in Spanner, the groups are as far from one another as from the client, and the commit wait ends before the outcome is decided",
   ],
   inputs: {
     protocol: {
@@ -59,7 +59,7 @@ export const commitRounds = defineModel({
       choices: PROTOCOLS,
       default: "two-phase",
       tex: "\\mathit{protocol}",
-      meaning: "how the writes of a transaction come to count",
+      meaning: "commit protocol",
     },
     writes: {
       tex: "k",
@@ -67,50 +67,52 @@ export const commitRounds = defineModel({
       integer: true,
       min: 1,
       max: 1e6,
-      meaning: "keys that the transaction writes",
+      meaning: "number of keys that the transaction writes",
     },
     prewrites: {
       kind: "choice",
       choices: ["sequential", "parallel"],
       default: "sequential",
       tex: "\\mathit{prewrites}",
-      meaning:
-        "whether Percolator locks one key after the other, as published, or all at the same time, as TiKV does",
+      meaning: "whether Percolator locks keys one at a time, as in the paper, or in parallel, as in TiKV",
     },
-    roundTrip: time("D", "round trip to the furthest key's node"),
-    writeTime: time("C", "time until a write is durable at its node: its disk, or its group's log"),
+    roundTrip: time("D", "round-trip time to the node of the farthest key"),
+    writeTime: time("C", "time for a write to become durable, on disk or in the group's replicated log"),
     readTime: {
-      ...time("r", "time of a read at its node; only Percolator has one in its commit"),
+      ...time("r", "time for a local read; only Percolator reads during commit"),
       default: 0,
     },
-    clockTime: { ...time("o", "round trip to the server of time stamps, which Percolator asks"), default: 0 },
+    clockTime: {
+      ...time("o", "round-trip time to the timestamp oracle, used only by Percolator"),
+      default: 0,
+    },
   },
   between: {
-    lockTime: { tex: "L_l", dimension: "time", meaning: "time until the last lock is asked for" },
+    lockTime: { tex: "L_l", dimension: "time", meaning: "time until the last lock request is sent" },
   },
   outputs: {
-    commitLatency: { tex: "L", dimension: "time", meaning: "from the wish to commit to its answer" },
-    storageReads: one("M_r", "reads of the storage"),
-    storageWrites: one("M_w", "writes to it, including those that no message waits for"),
+    commitLatency: { tex: "L", dimension: "time", meaning: "time from the commit request until the reply" },
+    storageReads: one("M_r", "storage reads per commit"),
+    storageWrites: one("M_w", "storage writes per commit, including asynchronous ones"),
   },
   functions: {
     laterLocks: {
       tex: "n_l",
       arguments: ["choice", "choice", "one"],
       result: "one",
-      meaning: "locks that wait for the one before",
+      meaning: "number of locks that must wait for the previous lock",
       compute: (protocol: Protocol, prewrites: string, writes: number): number =>
         protocol === "percolator" && prewrites === "sequential" ? writes - 1 : 0,
     },
-    trips: count("n_d", 0, "round trips one after the other until the client is answered"),
-    rounds: count("n_r", 1, "writes one after the other until the outcome is decided"),
-    clocks: count("n_o", 2, "time stamps asked for in the commit"),
-    readsOf: count("n_k", 3, "reads of each key in the commit"),
-    writesOf: count("n_w", 4, "writes of each key: its lock or intent, and what replaces it"),
+    trips: count("n_d", 0, "sequential round trips until the client gets a reply"),
+    rounds: count("n_r", 1, "sequential writes until the outcome is decided"),
+    clocks: count("n_o", 2, "timestamp requests during commit"),
+    readsOf: count("n_k", 3, "reads per key during commit"),
+    writesOf: count("n_w", 4, "writes per key: the lock or intent, and the record that replaces it"),
     records: count(
       "n_t",
       5,
-      "writes of the transaction's own record; below 0 where a key's own stands for it and saves one",
+      "writes of the transaction record; −1 for Spanner, whose coordinator group skips its prepare record",
     ),
   },
   equations: [

@@ -5,26 +5,26 @@
 import type { NumberInput, Quantity } from "../../formula/model.ts";
 
 const count = { dimension: "one", integer: true, min: 1 } as const;
-const unlessStated = { dimension: "time", min: 0, default: 0 } as const;
+const optionalTime = { dimension: "time", min: 0, default: 0 } as const;
 
 export const ARRIVAL_RATE = {
   tex: "\\lambda",
   dimension: "rate",
   above: 0,
-  meaning: "transactions begun a second, none of them given up",
+  meaning: "transactions started per second; none are abandoned",
 } as const satisfies NumberInput;
 
 export const CLIENTS = {
   ...count,
   tex: "N",
   max: 1e6,
-  meaning: "clients, each with one transaction after the other",
+  meaning: "number of clients, each of which runs one transaction at a time",
 } as const satisfies NumberInput;
 
 export const THINK_TIME = {
-  ...unlessStated,
+  ...optionalTime,
   tex: "Z",
-  meaning: "time of a client between the end of a transaction and the next one's first access",
+  meaning: "client think time between the end of one transaction and the first access of the next",
 } as const satisfies NumberInput;
 
 export const ACCESSES = {
@@ -32,7 +32,7 @@ export const ACCESSES = {
     ...count,
     tex: "k",
     max: 1e5,
-    meaning: "keys that a transaction accesses, one after the other",
+    meaning: "number of keys that a transaction accesses, in sequence",
   },
   readShare: {
     tex: "r",
@@ -40,25 +40,27 @@ export const ACCESSES = {
     min: 0,
     below: 1,
     default: 0,
-    meaning: "share of the accesses that only read",
+    meaning: "fraction of accesses that are reads",
   },
   keys: {
     tex: "D",
     dimension: "one",
     min: 1,
     max: 1e15,
-    meaning: "keys, all alike; of uneven ones 1/Σp², which is 1 over keyConflict's sameKey",
+    meaning:
+      "number of equally popular keys; for skewed access, use 1/Σp², the reciprocal of keyConflict's sameKey",
   },
   holdTime: {
     tex: "H",
     dimension: "time",
     above: 0,
-    meaning: "mean time from an access to its transaction's end, without waits: lockHoldTime",
+    meaning: "mean time from an access until its transaction ends, excluding lock waits (see lockHoldTime)",
   },
   executionTime: {
-    ...unlessStated,
+    ...optionalTime,
     tex: "S",
-    meaning: "time from the first access to the end, without waits; 0: accesses come evenly until the end",
+    meaning:
+      "time from the first access until the transaction ends, excluding lock waits; 0 derives it from holdTime, assuming evenly spaced accesses",
   },
 } as const satisfies Record<string, NumberInput>;
 
@@ -68,13 +70,13 @@ export const HOTTEST_SHARE = {
   min: 0,
   max: 1,
   default: 0,
-  meaning: "share of the accesses that go to the hottest key; 0: it is like the others",
+  meaning: "fraction of accesses that go to the hottest key, or 0 if there is no hot key",
 } as const satisfies NumberInput;
 
 export const DURATION = {
   tex: "S'",
   dimension: "time",
-  meaning: "time from the first access to the end, without waits",
+  meaning: "time from the first access until the transaction ends, excluding lock waits",
 } as const satisfies Quantity;
 
 /**

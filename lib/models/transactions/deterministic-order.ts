@@ -26,15 +26,15 @@ const SINGLE_TERMS = 200;
  * Returns the mean backlog at the end of an epoch, Σ E(Sₙ)⁺/n. Each epoch, a Poisson number of transactions
  * with mean `arriving` arrives, and up to `served` complete.
  */
-function leftOver(arriving: number, done: number): number {
+function epochBacklog(arriving: number, served: number): number {
   let sum = 0;
   for (let n = 1, step = 1; ; n += step) {
     step = Math.max(1, Math.floor(n / SINGLE_TERMS));
     const middle = n + (step - 1) / 2;
-    const term = (step * meanExcess(middle * arriving, middle * done)) / middle;
+    const term = (step * meanExcess(middle * arriving, middle * served)) / middle;
     sum += term;
     // Terms may still grow until n epochs are enough to complete one transaction.
-    if (n * done > 1 && term <= 1e-10 * step * (sum + 1e-10)) return sum;
+    if (n * served > 1 && term <= 1e-10 * step * (sum + 1e-10)) return sum;
   }
 }
 
@@ -50,22 +50,22 @@ const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meanin
  */
 export const deterministicOrder = defineModel({
   id: "deterministicOrder",
-  title: "Deterministic order of transactions (Calvin)",
+  title: "Deterministic transaction ordering (Calvin)",
   cites: ["Thomson et al. 2012, §3", "Spitzer 1956"],
   assumes: [
-    "a transaction takes all locks as its turn comes, and holds them equally long",
-    "only the hottest key is waited for; machines are never busy",
+    "each transaction acquires all its locks in log order and holds them for a constant time",
+    "transactions wait only for the hottest key, and there is no queueing for CPUs or disks",
   ],
   inputs: {
-    arrivalRate: { tex: "\\lambda", dimension: "rate", min: 0, meaning: "transactions begun a second" },
-    epoch: { ...time("e", "how long requests are gathered"), above: 0, default: 0.01 },
+    arrivalRate: { tex: "\\lambda", dimension: "rate", min: 0, meaning: "transactions started per second" },
+    epoch: { ...time("e", "epoch length: the time for which requests are batched"), above: 0, default: 0.01 },
     agreementTime: {
-      ...time("g", "from an epoch's end until all have its batch: the log's latency"),
+      ...time("g", "time from the end of an epoch until its batch is replicated to all nodes"),
       min: 0,
       default: 0,
     },
     holdTime: {
-      ...time("H", "time that a transaction has its locks, in which it hears from the other nodes"),
+      ...time("H", "time that a transaction holds its locks, including waiting for remote reads"),
       above: 0,
     },
     hotShare: {
@@ -74,19 +74,23 @@ export const deterministicOrder = defineModel({
       above: 0,
       max: 1,
       meaning:
-        "share of the transactions that write the hottest key: the contention index, where one node has it",
+        "fraction of transactions that write the hottest key (Calvin's contention index, if one node holds the key)",
     },
   },
   between: {
-    utilisation: { tex: "\\rho", dimension: "one", meaning: "share of time that the key is locked" },
+    utilisation: {
+      tex: "\\rho",
+      dimension: "one",
+      meaning: "fraction of time that the hottest key is locked",
+    },
   },
   outputs: {
-    commitLatency: time("T", "from the request until it is executed, mean of all"),
-    hotWaitingTime: time("W", "mean wait of those that want the hottest key, once they have been ordered"),
+    commitLatency: time("T", "mean time from request to completion, over all transactions"),
+    hotWaitingTime: time("W", "mean lock wait of transactions on the hottest key, after sequencing"),
     throughputMax: {
       tex: "X_{\\max}",
       dimension: "rate",
-      meaning: "transactions a second at which the hottest key is always locked",
+      meaning: "transactions per second at which the hottest key saturates",
     },
   },
   functions: {
@@ -94,8 +98,9 @@ export const deterministicOrder = defineModel({
       tex: "\\ell",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "transactions on the key left over as an epoch ends, Σ E(Sₙ)⁺/n; to 1e-5 of itself",
-      compute: leftOver,
+      meaning:
+        "mean backlog on the hottest key at the end of an epoch, Σ E(Sₙ)⁺/n, with a relative error of 1e-5",
+      compute: epochBacklog,
     },
   },
   equations: [

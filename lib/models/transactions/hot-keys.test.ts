@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../../core/random.ts";
-import { hottestOf, triesAtKeys } from "./hot-keys.ts";
+import { hottestOf, meanAttempts } from "./hot-keys.ts";
 
 const near = (value: number, expected: number, relative: number): void =>
   assert.ok(Math.abs(value / expected - 1) <= relative, `${value} is not ${expected}`);
@@ -27,7 +27,7 @@ test("one key, read at random moments: tries are those of a counter with a dead 
         commits++;
       }
     }
-    near(triesAtKeys(commits / now, 1, 1, true, ONE_KEY), reads / commits, 0.01);
+    near(meanAttempts(commits / now, 1, 1, true, ONE_KEY), reads / commits, 0.01);
   }
 });
 
@@ -37,7 +37,7 @@ test("tries of transactions of one key are the mean over all keys, and of more k
   const shares = zipf(keys, exponent);
   near(hottestOf(1, popularity), shares[0], 1e-12);
   const one = shares.reduce((sum, share) => sum + share / (1 - commits * share), 0);
-  near(triesAtKeys(commits, 1, 1, true, popularity), one, 1e-4);
+  near(meanAttempts(commits, 1, 1, true, popularity), one, 1e-4);
   // A second key is drawn from those that are left.
   const asked = shares.map((share, i) =>
     shares.reduce((sum, other, j) => (i === j ? sum : sum + (share * other) / (1 - other)), share),
@@ -47,7 +47,7 @@ test("tries of transactions of one key are the mean over all keys, and of more k
     for (const [j, second] of shares.entries())
       if (i !== j)
         two += (first * (second / (1 - first))) / ((1 - commits * asked[i]) * (1 - commits * asked[j]));
-  near(triesAtKeys(commits, 2, 1, true, popularity), two, 0.05);
+  near(meanAttempts(commits, 2, 1, true, popularity), two, 0.05);
 });
 
 test("a hottest key beside others alike is told by its share and Σp²", () => {
@@ -55,13 +55,13 @@ test("a hottest key beside others alike is told by its share and Σp²", () => {
   const each = (1 - hottestShare) / others;
   const keys = 1 / (hottestShare ** 2 + others * each ** 2);
   near(
-    triesAtKeys(commits, 1, 1, true, { keys, hottestShare, exponent: 0 }),
+    meanAttempts(commits, 1, 1, true, { keys, hottestShare, exponent: 0 }),
     hottestShare / (1 - commits * hottestShare) + (1 - hottestShare) / (1 - commits * each),
     1e-9,
   );
 });
 
 test("a key is written once in the time of a validated access at most; writes that nobody validates may be more", () => {
-  assert.equal(triesAtKeys(1, 1, 1, true, ONE_KEY), Number.POSITIVE_INFINITY);
-  near(triesAtKeys(1, 1, 1, false, ONE_KEY), Math.E, 1e-12);
+  assert.equal(meanAttempts(1, 1, 1, true, ONE_KEY), Number.POSITIVE_INFINITY);
+  near(meanAttempts(1, 1, 1, false, ONE_KEY), Math.E, 1e-12);
 });

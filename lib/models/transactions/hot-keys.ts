@@ -12,7 +12,7 @@ import { harmonicNumber } from "../../core/harmonic.ts";
 /**
  * Zipf keys are summed in groups whose size is this fraction of their rank. The relative error is below 1e-5.
  */
-const TOGETHER = 0.01;
+const GROUP_WIDTH = 0.01;
 
 /**
  * A key popularity distribution. If `exponent` is positive, it is Zipf over `keys` keys. Otherwise, `keys` is
@@ -41,7 +41,7 @@ export function hottestOf(size: number, popularity: Popularity): number {
  * Yields all keys but the hottest, in groups of equal popularity, as [number of keys, access probability of
  * each].
  */
-function* others(popularity: Popularity): Generator<readonly [count: number, share: number]> {
+function* otherKeys(popularity: Popularity): Generator<readonly [count: number, share: number]> {
   const { exponent } = popularity;
   const hottest = shareOfHottest(popularity);
   if (exponent === 0) {
@@ -52,7 +52,7 @@ function* others(popularity: Popularity): Generator<readonly [count: number, sha
   }
   const keys = Math.floor(popularity.keys);
   for (let first = 2; first <= keys; ) {
-    const count = Math.min(keys + 1 - first, Math.max(1, Math.floor(TOGETHER * first)));
+    const count = Math.min(keys + 1 - first, Math.max(1, Math.floor(GROUP_WIDTH * first)));
     yield [count, hottest * (first + (count - 1) / 2) ** -exponent];
     first += count;
   }
@@ -67,29 +67,29 @@ function* others(popularity: Popularity): Generator<readonly [count: number, sha
  * @param validatedFraction fraction of accesses that are validated
  * @param validatesWrites whether writes are validated
  */
-export function triesAtKeys(
+export function meanAttempts(
   commits: number,
   size: number,
-  judged: number,
-  alike: boolean,
+  validatedFraction: number,
+  validatesWrites: boolean,
   popularity: Popularity,
 ): number {
-  const tries = (met: number): number => {
-    if (judged === 0) return 1;
-    if (!alike) return 1 + judged * Math.expm1(met);
-    return met < 1 ? 1 + (judged * met) / (1 - met) : Number.POSITIVE_INFINITY;
+  const tries = (conflicts: number): number => {
+    if (validatedFraction === 0) return 1;
+    if (!validatesWrites) return 1 + validatedFraction * Math.expm1(conflicts);
+    return conflicts < 1 ? 1 + (validatedFraction * conflicts) / (1 - conflicts) : Number.POSITIVE_INFINITY;
   };
   const hottest = shareOfHottest(popularity);
-  const asking = hottestOf(size, popularity);
-  const atHottest = tries(commits * asking);
+  const hottestProbability = hottestOf(size, popularity);
+  const atHottest = tries(commits * hottestProbability);
   if (hottest === 1) return atHottest;
   let [atOthers, rest] = [0, 0];
-  for (const [count, share] of others(popularity)) {
+  for (const [count, share] of otherKeys(popularity)) {
     // Cap at the hottest key's probability, which large transactions could otherwise exceed.
-    const askingToo = Math.min(asking, ((size - asking) * share) / (1 - hottest));
-    atOthers += count * share * tries(commits * askingToo);
+    const probability = Math.min(hottestProbability, ((size - hottestProbability) * share) / (1 - hottest));
+    atOthers += count * share * tries(commits * probability);
     rest += count * share;
   }
   atOthers = rest === 0 ? 1 : atOthers / rest;
-  return atOthers ** (size - 1) * (asking * atHottest + (1 - asking) * atOthers);
+  return atOthers ** (size - 1) * (hottestProbability * atHottest + (1 - hottestProbability) * atOthers);
 }

@@ -19,22 +19,27 @@ const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meanin
  */
 export const lockHoldTime = defineModel({
   id: "lockHoldTime",
-  title: "How long locks are held",
+  title: "Lock hold time of an interactive transaction",
   cites: ["Bernstein, Hadzilacos, Goodman 1987, §3.1"],
-  assumes: ["a client asks for one key after the other, then for the commit; nothing waits"],
+  assumes: [
+    "the client requests one key at a time and then commits, and there are no lock waits or queueing",
+  ],
   inputs: {
     transactionSize: ACCESSES.transactionSize,
-    roundTrip: { ...time("D", "round trip of an access, its handling included"), min: 0 },
+    roundTrip: { ...time("D", "round-trip time of one access, including processing"), min: 0 },
     commitTime: {
-      ...time("c", "from the commit's request at the server until the locks are free: the write"),
+      ...time(
+        "c",
+        "time from the commit request reaching the server until the locks are released, such as a log write",
+      ),
       min: 0,
       default: 0,
     },
   },
   outputs: {
     holdTime: time("H", "mean time that a lock is held"),
-    executionTime: time("S", "time that the first is held: all in which the transaction has locks"),
-    commitLatency: time("L", "from the client's first request to the commit's answer"),
+    executionTime: time("S", "time from acquiring the first lock until all locks are released"),
+    commitLatency: time("L", "time from the client's first request until it receives the commit reply"),
   },
   equations: [
     "holdTime = (transactionSize + 1) / 2 * roundTrip + commitTime",

@@ -41,7 +41,7 @@ function heldAt(wait: number, { size, hold, duration }: Locking): { held: number
 }
 
 /** Returns the rate of other transactions that causes the given mean wait per request. */
-export function othersAt(wait: number, locking: Locking): number {
+export function rateForWait(wait: number, locking: Locking): number {
   const { size, hold, conflict } = locking;
   const { held, squares } = heldAt(wait, locking);
   const spread = (wait ** 2 * size * (size - 1)) / 2;
@@ -49,8 +49,8 @@ export function othersAt(wait: number, locking: Locking): number {
 }
 
 /** Returns the number of closed-loop clients that causes the given mean wait per request. */
-function clientsAt(wait: number, think: number, locking: Locking): number {
-  return 1 + othersAt(wait, locking) * (locking.duration + locking.size * wait + think);
+function clientsForWait(wait: number, think: number, locking: Locking): number {
+  return 1 + rateForWait(wait, locking) * (locking.duration + locking.size * wait + think);
 }
 
 /** Returns the root of an increasing function in [0, high] by bisection, or 0 if f(0) ≥ 0. */
@@ -80,8 +80,8 @@ function peakOf(f: (wait: number) => number, duration: number): number {
 }
 
 /** Returns the mean wait at the highest arrival rate that has a steady state. */
-export const waitAtMostOthers = (locking: Locking): number =>
-  peakOf((wait) => othersAt(wait, locking), locking.duration);
+export const waitAtMaxRate = (locking: Locking): number =>
+  peakOf((wait) => rateForWait(wait, locking), locking.duration);
 
 /** The solution for a fixed number of closed-loop clients. */
 export interface ClosedLocking {
@@ -106,20 +106,20 @@ const MAX_COUNTED = 100_000;
 export function closedLocking(clients: number, think: number, locking: Locking): ClosedLocking {
   const { size, duration, conflict } = locking;
   const rateAt = (count: number, wait: number): number => count / (duration + size * wait + think);
-  const rateOf = (wait: number): number => rateAt(clientsAt(wait, think, locking), wait);
+  const rateOf = (wait: number): number => rateAt(clientsForWait(wait, think, locking), wait);
   const peakWait = peakOf(rateOf, duration);
-  const peakClients = clientsAt(peakWait, think, locking);
+  const peakClients = clientsForWait(peakWait, think, locking);
   if (peakClients > MAX_COUNTED) {
-    const wait = rootOf((one) => clientsAt(one, think, locking) - clients, peakWait);
+    const wait = rootOf((one) => clientsForWait(one, think, locking) - clients, peakWait);
     return { wait, peakClients, throughputMax: rateOf(peakWait) };
   }
   const waits = [0];
   const rates = [0, rateAt(1, 0)];
-  for (let [count, chance] = [1, 0]; rates[count] > rates[count - 1]; count++) {
+  for (let [count, waitProbability] = [1, 0]; rates[count] > rates[count - 1]; count++) {
     const wait = waits[count - 1];
     const { held, squares } = heldAt(wait, locking);
-    const spread = chance > 0 ? ((2 / chance - 1) * wait ** 2 * size * (size - 1)) / 2 : 0;
-    chance = rates[count] * conflict * held;
+    const spread = waitProbability > 0 ? ((2 / waitProbability - 1) * wait ** 2 * size * (size - 1)) / 2 : 0;
+    waitProbability = rates[count] * conflict * held;
     waits.push(rates[count] * conflict * ((squares + spread) / 2 + wait * held));
     rates.push(rateAt(count + 1, waits[count]));
   }

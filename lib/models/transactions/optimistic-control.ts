@@ -20,7 +20,7 @@ import {
   HOTTEST_SHARE,
   THINK_TIME,
 } from "./contention-symbols.ts";
-import { hottestOf, triesAtKeys } from "./hot-keys.ts";
+import { hottestOf, meanAttempts } from "./hot-keys.ts";
 import { rootOf } from "./lock-waits.ts";
 
 const VALIDATES = ["accesses", "reads", "writes"] as const;
@@ -33,14 +33,14 @@ const validates = {
   default: "accesses",
   tex: "\\mathit{validates}",
   meaning:
-    "accesses that must not have been overwritten: all, or only reads, since they happened; or writes, since the first access (snapshot isolation)",
+    "which accesses are validated: all accesses or only reads, against writes since the access; or only writes, against writes since the transaction began (snapshot isolation)",
 } as const;
 
-const judgedOf = (which: Validates, readShare: number): number =>
+const validatedFraction = (which: Validates, readShare: number): number =>
   which === "accesses" ? 1 : which === "reads" ? readShare : 1 - readShare;
 
 /** Returns the mean number of attempts per transaction. See `meanAttempts` for the meaning of `commits`. */
-function triesOf(
+function attemptsOf(
   commits: number,
   which: Validates,
   size: number,
@@ -50,7 +50,7 @@ function triesOf(
   exponent: number,
 ): number {
   const popularity = { keys, hottestShare, exponent };
-  return triesAtKeys(commits, size, judgedOf(which, readShare), which !== "reads", popularity);
+  return meanAttempts(commits, size, validatedFraction(which, readShare), which !== "reads", popularity);
 }
 
 /**
@@ -74,7 +74,7 @@ function closedThroughput(
 ): number {
   const others = (clients - 1) / clients;
   const clientsFor = (rate: number): number =>
-    rate * ((duration + pause) * triesOf(rate * others * exposure, ...transaction) - pause + think);
+    rate * ((duration + pause) * attemptsOf(rate * others * exposure, ...transaction) - pause + think);
   return rootOf((rate) => clientsFor(rate) - clients, clients / (duration + think));
 }
 
@@ -86,7 +86,7 @@ const RESTART_DELAY = {
   dimension: "time",
   min: 0,
   default: 0,
-  meaning: "mean pause before a failed transaction restarts",
+  meaning: "mean backoff before an aborted transaction restarts",
 } as const satisfies NumberInput;
 const UNEXPOSED_TIME = {
   tex: "u",
@@ -94,7 +94,7 @@ const UNEXPOSED_TIME = {
   min: 0,
   default: 0,
   meaning:
-    "part of that time in which others do no harm: before a snapshot is taken, and once its own commit has a timestamp",
+    "part of the hold time in which other commits cannot cause an abort: before the snapshot is taken, and after the commit timestamp is assigned",
 } as const satisfies NumberInput;
 const POPULARITY = {
   hottestShare: HOTTEST_SHARE,
@@ -104,7 +104,8 @@ const POPULARITY = {
     min: 0,
     max: 4,
     default: 0,
-    meaning: "Zipf's exponent of the keys, which are then all of them; 0: as many alike, and the hottest",
+    meaning:
+      "Zipf exponent of key popularity, with `keys` as the actual number of keys; 0 means uniform keys, apart from `hottestShare`",
   },
 } as const satisfies Record<string, NumberInput>;
 const TRANSACTION = "validates, transactionSize, readShare, keys, hottestShare, exponent";
@@ -113,9 +114,9 @@ const OF_TRANSACTION = ["choice", "one", "one", "one", "one", "one"] as const;
 const COMMON = {
   cites: ["Kung, Robinson 1981, §3", "Berenson et al. 1995, §4.2", "Feller 1948"],
   assumes: [
-    "machines are never busy, and validation takes no time",
-    "who fails does the same again; only what commits is seen by others",
-    "each access reads or writes by itself, and meets others at its key whatever the transaction meets elsewhere",
+    "there is no queueing for CPUs or disks, and validation takes no time",
+    "an aborted transaction retries the same accesses, and only committed writes are visible to others",
+    "each access is independently a read or a write, and conflicts on different keys are independent",
   ],
   requires: [...DURATION_REQUIRES, "unexposedTime < holdTime", "exponent * hottestShare <= 0"],
   between: {
@@ -123,16 +124,16 @@ const COMMON = {
     exposure: {
       tex: "v",
       dimension: "time",
-      meaning: "time that an access must stay valid, times the share of accesses that write",
+      meaning: "time that an access must stay valid, multiplied by the fraction of accesses that are writes",
     },
   },
   outputs: {
-    attempts: one("n", "tries until a transaction commits, mean; 1e300: it never does"),
-    abortShare: one("p_a", "share of the tries that fail"),
+    attempts: one("n", "mean attempts until a transaction commits; 1e300 means that it never does"),
+    abortShare: one("p_a", "fraction of attempts that abort"),
     commitLatency: {
       tex: "T",
       dimension: "time",
-      meaning: "time from the first access to the end of the try that commits",
+      meaning: "mean time from the first access until the transaction commits, including retries",
     },
   },
   functions: {
@@ -140,7 +141,8 @@ const COMMON = {
       tex: "V",
       arguments: ["choice", "time", "time"],
       result: "time",
-      meaning: "H, or S' under snapshot isolation",
+      meaning:
+        "time that an access must stay valid: the hold time H, or the duration S' under snapshot isolation",
       compute: (which: Validates, holdTime: number, duration: number) =>
         which === "writes" ? duration : holdTime,
     },
@@ -165,7 +167,7 @@ const COMMON = {
  */
 export const optimisticControl = defineModel({
   id: "optimisticControl",
-  title: "Optimistic concurrency control under an open load",
+  title: "Optimistic concurrency control under open-loop load",
   cites: COMMON.cites,
   assumes: COMMON.assumes,
   inputs: {
@@ -178,7 +180,10 @@ export const optimisticControl = defineModel({
   },
   between: {
     ...COMMON.between,
-    utilisation: one("\\rho", "writes of the hottest key in the time in which one of them can succeed"),
+    utilisation: one(
+      "\\rho",
+      "write rate of the hottest key, relative to the maximum of one commit per validation window",
+    ),
   },
   outputs: COMMON.outputs,
   functions: {
@@ -188,7 +193,7 @@ export const optimisticControl = defineModel({
       arguments: ["choice", "one", "one", "one", "one"],
       result: "one",
       meaning:
-        "share of the transactions that ask for the hottest key; 0 where only reads are judged, so that writes do not fail there",
+        "fraction of transactions that access the hottest key, or 0 if only reads are validated, because writes then cannot fail",
       compute: (which: Validates, size: number, keys: number, hottestShare: number, exponent: number) =>
         which === "reads" ? 0 : hottestOf(size, { keys, hottestShare, exponent }),
     },
@@ -197,8 +202,8 @@ export const optimisticControl = defineModel({
       arguments: ["one", ...OF_TRANSACTION],
       result: "one",
       meaning:
-        "the product over its keys, each of them once, of 1/(1 − x), where others commit x writes of the key in the time that the access must stay valid, mean over what is asked for; of e^x where only reads are judged",
-      compute: (...given: Parameters<typeof triesOf>) => Math.min(triesOf(...given), NEVER),
+        "mean attempts: the product over a transaction's keys of 1/(1 − x), or of e^x if only reads are validated, where x is the mean number of other commits to the key within the validation window",
+      compute: (...given: Parameters<typeof attemptsOf>) => Math.min(attemptsOf(...given), NEVER),
     },
   },
   equations: [
@@ -234,7 +239,7 @@ export const optimisticControlClosed = defineModel({
   },
   between: COMMON.between,
   outputs: {
-    throughput: { tex: "X", dimension: "rate", meaning: "transactions committed a second" },
+    throughput: { tex: "X", dimension: "rate", meaning: "transactions committed per second" },
     ...COMMON.outputs,
   },
   functions: {
@@ -244,7 +249,7 @@ export const optimisticControlClosed = defineModel({
       arguments: ["one", "time", "time", "time", "time", ...OF_TRANSACTION],
       result: "rate",
       meaning:
-        "the root of X (S'n(X) + δ(n(X) − 1) + Z) = N by bisection, where a try meets the commits of N − 1 clients, and n is that of an open load",
+        "throughput X that solves X (S'n(X) + δ(n(X) − 1) + Z) = N, by bisection, where n is the open-loop attempt count against the other N − 1 clients",
       compute: closedThroughput,
     },
   },

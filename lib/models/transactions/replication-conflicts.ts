@@ -24,12 +24,12 @@ const above = { dimension: "one", min: 1 } as const;
  */
 export const replicationConflicts = defineModel({
   id: "replicationConflicts",
-  title: "Conflicts of replicated data",
+  title: "Conflicts under eager and lazy replication (Gray et al.)",
   cites: ["Gray et al. 1996, §3 to 5"],
   assumes: [
-    "every action writes a key drawn from all, which are alike; waits are rare and short",
-    "every node has all keys, their number does not grow with the nodes; updates are applied one after the other",
-    "lazy groups: what would have waited must be reconciled",
+    "every action writes a uniformly random key, and waits are rare and short",
+    "every node stores all keys, the number of keys does not grow with the cluster, and updates are applied sequentially",
+    "under lazy-group replication, every conflict that would have caused a wait needs a reconciliation",
   ],
   inputs: {
     scheme: {
@@ -37,35 +37,40 @@ export const replicationConflicts = defineModel({
       choices: SCHEMES,
       default: "eager-group",
       tex: "\\mathit{scheme}",
-      meaning: "whether all replicas are updated with the transaction, later, or later from one master",
+      meaning:
+        "whether replicas are updated within the transaction (eager-group), asynchronously from any node (lazy-group), or asynchronously from a master (lazy-master)",
     },
-    nodes: { ...above, tex: "n", meaning: "nodes" },
-    arrivalRate: { ...rate("\\lambda", "transactions a second begun at each node"), min: 0 },
-    transactionSize: { ...above, tex: "k", meaning: "actions of a transaction" },
-    actionTime: { tex: "a", dimension: "time", min: 0, meaning: "time of an action at one node" },
-    keys: { ...above, tex: "D", meaning: "keys, or objects" },
+    nodes: { ...above, tex: "n", meaning: "number of nodes" },
+    arrivalRate: { ...rate("\\lambda", "transactions started per second per node"), min: 0 },
+    transactionSize: { ...above, tex: "k", meaning: "number of actions (writes) per transaction" },
+    actionTime: { tex: "a", dimension: "time", min: 0, meaning: "time per action at one node" },
+    keys: { ...above, tex: "D", meaning: "number of keys or objects" },
   },
   between: {
-    waiting: { tex: "p", dimension: "one", meaning: "share of the accesses that wait" },
-    power: { tex: "q", dimension: "one", meaning: "power of the nodes that conflicts grow with" },
+    waiting: { tex: "p", dimension: "one", meaning: "fraction of accesses that wait" },
+    power: {
+      tex: "q",
+      dimension: "one",
+      meaning: "exponent with which conflicts grow in the number of nodes",
+    },
   },
   outputs: {
-    conflictRate: rate("C", "lock waits a second; of lazy groups, reconciliations"),
-    deadlockRate: rate("F", "deadlocks a second; of lazy groups, none between nodes"),
+    conflictRate: rate("C", "lock waits per second, or reconciliations per second for lazy-group"),
+    deadlockRate: rate("F", "deadlocks per second; 0 for lazy-group, which takes no locks across nodes"),
   },
   functions: {
     powerOf: {
       tex: "q",
       arguments: ["choice"],
       result: "one",
-      meaning: "3, with a master 2",
+      meaning: "growth exponent: 2 for lazy-master, otherwise 3",
       compute: (scheme: Scheme) => (scheme === "lazy-master" ? 2 : 3),
     },
     locksOf: {
       tex: "\\ell",
       arguments: ["choice"],
       result: "one",
-      meaning: "0 of lazy groups, otherwise 1",
+      meaning: "0 for lazy-group, otherwise 1",
       compute: (scheme: Scheme) => (scheme === "lazy-group" ? 0 : 1),
     },
   },

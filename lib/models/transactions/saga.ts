@@ -47,48 +47,55 @@ const read = (tex: string, result: string, meaning: string, of: (run: Run) => nu
  */
 export const saga = defineModel({
   id: "saga",
-  title: "Sagas: time and compensation",
+  title: "Saga duration and compensation cost",
   cites: ["Garcia-Molina, Salem 1987"],
   assumes: [
-    "steps come one after the other and fail independently; a failed one takes its whole time and leaves nothing to undo",
+    "steps run in sequence and fail independently, and a failed step takes its full time but needs no compensation itself",
     "compensations never fail",
   ],
   inputs: {
     stepTimes: listInput("times", "t_{1 \\dots n}", "s", {
       dimension: "time",
       above: 0,
-      meaning: "mean time of each step, in their order",
+      meaning: "mean duration of each step, in order",
     }),
     failureShares: listInput("shares", "p_{1 \\dots n}", "1", {
       dimension: "one",
       min: 0,
       below: 1,
-      meaning: "probability that each step fails",
+      meaning: "failure probability of each step",
     }),
     compensationTimes: listInput("times", "c_{1 \\dots n}", "s", {
       dimension: "time",
       min: 0,
-      meaning: "mean time to undo each step",
+      meaning: "mean duration of each step's compensation",
     }),
   },
-  between: { run: { tex: "\\mathcal{S}", type: "run", meaning: "sums over the step that fails" } },
+  between: {
+    run: {
+      tex: "\\mathcal{S}",
+      type: "run",
+      meaning: "success probability and mean times of one run of the saga",
+    },
+  },
   outputs: {
-    commitShare: { tex: "p_c", dimension: "one", meaning: "share of the sagas whose steps all succeed" },
-    sagaTime: time("T", "mean time until it has succeeded, or has been undone"),
-    compensationTime: time("T_c", "the mean part of it that goes into compensation"),
-    timeToSuccess: time("T_s", "mean time of all tries until one succeeds"),
+    commitShare: { tex: "p_c", dimension: "one", meaning: "fraction of sagas in which all steps succeed" },
+    sagaTime: time("T", "mean time until the saga has either completed or been fully compensated"),
+    compensationTime: time("T_c", "mean time spent on compensation per saga"),
+    timeToSuccess: time("T_s", "mean time until success, if a failed saga is retried from the start"),
   },
   functions: {
     runOf: {
       tex: "\\mathcal{S}",
       arguments: ["times", "shares", "times"],
       result: "run",
-      meaning: "Π(1 − pᵢ); Σ tⱼ Π(1 − pᵢ) and Σ pⱼ Π(1 − pᵢ) Σ cᵢ, over i < j",
+      meaning:
+        "success probability Π(1 − pᵢ), step time Σ tⱼ Π(1 − pᵢ), and compensation time Σ pⱼ Π(1 − pᵢ) Σ cᵢ, where the last two take i < j",
       compute: runOf,
     },
     successOf: read("p_c", "one", "probability of success", ({ succeeds }) => succeeds),
-    forwardOf: read("T_t", "time", "mean time of the steps", ({ forward }) => forward),
-    backOf: read("T_c", "time", "mean time of the compensations", ({ back }) => back),
+    forwardOf: read("T_t", "time", "mean time spent in steps", ({ forward }) => forward),
+    backOf: read("T_c", "time", "mean time spent in compensations", ({ back }) => back),
   },
   equations: [
     "run = runOf(stepTimes, failureShares, compensationTimes)",

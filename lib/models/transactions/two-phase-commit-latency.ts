@@ -25,7 +25,7 @@ const PER_FOLLOWER: Readonly<Record<string, number>> = {
  * Returns the mean of the maximum of `drawn` values sampled from `times` without replacement, or 0 if `drawn`
  * is 0.
  */
-function meanLongest(times: readonly number[], drawn: number): number {
+function meanMaximum(times: readonly number[], drawn: number): number {
   let [mean, noLonger] = [0, 1];
   const longestFirst = [...times].sort((a, b) => b - a);
   for (const [longer, time] of longestFirst.entries()) {
@@ -53,7 +53,7 @@ function votesAt(
   for (let group = 0; group < groups; group++) {
     const others = times.filter((_, other) => other !== group);
     const longer = others.map((one) => Math.max(one, times[group]));
-    slowest += (participants > 1 ? meanLongest(longer, participants - 1) : times[group]) / groups;
+    slowest += (participants > 1 ? meanMaximum(longer, participants - 1) : times[group]) / groups;
     const isDrawn = (participants - 1) / Math.max(1, others.length);
     if (site % replicas === 0 && site < times.length * replicas)
       ownPart += (site === group * replicas ? 1 : isDrawn) / groups;
@@ -81,7 +81,7 @@ function readInputs(system: SystemSpec, workload: WorkloadSpec) {
    * Returns the time until a majority of a participant's replicas has persisted an entry. Its first node is
    * the leader.
    */
-  const logOf = (participant: number): number => {
+  const logLatencyOf = (participant: number): number => {
     const leader = participant * replicas;
     const others = Array.from({ length: replicas - 1 }, (_, i) => roundTrip(leader, leader + 1 + i));
     return write + (others.sort((a, b) => a - b)[majority(replicas) - 2] ?? 0);
@@ -92,7 +92,7 @@ function readInputs(system: SystemSpec, workload: WorkloadSpec) {
     for (const { replica, share } of clients) {
       const times = Array.from(
         { length: groups },
-        (_, i) => (i * replicas === replica ? 0 : roundTrip(replica, i * replicas)) + logOf(i),
+        (_, i) => (i * replicas === replica ? 0 : roundTrip(replica, i * replicas)) + logLatencyOf(i),
       );
       const votes = votesAt(replica, times, participants, workload.keys, replicas);
       slowestVote += share * votes.slowest;
@@ -100,7 +100,7 @@ function readInputs(system: SystemSpec, workload: WorkloadSpec) {
     }
     const logMessages = PER_FOLLOWER[log] * (replicas - 1);
     const site = { coordinator: "site" as const, ownPart: Math.min(1, ownPart) };
-    const alone = { roundTrip: 0, logLatency: logOf(0) };
+    const alone = { roundTrip: 0, logLatency: logLatencyOf(0) };
     return {
       participants,
       ...alone,
@@ -114,13 +114,13 @@ function readInputs(system: SystemSpec, workload: WorkloadSpec) {
   const coordinator = placement.length - 1;
   const toOthers = Array.from(
     { length: groups - 1 },
-    (_, i) => roundTrip(coordinator, (i + 1) * replicas) + logOf(i + 1),
+    (_, i) => roundTrip(coordinator, (i + 1) * replicas) + logLatencyOf(i + 1),
   );
   return {
     participants,
     roundTrip: roundTrip(0, coordinator),
-    logLatency: logOf(0),
-    slowestVote: meanLongest(toOthers, participants - 1),
+    logLatency: logLatencyOf(0),
+    slowestVote: meanMaximum(toOthers, participants - 1),
     write,
     logMessages: PER_FOLLOWER[log] * (replicas - 1),
     noVotes: Number(settings.noVotes),
@@ -141,11 +141,11 @@ export const twoPhaseCommitLatency = defineModel({
   title: "Two-phase commit (2PC): latency and messages",
   cites: ["Gray, Lamport 2006, §3", "Lampson, Lomet 1993, §2"],
   assumes: [
-    "nothing waits, and delays and writes take the same time each time: of times that vary the slowest vote is slower",
-    "the site that is asked asks for all votes at once, and answers its client when its decision is written",
-    "with one coordinator for all, clients ask a participant: it prepares first, its vote and the wish to commit are one message, and it answers when the decision reaches it",
-    "one participant alone commits by its log, in one phase",
-    "no node crashes, nothing is resent",
+    "there is no queueing, and delays and write times are constant (with jitter, the slowest vote takes longer)",
+    "a coordinating site requests all votes in parallel, and replies to its client once its decision is durable",
+    "with a dedicated coordinator, the client contacts one participant, which prepares first, sends its vote with the commit request, and replies when it receives the decision",
+    "a transaction with a single participant commits in one phase",
+    "no node crashes, and no message is retransmitted",
   ],
   inputs: {
     coordinator: {
@@ -153,7 +153,8 @@ export const twoPhaseCommitLatency = defineModel({
       choices: ["one", "site"],
       default: "one",
       tex: "\\mathit{coordinator}",
-      meaning: "one node for all transactions, or the site where each began",
+      meaning:
+        "whether one dedicated node coordinates all transactions (one), or each is coordinated by the site where it began (site)",
     },
     ownPart: {
       tex: "\\pi",
@@ -161,7 +162,7 @@ export const twoPhaseCommitLatency = defineModel({
       min: 0,
       max: 1,
       default: 1,
-      meaning: "share of the transactions in which the site is a participant itself",
+      meaning: "fraction of transactions in which the coordinating site is also a participant",
     },
     participants: {
       tex: "N",
@@ -169,21 +170,21 @@ export const twoPhaseCommitLatency = defineModel({
       integer: true,
       min: 1,
       max: 1e6,
-      meaning: "participants of a transaction",
+      meaning: "number of participants per transaction",
     },
-    roundTrip: time("D_1", "round trip between the participant that is asked and the coordinator"),
-    logLatency: time("C_1", "time until an entry is committed in its log"),
+    roundTrip: time("D_1", "round-trip time between the initiating participant and the coordinator"),
+    logLatency: time("C_1", "time to commit an entry in the initiating participant's log"),
     slowestVote: time(
       "V",
-      "longest time of a vote that is asked for: its round trip and its log; 0 without any",
+      "time for the slowest requested vote, including its round trip and log write; 0 if no votes are requested",
     ),
-    write: time("F", "the coordinator's write"),
+    write: time("F", "time for the coordinator to persist its decision"),
     logMessages: {
       tex: "m",
       dimension: "one",
       min: 0,
       default: 0,
-      meaning: "messages of an entry of a log; 0 where it is not replicated",
+      meaning: "messages to replicate one log entry, or 0 if logs are not replicated",
     },
     noVotes: {
       tex: "q",
@@ -191,22 +192,23 @@ export const twoPhaseCommitLatency = defineModel({
       min: 0,
       max: 1,
       default: 0,
-      meaning: "probability of a vote of no",
+      meaning: "probability that a participant votes no",
     },
   },
   outputs: {
-    commitLatency: { tex: "L", dimension: "time", meaning: "from the request to its answer" },
+    commitLatency: { tex: "L", dimension: "time", meaning: "time from the client's request until the reply" },
     messages: {
       tex: "M",
       dimension: "one",
-      meaning: "between participants and coordinator until all know the decision",
+      meaning: "messages between the participants and the coordinator until all know the decision",
     },
     messagesInAll: {
       tex: "M_a",
       dimension: "one",
-      meaning: "with their acknowledgements, and two entries in each log",
+      meaning:
+        "total messages, including acknowledgments and the replication of two log entries per participant",
     },
-    commitShare: { tex: "p_c", dimension: "one", meaning: "share of the transactions that commit" },
+    commitShare: { tex: "p_c", dimension: "one", meaning: "fraction of transactions that commit" },
   },
   functions: {
     begins: {
@@ -214,14 +216,15 @@ export const twoPhaseCommitLatency = defineModel({
       arguments: ["choice"],
       result: "one",
       meaning:
-        "1 where a participant prepares before it answers the coordinator, 0 where the site coordinates",
+        "1 if an initiating participant prepares before contacting the coordinator, or 0 if the site coordinates",
       compute: (coordinator: string): number => (coordinator === "site" ? 0 : 1),
     },
     spared: {
       tex: "s",
       arguments: ["choice", "one", "one"],
       result: "one",
-      meaning: "messages that need not be sent: that of one who begins, or those of a site to itself",
+      meaning:
+        "messages saved by combining the initiator's vote with its commit request, or because a site does not send to itself",
       compute: (coordinator: string, ownPart: number, each: number): number =>
         coordinator === "site" ? each * ownPart : 1,
     },

@@ -23,9 +23,9 @@ import {
   type ClosedLocking,
   closedLocking,
   type Locking,
-  othersAt,
+  rateForWait,
   rootOf,
-  waitAtMostOthers,
+  waitAtMaxRate,
 } from "./lock-waits.ts";
 
 const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
@@ -49,24 +49,27 @@ const locking = (size: number, hold: number, duration: number, conflict: number)
 const COMMON = {
   cites: ["Tay, Goodman, Suri 1985", "Thomasian 1991"],
   assumes: [
-    "machines are never busy: only locks are waited for, in the order of the requests",
-    "no transaction accesses a key twice; a key rarely has more than one holder",
-    "deadlocks are so rare that what they cost does not count",
+    "transactions wait only for locks, which are granted in request order, and never for CPUs or disks",
+    "no transaction accesses a key twice, and a key rarely has more than one holder",
+    "deadlocks are rare enough that their cost is negligible",
   ],
   requires: DURATION_REQUIRES,
   between: {
     duration: DURATION,
-    conflict: one("q", "chance that two accesses are to one key and one of them writes"),
-    wait: time("w", "mean wait of a request"),
-    utilisation: one("\\rho", "load over the largest at which locking does not thrash"),
+    conflict: one("q", "probability that two accesses use the same key and at least one of them writes"),
+    wait: time("w", "mean wait per lock request"),
+    utilisation: one("\\rho", "load relative to the point at which locking starts to thrash"),
   },
   outputs: {
-    blockingProbability: one("p_b", "probability that a request for a lock has to wait"),
-    waits: one("n_w", "waits of a transaction"),
-    deadlocks: one("d", "deadlocks of a transaction"),
-    blockedShare: one("b", "share of their time that transactions wait"),
-    commitLatency: time("T", "time from the first access to the end, waits included"),
-    throughputMax: rate("X_{\\max}", "throughput from which on locking thrashes"),
+    blockingProbability: one("p_b", "probability that a lock request has to wait"),
+    waits: one("n_w", "mean lock waits per transaction"),
+    deadlocks: one("d", "mean deadlocks per transaction"),
+    blockedShare: one("b", "fraction of a transaction's time spent waiting for locks"),
+    commitLatency: time(
+      "T",
+      "mean time from the first access until the transaction ends, including lock waits",
+    ),
+    throughputMax: rate("X_{\\max}", "maximum throughput before locking thrashes"),
   },
   before: [DURATION_EQUATION, "conflict = (1 - readShare ^ 2) / keys"],
   after: [
@@ -87,11 +90,11 @@ const COMMON = {
  */
 export const twoPhaseLocking = defineModel({
   id: "twoPhaseLocking",
-  title: "Two-phase locking under an open load",
+  title: "Two-phase locking under open-loop load",
   cites: COMMON.cites,
   assumes: [
     ...COMMON.assumes,
-    "the hottest key is an M/D/1 queue; near its capacity, transactions with several keys wait longer than that",
+    "the hottest key is modeled as an M/D/1 queue, which underestimates the wait of multi-key transactions near saturation",
   ],
   inputs: {
     arrivalRate: ARRIVAL_RATE,
@@ -100,10 +103,10 @@ export const twoPhaseLocking = defineModel({
   },
   between: {
     ...COMMON.between,
-    others: rate("\\lambda'", "rate of the transactions that one may meet"),
+    others: rate("\\lambda'", "arrival rate of competing transactions"),
     hotLoad: one("\\rho_h", "utilization of the hottest key"),
     evenLoad: one("\\rho_e", "utilization of a key if all were equally popular"),
-    hotWait: time("w_h", "mean additional wait of a request because of the queue at the hottest key"),
+    hotWait: time("w_h", "mean additional wait per request due to queueing at the hottest key"),
   },
   outputs: COMMON.outputs,
   functions: {
@@ -111,17 +114,18 @@ export const twoPhaseLocking = defineModel({
       tex: "\\lambda'_{\\max}",
       arguments: OF_LOCKING,
       result: "rate",
-      meaning: "the largest rate for which there is a mean wait",
+      meaning: "highest arrival rate that has a steady state",
       compute: (...of: Parameters<typeof locking>) =>
-        othersAt(waitAtMostOthers(locking(...of)), locking(...of)),
+        rateForWait(waitAtMaxRate(locking(...of)), locking(...of)),
     },
     waitAt: {
       tex: "w",
       arguments: ["rate", ...OF_LOCKING],
       result: "time",
-      meaning: "the smaller root of λ'(w) = λ' by bisection, λ'(w) as in lock-waits.ts",
+      meaning:
+        "mean wait per lock request at a given rate of competing transactions, by bisection for the smaller root",
       compute: (others: number, ...of: Parameters<typeof locking>) =>
-        rootOf((wait) => othersAt(wait, locking(...of)) - others, waitAtMostOthers(locking(...of))),
+        rootOf((wait) => rateForWait(wait, locking(...of)) - others, waitAtMaxRate(locking(...of))),
     },
   },
   equations: [
@@ -160,20 +164,20 @@ export const twoPhaseLockingClosed = defineModel({
   cites: COMMON.cites,
   assumes: [
     ...COMMON.assumes,
-    "times of accesses vary little: at the peak, throughput is up to 5 % higher if all are equal, and up to 10 % lower if they are exponential",
+    "access times vary little (peak throughput is up to 5% higher if they are constant, and up to 10% lower if they are exponential)",
   ],
   inputs: { clients: CLIENTS, ...ACCESSES, thinkTime: THINK_TIME },
   between: {
     ...COMMON.between,
-    others: rate("\\lambda'", "rate of the other clients' transactions while one runs"),
-    solution: { tex: "\\mathcal{N}", type: "locking", meaning: "waits, and the peak of the throughput" },
+    others: rate("\\lambda'", "transaction rate of the other clients"),
+    solution: { tex: "\\mathcal{N}", type: "locking", meaning: "mean lock wait and the throughput peak" },
   },
   outputs: {
-    throughput: rate("X", "transactions committed a second"),
+    throughput: rate("X", "transactions committed per second"),
     ...COMMON.outputs,
     peakClients: one(
       "N^*",
-      "clients at the largest throughput; with more of them it falls. Transactions of one lock come ever nearer to it",
+      "number of clients that maximizes throughput; single-lock transactions have no peak and only approach the maximum",
     ),
   },
   functions: {
@@ -181,14 +185,13 @@ export const twoPhaseLockingClosed = defineModel({
       tex: "\\mathrm{MVA}",
       arguments: ["one", "time", ...OF_LOCKING],
       result: "locking",
-      meaning:
-        "one client after the other: each meets the locks as the clients before it hold them (lock-waits.ts)",
+      meaning: "solution by mean value analysis, adding one client at a time",
       compute: (clients: number, think: number, ...of: Parameters<typeof locking>) =>
         closedLocking(clients, think, locking(...of)),
     },
-    waitOf: ofSolution("w", "time", "wait", "mean wait of a request"),
-    peakOf: ofSolution("N^*", "one", "peakClients", "clients at the largest throughput"),
-    mostOf: ofSolution("X_{\\max}", "rate", "throughputMax", "the largest throughput"),
+    waitOf: ofSolution("w", "time", "wait", "mean wait per lock request"),
+    peakOf: ofSolution("N^*", "one", "peakClients", "number of clients that maximizes throughput"),
+    mostOf: ofSolution("X_{\\max}", "rate", "throughputMax", "maximum throughput"),
   },
   equations: [
     ...COMMON.before,
