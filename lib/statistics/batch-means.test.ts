@@ -4,7 +4,7 @@ import { randomStreams } from "../core/random.ts";
 import { BatchMeans, batchMeans } from "./batch-means.ts";
 import { replicationInterval } from "./interval.ts";
 
-test("the interval is Student's over the batches' means, first observations left over", () => {
+test("the interval is Student's t over the batch means, with leftover observations dropped from the front", () => {
   const stream = randomStreams(31).stream("batches");
   const series = Array.from({ length: 257 }, () => stream.exponential());
   const got = batchMeans(series, { batches: 12, level: 0.9 });
@@ -24,8 +24,9 @@ test("the interval is Student's over the batches' means, first observations left
   assert.ok(Math.abs(got.lag1 - products.reduce((a, b) => a + b, 0) / squares) < 1e-12);
 });
 
-test("correlated batch means are flagged, independent ones are not", () => {
-  // AR(1) with coefficient 0.99: correlation time about 100, batches of 25 are far too short, of 5,000 are fine.
+test("correlated batch means are flagged, and independent ones are not", () => {
+  // AR(1) with coefficient 0.99 has a correlation time of about 100. Batches of 25 are too short, and 5,000
+  // suffice.
   const stream = randomStreams(32).stream("batches");
   const autoregressive = (n: number) => {
     let x = 0;
@@ -38,11 +39,11 @@ test("correlated batch means are flagged, independent ones are not", () => {
   assert.ok(short.correlated && short.lag1 > 0.3, `lag1 ${short.lag1}`);
   let flagged = 0;
   for (let i = 0; i < 20; i++) flagged += batchMeans(autoregressive(100_000)).correlated ? 1 : 0;
-  assert.ok(flagged <= 2, `${flagged} of 20 long runs flagged at 1 %`);
+  assert.ok(flagged <= 2, `${flagged} of 20 long runs flagged at the 1% level`);
   assert.equal(batchMeans(new Float64Array(400).fill(2)).correlated, false);
 });
 
-test("the stream keeps 20 to 39 batches whose size doubles, and agrees with the batches cut by hand", () => {
+test("the streaming version keeps 20 to 39 batches of doubling size, and agrees with batchMeans", () => {
   const stream = randomStreams(33).stream("batches");
   const values = Array.from({ length: 5000 }, () => stream.exponential());
   const streaming = new BatchMeans();
@@ -63,7 +64,7 @@ test("the stream keeps 20 to 39 batches whose size doubles, and agrees with the 
   });
 });
 
-test("bad input", () => {
+test("rejects invalid input", () => {
   const throws = (call: () => unknown, message: string) =>
     assert.throws(call, { name: "DomainError", message });
   throws(() => batchMeans([1, 2, 3], { batches: 9 }), "batchMeans: batches must be an integer >= 10, got 9");

@@ -1,11 +1,11 @@
-/** Counts of several histograms, brought together without them: they say what the merged histogram says, to the last bit. */
+/** Checks that merging sparse bucket counts gives bit-identical results to merging the histograms. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../core/random.ts";
 import { BucketCounts } from "./bucket-counts.ts";
 import { LatencyHistogram } from "./histogram.ts";
 
-test("merged counts give every answer of the merged histogram", () => {
+test("merged counts give the same results as the merged histogram for every query", () => {
   const random = randomStreams(3).stream("values");
   for (let round = 0; round < 50; round++) {
     const parts = Array.from({ length: 1 + random.integer(4) }, () => {
@@ -28,7 +28,7 @@ test("merged counts give every answer of the merged histogram", () => {
   }
 });
 
-test("nothing counted is nothing", () => {
+test("empty inputs have a count of 0", () => {
   assert.equal(BucketCounts.merged([]).count, 0);
   assert.equal(BucketCounts.fromJSON(new LatencyHistogram().toJSON()).count, 0);
 });

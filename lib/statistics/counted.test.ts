@@ -1,4 +1,4 @@
-/** Shares and rates of events: exact values for independent ones, and how often the truth is covered. */
+/** Checks the intervals for proportions and rates against exact values, and measures their coverage. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../core/random.ts";
@@ -8,7 +8,7 @@ import { replicationInterval } from "./interval.ts";
 const near = (actual: number, expected: number, slack = 1e-6): void =>
   assert.ok(Math.abs(actual - expected) <= slack * expected, `${actual}, not ${expected}`);
 
-test("none seen leaves a bound open: 1 − 0.025^(1/n) of a share, −ln 0.025 of a rate", () => {
+test("zero events give an upper bound of 1 − 0.025^(1/n) for a proportion and −ln 0.025 for an expected count", () => {
   const none = shareInterval([0, 0, 0, 0, 0], [2500, 2500, 2500, 2500, 2500]);
   assert.deepEqual([none.mean, none.low, none.n], [0, 0, 5]);
   near(none.high, 1 - 0.025 ** (1 / 12_500));
@@ -18,14 +18,15 @@ test("none seen leaves a bound open: 1 − 0.025^(1/n) of a share, −ln 0.025 o
   near(all.low, 0.025 ** (1 / 100));
 });
 
-test("independent rare events have an exact interval: from 0.0513 to 5.57 expected events after one", () => {
-  // One event in one of many runs: their spread says no more than the event itself.
+test("one independent event gives the exact interval of 0.0513 to 5.57 expected events", () => {
+  // With one event in many runs, the variance between runs equals that of independent events.
   const runs = Array.from({ length: 1000 }, (_, i) => (i === 0 ? 1 : 0));
   const share = shareInterval(
     runs,
     runs.map(() => 10),
   );
-  // Up: Clopper and Pearson. Down: −ln 0.95, since a value as low could not be missed from the other side.
+  // The upper bound is Clopper–Pearson. The lower bound is −ln 0.95, because so small a value can be missed
+  // on one side only.
   near(share.low, 5.1293e-6, 0.01);
   near(share.high, 5.5704e-4, 0.01);
   const rate = rateInterval(
@@ -36,7 +37,7 @@ test("independent rare events have an exact interval: from 0.0513 to 5.57 expect
   near(rate.high, 5.5716e-4, 0.01);
 });
 
-test("exact: whatever the rate, at least 95 % of the counts have an interval that holds it, and their ends rise", () => {
+test("Poisson bounds have at least 95% coverage at every rate, and increase with the count", () => {
   const bounds = Array.from({ length: 60 }, (_, count) => poissonBounds(count, 0.95));
   for (let mean = 0.01; mean < 25; mean += 0.01) {
     let [chance, covered] = [Math.exp(-mean), 0];
@@ -50,7 +51,7 @@ test("exact: whatever the rate, at least 95 % of the counts have an interval tha
     assert.ok(bounds[i][0] >= bounds[i - 1][0] && bounds[i][1] > bounds[i - 1][1]);
 });
 
-test("events that come in groups count as the groups: 12 in one run of 20 are one", () => {
+test("clustered events count as one: 12 events in one of 20 runs give the relative width of a single event", () => {
   const runs = Array.from({ length: 20 }, (_, i) => (i === 7 ? 12 : 0));
   const { mean, low, high } = shareInterval(
     runs,
@@ -61,7 +62,7 @@ test("events that come in groups count as the groups: 12 in one run of 20 are on
   assert.ok(high > 5.5 * mean && high < 7 * mean, `${high}`);
 });
 
-test("common events keep Student's interval of the runs' own shares", () => {
+test("common events use Student's interval over the per-run proportions", () => {
   const [events, trials] = [
     [480, 510, 495, 520, 505],
     [1000, 1010, 990, 1000, 1005],
@@ -72,7 +73,7 @@ test("common events keep Student's interval of the runs' own shares", () => {
   );
 });
 
-test("what is counted beyond a least value: no second attempt in 1000 requests", () => {
+test("the interval is offset by `least`, as for attempts per request with no retries in 1,000 requests", () => {
   const runs = [500, 500].map((among) => ({ events: 0, among }));
   const interval = countedInterval(runs, { isShare: false, least: 1 }, 0.95);
   assert.equal(interval?.mean, 1);
@@ -80,18 +81,21 @@ test("what is counted beyond a least value: no second attempt in 1000 requests",
   assert.equal(countedInterval([{ events: 0, among: 0 }], { isShare: true }, 0.95), undefined);
 });
 
-test("bad counts are refused with their reason", () => {
+test("rejects invalid counts with a reason", () => {
   const refused = (call: () => unknown, message: RegExp): void => assert.throws(call, message);
   refused(
     () => shareInterval([3, 0], [2, 5]),
-    /shareInterval: events must be >= 0 and at most the trials, got 3 in 2/,
+    /shareInterval: events must be >= 0 and at most the number of trials, got 3 in 2/,
   );
   refused(() => rateInterval([-1, 0], [2, 5]), /rateInterval: events must be >= 0, got -1 in 2/);
-  refused(() => shareInterval([0, 0], [0, 0]), /shareInterval: trials must be > 0 in some run, got 0 in all/);
-  refused(() => shareInterval([0], [9]), /at least 2 replications/);
+  refused(
+    () => shareInterval([0, 0], [0, 0]),
+    /shareInterval: trials must be > 0 in at least one run, got 0 in all runs/,
+  );
+  refused(() => shareInterval([0], [9]), /at least 2 runs/);
 });
 
-test("intervals stay inside 0 and 1 and cover what is true, from 1 event in all to half of the trials", () => {
+test("intervals stay within [0, 1] and reach their coverage, from very rare to very common events", () => {
   const stream = randomStreams(7).stream("counted");
   const trials = 1000;
   for (const truth of [0.00005, 0.0005, 0.005, 0.5, 0.9995]) {
@@ -111,7 +115,7 @@ test("intervals stay inside 0 and 1 and cover what is true, from 1 event in all 
   }
 });
 
-/** Successes by the gaps between them, of which there are few when either outcome is rare. */
+/** Draws a binomial count from geometric gaps between successes, which is fast if either outcome is rare. */
 function binomial(trials: number, p: number, uniform: () => number): number {
   if (p > 0.5) return trials - binomial(trials, 1 - p, uniform);
   let count = -1;

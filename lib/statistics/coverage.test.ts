@@ -1,9 +1,10 @@
 /**
- * Do the 95 % intervals cover the truth 95 % of the time? Measured on the M/M/1 queue, whose mean wait is
+ * Measures the coverage of 95% confidence intervals on the M/M/1 queue, whose waiting-time distribution is
  * known.
  *
- * 1,000 experiments with fixed seeds each (100 in `npm test`); the standard error of a share near 95 % is then 0.69 points,
- * and the window 92.5 to 97.5 % is 3.6 of them wide on either side. The negative controls show that the measurement can fail.
+ * Each test runs 1,000 experiments with fixed seeds (100 in `npm test`). The standard error of the coverage
+ * is then 0.69 percentage points, so the window of 92.5 to 97.5% is ±3.6 standard errors. Negative controls
+ * show that the check can fail.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -16,18 +17,21 @@ import { Moments } from "./moments.ts";
 import { sectionedQuantile } from "./quantiles.ts";
 
 const EXPERIMENTS = cases(1000);
-/** 3.6 standard errors of a share of 95 %. */
+/** Half-width of the acceptance window: 3.6 standard errors of a 95% coverage. */
 const WINDOW = 0.025 * Math.sqrt(1000 / EXPERIMENTS);
 const REPLICATIONS = 20;
 
-/** Mean wait in an M/M/1 queue of utilisation rho and service mean 1: rho/(1 - rho). */
+/** Returns the mean wait in an M/M/1 queue with utilization rho and mean service time 1. */
 const meanWait = (rho: number) => rho / (1 - rho);
-/** Quantile of the wait: P(W > t) = rho·exp(-(1 - rho)t). */
+/** Returns the p-quantile of the wait, from P(W > t) = rho·exp(-(1 - rho)t). */
 const waitQuantile = (rho: number, p: number) => Math.log(rho / (1 - p)) / (1 - rho);
 const covers = (interval: Interval, truth: number) =>
   interval.low <= truth && truth <= interval.high ? 1 : 0;
 
-/** Waits of successive customers, from an empty queue, by Lindley's recurrence W' = max(0, W + S - A). */
+/**
+ * Fills `into` with successive waits by Lindley's recurrence, W' = max(0, W + S - A), after a warm-up from
+ * empty.
+ */
 function waits(stream: RandomStream, rho: number, warmUp: number, into: Float64Array): void {
   const gap = 1 / rho;
   let wait = 0;
@@ -43,7 +47,10 @@ function meanOf(series: Float64Array): number {
   return sum / series.length;
 }
 
-/** The share of experiments that cover: each 20 replications of `length` customers, made into an interval. */
+/**
+ * Returns the fraction of experiments whose interval covers the true value. Each has 20 runs of `length`
+ * waits.
+ */
 function replicated(
   rho: number,
   length: number,
@@ -66,8 +73,8 @@ const meanCovers = (rho: number) => (replications: readonly Float64Array[]) =>
   covers(replicationInterval(replications.map(meanOf)), meanWait(rho));
 
 /**
- * Shares of experiments that cover from one run of 100,000 customers after 1,000: by batch means, and
- * naively.
+ * Returns the coverage of batch-means and naive intervals from one run of 100,000 waits after a warm-up of
+ * 1,000.
  */
 function oneRun(rho: number) {
   const streams = randomStreams(2027);
@@ -93,21 +100,22 @@ function oneRun(rho: number) {
 function inWindow(share: number, what: string): void {
   assert.ok(
     share >= 0.95 - WINDOW && share <= 0.95 + WINDOW,
-    `${what} covers in ${(100 * share).toFixed(1)} % of experiments`,
+    `coverage of ${what} is ${(100 * share).toFixed(1)}%`,
   );
 }
 
 for (const rho of [0.5, 0.8]) {
-  test(`20 replications of 5,000 after 500 at utilisation ${rho} cover`, (t) => {
+  test(`the mean of 20 runs of 5,000 waits has nominal coverage at utilization ${rho}`, (t) => {
     const share = replicated(rho, 5000, 500, meanCovers(rho));
-    t.diagnostic(`share ${share}`);
+    t.diagnostic(`coverage ${share}`);
     inWindow(share, "the mean");
   });
 }
 
-// At 0.8 a replication is worth some 30 independent waits: most of them never see the crowds that make the p99.
+// At utilization 0.8, a run is equivalent to about 30 independent waits, so most runs miss the congestion
+// that sets the p99.
 for (const rho of [0.5, 0.8]) {
-  test(`the p99 by sectioning, 20 replications of 2,000 after 200 at utilisation ${rho}, covers`, (t) => {
+  test(`the sectioned p99 of 20 runs of 2,000 waits has nominal coverage at utilization ${rho}`, (t) => {
     const share = replicated(rho, 2000, 200, (replications) =>
       covers(
         sectionedQuantile(
@@ -117,12 +125,12 @@ for (const rho of [0.5, 0.8]) {
         waitQuantile(rho, 0.99),
       ),
     );
-    t.diagnostic(`share ${share}`);
+    t.diagnostic(`coverage ${share}`);
     inWindow(share, "the p99");
   });
 }
 
-test("one run of 100,000 at utilisation 0.8: batch means cover, the naive interval does not", (t) => {
+test("on one run of 100,000 waits at utilization 0.8, batch means have nominal coverage but the naive interval does not", (t) => {
   const share = oneRun(0.8);
   t.diagnostic(JSON.stringify(share));
   inWindow(share.batched, "20 batches");
@@ -130,8 +138,8 @@ test("one run of 100,000 at utilisation 0.8: batch means cover, the naive interv
   assert.ok(share.naive < 0.5, `naive ${share.naive}`);
 });
 
-test("negative control: 20 replications of 500 without warm-up at utilisation 0.9 cover in under 70 %", (t) => {
+test("negative control: 20 runs of 500 waits without warm-up at utilization 0.9 have coverage below 70%", (t) => {
   const share = replicated(0.9, 500, 0, meanCovers(0.9));
-  t.diagnostic(`share ${share}`);
-  assert.ok(share < 0.7, `covers ${share}`);
+  t.diagnostic(`coverage ${share}`);
+  assert.ok(share < 0.7, `coverage ${share}`);
 });

@@ -38,7 +38,7 @@ export class Halves {
 
   /** The means of the two halves, or null if there are fewer than 2 values. */
   get means(): [number, number] | null {
-    const { sums, size, batches: begun, count } = this;
+    const { sums, size, batches, count } = this;
     if (count < 2) return null;
     const middle = Math.max(1, Math.floor(count / 2 / size));
     const mean = (from: number, to: number, values: number): number => {
@@ -46,7 +46,7 @@ export class Halves {
       for (let batch = from; batch < to; batch++) sum += sums[batch];
       return sum / values;
     };
-    return [mean(0, middle, middle * size), mean(middle, begun, count - middle * size)];
+    return [mean(0, middle, middle * size), mean(middle, batches, count - middle * size)];
   }
 
   /**
@@ -54,9 +54,9 @@ export class Halves {
    * null if there are fewer batches than parts.
    */
   parts(wanted: number): number[] | null {
-    const { sums, size, batches: begun, count } = this;
-    if (begun < wanted) return null;
-    const ends = Array.from({ length: wanted + 1 }, (_, part) => Math.floor((begun * part) / wanted));
+    const { sums, size, batches, count } = this;
+    if (batches < wanted) return null;
+    const ends = Array.from({ length: wanted + 1 }, (_, part) => Math.floor((batches * part) / wanted));
     return ends.slice(1).map((end, part) => {
       const values = Math.min(end * size, count) - ends[part] * size;
       return sums.subarray(ends[part], end).reduce((sum, batch) => sum + batch, 0) / values;

@@ -5,7 +5,7 @@ import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random.ts";
 import { LatencyHistogram } from "./histogram.ts";
 
-/** Thousandths, so that the rank ceil(p·n) can be computed in integers. */
+/** Quantile levels in thousandths, so that the rank ceil(p·n) can be computed exactly. */
 const THOUSANDTHS = [0, 1, 7, 10, 100, 250, 500, 750, 900, 990, 999, 1000];
 const exactQuantile = (sorted: readonly number[], thousandths: number) =>
   sorted[Math.max(1, Math.ceil((thousandths * sorted.length) / 1000)) - 1];
@@ -28,7 +28,7 @@ function checkQuantiles(values: readonly number[]): void {
   }
 }
 
-test("quantiles are within 2^-10 of the sorted sample's, for every shape of sample", () => {
+test("quantiles are within 2^-10 of the exact sample quantiles for many distributions", () => {
   const stream = randomStreams(11).stream("histogram");
   const draw = (make: () => number) => Array.from({ length: 20_001 }, make);
   checkQuantiles(draw(() => stream.exponential() * 0.01));
@@ -41,7 +41,7 @@ test("quantiles are within 2^-10 of the sorted sample's, for every shape of samp
   checkQuantiles(draw(() => 0.005));
 });
 
-test("quantiles of any finite non-negative doubles, least and largest included", () => {
+test("quantiles are accurate for any finite nonnegative doubles, including the extremes", () => {
   checkQuantiles([0]);
   checkQuantiles([Number.MAX_VALUE]);
   checkQuantiles([0, 2 ** -1022, 1, Number.MAX_VALUE]);
@@ -58,14 +58,14 @@ test("quantiles of any finite non-negative doubles, least and largest included",
   fc.assert(fc.property(values, checkQuantiles), { seed: 2, numRuns: cases(300) });
 });
 
-test("values below the least normal double count as 0", () => {
+test("values below the smallest normal double count as 0", () => {
   const histogram = LatencyHistogram.of([5e-324, 1e-310, -0, 1]);
   assert.deepEqual(histogram.buckets()[0], { low: 0, high: 0, count: 3 });
   assert.equal(histogram.min, 0);
   assert.equal(histogram.quantile(0.5), 0);
 });
 
-test("merging is the same in any order and grouping, byte for byte", () => {
+test("merging gives byte-identical results in any order and grouping", () => {
   const value = fc.oneof(fc.double({ min: 1e-6, max: 1e6, noNaN: true }), fc.constant(0));
   const part = fc.array(value, { maxLength: 20 });
   fc.assert(
@@ -75,7 +75,7 @@ test("merging is the same in any order and grouping, byte for byte", () => {
       assert.equal(JSON.stringify(LatencyHistogram.merged([x, y, z])), whole);
       assert.equal(JSON.stringify(LatencyHistogram.merged([z, y, x])), whole);
       assert.equal(JSON.stringify(LatencyHistogram.merged([y, LatencyHistogram.merged([z, x])])), whole);
-      assert.equal(JSON.stringify(x), JSON.stringify(LatencyHistogram.of(a)), "a part was changed");
+      assert.equal(JSON.stringify(x), JSON.stringify(LatencyHistogram.of(a)), "merging modified an input");
     }),
     { seed: 3, numRuns: cases(300) },
   );
@@ -87,7 +87,7 @@ test("merging is the same in any order and grouping, byte for byte", () => {
   assert.equal(JSON.stringify(twice.merge(twice)), JSON.stringify(LatencyHistogram.of([0, 0, 1, 1, 2, 2])));
 });
 
-test("fractionAbove lies between the true fractions a bucket's width away, exact outside the range", () => {
+test("fractionAbove is accurate to one bucket width, and exact outside the recorded range", () => {
   const stream = randomStreams(12).stream("fraction");
   const values = Array.from({ length: 5000 }, () =>
     stream.uniform() < 0.2 ? 0 : 0.01 * stream.exponential(),
@@ -99,7 +99,7 @@ test("fractionAbove lies between the true fractions a bucket's width away, exact
     const got = histogram.fractionAbove(x);
     assert.ok(above(x * (1 + 2 ** -9)) <= got && got <= above(x * (1 - 2 ** -9)), `x = ${x}: ${got}`);
   }
-  // Within one bucket values are taken as spread evenly: 512 values over [1, 1 + 2^-9) and one beyond.
+  // Values within a bucket are interpolated linearly. Record 512 values across [1, 1 + 2^-9) and one above.
   const even = LatencyHistogram.of([...Array.from({ length: 512 }, (_, i) => 1 + i * 2 ** -18), 2]);
   for (const i of [0, 100, 256, 511])
     assert.ok(Math.abs(even.fractionAbove(1 + i * 2 ** -18) - (513 - i) / 513) < 1e-12);
@@ -109,7 +109,7 @@ test("fractionAbove lies between the true fractions a bucket's width away, exact
   assert.equal(LatencyHistogram.of([1, 2, 4]).fractionAbove(3), 1 / 3);
 });
 
-test("buckets tile the line without gaps and hold all values", () => {
+test("buckets are contiguous and hold all values", () => {
   const histogram = LatencyHistogram.of(Array.from({ length: 4096 }, (_, i) => 1 + i / 4096));
   const buckets = histogram.buckets();
   assert.equal(buckets.length, 512);
@@ -120,7 +120,7 @@ test("buckets tile the line without gaps and hold all values", () => {
   });
 });
 
-test("JSON keeps everything, and a damaged histogram is refused", () => {
+test("a histogram survives a JSON round trip, and corrupt data is rejected", () => {
   for (const list of [[], [0], [0, 1e-5, 3, 3, 1e300], [7]]) {
     const text = JSON.stringify(LatencyHistogram.of(list));
     const back = LatencyHistogram.fromJSON(JSON.parse(text));
@@ -139,7 +139,7 @@ test("JSON keeps everything, and a damaged histogram is refused", () => {
   refused({ gaps: [], counts: [] }, /min and max must be null when there are no counts/);
 });
 
-test("bad input is refused and changes nothing", () => {
+test("invalid input is rejected and leaves the histogram unchanged", () => {
   const histogram = LatencyHistogram.of([1]);
   for (const value of [
     Number.NaN,

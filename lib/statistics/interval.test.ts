@@ -10,7 +10,7 @@ import {
 } from "./interval.ts";
 import { Moments } from "./moments.ts";
 
-/** Half-width over standard error of n values: the critical value that was used. */
+/** Recovers the critical value used for n values, as the half-width divided by the standard error. */
 function critical(n: number, level: number): number {
   const values = Array.from({ length: n }, (_, i) => (i * i) % 7);
   const mean = values.reduce((a, b) => a + b, 0) / n;
@@ -18,8 +18,9 @@ function critical(n: number, level: number): number {
   return replicationInterval(values, level).halfWidth / Math.sqrt(variance / n);
 }
 
-test("critical values are those of the printed t table", () => {
-  // R. A. Fisher & F. Yates, Statistical Tables, table III: [degrees of freedom, 90 %, 95 %, 99 %], three decimals.
+test("critical values match a published t table", () => {
+  // R. A. Fisher and F. Yates, Statistical Tables, table III: [degrees of freedom, 90%, 95%, 99%], to three
+  // decimals.
   const table = [
     [1, 6.314, 12.706, 63.657],
     [2, 2.92, 4.303, 9.925],
@@ -30,14 +31,14 @@ test("critical values are those of the printed t table", () => {
     [120, 1.658, 1.98, 2.617],
   ];
   for (const [df, t90, t95, t99] of table) {
-    assert.ok(Math.abs(critical(df + 1, 0.9) - t90) <= 0.00051, `df ${df} at 90 %`);
-    assert.ok(Math.abs(critical(df + 1, 0.95) - t95) <= 0.00051, `df ${df} at 95 %`);
-    assert.ok(Math.abs(critical(df + 1, 0.99) - t99) <= 0.00051, `df ${df} at 99 %`);
+    assert.ok(Math.abs(critical(df + 1, 0.9) - t90) <= 0.00051, `df ${df} at 90%`);
+    assert.ok(Math.abs(critical(df + 1, 0.95) - t95) <= 0.00051, `df ${df} at 95%`);
+    assert.ok(Math.abs(critical(df + 1, 0.99) - t99) <= 0.00051, `df ${df} at 99%`);
   }
 });
 
-test("a replication interval by hand: 1.20, 1.50, 1.68, 1.89, 0.95, 1.49, 1.58, 1.55, 0.50, 1.09", () => {
-  // Law & Kelton's worked example of §4.5: mean 1.34, variance 0.17, 90 % interval 1.34 ± 0.24.
+test("replicationInterval matches a textbook example", () => {
+  // Law and Kelton, §4.5: mean 1.34, variance 0.17, and a 90% interval of 1.34 ± 0.24.
   const values = [1.2, 1.5, 1.68, 1.89, 0.95, 1.49, 1.58, 1.55, 0.5, 1.09];
   const interval = replicationInterval(values, 0.9);
   assert.equal(interval.mean.toFixed(2), "1.34");
@@ -50,8 +51,8 @@ test("a replication interval by hand: 1.20, 1.50, 1.68, 1.89, 0.95, 1.49, 1.58, 
   assert.deepEqual(momentsInterval(Moments.of(values), 0.9), interval);
 });
 
-test("one replication has no interval; equal ones have one of width 0", () => {
-  const message = (n: number) => `replicationInterval: needs at least 2 replications, got ${n}`;
+test("a single run has no interval, and identical runs give a width of 0", () => {
+  const message = (n: number) => `replicationInterval: needs at least 2 runs, got ${n}`;
   assert.throws(() => replicationInterval([]), { name: "DomainError", message: message(0) });
   assert.throws(() => replicationInterval([5]), { name: "DomainError", message: message(1) });
   assert.deepEqual(replicationInterval([5, 5]), {
@@ -64,7 +65,7 @@ test("one replication has no interval; equal ones have one of width 0", () => {
   });
 });
 
-test("bad input", () => {
+test("rejects invalid input", () => {
   const throws = (call: () => unknown, message: string) =>
     assert.throws(call, { name: "DomainError", message });
   throws(
@@ -92,7 +93,7 @@ test("bad input", () => {
     () => pairedDifference([1, 2], [1]),
     "pairedDifference: a and b must have equal length, got 2 and 1",
   );
-  throws(() => pairedDifference([1], [1]), "pairedDifference: needs at least 2 replications, got 1");
+  throws(() => pairedDifference([1], [1]), "pairedDifference: needs at least 2 runs, got 1");
   throws(() => proportionInterval(0, 0), "proportionInterval: trials must be an integer >= 1, got 0");
   throws(
     () => proportionInterval(3, 2),
@@ -105,7 +106,7 @@ test("bad input", () => {
   throws(() => simultaneousLevel(0.95, 0), "simultaneousLevel: count must be an integer >= 1, got 0");
 });
 
-test("Wilson's interval: Newcombe's published cases, and its defining equation", () => {
+test("the Wilson interval matches Newcombe's published cases and its defining equation", () => {
   // R. G. Newcombe, Statistics in Medicine 17, 1998, table I, method 3, to four decimals.
   const published = [
     [81, 263, 0.2553, 0.3662],
@@ -119,13 +120,13 @@ test("Wilson's interval: Newcombe's published cases, and its defining equation",
     assert.equal(interval.high.toFixed(4), high.toFixed(4));
     assert.equal(interval.mean, successes / trials);
   }
-  // Each end e solves |p - e| = z·√(e(1-e)/n).
+  // Each bound e solves |p - e| = z·√(e(1-e)/n).
   const { low, high, mean } = proportionInterval(7, 50, 0.99);
   for (const end of [low, high])
     assert.ok(Math.abs(Math.abs(mean - end) / Math.sqrt((end * (1 - end)) / 50) - 2.5758293035489) < 1e-9);
 });
 
-test("Wilson's interval covers: exact binomial coverage averages the level", () => {
+test("the Wilson interval's exact coverage averages to the nominal level", () => {
   const n = 30;
   let total = 0;
   const grid = 200;
@@ -142,26 +143,26 @@ test("Wilson's interval covers: exact binomial coverage averages the level", () 
   assert.ok(average > 0.945 && average < 0.96, `average coverage ${average}`);
 });
 
-test("a paired difference sees what two separate intervals do not", () => {
+test("a paired comparison detects a difference that two separate intervals miss", () => {
   const common = [10, 14, 9, 17, 12, 8];
   const a = common.map((x, i) => x + 0.5 + 0.01 * (i % 2));
   const paired = pairedDifference(a, common);
   assert.ok(paired.low > 0.49 && paired.high < 0.52 && paired.varianceReduction > 0.999);
   const [x, y] = [replicationInterval(a), replicationInterval(common)];
   assert.ok(x.low < y.high && y.low < x.high);
-  // Against the differences by hand: 0.50, 0.51 alternating: mean 0.505, s² = 0.00003.
+  // The differences alternate between 0.50 and 0.51, so their mean is 0.505 and s² = 0.00003.
   assert.ok(Math.abs(paired.mean - 0.505) < 1e-12);
   assert.ok(Math.abs(paired.halfWidth - 2.570582 * Math.sqrt(0.00003 / 6)) < 1e-8);
   assert.ok(pairedDifference([1, 2, 3], [3, 2, 1]).varianceReduction < -0.99);
   assert.equal(pairedDifference([1, 1], [2, 2]).varianceReduction, 0);
 });
 
-test("simultaneous levels share the error evenly", () => {
+test("simultaneousLevel divides the error probability evenly", () => {
   assert.ok(Math.abs(simultaneousLevel(0.95, 24) - (1 - 0.05 / 24)) < 1e-15);
   assert.equal(simultaneousLevel(0.9, 1), 0.9);
 });
 
-test("relative half-width", () => {
+test("relativeHalfWidth divides by the absolute mean and handles a mean of 0", () => {
   const interval = { mean: -4, low: -5, high: -3, halfWidth: 1, level: 0.95, n: 5 };
   assert.equal(relativeHalfWidth(interval), 0.25);
   assert.equal(relativeHalfWidth({ ...interval, mean: 0 }), Number.POSITIVE_INFINITY);

@@ -6,7 +6,7 @@ import { kolmogorovSmirnov, kolmogorovSmirnovTwo } from "./kolmogorov-smirnov.ts
 const uniform = (x: number) => Math.min(1, Math.max(0, x));
 
 /**
- * The p-value that our function gives a statistic d of n values: by a sample that has exactly this statistic.
+ * Returns the p-value for a statistic d with n values, by constructing a sample with exactly that statistic.
  */
 const pValueOf = (d: number, n: number) =>
   kolmogorovSmirnov(
@@ -15,9 +15,11 @@ const pValueOf = (d: number, n: number) =>
   ).pValue;
 
 /**
- * P(D < d) exactly: G. Marsaglia, W. W. Tsang & J. Wang, Evaluating Kolmogorov's distribution, J. Statistical
- * Software 8(18), 2003. A different method from the one under test (a matrix power), for the sizes where
- * doubles do not overflow.
+ * Returns the exact P(D < d) by a matrix power, which is independent of the method under test. It overflows
+ * for large n.
+ *
+ * Source: G. Marsaglia, W. W. Tsang, and J. Wang, Evaluating Kolmogorov's distribution, J. Statistical
+ * Software 8(18), 2003.
  */
 function exactCdf(d: number, n: number): number {
   const k = Math.floor(n * d) + 1;
@@ -42,8 +44,8 @@ function exactCdf(d: number, n: number): number {
   return result;
 }
 
-test("critical values are those of Miller's table", () => {
-  // L. H. Miller, JASA 51, 1956: D for n = 5, 10, 20 at 10 %, 5 %, 1 %.
+test("critical values match Miller's table", () => {
+  // L. H. Miller, JASA 51, 1956: critical values of D for n = 5, 10, and 20 at 10%, 5%, and 1%.
   const table = [
     [5, 0.50945, 0.56328, 0.66853],
     [10, 0.36866, 0.40925, 0.48893],
@@ -56,7 +58,7 @@ test("critical values are those of Miller's table", () => {
   }
 });
 
-test("p-values agree with the exact distribution in the centre and in the tail", () => {
+test("p-values agree with the exact distribution in the center and in the tail", () => {
   for (const n of [4, 10, 40, 80]) {
     for (let i = 1; i <= 30; i++) {
       const d = (0.35 + i * 0.06) / Math.sqrt(n);
@@ -68,12 +70,12 @@ test("p-values agree with the exact distribution in the centre and in the tail",
       assert.ok(Math.abs(got / exact - 1) < within, `tail n = ${n}, d = ${d}: ${got}, exact ${exact}`);
     }
   }
-  // Far tails against the leading term 2·exp(-2nd²), and beyond 10,000 values too.
+  // Compare the far tail with its leading term, 2·exp(-2nd²), both below and above 10,000 values.
   assert.ok(Math.abs(Math.log(pValueOf(0.04, 9000)) - (Math.LN2 - 28.8)) < 0.2);
   assert.ok(Math.abs(Math.log(pValueOf(0.04, 20_000)) - (Math.LN2 - 64)) < 0.2);
 });
 
-test("p-values of true hypotheses are themselves uniform; a false hypothesis is found", () => {
+test("p-values are uniform under a true hypothesis, and a false one is rejected", () => {
   const stream = randomStreams(51).stream("ks");
   const exponential = (x: number) => 1 - Math.exp(-x);
   const pValues = Array.from(
@@ -89,7 +91,7 @@ test("p-values of true hypotheses are themselves uniform; a false hypothesis is 
   assert.ok(kolmogorovSmirnov(wrong, exponential).pValue < 1e-6);
 });
 
-test("the statistic by brute force on a grid, ties included", () => {
+test("the statistic matches a brute-force search on a grid, including ties", () => {
   const values = [0.2, 0.2, 0.5, 0.9, 0.3];
   let brute = 0;
   for (let g = 0; g <= 100_000; g++) {
@@ -99,7 +101,7 @@ test("the statistic by brute force on a grid, ties included", () => {
   assert.ok(Math.abs(kolmogorovSmirnov(values, uniform).statistic - brute) < 1e-4);
 });
 
-test("two samples: exact by enumeration of every arrangement", () => {
+test("the two-sample test matches an enumeration of all arrangements", () => {
   for (const [n, m] of [
     [4, 4],
     [5, 4],
@@ -126,12 +128,12 @@ test("two samples: exact by enumeration of every arrangement", () => {
   }
 });
 
-test("two large samples: same distribution or not; exact and limiting p-values meet", () => {
+test("the two-sample test distinguishes large samples, and its exact and asymptotic p-values agree", () => {
   const stream = randomStreams(52).stream("ks");
   const draw = (n: number, scale: number) => Array.from({ length: n }, () => scale * stream.exponential());
   assert.ok(kolmogorovSmirnovTwo(draw(3000, 1), draw(2000, 1)).pValue > 1e-3);
   assert.ok(kolmogorovSmirnovTwo(draw(3000, 1), draw(2000, 1.3)).pValue < 1e-4);
-  // 1000 × 1000 is counted exactly, 1001 × 1000 is not.
+  // 1000 × 1000 uses the exact method, and 1001 × 1000 the asymptotic one.
   const shift = (n: number) => Array.from({ length: n }, (_, i) => i / n);
   const moved = (n: number, by: number) => shift(n).map((x) => x + by + 1e-9);
   for (const by of [0.03, 0.05, 0.08]) {
@@ -141,7 +143,7 @@ test("two large samples: same distribution or not; exact and limiting p-values m
   }
 });
 
-test("bad input", () => {
+test("rejects invalid input", () => {
   const throws = (call: () => unknown, message: string) =>
     assert.throws(call, { name: "DomainError", message });
   throws(() => kolmogorovSmirnov([], uniform), "kolmogorovSmirnov: needs at least 1 value in values, got 0");

@@ -11,13 +11,13 @@ const near = (got: number, want: number, relative: number) =>
   );
 
 /**
- * NIST Statistical Reference Datasets, univariate, NumAcc2 to NumAcc4: 1001 values whose mean and deviation
- * are known exactly.
+ * Builds NumAcc2 to NumAcc4 of the NIST Statistical Reference Datasets: 1,001 values with a known mean and
+ * standard deviation.
  */
 const numAcc = (middle: number, low: number, high: number) =>
   Array.from({ length: 1001 }, (_, i) => (i === 0 ? middle : i % 2 === 1 ? low : high));
 
-test("mean and deviation are NIST's certified ones, where the sum of squares loses every digit", () => {
+test("mean and standard deviation match NIST's certified values on data that defeat the sum of squares", () => {
   const one = Moments.of([10_000_001, 10_000_003, 10_000_002]);
   assert.equal(one.mean, 10_000_002);
   assert.equal(one.standardDeviation, 1);
@@ -26,7 +26,7 @@ test("mean and deviation are NIST's certified ones, where the sum of squares los
   const four = numAcc(10_000_000.2, 10_000_000.1, 10_000_000.3);
   near(Moments.of(four).mean, 10_000_000.2, 1e-15);
   near(Moments.of(four).standardDeviation, 0.1, 2e-8);
-  // The naive formula, as a control that this data tells them apart.
+  // As a control, check that the naive formula fails on this data.
   const squares = four.reduce((sum, x) => sum + x * x, 0);
   const sum = four.reduce((total, x) => total + x, 0);
   const naive = Math.sqrt(Math.abs(squares - (sum * sum) / 1001) / 1000);
@@ -59,7 +59,7 @@ test("merging any split gives the moments of the whole", () => {
   );
 });
 
-test("JSON keeps every bit, also of an empty one", () => {
+test("Moments survives a JSON round trip exactly, even when empty", () => {
   for (const list of [[], [0.1], [0.1, 0.2, 1e-320, -7]]) {
     const text = JSON.stringify(Moments.of(list));
     const back = Moments.fromJSON(JSON.parse(text));
@@ -74,7 +74,7 @@ test("JSON keeps every bit, also of an empty one", () => {
   }
 });
 
-test("the compensated sum keeps what plain addition drops", () => {
+test("compensated summation keeps the low-order bits that plain addition drops", () => {
   assert.equal(compensatedSum([1, 1e100, 1, -1e100]), 2);
   assert.equal(
     [1, 1e100, 1, -1e100].reduce((a, b) => a + b, 0),
@@ -85,7 +85,7 @@ test("the compensated sum keeps what plain addition drops", () => {
   assert.equal(tenths.value, 1e5);
 });
 
-test("bad input", () => {
+test("rejects invalid input", () => {
   const empty = new Moments();
   assert.throws(() => empty.mean, { name: "DomainError", message: "Moments: needs at least 1 value, got 0" });
   assert.throws(() => empty.max, { message: "Moments: needs at least 1 value, got 0" });

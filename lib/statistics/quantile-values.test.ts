@@ -6,9 +6,9 @@ import { LatencyHistogram } from "./histogram.ts";
 import { pairedDifference, replicationInterval } from "./interval.ts";
 import { quantileValues } from "./quantile-values.ts";
 
-test("intervals of a p99 and of a difference of two cover the truth", () => {
+test("intervals for a p99 and for the difference of two p99s reach their coverage", () => {
   const random = randomStreams(3).stream("draws");
-  const truth = Math.log(100); // the p99 of an exponential law of mean 1
+  const truth = Math.log(100); // The p99 of an exponential distribution with mean 1.
   const [experiments, runs] = [200, 10];
   let [single, pairs, independent, paired] = [0, 0, 0, 0];
   for (let i = 0; i < experiments; i++) {
@@ -25,7 +25,7 @@ test("intervals of a p99 and of a difference of two cover the truth", () => {
     independent += one.halfWidth;
     paired += apart.halfWidth;
   }
-  // 95 % of 200 less three standard deviations.
+  // Require 95% of 200, minus three standard deviations.
   assert.ok(single >= 180, `${single} of ${experiments}`);
   assert.ok(pairs >= 180, `${pairs} of ${experiments}`);
   assert.ok(paired < independent / 3, `${paired / independent}`);

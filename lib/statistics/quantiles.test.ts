@@ -8,7 +8,7 @@ import { LatencyHistogram } from "./histogram.ts";
 import { quantileInterval, sampleQuantile, sectionedQuantile } from "./quantiles.ts";
 import { quantileRank } from "./rank.ts";
 
-test("the rank is ceil(p·n) of exact arithmetic, whatever the doubles do", () => {
+test("the rank is ceil(p·n) as in exact arithmetic, despite floating-point rounding", () => {
   assert.ok(0.07 * 100 > 7, "a case where plain ceil is wrong");
   for (let n = 1; n <= 300; n++) {
     for (let t = 0; t <= 1000; t++) {
@@ -21,7 +21,7 @@ test("the rank is ceil(p·n) of exact arithmetic, whatever the doubles do", () =
   assert.equal(quantileRank(0.5 + 2 ** -40, 2 ** 45), 2 ** 44 + 32);
 });
 
-test("sample quantiles by both definitions", () => {
+test("sampleQuantile implements both definitions", () => {
   const sorted = [15, 20, 35, 40, 50];
   assert.deepEqual(
     [0.05, 0.3, 0.4, 0.5, 1].map((p) => sampleQuantile(sorted, p)),
@@ -36,7 +36,7 @@ test("sample quantiles by both definitions", () => {
     fc.property(sample, fc.integer({ min: 0, max: 64 }), (list, t) => {
       const values = [...list].sort((a, b) => a - b);
       const p = t / 64;
-      // Brute force: the least value of the sample with at least a fraction p at or below it.
+      // Brute force: the smallest sample value with at least a fraction p of the sample at or below it.
       const least = values.find((v) => values.filter((w) => w <= v).length >= p * values.length);
       assert.equal(sampleQuantile(values, p), least);
       assert.ok(Math.abs(sampleQuantile(values, p, "type-7") - quantileSorted(values, p)) < 1e-12);
@@ -45,10 +45,10 @@ test("sample quantiles by both definitions", () => {
   );
 });
 
-test("order-statistic ranks and coverages are the tabulated ones", () => {
+test("order-statistic ranks and coverages match published tables", () => {
   const upTo = (n: number) => Array.from({ length: n }, (_, i) => i + 1);
-  // Medians at 95 %: n = 6 [1,6] 0.9688, n = 10 [2,9] 0.9785, n = 20 [6,15] 0.9586, n = 100 [40,61] 0.9648
-  // (W. J. Conover, Practical Nonparametric Statistics, from the binomial tables).
+  // 95% intervals for the median, as [n, low rank, high rank, coverage], from the binomial tables in W. J.
+  // Conover, Practical Nonparametric Statistics.
   const medians = [
     [6, 1, 6, 0.9688],
     [10, 2, 9, 0.9785],
@@ -63,7 +63,7 @@ test("order-statistic ranks and coverages are the tabulated ones", () => {
   }
 });
 
-test("order-statistic coverage is exact: by enumeration of the binomial, at least the level and not wasteful", () => {
+test("order-statistic coverage matches the binomial sum, and the ranks are the narrowest that reach the level", () => {
   for (const [n, p] of [
     [40, 0.25],
     [400, 0.99],
@@ -84,12 +84,12 @@ test("order-statistic coverage is exact: by enumeration of the binomial, at leas
     const [l, u] = ranks;
     assert.ok(Math.abs(between(l, u) - coverage) < 1e-10);
     assert.ok(coverage >= 0.95 && coverage < 0.99, `${n}, ${p}: ${coverage}`);
-    // One rank narrower on either side leaves more than 2.5 % outside.
+    // Narrowing by one rank on either side would leave more than 2.5% outside.
     assert.ok(between(0, l + 1) > 0.025 && between(u - 1, n + 1) > 0.025);
   }
 });
 
-test("a sample too small for its quantile is refused with the size that would do", () => {
+test("a sample that is too small for its quantile is rejected with the size needed", () => {
   const throws = (call: () => unknown, message: string) =>
     assert.throws(call, { name: "DomainError", message });
   const upTo = (n: number) => Array.from({ length: n }, (_, i) => i);
@@ -119,20 +119,20 @@ test("a sample too small for its quantile is refused with the size that would do
   );
 });
 
-test("a sample of a million has its interval at once", () => {
+test("the interval for a million values is fast and matches the normal approximation", () => {
   const n = 1_000_000;
   const { ranks } = quantileInterval(
     Float64Array.from({ length: n }, (_, i) => i),
     0.999,
   );
-  // ± 1.96·√(n·p·(1-p)) = 61.9 about 999,000.
+  // The ranks should be 999,000 ± 1.96·√(n·p·(1-p)), which is ± 61.9.
   assert.ok(
     Math.abs(ranks[0] - (999_000 - 61.9)) < 3 && Math.abs(ranks[1] - (999_000 + 62.9)) < 3,
     `${ranks}`,
   );
 });
 
-test("sectioning: merged estimate, and its ends where the shares' spread puts them", () => {
+test("sectioning estimates from the merged runs, with bounds set by the variance of the per-run fractions", () => {
   const stream = randomStreams(41).stream("sections");
   const parts = Array.from({ length: 8 }, () => Array.from({ length: 1000 }, () => stream.exponential()));
   const got = sectionedQuantile(
@@ -145,7 +145,7 @@ test("sectioning: merged estimate, and its ends where the shares' spread puts th
   const shares = parts.map((part) => part.filter((value) => value > merged).length / 1000);
   const mean = shares.reduce((a, b) => a + b, 0) / 8;
   const variance = shares.reduce((sum, share) => sum + (share - mean) ** 2, 0) / 7;
-  // Student's t of 7 degrees of freedom leaves 5 % above 1.894579.
+  // The 95th percentile of Student's t with 7 degrees of freedom is 1.894579.
   const reach = 1.894579 * Math.sqrt(variance / 8);
   const near = (value: number, p: number) =>
     assert.ok(Math.abs(value / sampleQuantile(all, p) - 1) < 0.01, `${value} against ${p}`);
@@ -156,29 +156,29 @@ test("sectioning: merged estimate, and its ends where the shares' spread puts th
   assert.deepEqual([got.n, got.level], [8, 0.9]);
 });
 
-test("sectioning by hand: 10, 20, 30, 40 and 50 of 100 above the median's value", () => {
+test("sectioning matches a hand calculation with five runs", () => {
   const parts = [10, 20, 30, 40, 50].map((above) =>
     LatencyHistogram.of(Array.from({ length: 100 }, (_, i) => (i < above ? 4 : i < above + 30 ? 2 : 1))),
   );
-  // 150 of 500 values are 4, 150 are 2, 200 are 1. Shares vary by √250/100 from section to section, so the median's share is
-  // known to 2.776·√(0.025/5) = 0.196: between the 152nd value and the 348th.
+  // Of the 500 values, 200 are 1, 150 are 2, and 150 are 4. The per-run fractions have variance 0.025, so the
+  // margin is 2.776·√(0.025/5) = 0.196. The bounds are the 152nd and 348th values.
   const { mean, low, high } = sectionedQuantile(parts, 0.5);
   assert.ok(Math.abs(mean / 2 - 1) <= 2 ** -10);
   assert.ok(low === 1 && Math.abs(high / 2 - 1) <= 2 ** -9, `${low} to ${high}`);
-  // With 60 % in place of the median, the 398th value of 500 is the first end's neighbour beyond 350: a 4.
+  // For p = 0.6, the upper bound is the 398th value, which is a 4.
   assert.equal(sectionedQuantile(parts, 0.6).high, 4);
 });
 
-test("sections that agree on too low a p99: the one that has seen the crowd counts", () => {
+test("one congested run widens the p99 interval even if the other runs agree on a low value", () => {
   const quiet = () => LatencyHistogram.of(Array.from({ length: 1000 }, (_, i) => 1 + i / 1000));
   const crowd = LatencyHistogram.of(Array.from({ length: 1000 }, (_, i) => (i < 950 ? 1 + i / 1000 : 9)));
   const { mean, low, high } = sectionedQuantile([...Array.from({ length: 9 }, quiet), crowd], 0.99);
-  // 50 of 10,000 values are 9: the p99 lies just below 2, but it may as well be among them.
+  // 50 of the 10,000 values are 9. The p99 is just below 2, but the data do not rule out 9.
   assert.ok(mean > 1.98 && mean < 2 && low < 1.99, `${low} to ${mean}`);
   assert.equal(high, 9);
 });
 
-test("sectioning does not average percentiles: a section with the slow requests moves the merged p99", () => {
+test("sectioning does not average percentiles, so one slow run can move the merged p99", () => {
   const fast = () => LatencyHistogram.of(Array(1000).fill(1));
   const slow = LatencyHistogram.of([...Array(900).fill(1), ...Array(100).fill(9)]);
   const { mean, low, high } = sectionedQuantile([slow, fast(), fast(), fast()], 0.99);
@@ -187,7 +187,7 @@ test("sectioning does not average percentiles: a section with the slow requests 
   assert.deepEqual([low, high], [1, 9]);
 });
 
-test("equal values are known exactly; a quantile between two modes may be either, and nothing is below 0", () => {
+test("constant data give an exact interval, a quantile between two modes spans both, and bounds are nonnegative", () => {
   const equal = [1, 2, 3].map(() => LatencyHistogram.of(Array(100).fill(0.5)));
   assert.deepEqual(
     sectionedQuantile(equal, 0.9),
@@ -203,18 +203,18 @@ test("equal values are known exactly; a quantile between two modes may be either
   assert.deepEqual([nothing.low, nothing.high], [0, 1]);
 });
 
-test("sectioning refuses too few replications or too short ones", () => {
+test("sectioning rejects too few runs, and runs that are too short", () => {
   const of = (n: number) => LatencyHistogram.of(Array(n).fill(1));
   const throws = (call: () => unknown, message: string) =>
     assert.throws(call, { name: "DomainError", message });
-  throws(() => sectionedQuantile([of(1000)], 0.5), "sectionedQuantile: needs at least 2 replications, got 1");
+  throws(() => sectionedQuantile([of(1000)], 0.5), "sectionedQuantile: needs at least 2 runs, got 1");
   throws(
     () => sectionedQuantile([of(500), of(499)], 0.99),
-    "sectionedQuantile: replication 1 needs at least 500 values for p = 0.99, got 499",
+    "sectionedQuantile: run 1 needs at least 500 values for p = 0.99, got 499",
   );
   throws(
     () => sectionedQuantile([of(500), of(100)], 0.01),
-    "sectionedQuantile: replication 1 needs at least 500 values for p = 0.01, got 100",
+    "sectionedQuantile: run 1 needs at least 500 values for p = 0.01, got 100",
   );
   throws(() => sectionedQuantile([of(10), of(10)], 1), "sectionedQuantile: p must be > 0 and < 1, got 1");
 });

@@ -6,7 +6,10 @@ import { randomStreams } from "../core/random.ts";
 import { type Interval, replicationInterval } from "./interval.ts";
 import { type PrecisionPlan, precisionPlan } from "./sequential.ts";
 
-/** Runs a plan against an endless list of values; the decision sees prefixes only. */
+/**
+ * Follows a plan to completion on an endless sequence of values, and records the number of runs at each
+ * check.
+ */
 function runPlan(plan: PrecisionPlan, value: (i: number) => number) {
   const values: number[] = [];
   const looks: number[] = [];
@@ -19,7 +22,7 @@ function runPlan(plan: PrecisionPlan, value: (i: number) => number) {
   }
 }
 
-test("it stops when the interval is within the stated precision of the truth, and not before", () => {
+test("stops at the first check at which the interval meets the precision", () => {
   const stream = randomStreams(61).stream("sequential");
   const plan = precisionPlan({ precision: 0.05, maxReplications: 10_000 });
   const list = Array.from({ length: 10_000 }, () => 10 + 2 * stream.normal());
@@ -30,12 +33,12 @@ test("it stops when the interval is within the stated precision of the truth, an
     return halfWidth / mean <= 0.05 / 1.05;
   };
   assert.ok(within(values.length));
-  for (const n of looks.slice(0, -1)) assert.ok(!within(n), `it went on at ${n}, which was enough`);
-  // Known variance would need (1.96 · 0.2 · 1.05/0.05)² = 68.
-  assert.ok(values.length >= 40 && values.length <= 120, `${values.length} replications`);
+  for (const n of looks.slice(0, -1)) assert.ok(!within(n), `continued past ${n} runs, which were enough`);
+  // With a known variance, (1.96 · 0.2 · 1.05/0.05)² = 68 runs would be needed.
+  assert.ok(values.length >= 40 && values.length <= 120, `${values.length} runs`);
 });
 
-test("looks lie on one ladder, a quarter apart, at most doubling, from wherever the run is resumed", () => {
+test("checkpoints form a fixed sequence 25% apart and at most double the runs, from any starting count", () => {
   const plan = precisionPlan({ precision: 0.01, maxReplications: 1_000_000 });
   const ladder = [5];
   while (ladder[ladder.length - 1] < 4000) {
@@ -51,7 +54,7 @@ test("looks lie on one ladder, a quarter apart, at most doubling, from wherever 
         const values = Array.from({ length: n }, (_, i) => 10 + (i % 2 === 0 ? scale : -scale));
         const { done, next } = plan.decide(values);
         if (done) return;
-        assert.ok(ladder.includes(n + next), `${n} + ${next} is not on the ladder`);
+        assert.ok(ladder.includes(n + next), `${n} + ${next} is not a checkpoint`);
         const first = ladder.find((total) => total > n) ?? 0;
         assert.ok(n + next === first || n + next <= 2 * n, `${n} + ${next}`);
       },
@@ -60,15 +63,17 @@ test("looks lie on one ladder, a quarter apart, at most doubling, from wherever 
   );
 });
 
-test("it skips looks that the variance says are too early", () => {
+test("skips checkpoints that the variance shows to be too early", () => {
   const plan = precisionPlan({ precision: 0.05, maxReplications: 1000 });
-  // Half-width 9.8 %, s = 0.79: about 13 needed, and 9 is the last step within twice 5.
+  // With s = 0.79, the half-width is 9.8% and about 13 runs are needed. The last checkpoint up to twice 5 is
+  // 9.
   assert.deepEqual(plan.decide([9, 10, 11, 9.5, 10.5]), {
     done: false,
     next: 4,
     reason: "more replications",
   });
-  // s = 0.481: t(6)·s/√7 is 0.445, within the 0.476 allowed; with t(4), as today, it would seem not to be.
+  // With s = 0.481, t(6)·s/√7 = 0.445 is within the allowed 0.476. Using the current t(4) would wrongly skip
+  // 7.
   assert.deepEqual(plan.decide([9.32, 10, 10.68, 10, 10]), {
     done: false,
     next: 2,
@@ -77,7 +82,7 @@ test("it skips looks that the variance says are too early", () => {
   assert.deepEqual(plan.decide([1, 1]), { done: false, next: 3, reason: "more replications" });
 });
 
-test("the limit ends it, and says so", () => {
+test("stops at maxReplications and reports that reason", () => {
   const plan = precisionPlan({ precision: 0.001, maxReplications: 13 });
   const { values, reason } = runPlan(plan, (i) => (i % 2 === 0 ? 1 : 3));
   assert.equal(values.length, 13);
@@ -96,7 +101,7 @@ test("a mean of 0 needs an absolute precision", () => {
   assert.ok(replicationInterval(values).halfWidth <= 0.5);
 });
 
-test("several measures: the slowest decides", () => {
+test("with several metrics, the least precise one decides", () => {
   const plan = precisionPlan({ precision: 0.05, maxReplications: 1000 });
   const wide = [9, 10, 11, 9.5, 10.5];
   const narrow = [10, 10.01, 9.99, 10, 10];
@@ -106,8 +111,9 @@ test("several measures: the slowest decides", () => {
   assert.deepEqual(plan.decideAll([a, b]), plan.decide(wide));
 });
 
-test("coverage at the stop is close to the level, and the error is what was asked for", () => {
-  // Normal replications with a relative deviation of 0.3 (about 150 needed) and 0.08 (about 12 needed).
+test("coverage at the stopping point is close to nominal, and the error is within the precision", () => {
+  // Run values are normal, with a relative standard deviation of 0.3 (about 150 runs needed) or 0.08 (about
+  // 12).
   for (const [deviation, minReplications, least] of [
     [0.3, 5, 0.93],
     [0.08, 5, 0.905],
@@ -132,7 +138,7 @@ test("coverage at the stop is close to the level, and the error is what was aske
   }
 });
 
-test("bad input", () => {
+test("rejects invalid input", () => {
   const throws = (given: object, message: string, name = "DomainError") =>
     assert.throws(() => precisionPlan({ precision: 0.05, maxReplications: 50, ...given }), { name, message });
   throws({ precision: 0 }, "precisionPlan: precision must be > 0 and < 1, got 0");
@@ -157,6 +163,7 @@ test("bad input", () => {
   });
   const interval: Interval = { mean: 1, low: 0, high: 2, halfWidth: 1, level: 0.95, n: 6 };
   assert.throws(() => plan.decideAll([interval, { ...interval, n: 7 }]), {
-    message: "precisionPlan.decideAll: intervals must all be of n = 6 at level 0.95, got n = 7 at 0.95",
+    message:
+      "precisionPlan.decideAll: all intervals must have n = 6 and level 0.95, got n = 7 and level 0.95",
   });
 });

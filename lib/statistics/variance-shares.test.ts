@@ -5,7 +5,10 @@ import { type PairOutputs, samplePairs, type VarianceShare, varianceShares } fro
 
 type Output = (inputs: readonly number[], random: RandomStream) => number;
 
-/** Evaluates an output at all points of a sample, so many times each, with noise common to the points of a pair. */
+/**
+ * Evaluates an output `replications` times at every sample point, with independent noise, and returns its
+ * Sobol' indices.
+ */
 function sharesOf(output: Output, inputs: number, size: number, replications = 1, seed = 1): VarianceShare[] {
   const streams = randomStreams(seed);
   const noise = streams.stream("noise");
@@ -19,14 +22,17 @@ function sharesOf(output: Output, inputs: number, size: number, replications = 1
   return varianceShares(parts) ?? [];
 }
 
-/** T. Ishigami & T. Homma, ISUMA 1990, with a = 7 and b = 0.1, whose indices are known in closed form. */
+/**
+ * The Ishigami function with a = 7 and b = 0.1, whose indices have a closed form (Ishigami and Homma, ISUMA
+ * 1990).
+ */
 const ishigami: Output = (inputs) => {
   const [x, y, z] = inputs.map((u) => Math.PI * (2 * u - 1));
   return Math.sin(x) + 7 * Math.sin(y) ** 2 + 0.1 * z ** 4 * Math.sin(x);
 };
 const TRUTH = { firstOrder: [0.3139, 0.4424, 0], total: [0.5576, 0.4424, 0.2437] } as const;
 
-test("Sobol' indices of the Ishigami function", () => {
+test("the Sobol' indices of the Ishigami function match their closed form", () => {
   const found = sharesOf(ishigami, 3, 2);
   for (const order of ["firstOrder", "total"] as const)
     for (const [i, truth] of TRUTH[order].entries()) {
@@ -36,7 +42,7 @@ test("Sobol' indices of the Ishigami function", () => {
     }
 });
 
-test("intervals cover, with and without noise", () => {
+test("confidence intervals reach their coverage, with and without noise", () => {
   const noisy: Output = (inputs, random) => ishigami(inputs, random) + 4 * random.normal();
   let [covered, all] = [0, 0];
   for (let seed = 0; seed < 12; seed++)
@@ -47,12 +53,14 @@ test("intervals cover, with and without noise", () => {
           all++;
           if (low <= truth + 5e-5 && high >= truth - 5e-5) covered++;
         }
-  // Of 144 intervals at 95 %, six to a sample, 124 and more are right unless one in a thousand samples was drawn.
+  // Of 144 intervals at 95%, correlated in groups of six, at least 124 cover with a probability of about
+  // 99.9%.
   assert.ok(covered >= 124, `${covered} of ${all}`);
 });
 
-test("noise is no interaction", () => {
-  // Two inputs that do not interact: half of the variance each, and as much noise again.
+test("noise is not mistaken for an interaction", () => {
+  // Two additive inputs each contribute half of the variance. The noise has as much variance as both
+  // together.
   const sum: Output = ([x, y], random) => x + y + random.normal() * Math.sqrt(1 / 6);
   for (const { firstOrder, total } of sharesOf(sum, 2, 2, 2)) {
     assert.ok(Math.abs(firstOrder.mean - 0.5) < 0.05, `${firstOrder.mean}`);
@@ -60,7 +68,7 @@ test("noise is no interaction", () => {
   }
 });
 
-test("an output that does not vary has no shares", () => {
+test("a constant output has no indices, and too many inputs are rejected", () => {
   assert.deepEqual(
     sharesOf(() => 1, 2, 0),
     [],

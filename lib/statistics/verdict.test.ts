@@ -3,10 +3,9 @@ import { test } from "node:test";
 import { relativeError, verdict } from "./verdict.ts";
 
 /**
- * Every placement of an interval against the band [90, 110], edges included, decided by set inclusion in
- * integers.
+ * Tries every position of an interval relative to the band [90, 110], and checks it by integer set inclusion.
  */
-test("the truth table: inside, outside, neither, with equality at every edge", () => {
+test("classifies intervals inside, outside, and across the band, including at its edges", () => {
   const places = [80, 85, 90, 95, 105, 110, 115, 120];
   const seen = new Map<string, number>();
   for (const low of places) {
@@ -24,19 +23,19 @@ test("the truth table: inside, outside, neither, with equality at every edge", (
   );
 });
 
-test("touching the band from outside is undecided, a hair away differs", () => {
+test("an interval that touches the band from outside is undecided, and one just beyond it differs", () => {
   assert.equal(verdict({ low: 110, high: 120 }, 100, 0.1), "undecided");
   assert.equal(verdict({ low: 110 + 2e-14, high: 120 }, 100, 0.1), "differs");
   assert.equal(verdict({ low: 80, high: 90 }, 100, 0.1), "undecided");
   assert.equal(verdict({ low: 80, high: 90 - 2e-14 }, 100, 0.1), "differs");
 });
 
-test("negative predictions have their band the right way round", () => {
+test("the band is oriented correctly for negative predictions", () => {
   assert.equal(verdict({ low: -105, high: -95 }, -100, 0.1), "agrees");
   assert.equal(verdict({ low: -89, high: -80 }, -100, 0.1), "differs");
 });
 
-test("prediction 0: only an absolute tolerance gives it a band; the wider band counts", () => {
+test("a prediction of 0 needs an absolute tolerance, and the wider of two tolerances applies", () => {
   assert.equal(verdict({ low: 0, high: 0 }, 0, 0.05), "agrees");
   assert.equal(verdict({ low: 0, high: 1e-9 }, 0, 0.05), "undecided");
   assert.equal(verdict({ low: 1e-9, high: 2e-9 }, 0, 0.05), "differs");
@@ -45,21 +44,24 @@ test("prediction 0: only an absolute tolerance gives it a band; the wider band c
   assert.equal(verdict({ low: 96, high: 104 }, 100, { absolute: 1 }), "undecided");
 });
 
-test("tolerance 0 asks for the number itself", () => {
+test("a tolerance of 0 requires an exact match", () => {
   assert.equal(verdict({ low: 5, high: 5 }, 5, 0), "agrees");
   assert.equal(verdict({ low: 4, high: 6 }, 5, 0), "undecided");
   assert.equal(verdict({ low: 6, high: 6 }, 5, 0), "differs");
 });
 
-test("a tolerance that is not stated, and other bad input", () => {
+test("rejects a missing tolerance and other invalid input", () => {
   const interval = { low: 1, high: 2 };
   const throws = (call: () => unknown, message: string, name = "DomainError") =>
     assert.throws(call, { name, message });
   throws(
     () => verdict(interval, 1, undefined as never),
-    "verdict: tolerance must be stated (>= 0), got undefined",
+    "verdict: tolerance must be a number >= 0 or { relative, absolute }, got undefined",
   );
-  throws(() => verdict(interval, 1, {}), "verdict: tolerance must be stated (relative or absolute), got {}");
+  throws(
+    () => verdict(interval, 1, {}),
+    "verdict: tolerance must have a relative or an absolute value, got {}",
+  );
   throws(() => verdict(interval, 1, -0.1), "verdict: tolerance must be finite and >= 0, got -0.1");
   throws(() => verdict(interval, 1, Number.NaN), "verdict: tolerance must be finite and >= 0, got NaN");
   throws(

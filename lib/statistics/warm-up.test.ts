@@ -5,7 +5,7 @@ import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random.ts";
 import { applyWarmUp, fixedWarmUp, mser, mser5, readWarmUpRule } from "./warm-up.ts";
 
-/** The statistic from its definition, one truncation at a time: O(k²), no recurrence. */
+/** Computes MSER directly from its definition, in O(k²) time. */
 function byDefinition(series: readonly number[], size: number) {
   const k = Math.floor(series.length / size);
   const means = Array.from(
@@ -27,8 +27,8 @@ function byDefinition(series: readonly number[], size: number) {
   };
 }
 
-test("one pass gives what the definition gives", () => {
-  // Distinct integers, scaled: ties and rounding cannot blur which truncation is least.
+test("the one-pass algorithm matches the definition", () => {
+  // Integer values keep rounding from affecting which truncation is the minimum.
   const series = fc.array(fc.integer({ min: -1000, max: 1000 }), { minLength: 50, maxLength: 200 });
   let short = 0;
   fc.assert(
@@ -46,21 +46,22 @@ test("one pass gives what the definition gives", () => {
   assert.ok(short > cases(50) && short < cases(450), `both outcomes must occur, got tooShort ${short} times`);
 });
 
-test("a known transient is cut where it ends", () => {
+test("a known transient is truncated where it ends", () => {
   const stream = randomStreams(21).stream("warm-up");
   const noise = Array.from({ length: 5000 }, () => stream.normal());
-  // A step of 10 deviations until observation 600.
+  // A step of 10 standard deviations that lasts until observation 600.
   assert.equal(mser5(noise.map((x, i) => x + (i < 600 ? 10 : 0))).count, 600);
-  // A decay 10·exp(-i/100) is below a tenth of the noise after 460, below a hundredth after 690.
+  // The decay 10·exp(-i/100) falls below a tenth of the noise after 460 observations, and a hundredth after
+  // 690.
   const decay = mser5(noise.map((x, i) => x + 10 * Math.exp(-i / 100)));
   assert.ok(decay.count >= 200 && decay.count <= 700, `cut at ${decay.count}`);
   assert.equal(decay.tooShort, false);
-  // Without a transient next to nothing is lost.
+  // Without a transient, little is dropped.
   assert.ok(mser5(noise).count <= 500, `cut at ${mser5(noise).count}`);
   assert.deepEqual(mser5(new Float64Array(100).fill(3)), { count: 0, statistic: 0, tooShort: false });
 });
 
-test("a run that has not settled says so", () => {
+test("a run that has not reached steady state is flagged as too short", () => {
   const stream = randomStreams(22).stream("warm-up");
   const rising = Array.from({ length: 1000 }, (_, i) => i + stream.normal());
   assert.equal(mser5(rising).tooShort, true);
@@ -71,7 +72,7 @@ test("a run that has not settled says so", () => {
   assert.equal(mser5(settled).tooShort, false);
 });
 
-test("the rules are applied as stated", () => {
+test("applyWarmUp follows the fixed and MSER-5 rules", () => {
   const series = Float64Array.from({ length: 203 }, (_, i) => (i < 20 ? 100 : i % 2));
   const cut = applyWarmUp(series, { rule: "mser-5" });
   assert.equal(cut.dropped, 20);
@@ -82,14 +83,14 @@ test("the rules are applied as stated", () => {
   assert.equal(applyWarmUp(series, fixedWarmUp(0)).kept.length, 203);
 });
 
-test("bad input", () => {
+test("rejects invalid input", () => {
   const throws = (call: () => unknown, message: string, name = "DomainError") =>
     assert.throws(call, { name, message });
   throws(
     () => applyWarmUp([1, 2, 3], fixedWarmUp(3)),
-    "applyWarmUp: warm-up 3 must be < the series' length 3",
+    "applyWarmUp: warm-up count 3 must be < the series length 3",
   );
-  throws(() => applyWarmUp([], fixedWarmUp(0)), "applyWarmUp: warm-up 0 must be < the series' length 0");
+  throws(() => applyWarmUp([], fixedWarmUp(0)), "applyWarmUp: warm-up count 0 must be < the series length 0");
   throws(() => mser5([1, 2, 3]), "mser5: needs at least 50 observations, got 3");
   throws(() => mser5([...Array(50).fill(1), Number.NaN]), "mser5: series[50] must be finite, got NaN");
   throws(() => mser([1], 0), "mser: batchSize must be an integer >= 1, got 0");

@@ -43,6 +43,8 @@ const MIN_REMAINING_BATCHES = 5;
  *
  * @throws DomainError if there are fewer than 10 batches, a value is not finite, or `batchSize` is not an
  *   integer >= 1
+ * @example
+ * mser(Array.from({ length: 200 }, (_, i) => (i < 20 ? 100 : i % 2)), 10).count; // => 20
  */
 export function mser(series: Series, batchSize: number): MserResult {
   const where = batchSize === 5 ? "mser5" : "mser";

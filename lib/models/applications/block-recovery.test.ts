@@ -4,7 +4,7 @@ import { cases } from "../../cases.fixture.ts";
 import { randomStreams } from "../../core/random.ts";
 import { blockRecovery } from "./block-recovery.ts";
 
-test("published: GFS needs 17.6 min for 600 GB (§6.2.5), HDFS hands out 54,000 copies in 23 s", () => {
+test("matches published figures: GFS copies 600 GB in 17.6 min (§6.2.5), and HDFS schedules 54,000 copies in 23 s", () => {
   const gfs = blockRecovery({
     liveNodes: 226,
     blocks: 15_000,
@@ -17,12 +17,12 @@ test("published: GFS needs 17.6 min for 600 GB (§6.2.5), HDFS hands out 54,000 
   assert.ok(Math.abs(hdfs.orderTime - 23.14) < 0.02, `${hdfs.orderTime}`);
 });
 
-test("a few blocks take as long as one of them, however many nodes could help", () => {
+test("recovering a few blocks takes as long as one block, however many nodes there are", () => {
   const { streamTime, diskTime } = blockRecovery({ liveNodes: 1000, blocks: 3, blockBytes: 1e9 });
   assert.deepEqual([streamTime, diskTime], [160, 10]);
 });
 
-test("the slowest part decides, and more streams than nodes can send change nothing", () => {
+test("the slowest stage sets the copy time, and a stream limit above the nodes' own has no effect", () => {
   const random = randomStreams(1).stream("blocks");
   for (let i = 0; i < cases(1000); i++) {
     const liveNodes = 1 + random.integer(100);

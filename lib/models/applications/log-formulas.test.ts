@@ -1,4 +1,4 @@
-/** The formulas of a replicated log: reductions to what is known, and an independent calculation. */
+/** Checks the replicated-log models against special cases and an independent calculation. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { consumerCatchUp } from "./consumer-catch-up.ts";
@@ -7,20 +7,20 @@ import { logCommitLatency } from "./log-commit-latency.ts";
 const near = (found: number, truth: number, tolerance = 1e-9): void =>
   assert.ok(Math.abs(found - truth) <= tolerance * Math.abs(truth), `${found}: ${truth}`);
 
-test("without linger the round trips are left; at a high rate half of linger is added; a full batch leaves earlier", () => {
+test("latency is the round trips without linger, adds half the linger at high rates, and less if batches fill", () => {
   const trips = { leaderTrip: 0.001, followerTrips: [0.002, 0.005] };
   near(logCommitLatency({ arrivalRate: 1e-9, ...trips }).commitLatency, 0.006);
   near(logCommitLatency({ arrivalRate: 1e5, linger: 0.01, ...trips }).gathering, 0.005, 2e-3);
-  // At a low rate each request is alone, and waits for all of it.
+  // At a low rate, each request is alone in its batch and waits for the full linger time.
   near(logCommitLatency({ arrivalRate: 1e-6, linger: 0.01, ...trips }).gathering, 0.01, 1e-6);
   const full = logCommitLatency({ arrivalRate: 1000, linger: 100, batchLimit: 9, ...trips });
   near(full.batch, 9);
   near(full.gathering, 8 / 2000);
 });
 
-test("the batch is one request, and those that come within linger, up to the limit", () => {
+test("a batch holds the first request plus those that arrive within the linger time, up to the limit", () => {
   const [rate, linger, limit] = [700, 0.01, 12];
-  // The chance of k arrivals in a Poisson process, summed up.
+  // Sum over the Poisson probabilities of k arrivals.
   let [batch, chance, sum] = [0, Math.exp(-rate * linger), 0];
   for (let k = 0; k < limit - 1; k++) {
     batch += (1 + k) * chance;
@@ -35,7 +35,7 @@ test("the batch is one request, and those that come within linger, up to the lim
   );
 });
 
-test("a backlog is worked off by what is left of the capacity; consumers beyond the partitions do nothing", () => {
+test("spare capacity drains the backlog, and consumers beyond the partition count do not help", () => {
   const given = { arrivalRate: 1500, pause: 60, workTime: 0.001, partitions: 2 };
   assert.equal(consumerCatchUp({ ...given, consumers: 2 }).catchUpTime, 180);
   assert.equal(consumerCatchUp({ ...given, consumers: 5 }).catchUpTime, 180);
@@ -43,7 +43,7 @@ test("a backlog is worked off by what is left of the capacity; consumers beyond 
   assert.equal(consumerCatchUp.evaluate({ ...given, consumers: 1 }).stable, false);
 });
 
-test("the consumer with the most partitions decides when the group has caught up", () => {
+test("the consumer with the most partitions determines the catch-up time", () => {
   const given = { arrivalRate: 1800, pause: 10, workTime: 0.002, consumers: 4 };
   // With five partitions, one consumer receives 720 records per second and can process 500.
   const isStable = (partitions: number): boolean => consumerCatchUp.evaluate({ ...given, partitions }).stable;

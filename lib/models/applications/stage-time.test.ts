@@ -1,4 +1,4 @@
-/** Stages of tasks and free slots: by hand, by enumeration, and by the published chance. */
+/** Checks `stageTime` and `freeSlots` against hand calculations, enumeration, and a published probability. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
@@ -8,10 +8,10 @@ import { models } from "../index.ts";
 const near = (ours: number, truth: number): void =>
   assert.ok(Math.abs(ours - truth) <= 1e-9 * Math.abs(truth), `${ours}, not ${truth}`);
 
-test("one wave: enumeration of who is slow once and twice", () => {
+test("a single wave matches an enumeration of straggler outcomes", () => {
   const [slowTasks, slowFactor, slowerThan] = [0.2, 4, 1.5];
   let [both, alone] = [0, 0];
-  // Each of three tasks: both attempts well, the first slow, both slow.
+  // Each of the three tasks has a fast first attempt, a slow first attempt only, or two slow attempts.
   const kinds = [
     { chance: 0.8, both: 1, alone: 1 },
     { chance: 0.16, both: 2.5, alone: 4 },
@@ -30,7 +30,7 @@ test("one wave: enumeration of who is slow once and twice", () => {
   near(law.saved, 1 - both / alone);
 });
 
-test("without slow attempts a stage is its waves; if all are slow, second attempts save nothing", () => {
+test("without stragglers the stage time is a whole number of waves, and speculation saves nothing if all attempts are slow", () => {
   for (const [tasks, slots] of [
     [1, 1],
     [10, 3],
@@ -43,9 +43,9 @@ test("without slow attempts a stage is its waves; if all are slow, second attemp
   }
 });
 
-test("slow tasks in early waves delay the stage, which never beats its work bound", () => {
+test("stragglers in early waves delay the stage, which never beats its work bound", () => {
   const given = { tasks: 200, slots: 10, taskTime: 10, slowTasks: 0.2 };
-  // The job scheduler takes about 390 s. The work alone takes 200 × 18 s / 10.
+  // The simulated job scheduler takes about 390 s. The work alone takes 200 × 18 s / 10.
   assert.ok(Math.abs(models.stageTime(given).stageTimeAlone / 390 - 1) < 0.03);
   near(models.stageTime({ ...given, slots: 1 }).stageTime, 3600);
   const random = randomStreams(1).stream("stages");
@@ -66,13 +66,13 @@ test("slow tasks in early waves delay the stage, which never beats its work boun
   }
 });
 
-test("free slots: one task finds one as often as not all of its probes are taken", () => {
+test("freeSlots: a single task starts immediately unless all its probed slots are busy", () => {
   for (const utilisation of [0, 0.3, 0.9, 1]) {
     const law = models.freeSlots({ tasks: 1, utilisation, probes: 3 });
     near(law.randomStart, 1 - utilisation);
     near(law.sampledStart, 1 - utilisation ** 3);
     near(law.batchStart, 1 - utilisation ** 3);
   }
-  // Sparrow, §3: 10 tasks, half of the slots taken.
+  // Sparrow, §3: 10 tasks, with half of the slots busy.
   assert.equal(models.freeSlots({ tasks: 10, utilisation: 0.5 }).batchStart.toFixed(4), "0.5881");
 });

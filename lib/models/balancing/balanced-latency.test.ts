@@ -1,4 +1,4 @@
-/** Reductions of the balancer's formula to queues that are solved exactly, and published values of two choices. */
+/** Checks that `balancedLatency` reduces to exactly solved queues and to the supermarket model. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ekM1 } from "../queueing/ek-m1.ts";
@@ -11,7 +11,7 @@ const near = (got: number, want: number, relative: number): void =>
   assert.ok(Math.abs(got - want) <= relative * Math.abs(want), `${got}, not ${want}`);
 const EXPONENTIAL = "exponential(mean=1 s)";
 
-test("at random it is M/M/w at each server, and the shortest of one server is M/M/w as well", () => {
+test("random dispatch gives an M/M/w queue per server, as does shortest-queue with one server", () => {
   for (const [rho, workers] of [
     [0.3, 1],
     [0.8, 1],
@@ -31,7 +31,7 @@ test("at random it is M/M/w at each server, and the shortest of one server is M/
   }
 });
 
-test("in turn it is E_n/M/1, and at random with other service Pollaczek and Khinchine's M/G/1", () => {
+test("round robin gives E_n/M/1, and random dispatch with general service gives M/G/1", () => {
   const inTurn = balancedLatency({ arrivalRate: 5.6, service: EXPONENTIAL, servers: 8, policy: "in turn" });
   near(inTurn.commitLatency, ekM1({ arrivalRate: 0.7, serviceTime: 1, stages: 8 }).responseTime, 1e-9);
   const mixed = balancedLatency({
@@ -43,7 +43,7 @@ test("in turn it is E_n/M/1, and at random with other service Pollaczek and Khin
   near(mixed.commitLatency, mg1({ arrivalRate: 0.5, serviceTime: 1, serviceScv: 4 }).responseTime, 1e-9);
 });
 
-test("the shortest of d queues is the supermarket model of very many servers", () => {
+test("the shortest of d queues matches the mean-field limit of the supermarket model", () => {
   for (const [rho, choices] of [
     [0.5, 2],
     [0.9, 2],

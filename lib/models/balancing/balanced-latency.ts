@@ -165,7 +165,7 @@ export const balancedLatency = defineModel({
       result: "one",
       meaning: "probability of waiting under the given policy",
       compute: (policy: string, n: number, w: number, a: number, d: number) =>
-        waitDistribution(policy as Balancing, n, w, a, d).chance,
+        waitDistribution(policy as Balancing, n, w, a, d).probability,
     },
     wait: {
       tex: "q",

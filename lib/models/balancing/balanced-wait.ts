@@ -26,7 +26,7 @@ export type Balancing = (typeof BALANCING)[number];
  */
 export interface Waits {
   /** Probability that a request has to wait. */
-  readonly chance: number;
+  readonly probability: number;
   /** Mean wait over all requests, including those that do not wait. */
   readonly mean: number;
   /** Returns the fraction of requests that wait longer than `time`. */
@@ -35,7 +35,7 @@ export interface Waits {
 
 /** Builds the distribution for M/M/c and GI/M/c queues, in which a nonzero wait is exponential. */
 const exponentialWait = (probability: number, rate: number): Waits => ({
-  chance: probability,
+  probability,
   mean: probability / rate,
   survival: (time) => probability * Math.exp(-rate * time),
 });
@@ -104,7 +104,7 @@ function dChoicesWaits(workers: number, load: number, d: number): Waits {
   const sum = (of: (ahead: number) => number): number =>
     found.reduce((total, share, i) => total + share * of(i + 1), 0);
   return {
-    chance: sum(() => 1),
+    probability: sum(() => 1),
     mean: sum((ahead) => ahead),
     survival: (time) => sum((ahead) => (time <= 0 ? 1 : 1 - incompleteGammaP(ahead, time))),
   };

@@ -1,4 +1,7 @@
-/** Balls in bins, with one choice and with d: exact small cases, published fractions, independent sums. */
+/**
+ * Checks the balls-into-bins models against exact small cases, published fractions, and independent
+ * calculations.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -15,7 +18,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-/** Mean of the fullest bin over all n^m ways. */
+/** Returns the mean maximum load over all n^m placements. */
 function enumerated(m: number, n: number): number {
   let [sum, ways] = [0, 0];
   const loads = new Array<number>(n).fill(0);
@@ -35,7 +38,7 @@ function enumerated(m: number, n: number): number {
   return sum / ways;
 }
 
-test("ballsInBins: the fullest bin is the mean over all ways to throw the balls", () => {
+test("ballsInBins: the maximum load matches an enumeration of all placements", () => {
   for (const [m, n] of [
     [1, 4],
     [2, 2],
@@ -48,10 +51,11 @@ test("ballsInBins: the fullest bin is the mean over all ways to throw the balls"
     near(ballsInBins({ balls: m, bins: n }).maxLoad, enumerated(m, n), 1e-12);
 });
 
-test("ballsInBins: one bin, one ball, two bins reduce to known values, exactly or to the stated error", () => {
+test("ballsInBins: one bin, one ball, and two bins match known values within the stated error", () => {
   assert.equal(ballsInBins({ balls: 1000, bins: 1 }).maxLoad, 1000);
   assert.equal(ballsInBins({ balls: 1, bins: 77 }).maxLoad, 1);
-  // Two bins: m/2 + E|X − m/2|, De Moivre's mean deviation of a fair binomial, m/2^m·C(m − 1, ⌊m/2⌋).
+  // For two bins, the maximum is m/2 + E|X − m/2|. De Moivre's formula for that deviation is m/2^m·C(m − 1,
+  // ⌊m/2⌋).
   for (const m of [10, 255, 256, 257, 1000, 100_000]) {
     let log = Math.log(m) - m * Math.LN2;
     const half = Math.floor(m / 2);
@@ -60,13 +64,13 @@ test("ballsInBins: one bin, one ball, two bins reduce to known values, exactly o
     const excess = ballsInBins({ balls: m, bins: 2 }).maxLoad - m / 2;
     near(excess, deviation, m <= 256 ? 1e-10 : 0.5 / m);
   }
-  // Towards many balls the maximum is m/n + √(m/n) times the mean of the largest of n normal variables.
+  // For many balls, the maximum tends to m/n + √(m/n) times the mean maximum of n standard normal variables.
   near(ballsInBins({ balls: 1e9, bins: 2 }).maxLoad - 5e8, Math.sqrt(1e9 / (2 * Math.PI)), 1e-5);
   const three = 3 / (2 * Math.sqrt(Math.PI));
   near(ballsInBins({ balls: 9e8, bins: 3 }).maxLoad - 3e8, Math.sqrt(3e8) * three, 1e-4);
 });
 
-test("ballsInBins: Poisson bins differ from the exact law by less than 1/(2m) of the excess", () => {
+test("ballsInBins: the Poisson approximation is within 1/(2m) of the exact excess over the mean", () => {
   for (const [m, n] of few([
     [300, 10],
     [400, 400],
@@ -80,7 +84,7 @@ test("ballsInBins: Poisson bins differ from the exact law by less than 1/(2m) of
   }
 });
 
-test("ballsInBins: mean, deviation and empty bins are the binomial's; bounds and order on random inputs; edges finite", () => {
+test("ballsInBins: matches simulation, is bounded and monotonic on random inputs, and is finite at the extremes", () => {
   const stream = randomStreams(5).stream("balls");
   const loads = new Float64Array(200);
   const trials = 400;
@@ -117,7 +121,7 @@ test("ballsInBins: mean, deviation and empty bins are the binomial's; bounds and
     for (const value of Object.values(ballsInBins({ balls, bins }))) assert.ok(Number.isFinite(value));
 });
 
-test("dChoicesFluid: every published fraction; tanh for two choices; Poisson for one", () => {
+test("dChoicesFluid: matches the published fractions, tanh for two choices, and Poisson for one", () => {
   for (const row of publishedTable("balls_bins_fluid").rows) {
     const at = (level: number) => dChoicesFluid({ choices: Number(row.d), ballsPerBin: 1, bins: 1e6, level });
     const columns = [
@@ -140,7 +144,7 @@ test("dChoicesFluid: every published fraction; tanh for two choices; Poisson for
   }
 });
 
-/** s_1 … s_K at time t by power series from step to step, with exact products of series. */
+/** Returns s_0 … s_K at time t, using a Taylor-series integrator. */
 function bySeries(d: number, t: number, levels: number): number[] {
   const [terms, steps] = [30, Math.ceil(t * 8)];
   const h = t / steps;
@@ -167,7 +171,7 @@ function bySeries(d: number, t: number, levels: number): number[] {
   return s;
 }
 
-test("dChoicesFluid: the integration is that of power series, to 1e-9", () => {
+test("dChoicesFluid: matches a Taylor-series integration to 1e-9", () => {
   for (const [d, t] of [
     [2, 1],
     [2, 2.5],
@@ -185,7 +189,7 @@ test("dChoicesFluid: the integration is that of power series, to 1e-9", () => {
   }
 });
 
-test("dChoicesFluid: all balls are somewhere, more choices even out, and maxima are those of 100 runs", () => {
+test("dChoicesFluid: conserves balls, improves with more choices, and matches published maximum loads", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 8 }),
@@ -209,7 +213,7 @@ test("dChoicesFluid: all balls are somewhere, more choices even out, and maxima 
     ),
     { numRuns: 40, seed: 2 },
   );
-  // Modes of 100 runs in the table's comment: n = 256 and 4096, d = 1, 2, 3.
+  // The most common maximum in 100 runs, from the table's header, for n = 256 and 4096 and d = 1, 2, 3.
   for (const [bins, modes] of [
     [256, [5, 3, 2]],
     [4096, [6, 3, 3]],

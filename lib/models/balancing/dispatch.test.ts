@@ -1,4 +1,4 @@
-/** Power of d choices, join the shortest queue, join idle queue: published numbers, small chains solved, limits. */
+/** Checks the dispatch models against published numbers, exactly solved small chains, and limiting cases. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -21,7 +21,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
   );
 const rhos = fc.double({ min: 0.01, max: 0.995, noNaN: true });
 
-test("supermarket: the published predictions, and with the correction for n = 100 the published simulations", () => {
+test("supermarket: matches the published predictions, and the published simulations for n = 100", () => {
   const { rows } = publishedTable("supermarket_mitzenmacher");
   assert.equal(rows.length, 12);
   for (const row of rows) {
@@ -29,7 +29,8 @@ test("supermarket: the published predictions, and with the correction for n = 10
     const given = { arrivalRate: 100 * lambda, serviceTime: 1, servers: 100, choices };
     const model = supermarket(given);
     assert.ok(Math.abs(model.limitResponseTime - Number(row.prediction)) <= 1e-3);
-    // The file's own: 0.5 %, and 1.5 % at 0.99. The sampling with replacement was recomputed only.
+    // The tolerances come from the data file. Sampling with replacement has only recomputed values, not
+    // published ones.
     const tolerance = lambda === 0.99 ? 0.015 : 0.005;
     near(model.responseTime, Number(row.recomputed_sim_without_replacement), tolerance);
     near(
@@ -40,7 +41,7 @@ test("supermarket: the published predictions, and with the correction for n = 10
   }
 });
 
-test("supermarket: what n servers add is the first term in 1/n of chains solved exactly", () => {
+test("supermarket: the correction matches the 1/n term of exactly solved chains", () => {
   for (const [lambda, d, distinct] of few([
     [0.5, 2, false],
     [0.5, 2, true],
@@ -55,7 +56,7 @@ test("supermarket: what n servers add is the first term in 1/n of chains solved 
       const excess = exactTime(n, lambda, d, distinct, longest) - limitTime(lambda, d);
       return { x: 1 / n, y: excess * n };
     });
-    // The parabola in 1/n through three sizes, at 1/n = 0 (Lagrange).
+    // Extrapolate to 1/n = 0 with a Lagrange parabola through the three sizes.
     const first = scaled.reduce((sum, { x, y }, i) => {
       const others = scaled.filter((_, j) => j !== i);
       return sum + others.reduce((term, other) => (term * -other.x) / (x - other.x), y);
@@ -64,8 +65,9 @@ test("supermarket: what n servers add is the first term in 1/n of chains solved 
   }
 });
 
-test("supermarket: few servers, up to load 0.95, within 3 %", () => {
-  // Two servers as a chain of their lengths; others by a program of its own, 6 million events each.
+test("supermarket: is within 3% for small clusters up to a load of 0.95", () => {
+  // Two servers are solved as a Markov chain. The other values come from a separate simulator, with 6 million
+  // events each.
   for (const rho of [0.3, 0.6, 0.8])
     near(
       supermarket({ arrivalRate: 2 * rho, serviceTime: 1, servers: 2 }).responseTime,
@@ -89,11 +91,11 @@ test("supermarket: few servers, up to load 0.95, within 3 %", () => {
   }
   assert.throws(() => supermarket({ arrivalRate: 4.75, serviceTime: 1, servers: 5, choices: 3 }), {
     name: "DomainError",
-    message: /^supermarket: servers that idle on average must be >= 1.5 for 3 choices, got 0.25 of 5$/,
+    message: /^supermarket: the mean number of idle servers must be >= 1.5 for 3 choices, got 0.25 of 5$/,
   });
 });
 
-test("supermarket: one choice is M/M/1; many servers reach the limit; the fixed point is one", () => {
+test("supermarket: one choice gives M/M/1, many servers reach the limit, and the tail is a fixed point", () => {
   fc.assert(
     fc.property(rhos, fc.integer({ min: 2, max: 8 }), (rho, choices) => {
       const one = supermarket({ arrivalRate: 10 * rho, serviceTime: 1, servers: 10, choices: 1, level: 4 });
@@ -114,7 +116,7 @@ test("supermarket: one choice is M/M/1; many servers reach the limit; the fixed 
   );
 });
 
-test("supermarket: two choices are exponentially better; more choices and distinct ones wait less; time scales", () => {
+test("supermarket: two choices are exponentially better, more and distinct choices help, and times scale", () => {
   fc.assert(
     fc.property(rhos, fc.integer({ min: 1, max: 8 }), (rho, choices) => {
       fc.pre(rho < 0.99);
@@ -142,7 +144,7 @@ test("supermarket: two choices are exponentially better; more choices and distin
     [0.95, 3],
     [0.7, 1],
   ]) {
-    // The law integrates to the mean.
+    // The survival function integrates to the mean.
     const h = 1 / 32;
     let sum = 0;
     for (let i = 0; i <= 6400; i++)
@@ -156,14 +158,14 @@ test("supermarket: two choices are exponentially better; more choices and distin
     });
     near(limitSurvival(lambda, d, responseTimeQuantile), 0.01, 1e-9);
   }
-  // Near saturation time grows with the logarithm of that of one choice (Mitzenmacher 2001, theorem 4: over ln d).
+  // Near saturation, the response time is about ln(1/(1 − ρ))/ln d (Mitzenmacher 2001, theorem 4).
   const rho = 1 - 1e-6;
   const edge = supermarket({ arrivalRate: rho * 1e9, serviceTime: 1, servers: 1e9, choices: 2 });
   near(edge.limitResponseTime, Math.log(1e6) / Math.LN2, 0.1);
   assert.ok(Number.isFinite(edge.responseTime) && edge.responseTimeQuantile > edge.limitResponseTime);
 });
 
-test("joinShortestQueue: chains of two and three queues lie between the bounds", () => {
+test("joinShortestQueue: exact solutions for two and three queues lie between the bounds", () => {
   for (const [n, rho, longest] of [
     [2, 0.3, 20],
     [2, 0.7, 40],
@@ -177,12 +179,12 @@ test("joinShortestQueue: chains of two and three queues lie between the bounds",
       `n ${n}, ρ ${rho}: ${exact}`,
     );
   }
-  // Two queues, towards saturation: the excess over S/(n(1 − ρ)) stays finite.
+  // For two queues near saturation, the excess over S/(n(1 − ρ)) stays finite.
   const excess = [0.7, 0.85].map((rho) => exactTime(2, rho, 2, true, 45) - 1 / (2 * (1 - rho)));
   assert.ok(Math.abs(excess[1] - excess[0]) < 0.15, `${excess}`);
 });
 
-test("joinShortestQueue: one server is M/M/1; the bounds are M/M/n and E_n/M/1; order and edges", () => {
+test("joinShortestQueue: the bounds are M/M/n and E_n/M/1, are ordered, and coincide for one server", () => {
   fc.assert(
     fc.property(rhos, fc.integer({ min: 1, max: 300 }), (rho, servers) => {
       const bounds = joinShortestQueue({ arrivalRate: rho * servers * 100, serviceTime: 0.01, servers });
@@ -205,7 +207,10 @@ test("joinShortestQueue: one server is M/M/1; the bounds are M/M/n and E_n/M/1; 
   near(edge.lowerResponseTime, edge.heavyTrafficResponseTime + 1, 0.02);
 });
 
-/** Mean wait of join-idle-queue by simulation: idle servers stay in a dispatcher's list until it uses them. */
+/**
+ * Simulates join-idle-queue and returns the mean wait. A server stays on a dispatcher's list until it is
+ * used.
+ */
 function simulatedWait(servers: number, dispatchers: number, rho: number, jobs: number): number {
   const stream = randomStreams(4).stream("jiq");
   const lengths = new Int32Array(servers);
@@ -249,7 +254,7 @@ function simulatedWait(servers: number, dispatchers: number, rho: number, jobs: 
   return area / time / (rho * servers) - 1;
 }
 
-test("joinIdleQueue: simulated with 1000 servers, 100 dispatchers; random dispatch over 1 + r; bounds and edges", () => {
+test("joinIdleQueue: matches simulation, divides the random-dispatch wait by 1 + r, and rejects small clusters", () => {
   for (const rho of [0.7, 0.9]) {
     const model = joinIdleQueue({ arrivalRate: 1000 * rho, serviceTime: 1, servers: 1000, dispatchers: 100 });
     near(1 + model.waitingTime, model.responseTime, 1e-12);
@@ -267,13 +272,13 @@ test("joinIdleQueue: simulated with 1000 servers, 100 dispatchers; random dispat
         const model = joinIdleQueue({ arrivalRate: rho * servers, serviceTime: 1, servers, dispatchers });
         near(model.waitingTime * (1 + r), mm1({ arrivalRate: rho, serviceTime: 1 }).waitingTime, 1e-9);
         near(model.responseTime, 1 + model.waitingTime, 1e-9);
-        // Dispatchers that know of an idle server hold the idle servers: a/(1 − a) of them on average.
+        // A dispatcher's list is an M/M/1 queue with mean length a/(1 − a), which must equal r(1 − ρ).
         near(model.informedShare / (1 - model.informedShare), r * (1 - rho), 1e-9);
       },
     ),
     { numRuns: cases(1000), seed: 4 },
   );
-  // Two servers of one dispatcher wait 3.46 services at load 0.8, and the formula would say 2.33.
+  // Two servers with one dispatcher wait 3.46 service times at load 0.8, but the model would predict 2.33.
   const few = { arrivalRate: 1.6, serviceTime: 1, servers: 2, dispatchers: 1 };
   assert.throws(() => joinIdleQueue(few), { name: "DomainError", message: /idle/ });
   assert.equal(joinIdleQueue.evaluate({ ...few, arrivalRate: 2 }).stable, false);

@@ -66,7 +66,7 @@ export const hedgedQueue = defineModel({
     utilisation: {
       tex: "\\rho'",
       dimension: "one",
-      meaning: "server utilization, including hedges",
+      meaning: "fraction of time that a server is busy, including hedges",
     },
     extraRequests: { tex: "h", dimension: "one", meaning: "fraction of requests that are hedged" },
     responseTime: { tex: "T", dimension: "time", meaning: "mean time until the first reply" },

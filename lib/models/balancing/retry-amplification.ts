@@ -65,7 +65,7 @@ export const retryAmplification = defineModel({
     utilisation: {
       tex: "\\rho'",
       dimension: "one",
-      meaning: "server utilization, including retries",
+      meaning: "fraction of time that a server is busy, including retries",
     },
     amplification: { tex: "a", dimension: "one", meaning: "mean attempts per request" },
     timeoutProbability: { tex: "p", dimension: "one", meaning: "probability that an attempt times out" },

@@ -1,4 +1,6 @@
-/** Recovery under retries: what is published and what is simple, random inputs, and the fluid followed step by step. */
+/**
+ * Checks `retryRecovery` against a published example, simple cases, random inputs, and a time-stepped fluid.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -11,11 +13,11 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected}`,
   );
 
-/** A database that does 300 queries a second, with a stop of ten seconds, and clients that give up after one. */
+/** A database with a capacity of 300 queries per second, a 10 s outage, and a 1 s client timeout. */
 const database = (rate: number, retries: number, stop = 10) =>
   retryRecovery.evaluate({ arrivalRate: rate, serviceTime: 1 / 300, timeout: 1, retries, stop });
 
-test("Bronson et al. 2021, §2.1: 280 queries a second, retried once, are 560 of 300: for good; the edge is 150", () => {
+test("matches Bronson et al. 2021, §2.1: with one retry, 280 queries per second never recover, and the threshold is 150", () => {
   const edge = database(149, 1);
   near(edge.stable ? edge.outputs.stormUtilisation : 0, (2 * 149) / 300);
   assert.equal(database(280, 1).stable, false);
@@ -23,7 +25,7 @@ test("Bronson et al. 2021, §2.1: 280 queries a second, retried once, are 560 of
   assert.equal(database(280, 0).stable, true);
 });
 
-test("no retries, and no budget for any: the backlog less the patience, over what is free", () => {
+test("without retries, recovery takes the backlog beyond the timeout divided by the spare capacity", () => {
   for (const given of [{ retries: 0 }, { retries: 3, budget: 0 }]) {
     const { recoveryTime, backlog } = retryRecovery({
       arrivalRate: 0.8,
@@ -35,7 +37,7 @@ test("no retries, and no budget for any: the backlog less the patience, over wha
     near(backlog, 80);
     near(recoveryTime, (80 - 10) / 0.2);
   }
-  // A stop that leaves less than the patience costs nothing once it is over.
+  // If the backlog is small enough to meet the timeout, recovery is immediate.
   assert.equal(
     retryRecovery({ arrivalRate: 0.1, serviceTime: 1, timeout: 11, stop: 50, retries: 0 }).recoveryTime,
     0,
@@ -45,7 +47,7 @@ test("no retries, and no budget for any: the backlog less the patience, over wha
 const rates = fc.double({ min: 0.05, max: 0.95, noNaN: true });
 const budgets = fc.double({ min: 0, max: 3, noNaN: true });
 
-test("random systems: retries never help; it lasts only if every retry made is too much; scale changes nothing", () => {
+test("retries never speed up recovery, overload persists only if the storm load is at least 1, and times scale", () => {
   const retries = fc.integer({ min: 0, max: 5 });
   fc.assert(
     fc.property(rates, retries, budgets, fc.integer({ min: 10, max: 400 }), (rate, r, budget, stop) => {
@@ -75,9 +77,9 @@ test("random systems: retries never help; it lasts only if every retry made is t
   assert.ok(Number.isFinite(edge.recoveryTime) && edge.recoveryTime > 1e11);
 });
 
-/** The same fluid without the formula: attempts in small steps, each late or not by the work that it finds. */
+/** Integrates the fluid in small time steps. An attempt times out if it finds too much work queued. */
 function followed(rho: number, timeout: number, retries: number, stop: number): number {
-  const steps = 16; // of a service, a power of two
+  const steps = 16; // Steps per service time. A power of two avoids rounding.
   const [patience, delay, until] = [(timeout - 1) * steps, timeout * steps, stop * steps];
   const wasLate: boolean[] = [];
   let work = 0;
@@ -86,7 +88,7 @@ function followed(rho: number, timeout: number, retries: number, stop: number): 
     wasLate.push(Math.max(0, until - i) + work > patience);
     let attempts = 1;
     for (let k = 1; k <= retries && k * delay <= i && wasLate[i - k * delay]; k++) {
-      // The k-th retry is made where all attempts before it were late.
+      // The k-th retry is sent only if all earlier attempts timed out.
       if (!Array.from({ length: k }, (_, j) => wasLate[i - (j + 1) * delay]).every(Boolean)) break;
       attempts++;
     }
@@ -95,7 +97,7 @@ function followed(rho: number, timeout: number, retries: number, stop: number): 
   return -1;
 }
 
-test("the fluid followed step by step: the same time to a few steps, and the same verdict on what lasts", () => {
+test("matches a time-stepped fluid in both recovery time and stability", () => {
   for (const rho of [0.2, 0.3, 0.45, 0.5, 0.7, 0.9])
     for (const retries of [0, 1, 2, 3])
       for (const stop of [15, 23, 40, 100]) {
@@ -113,7 +115,7 @@ test("the fluid followed step by step: the same time to a few steps, and the sam
       }
 });
 
-test("a stop within the timeout, a timeout within a service and a full server are refused", () => {
+test("rejects an outage shorter than the timeout, a timeout shorter than a service time, and a saturated server", () => {
   const given = { arrivalRate: 0.5, serviceTime: 1, timeout: 10, stop: 100 };
   for (const wrong of [{ stop: 5 }, { timeout: 0.5 }, { arrivalRate: 1 }])
     assert.throws(() => retryRecovery({ ...given, ...wrong }), /^DomainError: retryRecovery: /);

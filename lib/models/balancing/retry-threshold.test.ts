@@ -1,4 +1,4 @@
-/** The retry threshold: published attempts, and agreement with the fluid that follows a stop over time. */
+/** Checks `retryThreshold` against a published example and against `retryRecovery`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -6,13 +6,13 @@ import { cases } from "../../cases.fixture.ts";
 import { retryRecovery } from "./retry-recovery.ts";
 import { retryThreshold } from "./retry-threshold.ts";
 
-test("4 attempts in each of 3 layers are 64 (Beyer et al. 2016, ch. 22); no retries: only overload itself", () => {
+test("4 attempts in each of 3 layers give 64 (Beyer et al. 2016, ch. 22), and without retries the threshold is 1", () => {
   assert.equal(retryThreshold({ retries: 3, layers: 3 }).attempts, 64);
   assert.equal(retryThreshold({ retries: 0 }).threshold, 1);
   assert.equal(retryThreshold({ retries: 3, budget: 0.25 }).threshold, 0.8);
 });
 
-test("after a long stop the fluid recovers below the threshold and never above it", () => {
+test("after a long outage, the fluid model recovers below the threshold but not above it", () => {
   const budgets = fc.double({ min: 0.05, max: 4, noNaN: true });
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 5 }), budgets, (retries, budget) => {

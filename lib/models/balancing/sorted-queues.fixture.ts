@@ -1,19 +1,20 @@
 /**
- * Small systems of parallel queues as Markov chains, solved numerically: what the formulas of this folder are held
- * against. States are queue lengths in falling order; service rate 1, at most `longest` customers in a queue.
+ * Reference solutions for small systems of parallel queues, solved numerically as Markov chains. A state
+ * lists the queue lengths in descending order. The service rate is 1, and a queue holds at most `longest`
+ * requests.
  */
 
 interface Chain {
   readonly states: readonly (readonly number[])[];
-  /** For each state the numbers and rates of those it goes to. */
+  /** For each state, its transitions as [target state, rate]. */
   readonly moves: readonly (readonly (readonly [number, number])[])[];
 }
 
 const sorted = (lengths: readonly number[]): number[] => [...lengths].sort((a, b) => b - a);
 
-/** Chance of each place (lengths in falling order) to be the shortest of d chosen. */
+/** Returns the probability that each position in the sorted state is the shortest of d sampled queues. */
 function chances(n: number, d: number, distinct: boolean): number[] {
-  // Place i (from the longest, 0) and all after it: the d choices all lie before place i + 1, not all before i.
+  // Position i is chosen if all d samples are among the first i + 1 positions, but not all among the first i.
   const allAmong = (k: number): number => {
     let p = 1;
     for (let j = 0; j < d; j++) p *= distinct ? Math.max(0, k - j) / (n - j) : k / n;
@@ -51,7 +52,10 @@ function chainOf(n: number, lambda: number, d: number, distinct: boolean, longes
   return { states, moves };
 }
 
-/** Mean time in system by Little's law: the chain's stationary law by sweeps of Gauss and Seidel. */
+/**
+ * Returns the mean response time by Little's law, from the stationary distribution found by Gauss–Seidel
+ * iteration.
+ */
 export function exactTime(n: number, lambda: number, d: number, distinct: boolean, longest: number): number {
   const { states, moves } = chainOf(n, lambda, d, distinct, longest);
   const from: [number, number][][] = states.map(() => []);

@@ -1,4 +1,7 @@
-/** Fan-out, hedges, retries and fixed splits: published numbers, closed forms, simulations, searches. */
+/**
+ * Checks the fan-out, hedging, retry, and static-split models against published numbers, closed forms, and
+ * simulations.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -29,7 +32,7 @@ function simpson(f: (t: number) => number, from: number, to: number, intervals: 
   return (sum * h) / 3;
 }
 
-test("fan-out: the numbers of Dean and Barroso 2013, p. 76; one server; small and large chances", () => {
+test("fan-out: matches Dean and Barroso 2013, p. 76, and handles one server and extreme probabilities", () => {
   // "63% of user requests will take more than one second"; with 1 in 10,000 and 2,000 servers "almost one in five".
   assert.equal(fanOutSlow({ slowProbability: 0.01, servers: 100 }).slowRequests.toFixed(2), "0.63");
   assert.equal(fanOutSlow({ slowProbability: 1e-4, servers: 2000 }).slowRequests.toFixed(2), "0.18");
@@ -48,7 +51,7 @@ test("fan-out: the numbers of Dean and Barroso 2013, p. 76; one server; small an
   );
 });
 
-test("fan-out: uniform and exponential answers in closed form, any answer by quadrature, one server is itself", () => {
+test("fan-out: matches closed forms for uniform and exponential responses, and quadrature for a lognormal", () => {
   for (const n of [1, 2, 10, 1000, 100_000]) {
     near(fanOutLatency({ response: uniform(0, 1), servers: n }).responseTime, n / (n + 1));
     let harmonic = 0;
@@ -76,7 +79,7 @@ test("fan-out: uniform and exponential answers in closed form, any answer by qua
   );
 });
 
-test("hedgedLatency: about 5 % more requests at the 95th percentile; exponential answers in closed form", () => {
+test("hedgedLatency: hedging at the 95th percentile adds 5% load, and exponential responses match the closed form", () => {
   // Dean and Barroso 2013, p. 77: "limits the additional load to approximately 5%".
   for (const law of [exponential(0.01), lognormal({ p50: 0.005, p99: 0.02 }), uniform(0, 1)]) {
     const hedged = hedgedLatency({ response: law, hedgeDelay: law.quantile(0.95) });
@@ -100,12 +103,12 @@ test("hedgedLatency: about 5 % more requests at the 95th percentile; exponential
     ),
     { numRuns: cases(300), seed: 3 },
   );
-  // A delay beyond all answers hedges nothing.
+  // A delay longer than any response time never triggers a hedge.
   const never = hedgedLatency({ response: uniform(0, 1), hedgeDelay: 2, probability: 0.9 });
   assert.deepEqual([never.extraRequests, never.responseTime.toFixed(9)], [0, "0.500000000"]);
 });
 
-/** The smallest root above `own` of ρ = own(1 + g(ρ)), by small steps and bisection. */
+/** Finds the smallest root of ρ = own(1 + g(ρ)) above `own`, by scanning and then bisecting. */
 function byScan(own: number, g: (rho: number) => number): number | null {
   const gap = (rho: number): number => own * (1 + g(rho)) - rho;
   const steps = 20_000;
@@ -123,7 +126,7 @@ function byScan(own: number, g: (rho: number) => number): number | null {
   return null;
 }
 
-test("loads that feed on themselves: the smallest root, or none, as a scan of the interval finds it", () => {
+test("smallestLoad finds the same root as a scan, or none if there is none", () => {
   fc.assert(
     fc.property(rhos, times, fc.integer({ min: 1, max: 5 }), (own, tau, r) => {
       const late = (rho: number): number => Math.exp(-(1 - rho) * tau);
@@ -139,16 +142,20 @@ test("loads that feed on themselves: the smallest root, or none, as a scan of th
       };
       const found = smallestLoad(own, (rho) => [extra(rho), slope(rho)]);
       const scanned = byScan(own, extra);
-      // A root that the curve only touches may hide between two steps of the scan.
+      // The scan can miss a root at which the curve is tangent to the diagonal.
       if (scanned !== null && found !== null) near(found, scanned, 1e-9);
       else if (scanned !== null) assert.ok(scanned > 1 - 1e-6, `missed ${scanned}`);
-      else if (found !== null) assert.ok(Math.abs(1 - own * slope(found)) < 0.05, `saw ${found} alone`);
+      else if (found !== null)
+        assert.ok(Math.abs(1 - own * slope(found)) < 0.05, `the scan did not find the root ${found}`);
     }),
     { numRuns: cases(300), seed: 4 },
   );
 });
 
-/** Utilisation and mean first answer with hedges: servers of M/M/1 kind, each request to two different ones at most. */
+/**
+ * Simulates hedging at M/M/1 servers and returns the utilization and mean latency. A hedge goes to a
+ * different server.
+ */
 function simulatedHedges(
   servers: number,
   rho: number,
@@ -156,7 +163,7 @@ function simulatedHedges(
   requests: number,
 ): readonly [number, number] {
   const stream = randomStreams(6).stream("hedges");
-  // Every server is a FIFO queue: work is known on arrival, so the time it falls idle says all.
+  // Each server is a FIFO queue, so its state is just the time at which it becomes idle.
   const idleAt = new Float64Array(servers);
   const warm = requests / 5;
   let [time, busy, sum, counted, start] = [0, 0, 0, 0, 0];
@@ -181,7 +188,7 @@ function simulatedHedges(
     if (i >= warm && start === 0) start = time;
     const server = stream.integer(servers);
     const first = send(time, server);
-    // The delays are alike, so hedges come due in the order in which requests came.
+    // The hedge delay is constant, so hedges become due in arrival order.
     if (first > time + delay) hedges.push({ at: time + delay, asked: time, first, server });
     else if (start > 0) {
       sum += first - time;
@@ -191,7 +198,7 @@ function simulatedHedges(
   return [busy / (servers * (time - start)), sum / counted];
 }
 
-test("hedgedQueue: load and mean time of simulated servers; the limits of no and of immediate hedging", () => {
+test("hedgedQueue: matches simulation, and the limits of no hedging and immediate hedging", () => {
   for (const [rho, delay] of few([
     [0.3, 2],
     [0.4, 4],
@@ -242,7 +249,7 @@ test("hedgedQueue: load and mean time of simulated servers; the limits of no and
   });
 });
 
-test("retryAmplification: without retries M/M/1; a budget of 10 % adds no more than 10 %; the balance of attempts", () => {
+test("retryAmplification: reduces to M/M/1 without retries, respects the budget, and satisfies its fixed point", () => {
   const given = { arrivalRate: 0.8, serviceTime: 1, timeout: 5 };
   const none = retryAmplification({ ...given, retries: 0 });
   near(none.timeoutProbability, Math.exp(-1), 1e-12);
@@ -277,7 +284,7 @@ test("retryAmplification: without retries M/M/1; a budget of 10 % adds no more t
         let wanted = 0;
         for (let i = 1; i <= retries; i++) wanted += p ** i;
         near(utilisation, rho * (1 + Math.min(budget, wanted)), 1e-9);
-        // Without a budget that binds, a request fails when all its attempts do.
+        // If the budget is not binding, a request fails only if all its attempts time out.
         if (wanted < budget) assert.ok(Math.abs(success - (1 - p ** (retries + 1))) < 1e-9);
         assert.ok(success <= 1 + 1e-12 && amplification >= 1 - 1e-12);
         near(goodput, rho * success, 1e-12);
@@ -289,7 +296,7 @@ test("retryAmplification: without retries M/M/1; a budget of 10 % adds no more t
   assert.ok(Number.isFinite(edge.goodput) && edge.utilisation < 1);
 });
 
-test("staticSplit: conditions of the optimum on random servers, searches on few, equal servers evenly", () => {
+test("staticSplit: satisfies the optimality conditions, matches a grid search, and splits evenly over equal servers", () => {
   const rates = fc.array(fc.double({ min: 0.05, max: 20, noNaN: true }), { minLength: 1, maxLength: 12 });
   fc.assert(
     fc.property(rates, fc.double({ min: 0.001, max: 0.999, noNaN: true }), (mu, rho) => {
@@ -301,7 +308,7 @@ test("staticSplit: conditions of the optimum on random servers, searches on few,
         lambda,
         1e-9,
       );
-      // What one more arrival costs: the same at all servers used, and no less at those left idle.
+      // The marginal cost of an arrival must be equal at all used servers, and no lower at unused ones.
       const price = (i: number): number => mu[i] / (mu[i] - split[i]) ** 2;
       const used = split.map((part, i) => ({ part, i })).filter(({ part }) => part > 0);
       const prices = used.map(({ i }) => price(i));

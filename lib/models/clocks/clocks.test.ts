@@ -1,4 +1,4 @@
-/** Formulas of clocks: published figures, simpler cases, and a draw of many exchanges. */
+/** Checks the clock models against published figures, special cases, and Monte Carlo sampling. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic, exponential, lognormal, shifted } from "../../core/distributions.ts";
@@ -13,22 +13,22 @@ import { hybridClock } from "./hybrid-clock.ts";
 const near = (value: number, expected: number, tolerance = 1e-12): void =>
   assert.ok(Math.abs(value - expected) <= tolerance, `${value} is not ${expected}`);
 
-test("Spanner's sawtooth is from 1 to 7 ms, 4 ms on average, and the expected wait twice that (OSDI 2012, §3 and §4.2.1)", () => {
+test("matches Spanner: uncertainty of 1 to 7 ms with a mean of 4 ms, and a commit wait of twice that (OSDI 2012, §3 and §4.2.1)", () => {
   const sawtooth = clockUncertainty({ roundTrip: ms(2), maxDrift: 200e-6, pollInterval: 30 });
   near(sawtooth.uncertainty, ms(4));
   near(sawtooth.uncertaintyMax, ms(7));
   near(commitWait({ uncertainty: sawtooth.uncertainty, swing: ms(6) }).commitWait, ms(8));
 });
 
-test("a clock that neither drifts nor is asked for over uneven ways is right; over uneven ones it is off by half the difference", () => {
+test("without drift, the clock error is half the delay asymmetry", () => {
   const still = { roundTrip: ms(2), maxDrift: 0 };
   near(clockUncertainty(still).clockError, 0);
   near(clockUncertainty({ ...still, asymmetry: ms(-1) }).clockError, ms(0.5));
-  // Cristian 1989: half a round trip less what a message takes at the least.
+  // Cristian 1989: half the round trip minus the minimum one-way delay.
   near(clockUncertainty({ ...still, leastDelay: ms(0.8) }).uncertainty, us(200));
 });
 
-test("the mean of an error that drifts is that of many moments", () => {
+test("the mean absolute error of a drifting clock matches a numerical average", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 100; i++) {
     const [start, change] = [random.uniform() - 0.5, 2 * (random.uniform() - 0.5)];
@@ -38,7 +38,7 @@ test("the mean of an error that drifts is that of many moments", () => {
   }
 });
 
-test("the best of several exchanges is that of a hundred thousand draws", () => {
+test("the mean of the best of several polls matches 100,000 samples", () => {
   const random = new RandomStream(1, 2, 3, 4);
   const there = shifted(exponential(ms(1)), ms(0.5));
   const back = lognormal({ mean: ms(2), scv: 0.3 });
@@ -52,18 +52,18 @@ test("the best of several exchanges is that of a hundred thousand draws", () => 
     }
     near(meanBestRoundTrip(there, back, 8, aging), sum, ms(0.01));
   }
-  // The shortest of n exponential times takes an nth of their mean.
+  // The minimum of n exponential delays has 1/n of their mean.
   near(meanShortest(exponential(ms(1)), 4), ms(0.25), us(0.2));
   assert.equal(meanBestRoundTrip(deterministic(1), deterministic(2), 8, 1), 3);
 });
 
-test("two clocks over a link of spread u can be u/2 apart, a great many nearly u (Lundelius and Lynch 1984)", () => {
+test("the skew bound is u/2 for two clocks and approaches u for many (Lundelius and Lynch 1984)", () => {
   near(clockSkewLimit({ nodes: 2, delaySpread: 1 }).skew, 0.5);
   near(clockSkewLimit({ nodes: 1, delaySpread: 1 }).skew, 0);
   near(clockSkewLimit({ nodes: 1e6, delaySpread: 1 }).skew, 1, 1e-5);
 });
 
-test("a commit waits for what its log leaves of twice the uncertainty, on average over the swing", () => {
+test("the commit wait is twice the uncertainty minus the replication overlap, averaged over the swing", () => {
   const log = { logLatency: ms(9), overlap: ms(9) };
   near(commitWait({ uncertainty: ms(4), ...log }).commitLatency, ms(9));
   near(commitWait({ uncertainty: ms(6), ...log }).commitLatency, ms(12));
@@ -75,7 +75,7 @@ test("a commit waits for what its log leaves of twice the uncertainty, on averag
   }
 });
 
-test("a hybrid counter is bounded by the events that can share a physical time: of each node one a tick", () => {
+test("the hybrid clock's counter is bounded by one event per node per tick within the skew", () => {
   assert.equal(hybridClock({ nodes: 4, skew: 0, tick: 1 }).counterBound, 4);
   const { aheadBound, counterBound, vectorBytes } = hybridClock({ nodes: 10, skew: ms(5), tick: ms(1) });
   assert.deepEqual([aheadBound, counterBound, vectorBytes], [0.005, 60, 80]);

@@ -40,7 +40,7 @@ export function meanBestRoundTrip(
   if (there.variance === 0 && back.variance === 0) return least;
   const outboundDelays = Array.from({ length: POINTS }, (_, i) => there.quantile((i + 0.5) / POINTS));
   const roundTripSurvival = (x: number): number =>
-    outboundDelays.reduce((sum, way) => sum + (x <= way + back.minimum ? 1 : back.survival(x - way)), 0) /
+    outboundDelays.reduce((sum, out) => sum + (x <= out + back.minimum ? 1 : back.survival(x - out)), 0) /
     POINTS;
   return (
     least +

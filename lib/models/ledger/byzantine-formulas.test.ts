@@ -1,4 +1,4 @@
-/** Formulas of Byzantine consensus against simulations, which share no code with them. */
+/** Checks the BFT models against simulations, which share no code with them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -32,7 +32,7 @@ function near(found: number, right: number, within: number): void {
 
 const NAMES = { pbft: ["batchTime", "signaturesPerBatch"], others: ["blockTime", "signaturesPerBlock"] };
 
-test("messages, signatures and delays of a decision are those that are simulated", () => {
+test("the messages, signatures, and delays per decision match simulation", () => {
   for (const build of [pbft, tendermint, hotstuff])
     for (const nodes of [4, 7]) {
       const system = build({ network: networks.lan({ nodes, rtt: ms(100) }) });
@@ -46,12 +46,12 @@ test("messages, signatures and delays of a decision are those that are simulated
       assert.ok([request, transactions].some((sent) => sent !== undefined) && checkpoint !== -1);
       near(all / proposed, costs.messages, 0.01);
       near(own[checked], costs.signatures, 0.02);
-      // Signatures take time, too: some 50 us each.
+      // The tolerance covers signature operations, which take about 50 µs each.
       near(own[time], costs.delays * ms(50), 0.01);
     }
 });
 
-test("headers of Narwhal cost as many messages and signatures", () => {
+test("the messages and signatures per Narwhal header match simulation", () => {
   for (const [rule, nodes] of [
     ["tusk", 4],
     ["bullshark", 7],
@@ -65,18 +65,18 @@ test("headers of Narwhal cost as many messages and signatures", () => {
   }
 });
 
-test("blocks of Mysticeti cost as many messages and signatures, and a leader's takes as many delays", () => {
+test("the messages, signatures, and delays per Mysticeti block match simulation", () => {
   const nodes = 7;
   const system = mysticeti({ network: networks.lan({ nodes, rtt: ms(100) }), leaders: nodes, roundDelay: 0 });
   const { messages, own, seconds } = runOf(system, 20, 200);
   const costs = byzantineCosts({ protocol: "mysticeti", nodes });
-  // A round takes one delay, and has a block of each node.
+  // Each round takes one delay and has one block per node.
   near(messages.sentByKind["block"] / (nodes * (seconds / ms(50))), costs.messages, 0.02);
   near(own["signaturesPerBlock"], costs.signatures, 0.02);
   near(own["blockTime"], costs.delays * ms(50), 0.02);
 });
 
-test("a block of HotStuff takes the path from leader to leader", () => {
+test("HotStuff's block latency matches simulation on a network with unequal links", () => {
   const rtt = [10, 30, 80, 120].map((here, i, all) =>
     all.map((there, j) => (i === j ? 0.001 : (here + there) / 1000)),
   );
@@ -90,8 +90,8 @@ test("a block of HotStuff takes the path from leader to leader", () => {
     }
 });
 
-test("Tusk and Bullshark order a batch after rounds of order statistics", () => {
-  // Sites on a map, in ms: no two certificates come at the same time.
+test("the ordering latency of Tusk and Bullshark matches simulation", () => {
+  // Site coordinates in ms, chosen so that no two certificates arrive at the same time.
   const map = [
     [0, 0],
     [31, 12],
@@ -105,7 +105,7 @@ test("Tusk and Bullshark order a batch after rounds of order statistics", () => 
   const rtt = map.map(([x, y], i) =>
     map.map(([u, v], j) => (i === j ? 0.001 : Math.hypot(x - u, y - v) / 1000)),
   );
-  // Tolerance: 5%, or 10% for Tusk, whose leaders take turns in a random order.
+  // The tolerance is 5%, or 10% for Tusk, whose leaders are chosen at random.
   for (const [rule, within] of [
     ["bullshark", 0.05],
     ["tusk", 0.1],
@@ -135,7 +135,7 @@ test("Tusk and Bullshark order a batch after rounds of order statistics", () => 
     }
 });
 
-test("PBFT's commit latency agrees from idle to busy", () => {
+test("PBFT's commit latency matches simulation at low and high load", () => {
   const rtt = [
     [0.001, 0.02],
     [0.02, 0.002],
@@ -150,7 +150,7 @@ test("PBFT's commit latency agrees from idle to busy", () => {
   }
 });
 
-test("dead nodes cost as many views and rounds", () => {
+test("the fraction of views and rounds lost to a crashed node matches simulation", () => {
   const nodes = 7;
   const system = { network: networks.lan({ nodes, rtt: ms(1) }), faults: [fault.crash({ node: 3, at: 0 })] };
   const hasty = { commitWait: 0.01, proposeTimeout: 0.05, voteTimeout: 0.05 };
@@ -161,7 +161,7 @@ test("dead nodes cost as many views and rounds", () => {
   near(own["lostRoundShare"], lostOf("tendermint"), 0.05);
 });
 
-test("ports carry two thirds of the bound, and no more than the bound", () => {
+test("simulated throughput reaches two thirds of the bandwidth bound and never exceeds it", () => {
   const [nodes, bandwidth, size] = [4, 8e6, 1000];
   const network = networks.lan({ nodes, rtt: ms(1), bandwidth });
   const clients = [0, 1, 2, 3].map((node) => `node ${node}`);

@@ -43,21 +43,21 @@ export function roundsOf(rule: Rule, delays: Delays, pace: number): Round[] {
       quorum,
     ),
   );
-  const certified = (begun: readonly number[], links: Round["links"]): Round => ({
-    proposedAt: begun,
+  const certified = (proposedAt: readonly number[], links: Round["links"]): Round => ({
+    proposedAt,
     links,
     arrivals: delays.map((_, to) =>
-      begun.map((time, author) => time + votes[author] + meanDelay(author, to)),
+      proposedAt.map((time, author) => time + votes[author] + meanDelay(author, to)),
     ),
   });
   const all = [certified(new Array<number>(nodes).fill(0), [])];
   while (all.length < 2 * ROTATIONS * nodes) {
-    const { proposedAt: begun, arrivals } = all[all.length - 1];
+    const { proposedAt, arrivals } = all[all.length - 1];
     const round = all.length - 1;
     const waits = rule === "bullshark" && pace === 0 && round % 2 === 0;
     const first = arrivals.map((times) => kthSmallest(times, quorum));
     const next = arrivals.map((times, node) =>
-      Math.max(begun[node] + pace, first[node], waits ? times[leaderOf(round, nodes)] : 0),
+      Math.max(proposedAt[node] + pace, first[node], waits ? times[leaderOf(round, nodes)] : 0),
     );
     // Tusk references exactly the first quorum of certificates. Bullshark references all that have arrived.
     const links = arrivals.map((times, node) => {
@@ -112,12 +112,14 @@ export function orderTime(rule: Rule, delays: Delays, pace: number): number {
     if (end === null) continue;
     let reached = [leaderOf(round, nodes)];
     for (let at = round; at > 0 && reached.length > 0; at--) {
-      const { proposedAt: begun, links } = all[at];
+      const { proposedAt, links } = all[at];
       const found = reached.filter((author) => !ordered[at].has(author));
       for (const author of found) ordered[at].add(author);
       if (at > 2 * nodes && at < all.length - 4 * nodes)
-        waits.push(...found.map((author) => end - begun[author]));
-      reached = begun.flatMap((_, author) => (found.some((node) => links[node][author]) ? [author] : []));
+        waits.push(...found.map((author) => end - proposedAt[author]));
+      reached = proposedAt.flatMap((_, author) =>
+        found.some((node) => links[node][author]) ? [author] : [],
+      );
     }
   }
   return mean(waits);

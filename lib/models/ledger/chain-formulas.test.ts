@@ -1,4 +1,4 @@
-/** Chains: published numbers, and Markov chains, sums and a race that know nothing of the formulas. */
+/** Checks the proof-of-work models against published numbers and independent calculations. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
@@ -14,16 +14,20 @@ const near = (actual: number, expected: number, within = 1e-9): void =>
     `got ${actual}, expected ${expected}`,
   );
 
-test("published: Nakamoto's five confirmations, and the threshold of a quarter for selfish miners", () => {
+test("matches Nakamoto's five confirmations and the selfish-mining threshold of one quarter", () => {
   assert.equal(doubleSpend({ attackerShare: 0.1, confirmations: 5 }).nakamotoRisk.toFixed(7), "0.0009137");
   assert.equal(confirmationsNeeded({ attackerShare: 0.1 }).nakamotoConfirmations, 5);
   assert.equal(selfishMining({ attackerShare: 0.25, followers: 0.5 }).profitableFrom, 0.25);
   near(selfishMining({ attackerShare: 0.25, followers: 0.5 }).attackerRevenue, 0.25);
 });
 
-/** Chance to undo a payment, block by block: the state is how many blocks each has found. */
+/**
+ * Computes the double-spend probability by dynamic programming over the number of blocks that each side has
+ * mined.
+ */
 function raced(q: number, blocks: number): number {
-  // After the payment is final: the chance to get ahead from so many blocks behind, of a walk that is ruined at 400.
+  // The probability of catching up after the payment is confirmed: a gambler's ruin that gives up 400 blocks
+  // behind.
   const catchUp = (behind: number): number => {
     if (behind <= 0) return 1;
     const ratio = q / (1 - q);
@@ -40,12 +44,12 @@ function raced(q: number, blocks: number): number {
     }
     row = next;
   }
-  // One secret block more, and one more is needed to be ahead.
+  // The pre-mined block cancels the one extra block that the attacker needs to get ahead.
   for (const [found, chance] of row.entries()) risk += chance * catchUp(blocks - found);
   return risk;
 }
 
-test("a payment's risk is that of the race, counted block by block, and another closed form", () => {
+test("the double-spend probability matches a block-by-block calculation and another closed form", () => {
   const random = randomStreams(1).stream("race");
   for (let i = 0; i < cases(200); i++) {
     const attackerShare = 0.02 + 0.4 * random.uniform();
@@ -54,7 +58,7 @@ test("a payment's risk is that of the race, counted block by block, and another 
     near(doubleSpendShare, raced(attackerShare, confirmations));
     // Grunspan and Pérez-Marco, "Double spend races", 2018.
     near(doubleSpendShare, incompleteBeta(confirmations, 0.5, 4 * attackerShare * (1 - attackerShare)));
-    // The approximation errs by 5 % upwards at most, and downwards without limit.
+    // Nakamoto's approximation is at most 5% too high, and is always too low for small risks.
     assert.equal(
       doubleSpendShare < 0.1 ? nakamotoRisk < doubleSpendShare : nakamotoRisk < 1.05 * doubleSpendShare,
       true,
@@ -65,10 +69,13 @@ test("a payment's risk is that of the race, counted block by block, and another 
   }
 });
 
-/** The selfish miner's chain of states, as in the paper's figure 1: its lead, or 0' for two equal public chains. */
+/**
+ * Computes selfish-mining revenue from the Markov chain in figure 1 of the paper. The state is the attacker's
+ * lead, or 0' for a tie between two public branches.
+ */
 function markovRevenue(alpha: number, gamma: number): number {
   const beta = 1 - alpha;
-  // Lead 0: p0; two equal chains: beta·alpha·p0; lead k ≥ 1: a geometric row.
+  // Relative to lead 0, a tie has weight alpha·beta, and the leads k ≥ 1 form a geometric series.
   const [race, leads] = [alpha * beta, Array.from({ length: 2000 }, (_, k) => alpha * (alpha / beta) ** k)];
   const ours =
     race * (2 * alpha + beta * gamma) +
@@ -78,7 +85,7 @@ function markovRevenue(alpha: number, gamma: number): number {
   return ours / (ours + theirs);
 }
 
-test("from one half of the hash power on, no number of confirmations is enough", () => {
+test("no number of confirmations is enough against half of the hash power", () => {
   assert.deepEqual(doubleSpend({ attackerShare: 0.5, confirmations: 1000 }), {
     doubleSpendShare: 1,
     nakamotoRisk: 1,
@@ -93,7 +100,7 @@ test("from one half of the hash power on, no number of confirmations is enough",
   });
 });
 
-test("selfish revenue is that of the chain of states; without followers and power there is none", () => {
+test("selfish-mining revenue matches its Markov chain, and is zero without hash power", () => {
   for (const alpha of [0.05, 0.2, 1 / 3, 0.42, 0.48])
     for (const gamma of [0, 0.3, 1])
       near(
@@ -104,11 +111,11 @@ test("selfish revenue is that of the chain of states; without followers and powe
   near(selfishMining({ attackerShare: 1 / 3 }).attackerRevenue, 1 / 3);
 });
 
-test("a chain grows as if nobody found a block while the last one travels", () => {
+test("chain growth matches a simulation in which blocks mined during propagation are stale", () => {
   const random = randomStreams(2).stream("growth");
   const exponential = (mean: number): number => -Math.log(1 - random.uniform()) * mean;
   const [interval, delay] = [10, 4];
-  // Blocks of many small miners: one adds to the chain if the block before has arrived.
+  // With many small miners, a block extends the chain only if the previous block has finished propagating.
   let [time, blocks, height, arrives] = [0, 0, 0, 0];
   while (blocks < 100_000) {
     time += exponential(interval);

@@ -1,4 +1,4 @@
-/** Formulas of locks: counts from the papers, distances in trees counted pair by pair, and a lease's remainder averaged over crashes. */
+/** Checks the lock models against published message counts and brute-force calculations. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lognormal } from "../../core/distributions.ts";
@@ -9,7 +9,7 @@ const near = (value: number, expected: number): void =>
 
 const given = { oneWay: 1, hold: 10, arrivalRate: 1e-6 } as const;
 
-test("messages of a visit: 3(N - 1), 2(N - 1), 3(K - 1) with K(K - 1) + 1 = N", () => {
+test("messages per entry are 3(N - 1) for Lamport, 2(N - 1) for Ricart-Agrawala, and 3(K - 1) for Maekawa", () => {
   const of = (algorithm: "lamport" | "ricart-agrawala" | "maekawa", nodes: number): number =>
     models.mutualExclusion({ algorithm, nodes, ...given }).messagesPerEntry;
   assert.deepEqual([of("lamport", 10), of("ricart-agrawala", 10)], [27, 18]);
@@ -17,7 +17,7 @@ test("messages of a visit: 3(N - 1), 2(N - 1), 3(K - 1) with K(K - 1) + 1 = N", 
   assert.equal(of("ricart-agrawala", 1), 0);
 });
 
-/** Links between all pairs of nodes, walked up to where they meet. */
+/** Returns the mean distance over all pairs of nodes, by walking up to their lowest common ancestor. */
 function distanceByPairs(nodes: number, branches: number): number {
   const ancestors = (node: number): number[] =>
     node === 0 ? [0] : [node, ...ancestors(Math.floor((node - 1) / branches))];
@@ -31,7 +31,7 @@ function distanceByPairs(nodes: number, branches: number): number {
   return sum / nodes ** 2;
 }
 
-test("Raymond's request and token each take the mean distance in the tree", () => {
+test("Raymond's request and token each travel the mean distance in the tree", () => {
   for (const [nodes, branches] of [
     [1, 2],
     [7, 1],
@@ -44,7 +44,7 @@ test("Raymond's request and token each take the mean distance in the tree", () =
   }
 });
 
-test("a single node has no other to ask: a queue in front of its lock", () => {
+test("a single node sends no messages and behaves as an M/D/1 queue", () => {
   const algorithms = [
     "central",
     "lamport",
@@ -64,15 +64,15 @@ test("a single node has no other to ask: a queue in front of its lock", () => {
   }
 });
 
-test("a lock that is asked for as often as it can be given has no steady state", () => {
+test("a lock that is requested at its maximum throughput has no steady state", () => {
   const { throughputMax } = models.mutualExclusion({ algorithm: "lamport", nodes: 5, ...given });
   near(throughputMax, 1 / 11);
   const busy = { algorithm: "lamport", nodes: 5, ...given, arrivalRate: throughputMax } as const;
   assert.equal(models.mutualExclusion.evaluate(busy).stable, false);
 });
 
-test("leases: what clocks allow at their worst, and what is left of one at a crash", () => {
-  // The holder's clock slow, the server's fast: in true time both end at once.
+test("a lease is safe under worst-case drift, and the outage is its mean remaining time at a crash", () => {
+  // With the holder's clock slow and the server's fast, both see the lease end at the same true time.
   const [lease, drift] = [12, 0.05];
   const { trusted } = models.leaseTimes({ lease, drift });
   near(trusted / (1 - drift), lease / (1 + drift));
@@ -88,11 +88,11 @@ test("leases: what clocks allow at their worst, and what is left of one at a cra
   );
 });
 
-test("outages behind a grace period: by hand, of an exponential law, and summed over a law's quantiles", () => {
+test("outages beyond a grace period match constant, exponential, and numerically integrated cases", () => {
   const outageRate = 1e-4;
   near(models.outageGrace({ outage: 10, outageRate, grace: 6 }).feltUnavailability, 4e-4);
   near(models.outageGrace({ outage: 10, outageRate, grace: 12 }).feltUnavailability, 0);
-  // What is left of an exponential outage is as long as the whole.
+  // An exponential outage is memoryless, so its remainder has the same mean.
   const memoryless = models.outageGrace({ outage: "exponential(mean=20 s)", outageRate, grace: 45 });
   near(memoryless.feltUnavailability, memoryless.feltRate * 20);
   near(memoryless.feltShare, Math.exp(-45 / 20));

@@ -1,4 +1,7 @@
-/** The quality of detectors against closed forms, and the configurator against its paper and the model. */
+/**
+ * Checks `failureDetectorQuality` against closed forms, and `configureDetector` against its paper and the
+ * model.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random.ts";
@@ -8,7 +11,7 @@ import { failureDetectorQuality } from "./failure-detector-quality.ts";
 const near = (a: number, b: number, within = 1e-9): void =>
   assert.ok(Math.abs(a - b) <= within * Math.max(1e-300, Math.abs(b)), `${a}, expected ${b}`);
 
-test("Chen, Toueg and Aguilera 2002, §4 and §5: the examples of the configurator", () => {
+test("configureDetector matches the examples in Chen, Toueg, and Aguilera 2002, §4 and §5", () => {
   const wanted = { detectionTime: 30, mistakeRecurrence: "30 d", mistakeDuration: 60, loss: 0.01 } as const;
   const known = configureDetector({ ...wanted, delay: "exponential(mean=20 ms)" });
   near(known.heartbeatInterval, 9.97, 1e-3);
@@ -18,7 +21,7 @@ test("Chen, Toueg and Aguilera 2002, §4 and §5: the examples of the configurat
   near(moments.margin, 20.29, 1e-3);
 });
 
-test("what is configured is as good as wanted, and a longer interval is not", () => {
+test("the configured interval meets the requirements, and a longer one does not", () => {
   for (const [detectionTime, mistakeRecurrence, loss, mean] of [
     [3, 86_400, 0.01, 0.05],
     [2, 3600, 0.1, 0.2],
@@ -35,21 +38,21 @@ test("what is configured is as good as wanted, and a longer interval is not", ()
     assert.ok(mistakeDuration <= 10);
     near(detectionTimeMax, detectionTime);
     assert.ok(by(heartbeatInterval * 1.001).mistakeRecurrence < mistakeRecurrence);
-    // Who knows less must send more.
+    // Without synchronized clocks or a known delay distribution, heartbeats must be more frequent.
     const apart = configureDetector({ ...wanted, clocks: "apart" });
     assert.ok(apart.heartbeatInterval < heartbeatInterval);
   }
 });
 
-test("constant delay: a mistake takes so many losses in a row, and both laws say the same", () => {
+test("with a constant delay, a false suspicion needs consecutive losses, and all detectors agree", () => {
   const [interval, loss, delay] = [2, 0.2, 0.3];
   for (const losses of [1, 2, 5]) {
-    // Trust ends half an interval after the last of them would have come.
+    // Suspicion starts half an interval after the last lost heartbeat would have arrived.
     const margin = (losses - 1) * interval + delay + interval / 2;
     const given = { interval, loss, delay };
     const { detectionTime, ...nfd } = failureDetectorQuality({ ...given, detector: "nfd-s", margin });
     near(nfd.mistakeRate, ((1 - loss) * loss ** losses) / interval);
-    // Half an interval, and one more for each further loss.
+    // A mistake lasts half an interval, plus one interval per additional loss.
     near(nfd.mistakeDuration, interval / 2 + (interval * loss) / (1 - loss));
     const timeout = interval + margin - delay;
     const fixed = failureDetectorQuality({ ...given, detector: "fixed-timeout", timeout });
@@ -61,7 +64,7 @@ test("constant delay: a mistake takes so many losses in a row, and both laws say
   }
 });
 
-test("exponential delay, no loss: one heartbeat overtakes a timeout by the difference of two delays", () => {
+test("with exponential delays and no loss, a timeout fires when two successive delays differ enough", () => {
   const [interval, mean] = [1, 0.02];
   for (const late of [0.05, 0.2]) {
     const { mistakeRate, mistakeDuration } = failureDetectorQuality({
@@ -74,7 +77,9 @@ test("exponential delay, no loss: one heartbeat overtakes a timeout by the diffe
   }
 });
 
-/** Intervals longer than the mean and so many standard deviations of those right before them. */
+/**
+ * Counts the gaps that exceed the mean of the preceding window by more than `deviations` standard deviations.
+ */
 function mistakesWithWindow(gaps: readonly number[], window: number, deviations: number): number {
   let [sum, squares, mistakes] = [0, 0, 0];
   gaps.forEach((gap, i) => {
@@ -87,7 +92,7 @@ function mistakesWithWindow(gaps: readonly number[], window: number, deviations:
   return mistakes;
 }
 
-test("heartbeats that overtake each other: intervals, delays and mistakes, drawn one by one", () => {
+test("with reordering, arrival statistics and false suspicions match sampled heartbeats", () => {
   const stream = randomStreams(7).stream("heartbeats");
   const [beats, loss, mean] = [300_000, 0.05, 0.3];
   const arrivals: { at: number; beat: number }[] = [];
@@ -111,10 +116,10 @@ test("heartbeats that overtake each other: intervals, delays and mistakes, drawn
   const trust = gap + 2.3263 * deviation;
   const mistakes = gaps.filter((one) => one > trust).length;
   near(accrual.mistakeRate, mistakes / beats, 0.05);
-  // As the formula says of itself: estimates of a short window vary, which adds mistakes.
+  // As the model's assumptions state, a short window gives noisy estimates and more mistakes.
   near(mistakesWithWindow(gaps, 1000, 2.3263) / mistakes, 1.02, 0.01);
   near(mistakesWithWindow(gaps, 200, 2.3263) / mistakes, 1.09, 0.02);
-  // NFD-E's estimate is the mean delay of those that are heard.
+  // NFD-E estimates the mean delay from in-order heartbeats only.
   const delay = meanOf(heard.map(({ at, beat }) => at - beat));
   const expected = failureDetectorQuality({ detector: "nfd-e", margin: 0.5, ...given });
   near(expected.detectionTimeMax, delay + 0.5 + 1, 3e-3);
@@ -123,7 +128,7 @@ test("heartbeats that overtake each other: intervals, delays and mistakes, drawn
   });
 });
 
-test("no loss, no jitter: no mistakes; and what cannot be is refused", () => {
+test("there are no false suspicions without loss or jitter, and impossible requirements are rejected", () => {
   const { mistakeRate, mistakeDuration, queryAccuracy, mistakeRecurrence, detectionTime } =
     failureDetectorQuality({ timeout: 3, delay: 0.1 });
   assert.deepEqual([mistakeRate, mistakeDuration, queryAccuracy, mistakeRecurrence], [0, 0, 1, 1e300]);
@@ -137,6 +142,6 @@ test("no loss, no jitter: no mistakes; and what cannot be is refused", () => {
   });
   assert.throws(
     () => configureDetector({ ...wanted, detectionTime: 0.001 }),
-    /no interval down to .* gives them/,
+    /no heartbeat interval down to .* meets them/,
   );
 });

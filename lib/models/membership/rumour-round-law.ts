@@ -69,18 +69,18 @@ export function meanRounds(nodes: number, mode: RumourMode): number {
     cache.set(informed, found);
     return found;
   };
-  for (let know = exact; know >= 1; know--) {
-    const left = nodes - know;
+  for (let informed = exact; informed >= 1; informed--) {
+    const left = nodes - informed;
     let [stays, more] = [0, 0];
-    const byPush = mode === "pull" ? [1] : pushDistribution(know, nodes);
+    const byPush = mode === "pull" ? [1] : pushDistribution(informed, nodes);
     for (const [m, pushProbability] of byPush.entries()) {
       if (pushProbability < NEGLIGIBLE) continue;
-      const byPull = mode === "push" ? [1] : pullDistribution(left - m, know / (nodes - 1));
+      const byPull = mode === "push" ? [1] : pullDistribution(left - m, informed / (nodes - 1));
       for (const [k, pullProbability] of byPull.entries())
         if (m + k === 0) stays += pushProbability * pullProbability;
-        else more += pushProbability * pullProbability * from(know + m + k);
+        else more += pushProbability * pullProbability * from(informed + m + k);
     }
-    cache.set(know, (1 + more) / (1 - stays));
+    cache.set(informed, (1 + more) / (1 - stays));
   }
   return from(1);
 }

@@ -1,17 +1,17 @@
-/** The law of a rumour against its Markov chain, and the rounds of the papers. */
+/** Checks the gossip models against their Markov chains, simulation, and published bounds. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random.ts";
 import { rumourRounds } from "./rumour-rounds.ts";
 import { harmonic, rumourSpread } from "./rumour-spread.ts";
 
-test("the law is the mean of its Markov chain, sum by sum", () => {
+test("rumourSpread matches a term-by-term sum over its Markov chain", () => {
   for (const nodes of [2, 3, 10, 999, 1500]) {
     const [fanout, round] = [3, 0.2];
     const law = rumourSpread({ nodes, fanout, round });
     let [time, half, messages] = [0, 0, 0];
     for (let informed = 1; informed < nodes; informed++) {
-      // Calls until one meets a node that does not know; informed · fanout of them in a round.
+      // Mean number of calls until one reaches an uninformed node. Each round has informed · fanout calls.
       const calls = (nodes - 1) / (nodes - informed);
       time += (calls * round) / (informed * fanout);
       messages += calls;
@@ -24,8 +24,8 @@ test("the law is the mean of its Markov chain, sum by sum", () => {
   assert.ok(Math.abs(harmonic(1001) - harmonic(1000) - 1 / 1001) < 1e-12);
 });
 
-test("the mean share that knows: two nodes by hand, more by playing calls, not the logistic curve", () => {
-  // With two nodes the other one is called at the rate 1.
+test("the mean informed fraction matches a closed form for two nodes and simulation for more", () => {
+  // With two nodes, the second is informed at rate 1.
   for (const after of [0, 0.5, 3])
     assert.ok(Math.abs(rumourSpread({ nodes: 2, after }).shareThatKnows - (1 - Math.exp(-after) / 2)) < 1e-6);
   const stream = randomStreams(8).stream("calls");
@@ -42,14 +42,15 @@ test("the mean share that knows: two nodes by hand, more by playing calls, not t
       }
       sum += know / nodes / runs;
     }
-    // Runs deviate by 0.25: three standard errors and the limit's 1 %.
+    // The tolerance is three standard errors (standard deviation 0.25 per run), plus 1% for the large-n
+    // limit.
     const { shareThatKnows } = rumourSpread({ nodes, after });
     assert.ok(Math.abs(shareThatKnows - sum) < 0.018, `${nodes}: ${shareThatKnows}, ${sum}`);
   }
   assert.equal(rumourSpread({ nodes: 1e12, after: 1e6 }).shareThatKnows, 1);
 });
 
-/** Chances of the next sets of nodes that know, by enumerating all calls of one round. */
+/** Returns the distribution of the informed set, as a bitmask, after one round. Enumerates all calls. */
 function afterRound(know: number, nodes: number, calls: (knows: boolean) => boolean): Map<number, number> {
   let next = new Map([[know, 1]]);
   for (let node = 0; node < nodes; node++) {
@@ -59,7 +60,7 @@ function afterRound(know: number, nodes: number, calls: (knows: boolean) => bool
     for (const [set, chance] of next)
       for (let other = 0; other < nodes; other++) {
         if (other === node) continue;
-        // The two know together what either knew when the round began.
+        // Both nodes end up informed if either was informed at the start of the round.
         const learned = knows || ((know >> other) & 1) === 1 ? set | (1 << node) | (1 << other) : set;
         after.set(learned, (after.get(learned) ?? 0) + chance / (nodes - 1));
       }
@@ -68,7 +69,7 @@ function afterRound(know: number, nodes: number, calls: (knows: boolean) => bool
   return next;
 }
 
-test("rounds together: the mean over all calls of a few nodes", () => {
+test("rumourRounds matches an enumeration of all calls for a few nodes", () => {
   const callers = { pushRounds: (knows: boolean) => knows, pullRounds: (knows: boolean) => !knows };
   const all = { ...callers, pushPullRounds: () => true };
   for (const nodes of [2, 3, 5, 6]) {
@@ -91,7 +92,7 @@ test("rounds together: the mean over all calls of a few nodes", () => {
   }
 });
 
-test("rounds together: drawn call by call, and within the published bounds for very many nodes", () => {
+test("rumourRounds matches simulation, and is within the published bounds for very large clusters", () => {
   const stream = randomStreams(5).stream("calls");
   const [nodes, runs] = [300, 400];
   let sum = 0;
@@ -107,7 +108,7 @@ test("rounds together: drawn call by call, and within the published bounds for v
       sum++;
     }
   }
-  // Rounds deviate by 0.6: three standard errors.
+  // The tolerance is three standard errors (standard deviation 0.6 per run).
   assert.ok(Math.abs(rumourRounds({ nodes }).pushPullRounds - sum / runs) < 0.09, `${sum / runs}`);
   // Doerr and Künnemann, "Tight Analysis of Randomized Rumor Spreading in Complete Graphs", ANALCO 2014, Theorem 1.
   for (const power of [10, 20, 39]) {

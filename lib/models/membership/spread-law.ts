@@ -24,7 +24,7 @@ function byChain(nodes: number, rounds: number): number {
   let probabilities = new Float64Array(nodes + 1);
   probabilities[1] = 1;
   const slope = (at: Float64Array): Float64Array =>
-    at.map((chance, i) => (i === 0 ? 0 : rate[i - 1] * at[i - 1] - rate[i] * chance));
+    at.map((probability, i) => (i === 0 ? 0 : rate[i - 1] * at[i - 1] - rate[i] * probability));
   const moved = (by: Float64Array, time: number): Float64Array =>
     probabilities.map((x, i) => x + time * by[i]);
   for (let i = 0; i < steps; i++) {
@@ -34,7 +34,7 @@ function byChain(nodes: number, rounds: number): number {
     const d = slope(moved(c, step));
     probabilities = probabilities.map((x, k) => x + (step / 6) * (a[k] + 2 * b[k] + 2 * c[k] + d[k]));
   }
-  return Math.min(1, probabilities.reduce((sum, chance, i) => sum + chance * i, 0) / nodes);
+  return Math.min(1, probabilities.reduce((sum, probability, i) => sum + probability * i, 0) / nodes);
 }
 
 /**

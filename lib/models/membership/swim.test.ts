@@ -1,4 +1,4 @@
-/** SWIM's analysis and the residue of rumours against the papers' numbers and simpler cases. */
+/** Checks the SWIM and rumor-residue models against published numbers and special cases. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rumourResidue } from "./rumour-residue.ts";
@@ -8,7 +8,7 @@ import { swimDissemination } from "./swim-dissemination.ts";
 const near = (a: number, b: number, within = 1e-9): void =>
   assert.ok(Math.abs(a - b) <= within * Math.max(1, Math.abs(b)), `${a}, expected ${b}`);
 
-test("Das et al. 2002, §3.1: nobody has failed: found in e/(e − 1) periods; k others cut false positives alike", () => {
+test("matches Das et al. 2002, §3.1: detection takes e/(e − 1) periods, and each indirect probe cuts false positives by the same factor", () => {
   near(swimDetection({ period: 2 }).detectionTime, (2 * Math.E) / (Math.E - 1));
   const [one, two, three] = [1, 2, 3].map(
     (indirectProbes) => swimDetection({ indirectProbes, delivery: 0.95, nonFaulty: 0.9 }).falsePositives,
@@ -21,7 +21,7 @@ test("Das et al. 2002, §3.1: nobody has failed: found in e/(e − 1) periods; k
   near(swimDetection({ delivery: 0, indirectProbes: 2 }).messageRate, 3);
 });
 
-test("§4.1: the logistic law of an epidemic, by small steps", () => {
+test("dissemination matches a numerical integration of the logistic epidemic (Das et al. 2002, §4.1)", () => {
   const members = 500;
   let infected = 1;
   const step = 1e-4;
@@ -30,14 +30,14 @@ test("§4.1: the logistic law of an epidemic, by small steps", () => {
   near(swimDissemination({ members, after: 3 }).infected, infected, 1e-3);
   const { untilHalfKnow } = swimDissemination({ members, retransmissions: 2 });
   near(swimDissemination({ members, after: untilHalfKnow }).infected, members / 2);
-  // Das et al. give the leading term; those that know and those that do not are all members, however soon a change is dropped.
+  // Das et al. give only the leading term. Informed and uninformed members must add up to n for any limit.
   const dropped = (retransmissions: number) => swimDissemination({ members: 1e4, retransmissions });
   near(1e8 * dropped(2).uninfected, 1, 0.01);
   for (const retransmissions of [0.01, 0.5, 1, 5])
     near(dropped(retransmissions).uninfected + dropped(retransmissions).infectedAtEnd, 1e4);
 });
 
-test("Demers et al. 1987, §1.4: k = 1 leaves out 20 %, k = 2 6 %, and nobody then spreads the rumour", () => {
+test("matches Demers et al. 1987, §1.4: the residue is 20% for k = 1 and 6% for k = 2, and gossip stops there", () => {
   near(rumourResidue({ interest: 1 }).residue, 0.2, 0.005);
   near(rumourResidue({ interest: 2 }).residue, 0.06, 0.001);
   for (const interest of [0.1, 1, 5, 300]) {

@@ -1,4 +1,7 @@
-/** M/M/c/K, M/M/1/K, M/M/∞ and Erlang B against published numbers, each other, random inputs, and solved chains. */
+/**
+ * Checks M/M/c/K, M/M/1/K, M/M/∞, and Erlang B against published numbers, each other, and solved Markov
+ * chains.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -24,44 +27,44 @@ const loads = fc.double({ min: 0.001, max: 50, noNaN: true });
 const counts = fc.integer({ min: 1, max: 40 });
 const runs = { numRuns: cases(1000), seed: 11 };
 
-test("published: the Erlang B table, both ways; M/M/c/K examples; a Poisson tail", () => {
+test("matches the published Erlang B table in both directions, M/M/c/K examples, and a Poisson tail", () => {
   const { rows } = publishedTable("queue_erlang_b_capacity");
   assert.ok(rows.length >= 28);
   for (const { servers, blocking, offered_erlang } of rows) {
     const given = { servers: Number(servers), blocking: Number(blocking), serviceTime: 1 };
     within(erlangBCapacity(given).load, Number(offered_erlang), 1e-3);
-    // The table's load, just below the exact one, needs no server more.
+    // A load just below the exact capacity needs no additional server.
     const arrivalRate = erlangBCapacity(given).load * (1 - 1e-9);
     assert.equal(
       erlangBServers({ arrivalRate, serviceTime: 1, blocking: given.blocking }).servers,
       given.servers,
     );
   }
-  // Examples kept as tests of the `queueing` package for Octave (Marzolla, 2022, qsmmmk.m).
+  // Examples from the tests of Octave's `queueing` package (Marzolla, 2022, qsmmmk.m).
   within(mmck({ arrivalRate: 50, serviceTime: 0.1, servers: 4, capacity: 6 }).blocking, 0.293543, 1e-6);
   const five = mmck({ arrivalRate: 3, serviceTime: 0.5, servers: 2, capacity: 5 });
   within(five.blocking, 0.085113, 1e-6);
   within(five.inSystem, 2.00595, 1e-5);
   within(five.waitingTime, 0.230857, 1e-6);
-  // Bolch, Greiner, de Meer and Trivedi 1998, §6.6: at ρ = 1 all K + 1 states are alike.
+  // Bolch, Greiner, de Meer, and Trivedi 1998, §6.6: at ρ = 1, all K + 1 states are equally likely.
   const even = mm1k({ arrivalRate: 1, serviceTime: 1, capacity: 10 });
   near(even.inSystem, 5);
   near(even.blocking, 1 / 11);
-  // Rossetti, Simulation Modeling and Arena (open text, 3rd edition), Examples C.4 and C.5: a machine with a buffer of
-  // five turns 0.077 parts a minute away, a row of ten parking spaces 30.3 cars an hour. (λ = 20 in the text around the
-  // second is a slip: its question and its result have 40.)
+  // Rossetti, Simulation Modeling and Arena (open text, 3rd edition), Examples C.4 and C.5. A machine with a
+  // buffer of five rejects 0.077 parts per minute, and a lot with ten parking spaces rejects 30.3 cars per
+  // hour. The text of the second example says λ = 20, but its question and result use 40.
   within(mm1k({ arrivalRate: 1, serviceTime: 1 / 1.2, capacity: 6 }).blocking, 0.077, 5e-4);
   within(40 * erlangB({ arrivalRate: 40, serviceTime: 1, servers: 10 }).blocking, 30.3, 0.05);
-  // Manual of Westbay Engineers' Erlang calculators: 50,000 minutes a day, 19 % of them in the busy hour, of which 3 %
-  // may be lost, need 168 lines; 15 lines that may lose 1 % carry an offered 8.108 erlangs.
+  // From the manual of Westbay Engineers' Erlang calculators. 50,000 minutes per day, with 19% in the busy
+  // hour, need 168 lines at 3% blocking. At 1% blocking, 15 lines can be offered 8.108 erlangs.
   const trunk = erlangBServers({ arrivalRate: 9500 / 3600, serviceTime: 60, blocking: 0.03 });
   assert.equal(trunk.servers, 168);
   within(erlangBCapacity({ servers: 15, blocking: 0.01, serviceTime: 1 }).load, 8.108, 5e-4);
-  // Abramowitz and Stegun 1964, Table 26.7: P(N <= 10) = 0.98630 for a Poisson number of mean 5.
+  // Abramowitz and Stegun 1964, Table 26.7: P(N <= 10) = 0.98630 for a Poisson variable with mean 5.
   within(mmInf({ arrivalRate: 5, serviceTime: 1, level: 10 }).exceedProbability, 1 - 0.9863, 5e-6);
 });
 
-test("mmck reduces to M/M/c far from its bound, to Erlang B without a queue, and to M/M/1/K", () => {
+test("mmck reduces to M/M/c for a large capacity, to Erlang B without a queue, and to M/M/1/K for one server", () => {
   fc.assert(
     fc.property(counts, fc.double({ min: 0.01, max: 0.7, noNaN: true }), loads, (servers, rho, load) => {
       const given = { arrivalRate: rho * servers, serviceTime: 1, servers };
@@ -84,7 +87,7 @@ test("mmck reduces to M/M/c far from its bound, to Erlang B without a queue, and
   );
 });
 
-test("M/M/1/K by the textbook's fractions, in exact arithmetic", () => {
+test("M/M/1/K matches the textbook formula in exact arithmetic", () => {
   for (const [numerator, denominator] of [
     [1n, 3n],
     [7n, 8n],
@@ -105,7 +108,7 @@ test("M/M/1/K by the textbook's fractions, in exact arithmetic", () => {
   }
 });
 
-test("properties: places cut loss, load raises it; what is taken in is served; Little holds", () => {
+test("blocking falls with capacity and rises with load, admitted requests are served, and Little's law holds", () => {
   fc.assert(
     fc.property(counts, fc.integer({ min: 0, max: 60 }), loads, (servers, room, load) => {
       const at = (capacity: number, arrivalRate: number) =>
@@ -113,15 +116,18 @@ test("properties: places cut loss, load raises it; what is taken in is served; L
       const here = at(servers + room, load / 2);
       assert.ok(
         at(servers + room + 1, load / 2).blocking <= here.blocking * (1 + 1e-12),
-        "a place more loses more",
+        "an extra queue slot increased blocking",
       );
       assert.ok(
         at(servers + room, (load / 2) * 1.1).blocking >= here.blocking * (1 - 1e-12),
-        "more load loses less",
+        "more load reduced blocking",
       );
       near(here.throughput, (load / 2) * (1 - here.blocking), 1e-8);
       near(here.utilisation * servers + here.inQueue, here.inSystem);
-      assert.ok(here.utilisation <= 1 + 1e-12 && here.inQueue <= room + 1e-12, "more than there is room for");
+      assert.ok(
+        here.utilisation <= 1 + 1e-12 && here.inQueue <= room + 1e-12,
+        "utilization or queue length exceeds its limit",
+      );
     }),
     runs,
   );
@@ -130,7 +136,7 @@ test("properties: places cut loss, load raises it; what is taken in is served; L
       const capacity = erlangBCapacity({ servers, serviceTime: 3, blocking });
       near(erlangB({ arrivalRate: capacity.arrivalRate, serviceTime: 3, servers }).blocking, blocking, 1e-11);
       const needed = erlangBServers({ arrivalRate: load, serviceTime: 1, blocking });
-      assert.ok(needed.achieved <= blocking, "loss is kept");
+      assert.ok(needed.achieved <= blocking, "blocking exceeds the target");
       if (needed.servers > 1)
         assert.ok(
           erlangB({ arrivalRate: load, serviceTime: 1, servers: needed.servers - 1 }).blocking > blocking,
@@ -145,8 +151,8 @@ test("properties: places cut loss, load raises it; what is taken in is served; L
         mmInf({ arrivalRate: load, serviceTime: 1, level: level + 1 }).exceedProbability <=
           here.exceedProbability,
       );
-      assert.ok(here.inSystemAt <= here.inSystem, "grows towards the mean");
-      // It is never less crowded with finitely many servers.
+      assert.ok(here.inSystemAt <= here.inSystem, "the transient mean exceeds the steady-state mean");
+      // A finite number of servers never gives fewer requests in the system.
       assert.ok(
         mmc({ arrivalRate: load, serviceTime: 1, servers: Math.ceil(load) + 1 }).inSystem >=
           load * (1 - 1e-12),
@@ -156,7 +162,7 @@ test("properties: places cut loss, load raises it; what is taken in is served; L
   );
 });
 
-test("mmck and mmInf are their Markov chains, solved numerically", () => {
+test("mmck and mmInf match their numerically solved Markov chains", () => {
   for (const [servers, capacity, load] of [
     [1, 4, 0.9],
     [3, 9, 2.5],
@@ -199,8 +205,9 @@ test("mmck and mmInf are their Markov chains, solved numerically", () => {
   );
 });
 
-test("Erlang B does not depend on the law of service: two servers with two kinds of job, as a chain", () => {
-  // Jobs of mean 1/2 with chance 0.8, of mean 3 with chance 0.2; states (short, long) in service.
+test("Erlang B is insensitive to the service distribution, as a chain with two job types confirms", () => {
+  // Jobs have mean 1/2 with probability 0.8, and mean 3 otherwise. A state is the (short, long) jobs in
+  // service.
   const [arrivalRate, short, long] = [1.7, 0.8, 0.2];
   const states = [
     [0, 0],
@@ -225,8 +232,8 @@ test("Erlang B does not depend on the law of service: two servers with two kinds
   near(erlangB({ arrivalRate, serviceTime: 1, servers: 2 }).blocking, chain[3] + chain[4] + chain[5]);
 });
 
-test("mmInf from an empty start is the solution of its differential equation", () => {
-  // dL/dt = λ − L/S by the classical Runge–Kutta method.
+test("mmInf from an empty start solves its differential equation", () => {
+  // Integrate dL/dt = λ − L/S with the fourth-order Runge–Kutta method.
   let [x, h] = [0, 1e-3];
   const slope = (y: number): number => 4 - y / 2;
   for (let i = 0; i < 3000; i++) {
@@ -238,7 +245,7 @@ test("mmInf from an empty start is the solution of its differential equation", (
   near(mmInf({ arrivalRate: 4, serviceTime: 2, time: 3 }).inSystemAt, x);
 });
 
-test("finite at the edges: heavy overload, no load to speak of, a million places", () => {
+test("results are finite under heavy overload, at negligible load, and with a capacity of one million", () => {
   const over = mmck({ arrivalRate: 1e12, serviceTime: 1, servers: 3, capacity: 10_000 });
   near(over.throughput, 3, 1e-6);
   near(over.inQueue, 9997, 1e-6);

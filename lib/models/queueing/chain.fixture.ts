@@ -1,13 +1,13 @@
-/** Markov chains solved numerically, for tests: the independent computation beside the formulas. */
+/** A numerical Markov chain solver that gives tests an independent reference for the queueing models. */
 
 /** A transition out of a state. */
 export type Jump = readonly [to: number, rate: number];
 
 /**
- * Stationary chances of a finite chain by Grassmann, Taksar and Heyman's elimination (Operations Research 33, 1985),
- * which never subtracts, so that every chance has its digits.
+ * Returns the stationary distribution of a finite chain by Grassmann–Taksar–Heyman elimination (Operations
+ * Research 33, 1985). The method never subtracts, so even tiny probabilities are accurate.
  *
- * @param states number of states, in an order in which no jump leads further than `band` states away
+ * @param band the largest difference between the indices of two states joined by a transition
  */
 export function stationary(
   states: number,
@@ -41,7 +41,7 @@ export function stationary(
   return chance.map((x) => x / total);
 }
 
-/** Mean of something over the states. */
+/** Returns the expected value of a function of the state. */
 export function meanOver(chance: Float64Array, of: (state: number) => number): number {
   return chance.reduce((sum, p, i) => sum + p * of(i), 0);
 }

@@ -1,4 +1,7 @@
-/** Comparisons for tests, with their message at hand: without one `assert` reads the source again, for seconds. */
+/**
+ * Assertions that always supply a message. Without one, a failing `assert` spends seconds rereading the
+ * source.
+ */
 
 export function near(actual: number, expected: number, relative = 1e-9): void {
   if (!(Math.abs(actual - expected) <= relative * Math.abs(expected)))

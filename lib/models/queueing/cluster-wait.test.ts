@@ -14,7 +14,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected}`,
   );
 
-test("one job is M/G/1, a batch at once is M/G/1 of the whole batch", () => {
+test("single jobs give M/G/1, and simultaneous jobs give M/G/1 for the whole batch", () => {
   const rate = 0.1;
   const single = clusterWaits("mg1", rate, [{ time: 0, visit: 0, mean: 5, variance: 10 }], 1, 1);
   near(single.others, (rate * 35) / 2 / 0.5);
@@ -30,7 +30,7 @@ test("one job is M/G/1, a batch at once is M/G/1 of the whole batch", () => {
     batch.own.map((x) => Math.round(x * 1e6) / 1e6),
     [0, 1, 3],
   );
-  // Visits far apart count as independent.
+  // Separate visits are treated as independent.
   const apart = clusterWaits(
     "mg1",
     rate,
@@ -41,7 +41,7 @@ test("one job is M/G/1, a batch at once is M/G/1 of the whole batch", () => {
   near(apart.others, (rate * 12) / 2 / 0.4);
 });
 
-test("clusters of several kinds: M/G/1 of their mixture, and a load that rounds to 1 still has an answer", () => {
+test("several streams give M/G/1 for their mixture, and a load that rounds to 1 is accepted", () => {
   const jobs = (mean: number, variance = 0) => [{ time: 0, visit: 0, mean, variance }];
   const mixed = mixedClusterWaits(
     "mg1",
@@ -54,7 +54,7 @@ test("clusters of several kinds: M/G/1 of their mixture, and a load that rounds 
     1,
   );
   near(mixed.others, (0.1 * 35 + 0.2) / 2 / (1 - 0.7));
-  // What a job meets of its own kind is told by kind.
+  // Waits within a cluster are reported separately for each stream.
   const own = mixedClusterWaits(
     "mg1",
     [
@@ -74,7 +74,7 @@ test("clusters of several kinds: M/G/1 of their mixture, and a load that rounds 
   );
 });
 
-test("what is left of a job: all at once, nothing later; less with time, more with load", () => {
+test("a job's residual fraction starts at 1 and decreases to 0 as the gap grows", () => {
   assert.equal(residualFraction(0, 1, 0.5, 1), 1);
   near(residualFraction(0.25, 1, 0, 0), 0.75);
   assert.equal(residualFraction(2, 1, 0, 0), 0);
@@ -95,8 +95,9 @@ test("what is left of a job: all at once, nothing later; less with time, more wi
   );
 });
 
-test("work found is worn off as a regulated Brownian motion says, checked by hitting times drawn on a grid", () => {
-  // P(level u + V₀ not hit by time t), V₀ exponential with mean V: backward recursion of a fine random walk.
+test("the residual fraction matches a random-walk approximation of regulated Brownian motion", () => {
+  // Compute P(no hit of 0 by time t) from level u + V₀ by backward recursion, with V₀ exponential with mean
+  // V.
   const [rho, wait, size, gap] = [0.8, 2, 1, 6];
   const dt = 2e-3;
   const dx = Math.sqrt(2 * (1 - rho) * wait * dt);
@@ -125,26 +126,26 @@ test("work found is worn off as a regulated Brownian motion says, checked by hit
   near(residualFraction(gap, size, rho, wait), share, 0.02);
 });
 
-test("station waits: the four methods where they are exact", () => {
+test("stationWait matches known results for all four queueing models", () => {
   const mm1 = 0.8 / 0.2;
   for (const way of WAITING) near(stationWait(way, 0.8, 1, 2, 1, 1), way === "md1" ? mm1 / 2 : mm1);
   near(stationWait("mg1", 0.8, 1, 1, 1, 1), mm1 / 2);
   near(stationWait("gg1", 0.8, 1, 5, 1, 1), (mm1 * 5) / 2);
-  // M/M/2 at ρ = 0.9, published: Wq = 4.26316 service times.
+  // The published value for M/M/2 at ρ = 0.9 is Wq = 4.26316 service times.
   near(stationWait("mm1", 1.8, 1, 2, 1, 2), 4.26316, 1e-5);
   assert.equal(stationWait("mg1", 0, 1, 1, 1, 1), 0);
   assert.throws(() => stationWait("mg1", 1, 1, 1, 1, 1), /utilisation must be < 1, got 1/);
 });
 
-test("the wait of on-off arrivals is bounded by that of a burst that never ends, and is near it when bursts are long", () => {
-  // Customer by customer, service constant 1 s, 0.6 a second while on, on and off for 200 s each.
+test("the wait of on-off arrivals is bounded by that of an endless burst, and approaches it for long bursts", () => {
+  // Simulate 1 s services with 0.6 arrivals per second during bursts. On and off periods average 200 s.
   const draw = new RandomStream(1, 2, 3, 4);
   const exponential = (mean: number): number => -mean * Math.log(1 - draw.uniform());
   const [rate, on, customers] = [0.6, 200, 200_000];
   let [left, wait, sum] = [exponential(on), 0, 0];
   for (let i = 0; i < customers; i++) {
     let gap = exponential(1 / rate);
-    // What is left of a burst, then pauses and further bursts: arrivals wait for their own turn on the clock of bursts.
+    // The gap counts only on-time, so add every off period that interrupts it.
     let apart = 0;
     for (; gap > left; left = exponential(on)) {
       apart += left + exponential(on);
@@ -160,12 +161,12 @@ test("the wait of on-off arrivals is bounded by that of a burst that never ends,
   near(bound, rate / (2 * (1 - rate)));
   assert.ok(sum / customers < bound && sum / customers > 0.95 * bound, `${sum / customers} of ${bound}`);
   assert.ok(stationWait("gg1", mean, 1, 1, scv, 1) > 15 * bound);
-  // Short bursts are no bound: there the two moments tell more; and none is where a burst alone is too much.
+  // The bound has no effect for short bursts, or if a burst alone would overload the server.
   assert.equal(stationWait("gg1", mean, 1, 1, 1.01, 1, 2), stationWait("gg1", mean, 1, 1, 1.01, 1));
   assert.equal(stationWait("gg1", 0.6, 1, 1, scv, 1, 2), stationWait("gg1", 0.6, 1, 1, scv, 1));
 });
 
-test("the gamma law of a wait: exact for M/M/1, within 2 % of M/D/1 at the 99th percentile", () => {
+test("the gamma approximation is exact for M/M/1 and within 2% of the M/D/1 99th percentile", () => {
   for (const rho of [0.2, 0.5, 0.8, 0.95]) {
     near(waitQuantile(0.99, rho / (1 - rho), rho, 3), Math.log(rho / 0.01) / (1 - rho), 1e-6);
     near(waitQuantile(0.99, rho / (2 * (1 - rho)), rho, 1), md1WaitQuantile(rho, 0.99), 0.02);

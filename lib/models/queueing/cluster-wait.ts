@@ -107,9 +107,9 @@ function integral(of: (x: number) => number, from: number, to: number): number {
 function isolatedWaits(jobs: readonly ClusterJob[]): number[] {
   let free = 0;
   return jobs.map(({ time, mean }) => {
-    const begun = Math.max(time, free);
-    free = begun + mean;
-    return begun - time;
+    const start = Math.max(time, free);
+    free = start + mean;
+    return start - time;
   });
 }
 

@@ -1,4 +1,4 @@
-/** Fork-join against the published table, M/M/1, bounds, and the chain of two queues, solved. */
+/** Checks `forkJoin` against the published table, M/M/1, its bounds, and a solved two-queue Markov chain. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -11,7 +11,7 @@ import { mm1 } from "./mm1.ts";
 
 const rhos = fc.double({ min: 0.01, max: 0.999, noNaN: true });
 
-test("published: every row of the table, and its bound", () => {
+test("matches every row of the published table, including the upper bound", () => {
   const { rows } = publishedTable("queue_forkjoin_nelson_tantawi");
   assert.ok(rows.length >= 15, "rows of the table");
   for (const row of rows) {
@@ -21,12 +21,13 @@ test("published: every row of the table, and its bound", () => {
   }
 });
 
-test("one server is M/M/1, without load the mean of the largest of n exponentials", () => {
+test("reduces to M/M/1 for one server, and to the mean maximum of n exponentials without load", () => {
   fc.assert(
     fc.property(rhos, fc.integer({ min: 2, max: 1000 }), (rho, servers) => {
       const given = { arrivalRate: rho * 50, serviceTime: 0.02 };
       near(forkJoin({ ...given, servers: 1 }).responseTime, mm1(given).responseTime, 1e-12);
-      // E max = Σ (−1)^(k+1) C(n, k)/k would cancel; ∫ (1 − (1 − e^−t)ⁿ) dt by Simpson's rule does not.
+      // The series Σ (−1)^(k+1) C(n, k)/k suffers cancellation, so integrate 1 − (1 − e^−t)ⁿ by Simpson's
+      // rule.
       const idle = forkJoin({ arrivalRate: 1e-12, serviceTime: 1, servers });
       let sum = 0;
       for (let i = 0; i <= 4000; i++) {
@@ -39,7 +40,7 @@ test("one server is M/M/1, without load the mean of the largest of n exponential
   );
 });
 
-test("properties: between its bounds, longer with more servers and with more load", () => {
+test("the response time lies between its bounds and grows with servers and load", () => {
   fc.assert(
     fc.property(
       rhos,
@@ -51,8 +52,8 @@ test("properties: between its bounds, longer with more servers and with more loa
         const here = at(rho, n);
         holds(here.lowerBound <= here.responseTime * (1 + 1e-12), "below its lower bound");
         holds(here.responseTime <= here.upperBound * (1 + 1e-12), "above its upper bound");
-        holds(here.responseTime < at(rho, n + 1).responseTime, "a server more is quicker");
-        holds(at(rho * less, n).responseTime < here.responseTime, "less load is slower");
+        holds(here.responseTime < at(rho, n + 1).responseTime, "an extra server reduced the response time");
+        holds(at(rho * less, n).responseTime < here.responseTime, "less load increased the response time");
         near(here.inSystem, rho * here.responseTime, 1e-12);
       },
     ),
@@ -60,7 +61,7 @@ test("properties: between its bounds, longer with more servers and with more loa
   );
 });
 
-test("two servers are exact: the chain of both queues, jobs inside being the longer of the two", () => {
+test("is exact for two servers, where the number of unfinished jobs is the longer queue's length", () => {
   const SIDE = 70;
   for (const rho of [0.2, 0.5, 0.65]) {
     const chain = stationary(SIDE * SIDE, SIDE + 1, (state): readonly Jump[] => {
@@ -76,9 +77,9 @@ test("two servers are exact: the chain of both queues, jobs inside being the lon
   }
 });
 
-test("finite at the edge, and an answer past it", () => {
+test("is finite near saturation and reports instability at it", () => {
   const edge = forkJoin({ arrivalRate: 1 - 1e-6, serviceTime: 1, servers: 10_000 });
-  holds(edge.responseTime > 1e6 && edge.responseTime <= edge.upperBound, "between at the edge");
+  holds(edge.responseTime > 1e6 && edge.responseTime <= edge.upperBound, "within bounds near saturation");
   const over = forkJoin.evaluate({ arrivalRate: 1, serviceTime: 1, servers: 2 });
   assert.equal(!over.stable && over.reason, "unstable: utilisation 1.000 must be < 1");
 });

@@ -19,8 +19,8 @@ const rhos = fc.double({ min: 0.01, max: 0.999, noNaN: true });
 const scvs = fc.double({ min: 0, max: 20, noNaN: true }).map((scv) => (scv < 1e-6 ? 0 : scv));
 
 /**
- * Exact mean wait of GI/M/1 with unit service: σ/(1 − σ), where σ < 1 is the root of σ = A*(1 − σ), A* the transform
- * of the times between arrivals (Kleinrock 1975, §6.4). By bisection: A*(1 − σ) − σ falls through 0 once below 1.
+ * Returns the exact mean wait of GI/M/1 with unit service time, σ/(1 − σ). Bisection finds the root σ < 1 of
+ * σ = A*(1 − σ), where A* is the Laplace transform of the interarrival time (Kleinrock 1975, §6.4).
  */
 function exponentialServiceWait(transform: (s: number) => number): number {
   let [low, high] = [0, 1 - 1e-9];
@@ -32,9 +32,9 @@ function exponentialServiceWait(transform: (s: number) => number): number {
   return low / (1 - low);
 }
 
-/** Arrivals at rate rho with a name, their scv and their transform. */
+/** Returns the scv and Laplace transform of several interarrival distributions with rate rho. */
 function arrivals(rho: number): readonly (readonly [scv: number, transform: (s: number) => number])[] {
-  // Two phases with balanced means: p/a = (1 − p)/b = 1/2 of the mean.
+  // A two-phase hyperexponential in which each phase contributes half of the mean.
   const scv = 4;
   const p = (1 + Math.sqrt((scv - 1) / (scv + 1))) / 2;
   return [
@@ -46,29 +46,30 @@ function arrivals(rho: number): readonly (readonly [scv: number, transform: (s: 
   ];
 }
 
-test("published: Marchal's formula in three examples of a course, Kingman's in one of a queueing network", () => {
-  // Examples of a course in operations research, printed to three decimals in the description of a student's program
-  // (DentalQueueSim): mean 10 between arrivals, mean service 8. The book behind them was not seen.
+test("Marchal's formula matches three course examples, and Kingman's matches a queueing-network example", () => {
+  // Examples from an operations research course, with a mean interarrival time of 10 and a mean service time
+  // of 8. The values are quoted in the description of a student program (DentalQueueSim) and were not checked
+  // against the book.
   for (const [arrivalScv, serviceScv, inQueue, waitingTime] of [
     [1, 1, 3.2, 32],
-    [1, 1 / 192, 1.608, 16.08], // uniform from 7 to 9
-    [0.2, 25 / 64, 0.801, 8.01], // variances 20 and 25
+    [1, 1 / 192, 1.608, 16.08], // Service is uniform from 7 to 9.
+    [0.2, 25 / 64, 0.801, 8.01], // The variances are 20 and 25.
   ]) {
     const ours = marchal({ arrivalRate: 0.1, serviceTime: 8, arrivalScv, serviceScv });
     near(ours.inQueue, inQueue, 5e-4 / inQueue);
     near(ours.waitingTime, waitingTime, 5e-3 / waitingTime);
-    // With Poisson arrivals Kraemer and Langenbach-Belz's formula is the same; no number of theirs was found beyond that.
+    // Kraemer and Langenbach-Belz agree for Poisson arrivals. No published value was found for other cases.
     if (arrivalScv !== 1) continue;
     const theirs = kraemerLangenbachBelz({ arrivalRate: 0.1, serviceTime: 8, arrivalScv, serviceScv });
     near(theirs.waitingTime, waitingTime, 5e-3 / waitingTime);
   }
-  // Every second job of a Poisson stream at one server, as the QNA method has it in a test of the LINE solver: 1.9250
-  // jobs there. (Exactly 1.8204, in `renewal-queues.test.ts`.)
+  // A server receives every second job of a Poisson stream. A test of the LINE solver's QNA method gives
+  // 1.9250 jobs. The exact value is 1.8204 (see `renewal-queues.test.ts`).
   const dealt = kingman({ arrivalRate: 0.7, serviceTime: 1, arrivalScv: 1 / 2, serviceScv: 1 });
   near(0.7 * dealt.responseTime, 1.925);
 });
 
-test("all G/G/1 approximations are exact for M/G/1, and grow with load and with either variability", () => {
+test("all G/G/1 approximations are exact for M/G/1, and grow with load and arrival variability", () => {
   fc.assert(
     fc.property(
       rhos,
@@ -84,9 +85,12 @@ test("all G/G/1 approximations are exact for M/G/1, and grow with load and with 
           near(here.inQueue, given.arrivalRate * here.waitingTime);
           near(here.responseTime, here.waitingTime + 0.001);
           const not = (what: string, other: number): void =>
-            assert.ok(other <= here.waitingTime * (1 + 1e-12), `${model.id}: less ${what} waits more`);
+            assert.ok(
+              other <= here.waitingTime * (1 + 1e-12),
+              `${model.id}: less ${what} increased the wait`,
+            );
           not("load", model({ ...given, arrivalRate: given.arrivalRate * less }).waitingTime);
-          not("spread of arrivals", model({ ...given, arrivalScv: arrivalScv * less }).waitingTime);
+          not("arrival variability", model({ ...given, arrivalScv: arrivalScv * less }).waitingTime);
           assert.ok(here.waitingTime >= 0);
         }
         const plain = kingman(given);
@@ -98,24 +102,24 @@ test("all G/G/1 approximations are exact for M/G/1, and grow with load and with 
   );
 });
 
-test("Kingman's bound holds for GI/M/1, and is Marchal's before it is scaled", () => {
+test("Kingman's bound holds for GI/M/1, and Marchal's formula is a scaled version of it", () => {
   for (const rho of [0.1, 0.3, 0.5, 0.7, 0.9, 0.99]) {
     for (const [arrivalScv, transform] of arrivals(rho)) {
       const given = { arrivalRate: rho, serviceTime: 1, arrivalScv, serviceScv: 1 };
       const exact = exponentialServiceWait(transform);
       const { waitingTimeBound } = kingman(given);
       assert.ok(waitingTimeBound >= exact * (1 - 1e-9), `${waitingTimeBound} < ${exact}`);
-      // Spread of time between arrivals and of service, in seconds squared, as Kingman has them.
+      // Kingman states the bound in terms of the variances of interarrival and service times.
       near(waitingTimeBound, (rho * (arrivalScv / (rho * rho) + 1)) / (2 * (1 - rho)));
       near(marchal(given).waitingTime, (waitingTimeBound * 2) / (1 / (rho * rho) + 1));
       if (arrivalScv === 1) near(exact, mm1({ arrivalRate: rho, serviceTime: 1 }).waitingTime, 1e-6);
-      // In heavy traffic all of them meet the truth.
+      // In heavy traffic, all approximations converge to the exact value.
       if (rho === 0.99) for (const model of models) near(model(given).waitingTime, exact, 0.02);
     }
   }
 });
 
-test("from half load on Kraemer and Langenbach-Belz come within 1 % of D/M/1 and 9 % of other GI/M/1; Kingman does not", () => {
+test("at loads from 0.5, Kraemer and Langenbach-Belz are within 1% of D/M/1 and 9% of other GI/M/1, unlike Kingman", () => {
   for (const rho of [0.5, 0.7, 0.9]) {
     for (const [arrivalScv, transform] of arrivals(rho)) {
       const given = { arrivalRate: rho, serviceTime: 1, arrivalScv, serviceScv: 1 };
@@ -124,7 +128,7 @@ test("from half load on Kraemer and Langenbach-Belz come within 1 % of D/M/1 and
       if (rho === 0.5 && arrivalScv === 0) assert.ok(kingman(given).waitingTime > 1.5 * exact);
     }
   }
-  // The two branches of the correction, by hand: ρ = 1/2, so −2/3·(1 − C²)²/(C² + 1) and −(C² − 1)/2/(C² + 4).
+  // Check both branches of the correction at ρ = 1/2: −2/3·(1 − C²)²/(C² + 1) and −(C² − 1)/2/(C² + 4).
   const half = { arrivalRate: 0.5, serviceTime: 1, serviceScv: 1 };
   near(
     kraemerLangenbachBelz({ ...half, arrivalScv: 0.25 }).waitingTime,
@@ -133,7 +137,7 @@ test("from half load on Kraemer and Langenbach-Belz come within 1 % of D/M/1 and
   near(kraemerLangenbachBelz({ ...half, arrivalScv: 4 }).waitingTime, 2.5 * Math.exp(-3 / 16));
 });
 
-test("nothing random, no wait; near saturation finite, and alike", () => {
+test("there is no wait without variability, and all approximations agree near saturation", () => {
   for (const model of models) {
     const none = model({ arrivalRate: 0.7, serviceTime: 1, arrivalScv: 0, serviceScv: 0 });
     assert.deepEqual([none.waitingTime, none.inQueue, none.responseTime], [0, 0, 1]);
@@ -142,7 +146,7 @@ test("nothing random, no wait; near saturation finite, and alike", () => {
   }
 });
 
-test("allenCunneen is M/M/c, and M/G/1 and Kingman for one server; half of M/M/c for constant service", () => {
+test("allenCunneen reduces to M/M/c, to M/G/1 and Kingman for one server, and to half of M/M/c for constant service", () => {
   fc.assert(
     fc.property(rhos, scvs, scvs, fc.integer({ min: 1, max: 64 }), (rho, arrivalScv, serviceScv, servers) => {
       const many = { arrivalRate: rho * servers, serviceTime: 1, servers };
@@ -170,7 +174,7 @@ test("allenCunneen is M/M/c, and M/G/1 and Kingman for one server; half of M/M/c
   );
 });
 
-test("allenCunneen with 100,000 servers at utilisation 1 - 1e-6 is finite and keeps its proportions", () => {
+test("allenCunneen scales M/M/c correctly with 100,000 servers at utilization 1 - 1e-6", () => {
   const many = { arrivalRate: 1e5 * (1 - 1e-6), serviceTime: 1, servers: 100_000 };
   near(
     allenCunneen({ ...many, arrivalScv: 3, serviceScv: 2 }).waitingTime,
@@ -179,7 +183,7 @@ test("allenCunneen with 100,000 servers at utilisation 1 - 1e-6 is finite and ke
   );
 });
 
-test("unstable is an answer, bad input is refused by name", () => {
+test("overload is reported as unstable, and errors name the invalid input", () => {
   const over = { arrivalRate: 1.2, serviceTime: 1, arrivalScv: 1, serviceScv: 1 };
   for (const answer of [
     ...models.map((model) => model.evaluate(over)),

@@ -49,6 +49,9 @@ export function trafficRates(external: Numbers, routing: readonly Numbers[]): nu
 /**
  * Returns the steady-state metrics of each station in an open Jackson network. `servers` has one entry per
  * station.
+ *
+ * @example
+ * jacksonStations([0.5], [1], [1], [[0]])[0].responseTime; // => 2
  */
 export function jacksonStations(
   external: Numbers,

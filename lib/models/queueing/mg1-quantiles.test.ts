@@ -1,4 +1,7 @@
-/** Percentiles of M/G/1 against the published means, M/M/1 and M/D/1, a phase-type chain, and the gamma law's stated error. */
+/**
+ * Checks M/G/1 percentiles against published values, M/M/1, M/D/1, and a phase-type chain. Also measures the
+ * error of the gamma approximation.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -12,9 +15,9 @@ import { mg1GammaQuantile, mg1Quantiles } from "./mg1-quantiles.ts";
 import { mg1WaitDistribution } from "./mg1-wait.ts";
 import { mm1 } from "./mm1.ts";
 
-/** Two phases of mean 1/2 and 3: mean 1, scv 3. */
+/** A hyperexponential with phase means 1/2 and 3, which gives mean 1 and scv 3. */
 const TWO = distributionFrom({ distribution: "hyperexponential", p: [0.8, 0.2], means: [0.5, 3] });
-/** With balanced means and scv 4. */
+/** A hyperexponential with balanced means and scv 4. */
 const SCV4 = (() => {
   const p = (1 + Math.sqrt(3 / 5)) / 2;
   return distributionFrom({
@@ -24,7 +27,10 @@ const SCV4 = (() => {
   });
 })();
 
-/** ∫₀^∞ of a survival function that falls exponentially, by Gauss and Legendre's five points on pieces. */
+/**
+ * Integrates an exponentially decaying survival function over [0, ∞) with piecewise five-point
+ * Gauss–Legendre.
+ */
 function area(survival: (t: number) => number, piece: number): number {
   const nodes = [0.04691007703066802, 0.23076534494715845, 0.5, 0.7692346550528415, 0.9530899229693319];
   const weights = [
@@ -39,7 +45,7 @@ function area(survival: (t: number) => number, piece: number): number {
   return sum;
 }
 
-test("published: the law of the wait integrates to the tabulated Pollaczek–Khinchine means", () => {
+test("the waiting-time distribution integrates to the published Pollaczek–Khinchine means", () => {
   for (const row of publishedTable("queue_mg1_pk").rows.filter((r) => Number(r.rho) <= 0.9)) {
     const rho = Number(row.rho);
     within(area(mg1WaitDistribution("test", rho, SCV4).wait, 0.5), Number(row.Wq_MG1_cv2_4), 6e-6);
@@ -47,9 +53,10 @@ test("published: the law of the wait integrates to the tabulated Pollaczek–Khi
   }
 });
 
-test("published: Tijms' percentiles of the delayed customers' wait, E2 services and H2 with a gamma's third moment", () => {
-  // Tijms, A First Course in Stochastic Models (2003), Table 9.2.2, p. 353, rows "exa": of those who wait a share p waits no
-  // longer than η(p); of all a share 1 − (1 − p)ρ. The two phases of H2 are those of his appendix: scv 2, E[S³] = 15.
+test("matches Tijms' conditional waiting-time percentiles for E2 and H2 service", () => {
+  // Tijms, A First Course in Stochastic Models (2003), Table 9.2.2, p. 353, rows "exa". His η(p) is
+  // conditional on waiting, so the overall level is 1 − (1 − p)ρ. The H2 phases follow his appendix, with scv
+  // 2 and E[S³] = 15.
   const e2 = distributionFrom({ distribution: "erlang", shape: 2, mean: 1 });
   const h2 = distributionFrom({
     distribution: "hyperexponential",
@@ -72,7 +79,7 @@ test("published: Tijms' percentiles of the delayed customers' wait, E2 services 
     }
 });
 
-test("reductions: exponential service is M/M/1, constant service is M/D/1, a mixture of one is that one", () => {
+test("reduces to M/M/1 and M/D/1, and treats a one-part mixture like its part", () => {
   fc.assert(
     fc.property(
       fc.double({ min: 0.02, max: 0.995, noNaN: true }),
@@ -90,7 +97,7 @@ test("reductions: exponential service is M/M/1, constant service is M/D/1, a mix
         near(constant.waitingTime, md1({ ...given, serviceTime: 0.01 }).waitingTime, 1e-12);
         const mixed = mg1Quantiles({ ...given, service: mixture([{ weight: 2, of: exponential(0.01) }]) });
         assert.deepEqual(mixed, one);
-        // The gamma law is exact for M/M/1 too.
+        // The gamma approximation is also exact for M/M/1.
         const gamma = mg1GammaQuantile({ ...given, service: exponential(0.01) });
         within(gamma.waitingTimeQuantile, poisson.waitingTimeQuantile, 1e-6 * poisson.responseTime);
       },
@@ -100,8 +107,9 @@ test("reductions: exponential service is M/M/1, constant service is M/D/1, a mix
 });
 
 /**
- * P(W > t) by the phases of the work found: in steady state the wait is phase-type (Neuts 1981, §3.2), a geometric number
- * of residual services; its chain is stepped by uniformisation. `rates` and `p` are those of a hyperexponential law.
+ * Returns P(W > t) for hyperexponential service with phase probabilities `p` and phase means `means`. The
+ * wait is a geometric sum of residual service times, and so is phase-type (Neuts 1981, §3.2). Its chain is
+ * solved by uniformization.
  */
 function phaseSurvival(rho: number, p: readonly number[], means: readonly number[], t: number): number {
   const mean = p.reduce((sum, x, i) => sum + x * means[i], 0);
@@ -119,7 +127,7 @@ function phaseSurvival(rho: number, p: readonly number[], means: readonly number
   return sum;
 }
 
-test("the inverted transform is the phase-type law of the wait, far into the tail", () => {
+test("the inverted transform matches the phase-type waiting-time distribution far into the tail", () => {
   for (const rho of [0.1, 0.5, 0.9])
     for (const t of [0.05, 1, 7, 30, 100]) {
       const exact = phaseSurvival(rho, [0.8, 0.2], [0.5, 3], t);
@@ -127,9 +135,9 @@ test("the inverted transform is the phase-type law of the wait, far into the tai
     }
 });
 
-test("Erlang service: the wait is that of the discrete work in exponential pieces, and the response adds the service", () => {
-  // Each job is three exponential pieces; the pieces found are counted by M^[3]/M/1, whose chances obey
-  // λ(chance of at least n + 1 − 3 … n pieces) = μ·p(n + 1): equal flows across each level.
+test("with Erlang service, wait and response match a calculation that counts exponential stages", () => {
+  // Each job has three exponential stages, so the stage count is an M^[3]/M/1 queue. Its level-crossing
+  // equation is λ·(p(n − 2) + p(n − 1) + p(n)) = μ·p(n + 1).
   const rho = 0.7;
   const [arrival, piece] = [rho, 3];
   const chance = [1 - rho];
@@ -163,7 +171,7 @@ test("Erlang service: the wait is that of the discrete work in exponential piece
   }
 });
 
-test("properties: quantiles rise with level and load, the response is later than the wait, means are M/G/1's", () => {
+test("quantiles grow with level and load, the response is at least the wait, and means match M/G/1", () => {
   const shapes = fc.integer({ min: 1, max: 8 });
   fc.assert(
     fc.property(
@@ -177,11 +185,11 @@ test("properties: quantiles rise with level and load, the response is later than
         const here = at(probability, rho);
         holds(
           at(probability + 0.009, rho).waitingTimeQuantile >= here.waitingTimeQuantile,
-          "a higher level is earlier",
+          "a higher level gave a lower quantile",
         );
         holds(
           at(probability, rho * 1.02).waitingTimeQuantile >= here.waitingTimeQuantile * (1 - 1e-9),
-          "more load waits less",
+          "more load gave a lower quantile",
         );
         near(
           here.waitingTime,
@@ -190,7 +198,7 @@ test("properties: quantiles rise with level and load, the response is later than
         );
         if (shape > 3) return;
         const exact = mg1Quantiles({ arrivalRate: rho / 2, service, probability });
-        holds(exact.responseTimeQuantile >= exact.waitingTimeQuantile, "the response is before the wait");
+        holds(exact.responseTimeQuantile >= exact.waitingTimeQuantile, "the response time is below the wait");
         const law = mg1WaitDistribution("test", rho / 2, service);
         near(law.response(exact.responseTimeQuantile), 1 - probability, 1e-8);
       },
@@ -199,7 +207,7 @@ test("properties: quantiles rise with level and load, the response is later than
   );
 });
 
-test("the gamma law's error: within 4 % of the exact 99th percentile for scv from 1/8 to 4 and ρ from 0.3 to 0.95", () => {
+test("the gamma approximation is within 4% of the exact 99th percentile for scv 1/8 to 4 and ρ 0.3 to 0.95", () => {
   for (const rho of [0.3, 0.6, 0.8, 0.95])
     for (const service of [distributionFrom({ distribution: "erlang", shape: 8, mean: 1 }), TWO, SCV4]) {
       const given = { arrivalRate: rho, service };
@@ -211,7 +219,7 @@ test("the gamma law's error: within 4 % of the exact 99th percentile for scv fro
     }
 });
 
-test("finite at the edge, and laws without a transform are refused by name", () => {
+test("is finite near saturation, and rejects unsupported distributions by name", () => {
   const edge = mg1Quantiles({ arrivalRate: 1 - 1e-6, service: exponential(1) });
   near(edge.waitingTimeQuantile, edge.waitingTime * Math.log(100), 1e-5);
   assert.equal(mg1Quantiles({ arrivalRate: 1e-9, service: TWO }).waitingTimeQuantile, 0);
@@ -219,7 +227,7 @@ test("finite at the edge, and laws without a transform are refused by name", () 
   assert.equal(!over.stable && over.reason, "unstable: utilisation 2.000 must be < 1");
   assert.throws(
     () => mg1Quantiles({ arrivalRate: 0.5, service: "pareto(minimum=1 s, shape=2.5)" }),
-    /service must be exponential, erlang, hyperexponential, lognormal or a mixture of them, got pareto/,
+    /service must be exponential, erlang, hyperexponential, lognormal, or a mixture of them, got pareto/,
   );
   assert.throws(
     () => mg1GammaQuantile({ arrivalRate: 0.1, service: "pareto(minimum=1 s, shape=2.5)" }),

@@ -1,4 +1,7 @@
-/** M/M/1 before the steady state against Bessel tables, both limits, an integral, and a chain stepped through time. */
+/**
+ * Checks transient M/M/1 against Bessel function tables, limiting cases, a spectral integral, and an ODE
+ * solver.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -7,17 +10,18 @@ import { holds, near, within } from "./checks.fixture.ts";
 import { mm1 } from "./mm1.ts";
 import { mm1MeanAt, mm1Transient } from "./mm1-transient.ts";
 
-test("published: at ρ = 1 from the tables of Bessel functions", () => {
-  // At ρ = 1 from empty, L(t) = [2x·e^(−x)(I₀ + I₁)(x) + e^(−x)I₀(x) − 1]/2 with x = 2t; Abramowitz and Stegun 1964,
-  // Table 9.8, p. 416 and 417: e^(−x)I₀(x) and e^(−x)I₁(x) at x = 2 and 10.
+test("matches published Bessel function tables at ρ = 1", () => {
+  // Starting empty at ρ = 1, L(t) = [2x·e^(−x)(I₀ + I₁)(x) + e^(−x)I₀(x) − 1]/2 with x = 2t. The values of
+  // e^(−x)I₀(x) and e^(−x)I₁(x) at x = 2 and 10 are from Abramowitz and Stegun 1964, Table 9.8, pp. 416–417.
   const mean = (x: number, i0: number, i1: number): number => (2 * x * (i0 + i1) + i0 - 1) / 2;
   within(mm1MeanAt(1, 1, 0), mean(2, 0.3085083225, 0.2152692892), 1e-9);
   within(mm1MeanAt(1, 5, 0), mean(10, 0.1278333372, 0.1212626814), 1e-8);
 });
 
 /**
- * L(t) from n₀ by the spectral integral (Karlin and McGregor 1958; Takács 1962, ch. 1), with γ = 1 + ρ − 2√ρ cos θ:
- * dL/dt = ρ − 1 + P₀(t), and P₀(t) − (1 − ρ) is an integral over e^(−γt), so that L − L(t) has γ² below.
+ * Returns L(t) by the spectral integral (Karlin and McGregor 1958; Takács 1962, ch. 1), with γ = 1 + ρ − 2√ρ
+ * cos θ. Since dL/dt = ρ − 1 + P₀(t), and P₀(t) − (1 − ρ) is an integral of e^(−γt)/γ, the integrand of L −
+ * L(t) has γ² in its denominator.
  */
 function byIntegral(rho: number, t: number, start: number): number {
   const root = Math.sqrt(rho);
@@ -32,7 +36,7 @@ function byIntegral(rho: number, t: number, start: number): number {
   return rho / (1 - rho) - ((2 * rho) / count) * root ** -start * sum;
 }
 
-test("uniformisation agrees with the spectral integral, from empty and from a queue", () => {
+test("uniformization matches the spectral integral, from an empty and a nonempty start", () => {
   for (const rho of [0.1, 0.5, 0.8, 0.95])
     for (const t of [0.01, 0.7, 5, 40, 300])
       for (const start of [0, 1, 6]) {
@@ -41,7 +45,7 @@ test("uniformisation agrees with the spectral integral, from empty and from a qu
       }
 });
 
-test("reductions: the start at t = 0, the steady state at last, and M/M/∞'s slope at first", () => {
+test("starts at the initial state, has the expected initial slope, and converges to steady state", () => {
   fc.assert(
     fc.property(
       fc.double({ min: 0.01, max: 0.7, noNaN: true }),
@@ -62,7 +66,7 @@ test("reductions: the start at t = 0, the steady state at last, and M/M/∞'s sl
 
 const given_ = (rho: number) => ({ arrivalRate: rho * 100, serviceTime: 0.01 });
 
-test("properties: from empty it only rises, more load is more, and the rest of the way shrinks as the relaxation time says", () => {
+test("grows monotonically from empty and with load, and converges at the rate of the relaxation time", () => {
   fc.assert(
     fc.property(
       fc.double({ min: 0.01, max: 0.95, noNaN: true }),
@@ -71,15 +75,15 @@ test("properties: from empty it only rises, more load is more, and the rest of t
       (rho, t, more) => {
         const here = mm1MeanAt(rho, t, 0);
         holds(here >= 0 && here <= (rho / (1 - rho)) * (1 + 1e-11), "beyond the steady state");
-        holds(mm1MeanAt(rho, t + more, 0) >= here - 1e-11, "falls from empty");
-        holds(mm1MeanAt(rho * 1.04, t, 0) >= here - 1e-11, "more load is less");
-        holds(mm1MeanAt(rho, t, 3) >= here - 1e-11, "a later start is more");
+        holds(mm1MeanAt(rho, t + more, 0) >= here - 1e-11, "decreases from an empty start");
+        holds(mm1MeanAt(rho * 1.04, t, 0) >= here - 1e-11, "more load gave a smaller mean");
+        holds(mm1MeanAt(rho, t, 3) >= here - 1e-11, "a longer initial queue gave a smaller mean");
       },
     ),
     { numRuns: cases(1000), seed: 72 },
   );
-  // The rest is e^(−t/τ) times t^(−3/2) (Cohen 1982): with the power taken out, the decay is that of τ
-  // up to a term in t^(−2); the like of S/(1 − ρ) = 4/3 is far off.
+  // The distance to steady state decays as e^(−t/τ)·t^(−3/2) (Cohen 1982). After removing the power, the
+  // decay rate is 1/τ up to a term in t^(−2). A naive time constant such as S/(1 − ρ) = 4/3 would be far off.
   const given = { arrivalRate: 0.25, serviceTime: 1 };
   const { relaxationTime, steadyInSystem } = mm1Transient({ ...given, time: 0 });
   near(relaxationTime, 4, 1e-12);
@@ -87,13 +91,13 @@ test("properties: from empty it only rises, more load is more, and the rest of t
   within(Math.log(rest(50) / rest(60)) / 10, 1 / relaxationTime, 0.004);
 });
 
-test("the chain stepped through time gives the same, also above saturation", () => {
+test("matches a numerical integration of the Markov chain, including under overload", () => {
   for (const [rho, t, start] of [
     [0.6, 8, 2],
     [1.5, 10, 0],
     [1, 12, 4],
   ]) {
-    // Classical Runge–Kutta on 200 states.
+    // Fourth-order Runge–Kutta on 200 states.
     const size = 200;
     let p = new Float64Array(size);
     p[start] = 1;
@@ -118,9 +122,9 @@ test("the chain stepped through time gives the same, also above saturation", () 
   }
 });
 
-test("finite at the edge, and what would take too long is refused", () => {
+test("is finite near saturation, and rejects times that would take too long to compute", () => {
   const edge = mm1Transient({ arrivalRate: 1 - 1e-6, serviceTime: 1, time: 2000 });
-  // Reflected Brownian motion at ρ = 1: √(4t/π) at first order.
+  // At ρ = 1, the queue behaves like reflected Brownian motion, with mean √(4t/π) to first order.
   near(edge.inSystem, Math.sqrt((4 * 2000) / Math.PI), 0.02);
   near(edge.relaxationTime, 4e12, 1e-5);
   near(mm1Transient({ arrivalRate: 0.5, serviceTime: 1, time: 100, start: 10_000 }).inSystem, 9950, 1e-9);

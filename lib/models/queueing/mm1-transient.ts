@@ -50,6 +50,8 @@ function meanOf(probabilities: Float64Array, low: number, high: number): number 
  * @param rho λ/μ
  * @param services elapsed time, in mean service times
  * @param start number in the system at time 0
+ * @example
+ * mm1MeanAt(0.5, 1000, 0).toFixed(6); // => "1.000000"
  */
 export function mm1MeanAt(rho: number, services: number, start: number): number {
   const { first, weights } = poissonWeights((1 + rho) * services);

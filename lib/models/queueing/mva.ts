@@ -31,6 +31,8 @@ export const MAX_STEPS = 2_000_000;
  * @param demands mean service demand per cycle at each station, in seconds
  * @param thinkTime mean think time, in seconds
  * @param customers number of customers, an integer
+ * @example
+ * exactMva([1, 2], 1, 2).throughput[0]; // => 8 / 21
  */
 export function exactMva(demands: readonly number[], thinkTime: number, customers: number): ClosedSolution {
   let queues = demands.map(() => 0);
@@ -74,6 +76,8 @@ function nextPopulation(population: number[], customers: readonly number[]): voi
  *
  * @param demands service demands in seconds, with one row per class and one column per station
  * @throws DomainError if populations × stations exceeds 2,000,000
+ * @example
+ * exactMvaClasses([[1, 3], [2, 4]], [0, 0], [1, 1]).throughput[0]; // => 3 / 19
  */
 export function exactMvaClasses(
   demands: readonly (readonly number[])[],
@@ -115,6 +119,8 @@ const MAX_ITERATIONS = 100_000;
  * customers. It assumes that removing one customer shortens each queue of its class by the fraction 1/N.
  *
  * @throws DomainError if the iteration does not converge
+ * @example
+ * approximateMva([[2]], [2], [2]).responseTime[0]; // => 1 + Math.sqrt(5)
  */
 export function approximateMva(
   demands: readonly (readonly number[])[],

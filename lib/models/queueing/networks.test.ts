@@ -1,4 +1,7 @@
-/** Open and closed networks against published examples, single queues, bounds, a solved chain, and all states counted. */
+/**
+ * Checks open and closed networks against published examples, single queues, bounds, and brute-force
+ * solutions.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -12,7 +15,7 @@ import { jackson, jacksonStations } from "./jackson.ts";
 import { mmc } from "./mmc.ts";
 import { approximateMva, exactMva, exactMvaClasses } from "./mva.ts";
 
-test("published: open and closed networks of six books and a paper", () => {
+test("matches published examples of open and closed networks", () => {
   // Bolch, Greiner, de Meer and Trivedi 1998, Example 7.4, p. 287.
   const routing = [
     [0, 0.5, 0.5, 0],
@@ -33,20 +36,21 @@ test("published: open and closed networks of six books and a paper", () => {
   });
   const whole = jackson({ externalRates: external, serviceTimes: times, servers: [1, 1, 1, 1], routing });
   within(whole.responseTime, (4 + 0.429 + 1.5 + 0.25) / 4, 5e-4);
-  // Jain 1991, Example 34.2, p. 577: 20 customers think 4 s and visit three devices 16, 10 and 5 times.
+  // Jain 1991, Example 34.2, p. 577: 20 customers think for 4 s and visit three devices 16, 10, and 5 times.
   const jain = exactMva([16 * 0.125, 10 * 0.3, 5 * 0.2], 4, 20);
   [1.991, 16.177, 0.5].forEach((queue, i) => {
     within(jain.inQueue[i], queue, 1e-3);
   });
-  // Rossetti, Simulation Modeling and Arena (open text), Table C.3: five machines that run 10 h and are mended in 4 h.
+  // Rossetti, Simulation Modeling and Arena (open text), Table C.3: five machines run for 10 h and take 4 h
+  // to repair.
   const mended = closedMva({ demands: [4], thinkTime: 10, customers: 5 });
   within(mended.longestQueue, 2.674, 5e-4);
   within(mended.utilisation, 0.93, 5e-4);
-  // Lazowska et al. 1984, p. 117: three customers, approximate.
+  // Lazowska et al. 1984, p. 117: approximate MVA with three customers.
   const three = { demands: [0.605, 2.1, 1.35], thinkTime: 15, customers: 3 };
   within(closedSchweitzer(three).throughput, 0.151, 1e-3);
   within(closedSchweitzer(three).responseTime, 4.87, 1e-2);
-  // The same, p. 142: two classes exactly, in nineteenths.
+  // Lazowska et al. 1984, p. 142: the exact solution for two classes.
   const two = {
     demands: [
       [1, 3],
@@ -58,21 +62,22 @@ test("published: open and closed networks of six books and a paper", () => {
   near(closedClasses(two).throughput, 3 / 19, 1e-13);
   near(closedClasses({ ...two, rank: 2 }).throughput, 2 / 19, 1e-13);
   near(closedClasses(two).longestQueue, 29 / 19, 1e-13);
-  // §7.4.2.2 there: the same network by approximation.
+  // Lazowska et al. 1984, §7.4.2.2: the approximate solution of the same network.
   within(closedClasses({ ...two, method: "approximate" }).throughput, 0.154, 5e-4);
   within(closedClasses({ ...two, rank: 2, method: "approximate" }).throughput, 0.104, 5e-4);
-  // Schwetman 1982 (Purdue CSD-TR-355), Table 5, p. 23: 15 and 5 customers that think 1 and 15 s.
+  // Schwetman 1982 (Purdue CSD-TR-355), Table 5, p. 23: classes of 15 and 5 customers, with think times of 1
+  // and 15 s.
   const mixed = { demands: [[0.025], [0.5]], thinkTimes: [1, 15], customers: [15, 5] };
   within(closedClasses(mixed).throughput, 14.3, 0.05);
   within(closedClasses({ ...mixed, rank: 2 }).throughput, 0.314, 1e-3);
   within(closedClasses({ ...mixed, rank: 2 }).responseTime, 0.934, 1e-3);
-  // Bolch et al., Example 9.6 (bounds): 20 terminals that think 120 s.
+  // Bolch et al., Example 9.6 (bounds): 20 terminals with a think time of 120 s.
   const bounds = closedBounds({ demands: [9.2, 8], thinkTime: 120, customers: 20 });
   within(bounds.throughputMax, 0.109, 5e-4);
   near(bounds.responseMin, 64);
 });
 
-test("a network of one station is M/M/c, with feedback at the raised rate; stations in a row add up", () => {
+test("one station is M/M/c, feedback raises its rate, and response times in series add up", () => {
   fc.assert(
     fc.property(
       fc.double({ min: 0.01, max: 0.98, noNaN: true }),
@@ -102,7 +107,7 @@ test("a network of one station is M/M/c, with feedback at the raised rate; stati
   );
 });
 
-test("traffic is conserved: what comes in goes out, on random networks", () => {
+test("traffic is conserved in random networks", () => {
   const network = fc.integer({ min: 1, max: 6 }).chain((n) =>
     fc.record({
       external: fc.array(fc.double({ min: 0.001, max: 1, noNaN: true }), { minLength: n, maxLength: n }),
@@ -132,15 +137,15 @@ test("traffic is conserved: what comes in goes out, on random networks", () => {
       );
       holds(
         stations.every((s, i) => s.arrivalRate >= external[i] * (1 - 1e-12)),
-        "less than comes from outside",
+        "a station receives at least its external arrivals",
       );
-      holds(stations.length === n, "one station each");
+      holds(stations.length === n, "one result per station");
     }),
     { numRuns: cases(1000), seed: 52 },
   );
 });
 
-test("an open network with feedback is its Markov chain: two stations, one with two servers", () => {
+test("a two-station open network with feedback matches its Markov chain", () => {
   const SIDE = 45;
   const [external, times] = [
     [0.25, 0.1],
@@ -183,14 +188,14 @@ test("an open network with feedback is its Markov chain: two stations, one with 
   );
 });
 
-/** Throughput and queues of one or two classes from all states, each with its product-form weight. */
+/** Computes throughputs and queue lengths for one or two classes by enumerating all product-form states. */
 function counted(demands: readonly number[][], thinks: readonly number[], customers: readonly number[]) {
   const stations = demands[0].length;
   const factorial = (n: number): number => (n < 2 ? 1 : n * factorial(n - 1));
   const weigh = (population: readonly number[]): { readonly total: number; readonly queues: number[] } => {
     let total = 0;
     const queues = demands[0].map(() => 0);
-    // The last place is thinking.
+    // Customers that are left after the last station are thinking.
     const place = (k: number, left: readonly number[], weight: number, held: readonly number[]): void => {
       if (k === stations) {
         const all = left.reduce((w, n, r) => (w * thinks[r] ** n) / factorial(n), weight);
@@ -222,7 +227,7 @@ function counted(demands: readonly number[][], thinks: readonly number[], custom
   return { throughput, queues: full.queues };
 }
 
-test("exact MVA is what all states counted give, for one class and for two", () => {
+test("exact MVA matches an enumeration of all states, for one and two classes", () => {
   const cases: [number[][], number[], number[]][] = [
     [[[0.4, 1.1, 0.7]], [2], [7]],
     [[[3, 0.1]], [0], [12]],
@@ -257,7 +262,7 @@ test("exact MVA is what all states counted give, for one class and for two", () 
   }
 });
 
-test("reductions: one customer does not wait; alike classes are one; one station without thinking is always busy", () => {
+test("a single customer never waits, identical classes merge, and a lone station without think time is always busy", () => {
   fc.assert(
     fc.property(
       fc.array(fc.double({ min: 0.01, max: 5, noNaN: true }), { minLength: 1, maxLength: 5 }),
@@ -286,7 +291,7 @@ test("reductions: one customer does not wait; alike classes are one; one station
   );
 });
 
-test("properties: between the bounds, more customers more throughput; Schweitzer is within 6 % here", () => {
+test("throughput lies between the bounds and grows with customers, and Schweitzer's approximation is within 6%", () => {
   fc.assert(
     fc.property(
       fc.array(fc.double({ min: 0.01, max: 5, noNaN: true }), { minLength: 2, maxLength: 6 }),
@@ -297,14 +302,14 @@ test("properties: between the bounds, more customers more throughput; Schweitzer
         const [exact, bounds, near1] = [closedMva(given), closedBounds(given), closedSchweitzer(given)];
         holds(exact.throughput <= bounds.throughputMax * (1 + 1e-12), "above its bound");
         holds(exact.throughput >= bounds.throughputMin * (1 - 1e-12), "below its bound");
-        holds(exact.responseTime >= bounds.responseMin * (1 - 1e-9), "quicker than possible");
-        holds(exact.responseTime <= bounds.responseMax * (1 + 1e-9), "slower than one by one");
+        holds(exact.responseTime >= bounds.responseMin * (1 - 1e-9), "response time below its bound");
+        holds(exact.responseTime <= bounds.responseMax * (1 + 1e-9), "response time above its bound");
         holds(
           closedMva({ ...given, customers: customers + 1 }).throughput >= exact.throughput * (1 - 1e-12),
-          "one more customer slows",
+          "an extra customer reduced throughput",
         );
         within(near1.throughput / exact.throughput, 1, 0.06);
-        // The knee is where the two upper bounds meet.
+        // The saturation point is where the two upper bounds on throughput meet.
         near(bounds.knee / (demands.reduce((a, b) => a + b, 0) + thinkTime), 1 / Math.max(...demands), 1e-12);
       },
     ),
@@ -312,7 +317,7 @@ test("properties: between the bounds, more customers more throughput; Schweitzer
   );
 });
 
-test("Schweitzer's fixed point is one, whatever the way there; finite at the edge; bad input refused", () => {
+test("Schweitzer's solution conserves customers, results are finite near saturation, and invalid input is rejected", () => {
   const { throughput, inQueue } = approximateMva(
     [
       [1, 2],
@@ -321,7 +326,7 @@ test("Schweitzer's fixed point is one, whatever the way there; finite at the edg
     [1, 3],
     [40, 7],
   );
-  // Little at both stations, with the queues it gives back.
+  // By Little's law, queued and thinking customers add up to the population.
   const total = throughput[0] + 3 * throughput[1];
   near(inQueue[0] + inQueue[1] + total, 47, 1e-10);
   const many = closedMva({ demands: [0.2, 0.1], thinkTime: 1, customers: 100_000 });
@@ -340,16 +345,16 @@ test("Schweitzer's fixed point is one, whatever the way there; finite at the edg
   };
   refused(
     () => jackson({ ...edge, routing: [[1]] }),
-    "jackson: routing must let every job leave, got stations that none leaves",
+    "jackson: routing must let every job leave the network, got a set of stations with no exit",
   );
   refused(
     () => jackson({ ...edge, routing: [[0.5, 0.6]] }),
-    "jackson: routing[0] of length 2 must be as long as externalRates, 1",
+    "jackson: routing[0] must have as many entries as externalRates (1), got 2",
   );
   refused(() => jackson({ ...edge, externalRates: [0] }), "jackson: throughput 0 must be > 0");
   refused(
     () => closedClasses({ demands: [[1], [1], [1]], thinkTimes: [0, 0, 0], customers: [200, 200, 200] }),
-    "mva: populations times stations must be <= 2000000, got 8120601 (take the approximation)",
+    'mva: populations times stations must be <= 2000000, got 8120601 (use method "approximate")',
   );
   refused(
     () => closedClasses({ demands: [[1]], thinkTimes: [0], customers: [0] }),

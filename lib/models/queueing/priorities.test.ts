@@ -1,4 +1,7 @@
-/** M/G/1 with priorities against a published example, the queue without classes, conservation, and solved chains. */
+/**
+ * Checks M/G/1 priority queues against a published example, plain M/G/1, the conservation law, and solved
+ * chains.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -35,19 +38,19 @@ const classes: fc.Arbitrary<Classes> = fc
     };
   });
 
-test("published: two classes of lots at one machine, in minutes", () => {
-  // A worked example on the formula of Prabhu (1981), Table 4.4, read in a secondary text: a workstation with 1 urgent
-  // and 9 usual lots an hour, 12 served an hour, takes 9.545 and 32.27 minutes. The book itself was not seen.
+test("matches a published example with two classes at one machine", () => {
+  // An example based on Prabhu (1981), Table 4.4, taken from a secondary source. A workstation serves 12 lots
+  // per hour and receives 1 urgent and 9 normal lots. Their response times are 9.545 and 32.27 minutes.
   const given = { arrivalRates: [1 / 60, 9 / 60], serviceTimes: [5, 5], serviceScvs: [1, 1] };
   within(mg1Priority(given).responseTime, 9.545, 1e-3);
   within(mg1Priority({ ...given, rank: 2 }).responseTime, 32.27, 5e-3);
-  // No number for interruption was found that could be checked: the first class, which sees M/M/1, with the half hour of
-  // Rossetti's pharmacy (open text, Example C.1), whoever else comes.
+  // No verifiable published value was found for preemption. The top class sees a plain M/M/1 queue, so use
+  // Rossetti's pharmacy (open text, Example C.1), with a response time of half an hour.
   const window = { arrivalRates: [10, 1], serviceTimes: [1 / 12, 1 / 12], serviceScvs: [1, 1] };
   within(mg1Preemptive(window).responseTime, 0.5, 1e-12);
 });
 
-test("one class is M/G/1; the first of several that may interrupt sees M/G/1 of its own", () => {
+test("a single class is M/G/1, and so is the top class under preemption", () => {
   fc.assert(
     fc.property(classes, ({ arrivalRates, serviceTimes, serviceScvs }) => {
       const own = mg1({
@@ -73,7 +76,7 @@ test("one class is M/G/1; the first of several that may interrupt sees M/G/1 of 
   );
 });
 
-test("ranks move waiting about and do not change its work (Kleinrock's conservation law); lower ranks wait longer", () => {
+test("priorities obey Kleinrock's conservation law, and lower priorities wait longer", () => {
   fc.assert(
     fc.property(classes, (given) => {
       const { arrivalRates, serviceTimes, serviceScvs } = given;
@@ -89,19 +92,22 @@ test("ranks move waiting about and do not change its work (Kleinrock's conservat
       );
       near(work, (rho * rest) / (1 - rho), 1e-10);
       for (let i = 1; i < ranks.length; i++)
-        holds(ranks[i].waitingTime >= ranks[i - 1].waitingTime, "a lower rank waits longer");
+        holds(ranks[i].waitingTime >= ranks[i - 1].waitingTime, "a lower priority waits longer");
       const stretched = arrivalRates.map((_, i) => mg1Preemptive({ ...given, rank: i + 1 }));
-      holds(stretched[0].responseTime <= ranks[0].responseTime * (1 + 1e-12), "interrupting helps the first");
+      holds(
+        stretched[0].responseTime <= ranks[0].responseTime * (1 + 1e-12),
+        "preemption helps the top class",
+      );
       near(stretched[0].inSystem, arrivalRates[0] * stretched[0].responseTime, 1e-12);
     }),
     { numRuns: cases(1000), seed: 22 },
   );
 });
 
-/** Numbers of both classes in a truncated chain: states (n1, n2) or, without interruption, with who is in service. */
+/** Number of states per class in the truncated Markov chains. */
 const SIDE = 36;
 
-test("two exponential classes are their Markov chains, with and without interruption", () => {
+test("two exponential classes match their Markov chains, with and without preemption", () => {
   const [first, second, fast, slow] = [0.2, 0.15, 1, 0.8];
   const given = { arrivalRates: [first, second], serviceTimes: [1 / fast, 1 / slow], serviceScvs: [1, 1] };
   const index = (a: number, b: number): number => a * SIDE + b;
@@ -121,11 +127,11 @@ test("two exponential classes are their Markov chains, with and without interrup
     mg1Preemptive({ ...given, rank: 2 }).inSystem,
     meanOver(interrupting, (s) => s % SIDE),
   );
-  // Without interruption: (n1, n2, who); who is 0 for the first class and for the empty system.
+  // Without preemption, the state is (n1, n2, class in service). The class is 0 if the system is empty.
   const place = (a: number, b: number, who: number): number => 2 * index(a, b) + (a + b === 0 ? 0 : who);
   const waiting = stationary(2 * SIDE * SIDE, 2 * SIDE + 1, (state): readonly Jump[] => {
     const [a, b, who] = [Math.floor(state / 2 / SIDE), Math.floor(state / 2) % SIDE, state % 2];
-    // Combinations that cannot be leave at once and are never entered.
+    // Impossible states are never entered. Give them an exit so that the solver can eliminate them.
     if (a + b === 0)
       return who === 1
         ? [[0, 1]]
@@ -151,7 +157,7 @@ test("two exponential classes are their Markov chains, with and without interrup
   );
 });
 
-test("finite at the edge; a class that can interrupt stays stable under overload below it; bad lists are refused", () => {
+test("is finite near saturation, keeps a preemptive class stable when lower ones overload, and rejects invalid lists", () => {
   const given = { arrivalRates: [0.5, 0.5 - 1e-6], serviceTimes: [1, 1], serviceScvs: [4, 0] };
   near(mg1Priority({ ...given, rank: 2 }).waitingTime, 1.5 / 0.5 / 1e-6, 1e-5);
   const over = { ...given, arrivalRates: [0.5, 3] };
@@ -179,7 +185,10 @@ test("finite at the edge; a class that can interrupt stays stable under overload
     );
   };
   refused({ arrivalRates: [0.5, -1] }, "mg1Priority: arrivalRates[1] must be > 0 1/s, got -1");
-  refused({ serviceScvs: [1] }, "mg1Priority: serviceScvs of length 1 must be as long as arrivalRates, 2");
+  refused(
+    { serviceScvs: [1] },
+    "mg1Priority: serviceScvs must have as many entries as arrivalRates (2), got 1",
+  );
   refused({ rank: 3 }, "mg1Priority: rank must be at most the number of classes, 2, got 3");
   assert.throws(() => mg1Preemptive({ ...given, rank: 3 }), {
     message: "mg1Preemptive: rank must be at most the number of classes, 2, got 3",

@@ -25,7 +25,7 @@ const within = (actual: number, expected: number, absolute: number): void =>
 const rhos = fc.double({ min: 0.01, max: 0.999, noNaN: true });
 const levels = fc.double({ min: 0, max: 0.9999, noNaN: true });
 
-test("mmc gives the published values and every row of the Erlang C table", () => {
+test("mmc matches the published values and every row of the Erlang C table", () => {
   for (const row of publishedTable("queue_mmc_published").rows) {
     const answer = mmc({
       arrivalRate: Number(row.lambda),
@@ -40,13 +40,13 @@ test("mmc gives the published values and every row of the Erlang C table", () =>
   for (const row of rows) {
     const servers = Number(row.c);
     const answer = mmc({ arrivalRate: Number(row.rho) * servers, serviceTime: 1, servers });
-    // Printed to five decimals.
+    // The table has five decimals.
     within(answer.waitProbability, Number(row.p_wait), 6e-6);
     within(answer.waitingTime, Number(row.Wq_over_service_time), 6e-6);
   }
 });
 
-/** Chances of 0, 1, … in M/M/c: what flows up across a level flows down, state after state. */
+/** Returns the stationary distribution of M/M/c from its detailed balance equations. */
 function birthDeath(rate: number, servers: number): number[] {
   const weights = [1];
   let total = 1;
@@ -57,7 +57,7 @@ function birthDeath(rate: number, servers: number): number[] {
   return weights.map((weight) => weight / total);
 }
 
-/** P(N ≤ k) for N Poisson. */
+/** Returns P(N ≤ k) for a Poisson variable N. */
 function poissonAtMost(mean: number, k: number): number {
   let term = Math.exp(-mean);
   let sum = term;
@@ -68,7 +68,7 @@ function poissonAtMost(mean: number, k: number): number {
   return sum;
 }
 
-test("mmc is the stationary Markov chain, quantile of the wait included", () => {
+test("mmc matches the stationary Markov chain, including the waiting-time quantile", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 40 }),
@@ -96,7 +96,7 @@ test("mmc is the stationary Markov chain, quantile of the wait included", () => 
     ),
     { numRuns: cases(200), seed: 1 },
   );
-  // Who finds n ≥ c waits for n − c + 1 departures, which come at rate c.
+  // An arrival that finds n ≥ c requests waits for n − c + 1 departures, which occur at rate c.
   for (const [servers, rho, probability] of [
     [1, 0.6, 0.95],
     [3, 0.8, 0.9],
@@ -111,7 +111,7 @@ test("mmc is the stationary Markov chain, quantile of the wait included", () => 
   }
 });
 
-test("mmc: one server is M/M/1; more servers at the same utilisation wait less; more load waits more", () => {
+test("mmc reduces to M/M/1, and its wait falls with more servers at equal utilization and rises with load", () => {
   fc.assert(
     fc.property(rhos, levels, (rho, probability) => {
       const given = { arrivalRate: rho * 1000, serviceTime: 0.001, probability };
@@ -140,11 +140,11 @@ test("mmc: one server is M/M/1; more servers at the same utilisation wait less; 
   );
 });
 
-test("mmc neither overflows nor loses its digits: 100,000 servers, utilisation 1 - 1e-6", () => {
+test("mmc stays finite and accurate with 100,000 servers at utilization 1 - 1e-6", () => {
   const servers = 100_000;
   const load = servers * (1 - 1e-6);
   const many = mmc({ arrivalRate: load, serviceTime: 1, servers });
-  // 1/B = Σ c(c − 1)…(c − j + 1)/a^j, from its own terms.
+  // Sum 1/B = Σ c(c − 1)…(c − j + 1)/a^j directly.
   let [term, inverse] = [1, 1];
   for (let j = 0; j < servers; j++) {
     term *= (servers - j) / load;
@@ -159,7 +159,7 @@ test("mmc neither overflows nor loses its digits: 100,000 servers, utilisation 1
 
 const ONE = 10n ** 80n;
 
-/** e^x in fixed point. */
+/** Returns e^x in fixed-point arithmetic. */
 function expFixed(x: bigint): bigint {
   let [term, sum] = [ONE, ONE];
   for (let n = 1n; term !== 0n; n++) {
@@ -169,7 +169,9 @@ function expFixed(x: bigint): bigint {
   return sum;
 }
 
-/** P(W > x) of M/D/1 by Erlang's alternating sum in 80 decimals; rho and x as fractions. */
+/**
+ * Returns the M/D/1 probability P(W > x) from Erlang's alternating series, computed with 80 decimal digits.
+ */
 function erlangSurvival(rhoPercent: bigint, xTenths: bigint): number {
   const rho = (ONE * rhoPercent) / 100n;
   let sum = 0n;
@@ -183,7 +185,7 @@ function erlangSurvival(rhoPercent: bigint, xTenths: bigint): number {
   return Number(((ONE - atMost) * 10n ** 60n) / ONE) / 1e60;
 }
 
-test("md1: the law of the wait is Erlang's with 80 decimals, to the last digits far out", () => {
+test("md1: the waiting-time distribution matches Erlang's series in high precision, far into the tail", () => {
   for (const percent of [3, 20, 45, 70, 90, 99]) {
     const survival = md1Survival(percent / 100);
     for (const tenths of [0, 4, 10, 17, 55, 101, 160, 199]) {
@@ -197,10 +199,11 @@ test("md1: the law of the wait is Erlang's with 80 decimals, to the last digits 
   }
 });
 
-test("md1: the law integrates to the mean wait, and the quantiles invert it", () => {
+test("md1: the distribution integrates to the mean wait, and the quantiles invert it", () => {
   for (const rho of [0.2, 0.5, 0.8, 0.95]) {
     const survival = md1Survival(rho);
-    // Simpson on ∫ P(W > x) dx and ∫ 2x P(W > x) dx, service by service (the law has corners there), then the tail.
+    // Integrate P(W > x) and 2x·P(W > x) by Simpson's rule, with the kinks at whole service times on interval
+    // edges. Then add the exponential tail.
     let [mean, second] = [0, 0];
     const h = 1 / 64;
     for (let i = 0; i < 40 * 64; i++) {
@@ -228,12 +231,12 @@ test("md1: the law integrates to the mean wait, and the quantiles invert it", ()
     }),
     { numRuns: cases(300), seed: 4 },
   );
-  // In heavy traffic the wait is exponential.
+  // In heavy traffic, the wait is exponential.
   const edge = md1({ arrivalRate: 1 - 1e-6, serviceTime: 1 });
   near(edge.waitingTimeQuantile, edge.waitingTime * Math.log(100), 1e-5);
 });
 
-test("M/M/1, M/D/1, M/G/1, processor sharing and Kingman give the tabulated values", () => {
+test("M/M/1, M/D/1, M/G/1, processor sharing, and Kingman's approximation match the tabulated values", () => {
   for (const row of publishedTable("queue_mg1_pk").rows) {
     const given = { arrivalRate: Number(row.rho), serviceTime: 1 };
     within(mm1(given).waitingTime, Number(row.Wq_MM1), 6e-6);
@@ -245,26 +248,31 @@ test("M/M/1, M/D/1, M/G/1, processor sharing and Kingman give the tabulated valu
   }
 });
 
-test("published: a pharmacy's window, copiers, jobs of 2 h, and two rows of Hillier and Yu's tables", () => {
-  // Rossetti, Simulation Modeling and Arena (open text), Examples C.1 and C.2. (Its 25.02 minutes of waiting are 25:
-  // 0.416… h was rounded before the change of unit.)
+test("M/M/1, M/M/c, and M/G/1 match textbook examples and two rows of Hillier and Yu's tables", () => {
+  // Rossetti, Simulation Modeling and Arena (open text), Examples C.1 and C.2. The book's wait of 25.02
+  // minutes should be 25. It rounds 0.416… h before converting units.
   const window = mm1({ arrivalRate: 10 / 3600, serviceTime: 300 });
   near(window.inQueue, 25 / 6);
   near(window.responseTime, 1800);
-  // P(N >= 4) with 1, 2, 3 and 4 copiers.
+  // P(N >= 4) with 1, 2, 3, and 4 copiers.
   [0.586182, 0.050972, 0.019034, 0.013022].forEach((printed, i) => {
     const { waitProbability, utilisation } = mmc({ arrivalRate: 0.5, serviceTime: 1.75, servers: i + 1 });
     within(waitProbability * utilisation ** (3 - i), printed, 5e-7);
   });
-  // Van Foreest, open queueing book, first exercise on M/G/1: three jobs in 8 h, 2 h each; 3 h when all take alike.
+  // Van Foreest's open queueing book, first exercise on M/G/1: three 2 h jobs per 8 h. The wait is 3 h if job
+  // sizes are constant.
   near(mg1({ arrivalRate: 3 / 8, serviceTime: 2, serviceScv: 1 / 2 }).waitingTime, 4.5);
   near(md1({ arrivalRate: 3 / 8, serviceTime: 2 }).waitingTime, 3);
-  // Benchmarks after Hillier and Yu, Queueing Tables and Graphs (1981), quoted in the tests of the LINE solver.
+  // Benchmarks from Hillier and Yu, Queueing Tables and Graphs (1981), as quoted in the tests of the LINE
+  // solver.
   within(mmc({ arrivalRate: 3.96, serviceTime: 1, servers: 4 }).inQueue, 96.8126, 5e-5);
   within(mg1({ arrivalRate: 0.99, serviceTime: 1, serviceScv: 1 / 3 }).inQueue, 65.34, 5e-5);
 });
 
-/** Means of N and N(N − 1) in M/G/1, from the chain at departures; `during(k)` is P(k arrivals in one service). */
+/**
+ * Returns P(N = 0), E[N], and E[N(N − 1)] for M/G/1, from the chain embedded at departures. `during(k)` is
+ * the probability of k arrivals during one service.
+ */
 function atDepartures(during: (k: number) => number, length: number): readonly [number, number, number] {
   const more = new Float64Array(length);
   for (let k = length - 2; k >= 0; k--) more[k] = more[k + 1] + during(k + 1);
@@ -279,13 +287,13 @@ function atDepartures(during: (k: number) => number, length: number): readonly [
   return [chance[0] / total, mean, chance.reduce((sum, p, n) => sum + p * n * (n - 1), 0) / total];
 }
 
-test("mg1 is the embedded chain for Erlang and for two-phase service: both moments", () => {
+test("mg1 matches both moments of the embedded chain for Erlang and hyperexponential service", () => {
   const check = (given: Parameters<typeof mg1>[0], during: (k: number) => number): void => {
     const answer = mg1(given);
     const [idle, mean, factorial] = atDepartures(during, 600);
     near(1 - answer.utilisation, idle, 1e-9);
     near(answer.inSystem, mean, 1e-9);
-    // Who departs leaves those behind who came during his response, a Poisson number: E[N(N − 1)] = λ²E[T²].
+    // A departure leaves behind the Poisson arrivals from its response time, so E[N(N − 1)] = λ²E[T²].
     const square = answer.responseDeviation ** 2 + answer.responseTime ** 2;
     near(square * Number(given.arrivalRate) ** 2, factorial, 1e-9);
   };
@@ -301,7 +309,7 @@ test("mg1 is the embedded chain for Erlang and for two-phase service: both momen
       return chance;
     });
   }
-  // Exponential of mean 1/2 with chance 0.8, of mean 3 with chance 0.2: E[S] = 1, E[S²] = 4, E[S³] = 33.
+  // Service is exponential with mean 1/2 (probability 0.8) or mean 3, so E[S] = 1, E[S²] = 4, and E[S³] = 33.
   const geometric = (mean: number, k: number): number => (mean / (1 + mean)) ** k / (1 + mean);
   check(
     { arrivalRate: 0.6, serviceTime: 1, serviceScv: 3, thirdMomentRatio: 33 },
@@ -319,7 +327,7 @@ test("mg1 reduces to M/M/1 and M/D/1 and grows with load and with variability", 
         const given = { arrivalRate: rho, serviceTime: 1 };
         const exponential = mg1({ ...given, serviceScv: 1 });
         near(exponential.waitingTime, mm1(given).waitingTime);
-        // M/M/1: the response is exponential, and E[W²] = 2ρ/(1 − ρ)².
+        // In M/M/1, the response time is exponential, and E[W²] = 2ρ/(1 − ρ)².
         near(exponential.responseDeviation, mm1(given).responseTime, 1e-10);
         near(exponential.waitingDeviation, Math.sqrt(2 * rho - rho * rho) / (1 - rho), 1e-10);
         near(
@@ -338,7 +346,7 @@ test("mg1 reduces to M/M/1 and M/D/1 and grows with load and with variability", 
   );
 });
 
-test("mg1Ps has as many jobs as M/M/1, whatever the law; a job's time is proportional to its size", () => {
+test("mg1Ps has as many jobs as M/M/1, and a job's response time is proportional to its size", () => {
   fc.assert(
     fc.property(rhos, fc.double({ min: 1e-3, max: 100, noNaN: true }), (rho, size) => {
       const given = { arrivalRate: rho, serviceTime: 1 };
@@ -347,7 +355,7 @@ test("mg1Ps has as many jobs as M/M/1, whatever the law; a job's time is proport
       near(shared.responseOfSize, size * mm1(given).responseTime);
       near(shared.slowdown, shared.responseTime);
       assert.ok(shared.responseOfSize > size);
-      // The shorter way: sharing beats queueing in order from scv 1 on.
+      // Processor sharing beats first come, first served if scv > 1.
       const ordered = mg1({ ...given, serviceScv: 1.5 }).responseTime;
       assert.ok(shared.responseTime < ordered);
     }),
@@ -355,7 +363,7 @@ test("mg1Ps has as many jobs as M/M/1, whatever the law; a job's time is proport
   );
 });
 
-test("finite just below saturation, an answer past it, and bad input refused by name", () => {
+test("results are finite just below saturation, overload is reported as unstable, and errors name the invalid input", () => {
   const edge = { arrivalRate: 1 - 1e-6, serviceTime: 1 };
   near(md1(edge).waitingTime, 0.5e6, 1e-5);
   near(mg1({ ...edge, serviceScv: 4 }).waitingTime, 2.5e6, 1e-5);

@@ -1,4 +1,6 @@
-/** GI/M/1, E_k/M/1 and D/M/1 against the published table, M/M/1, each other, and solved chains. */
+/**
+ * Checks GI/M/1, E_k/M/1, and D/M/1 against published tables, M/M/1, each other, and solved Markov chains.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -16,7 +18,7 @@ import { mm1 } from "./mm1.ts";
 const rhos = fc.double({ min: 0.02, max: 0.999, noNaN: true });
 const levels = fc.double({ min: 0, max: 0.9999, noNaN: true });
 
-test("published: round robin and paced arrivals, all rows of rr_vs_random", () => {
+test("round robin and paced arrivals match every row of the rr_vs_random table", () => {
   const { rows } = publishedTable("rr_vs_random");
   assert.ok(rows.length >= 5, "rows of the table");
   for (const row of rows) {
@@ -29,9 +31,10 @@ test("published: round robin and paced arrivals, all rows of rr_vs_random", () =
   }
 });
 
-test("published: Erlang arrivals from Hillier and Yu's tables, and a stream dealt to two servers", () => {
-  // Both kept as tests of the LINE solver: E3/M/1 at ρ = 0.99 of the benchmarks after Hillier and Yu, Queueing Tables
-  // and Graphs (1981; the book was not seen), and a Poisson stream of 1.4 dealt in turn to two servers, each E2/M/1.
+test("Erlang arrivals match Hillier and Yu's tables and a round-robin example with two servers", () => {
+  // Both values come from the tests of the LINE solver. The first is E3/M/1 at ρ = 0.99, from Hillier and Yu,
+  // Queueing Tables and Graphs (1981), not checked against the book. The second splits a Poisson stream of
+  // rate 1.4 over two E2/M/1 servers.
   for (const [stages, rho, measure, printed] of [
     [3, 0.99, "inQueue", 65.1206],
     [2, 0.7, "inSystem", 1.8204],
@@ -42,7 +45,7 @@ test("published: Erlang arrivals from Hillier and Yu's tables, and a stream deal
   }
 });
 
-test("reductions: one stage is M/M/1, many are D/M/1, and GI/M/1 is each of them; two stages by the quadratic", () => {
+test("E_k/M/1 reduces to M/M/1 and D/M/1, agrees with GI/M/1, and matches the closed form for two stages", () => {
   fc.assert(
     fc.property(rhos, levels, fc.integer({ min: 1, max: 50 }), (rho, probability, stages) => {
       const given = { arrivalRate: rho * 500, serviceTime: 0.002, probability };
@@ -58,7 +61,7 @@ test("reductions: one stage is M/M/1, many are D/M/1, and GI/M/1 is each of them
       const spec = { distribution: "erlang", shape: stages, mean: 1 / given.arrivalRate } as const;
       const general = giM1({ interarrival: distributionFrom(spec), serviceTime: 0.002, probability });
       near(general.responseTime, ekM1({ ...given, stages }).responseTime, 1e-11 / (1 - rho));
-      // σ = (2ρ/(2ρ + 1 − σ))² with its root 1 taken out: σ² − (1 + 4ρ)σ + 4ρ² = 0.
+      // Dividing the root 1 out of σ = (2ρ/(2ρ + 1 − σ))² leaves σ² − (1 + 4ρ)σ + 4ρ² = 0.
       const b = 1 + 4 * rho;
       const sigma = (8 * rho * rho) / (b + Math.sqrt(b * b - 16 * rho * rho));
       near(ekM1({ ...given, stages: 2 }).waitProbability, sigma, 1e-10);
@@ -67,7 +70,7 @@ test("reductions: one stage is M/M/1, many are D/M/1, and GI/M/1 is each of them
   );
 });
 
-test("properties: smoother arrivals wait less, Kingman's bound holds, more load waits more, Little holds", () => {
+test("the wait falls with more regular arrivals and rises with load, and Kingman's bound and Little's law hold", () => {
   fc.assert(
     fc.property(
       rhos,
@@ -76,14 +79,20 @@ test("properties: smoother arrivals wait less, Kingman's bound holds, more load 
       (rho, stages, less) => {
         const given = { arrivalRate: rho, serviceTime: 1 };
         const [here, smoother] = [ekM1({ ...given, stages }), ekM1({ ...given, stages: stages + 1 })];
-        holds(smoother.waitingTime <= here.waitingTime * (1 + 1e-12), "one more stage waits more");
-        holds(dM1(given).waitingTime <= smoother.waitingTime * (1 + 1e-12), "paced waits most");
+        holds(
+          smoother.waitingTime <= here.waitingTime * (1 + 1e-12),
+          "an extra stage does not increase the wait",
+        );
+        holds(
+          dM1(given).waitingTime <= smoother.waitingTime * (1 + 1e-12),
+          "paced arrivals have the shortest wait",
+        );
         holds(
           ekM1({ ...given, arrivalRate: rho * less, stages }).waitingTime < here.waitingTime,
-          "less load waits more",
+          "less load reduces the wait",
         );
         const bound = kingman({ ...given, arrivalScv: 1 / stages, serviceScv: 1 }).waitingTimeBound;
-        holds(here.waitingTime <= bound * (1 + 1e-9), "above Kingman's bound");
+        holds(here.waitingTime <= bound * (1 + 1e-9), "the wait is within Kingman's bound");
         near(here.inSystem - here.inQueue, rho, 1e-9 / (1 - rho));
       },
     ),
@@ -91,9 +100,10 @@ test("properties: smoother arrivals wait less, Kingman's bound holds, more load 
   );
 });
 
-test("GI/M/1 is its Markov chain: hyperexponential and Erlang arrivals, numbers and chance of waiting", () => {
+test("GI/M/1 matches its Markov chain for hyperexponential and Erlang arrivals", () => {
   const SIZE = 400;
-  // Arrivals in phases: state 2n + i; in phase i for 1/r[i], then an arrival and phase 0 with chance p.
+  // State 2n + i has n requests and arrival phase i. The phase ends at rate rates[i] with an arrival, and the
+  // next phase is 0 with probability p.
   const [p, rates] = [0.3, [0.4, 1.9]];
   const mean = p / rates[0] + (1 - p) / rates[1];
   const serviceTime = 0.75 * mean;
@@ -114,10 +124,10 @@ test("GI/M/1 is its Markov chain: hyperexponential and Erlang arrivals, numbers 
     ours.inSystem,
     meanOver(chain, (s) => Math.floor(s / 2)),
   );
-  // Arrivals see what was there when they came: states weighted by the rates at which arrivals end them.
+  // To get the distribution that arrivals see, weight each state by its arrival rate.
   const flow = meanOver(chain, (s) => rates[s % 2]);
   near(ours.waitProbability, meanOver(chain, (s) => (s > 1 ? rates[s % 2] : 0)) / flow);
-  // Erlang arrivals: state 4n + stage.
+  // For Erlang arrivals, the state is 4n + stage.
   const erlang = stationary(4 * SIZE, 4, (state): readonly Jump[] => {
     const next = state % 4 === 3 ? Math.min(state + 1, 4 * SIZE - 4) : state + 1;
     return [[next, 4 * 0.8], ...(state >= 4 ? [[state - 4, 1] as const] : [])];
@@ -128,8 +138,8 @@ test("GI/M/1 is its Markov chain: hyperexponential and Erlang arrivals, numbers 
   );
 });
 
-test("the quantile of the wait inverts its law, which is that of the chain D/M/1 leaves at arrivals", () => {
-  // Found at arrivals: (1 − σ)σⁿ; who finds n waits for n exponentials. Summed for a paced stream.
+test("the D/M/1 waiting-time quantile inverts the distribution that arrivals see", () => {
+  // An arrival finds n requests with probability (1 − σ)σⁿ, and then waits for n exponential service times.
   const given = { arrivalRate: 0.85, serviceTime: 1, probability: 0.97 };
   const { waitProbability: sigma, waitingTimeQuantile: t } = dM1(given);
   near(Math.exp(-(1 - sigma) / 0.85), sigma, 1e-12);
@@ -143,9 +153,9 @@ test("the quantile of the wait inverts its law, which is that of the chain D/M/1
   near(above, 0.03);
 });
 
-test("the transform: quadrature agrees with closed forms and with sums of quantiles", () => {
+test("the numerical Laplace transform matches closed forms and averages over quantiles", () => {
   for (const s of [1e-6, 0.01, 1, 30, 1e4]) {
-    // Weibull of shape 1 is exponential, so its quadrature has a closed form to meet.
+    // A Weibull with shape 1 is exponential, so the quadrature can be compared with a closed form.
     near(laplaceComplement({ distribution: "weibull", shape: 1, scale: 2 }, s), (2 * s) / (1 + 2 * s), 1e-10);
     const of = { distribution: "exponential", mean: 2 } as const;
     near(laplaceComplement({ distribution: "shifted", of, by: 1 }, s), 1 - Math.exp(-s) / (1 + 2 * s), 1e-9);
@@ -157,7 +167,7 @@ test("the transform: quadrature agrees with closed forms and with sums of quanti
   ]) {
     const law = toDistribution("test", text);
     for (const s of [0.1, 1, 5]) {
-      // E[e^(−sX)] as the mean over 200,000 equally likely quantiles.
+      // Approximate E[e^(−sX)] by the mean over 200,000 equally spaced quantiles.
       let sum = 0;
       for (let i = 0; i < 200_000; i++) sum += Math.exp(-s * law.quantile((i + 0.5) / 200_000));
       within(laplaceComplement(law.spec, s), 1 - sum / 200_000, 1e-5);
@@ -165,7 +175,7 @@ test("the transform: quadrature agrees with closed forms and with sums of quanti
   }
 });
 
-test("finite at the edge, and bad input refused", () => {
+test("results are finite near saturation, and invalid input is rejected", () => {
   const edge = { arrivalRate: 1 - 1e-6, serviceTime: 1 };
   near(dM1(edge).waitingTime, 0.5e6, 1e-4);
   near(ekM1({ ...edge, stages: 10_000 }).waitingTime, 0.5e6, 1e-3);

@@ -1,4 +1,4 @@
-/** Response-time percentiles against chains, reductions, and simulations by a program of its own. */
+/** Checks response-time percentiles against special cases, means, and results from a separate simulator. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
@@ -13,19 +13,19 @@ import { mmc } from "./mmc.ts";
 
 const LEVELS = [0.5, 0.95, 0.99] as const;
 
-/** Holds the percentiles of a model against known ones. */
+/** Asserts that a model's percentiles match known values. */
 function holds(of: (probability: number) => number, known: readonly number[], within: number): void {
   for (const [i, p] of LEVELS.entries())
     assert.ok(Math.abs(of(p) / known[i] - 1) <= within, `p${100 * p}: ${of(p)} against ${known[i]}`);
 }
 
-/** Mean of a law by its quantiles, in the middle of equal shares. */
+/** Approximates the mean of a distribution by averaging equally spaced quantiles. */
 function meanBy(of: (probability: number) => number): number {
   const n = cases(20_000);
   return Array.from({ length: n }, (_, i) => of((i + 0.5) / n)).reduce((sum, value) => sum + value, 0) / n;
 }
 
-test("one server of M/M/c and an even split are M/M/1, and quantiles make up the mean", () => {
+test("single-server M/M/c and an even split reduce to M/M/1, and quantiles average to the mean", () => {
   const exponential = LEVELS.map((p) => -5 * Math.log(1 - p));
   holds(
     (probability) => mmc({ arrivalRate: 0.8, serviceTime: 1, servers: 1, probability }).responseTimeQuantile,
@@ -60,7 +60,7 @@ test("one server of M/M/c and an even split are M/M/1, and quantiles make up the
     assert.ok(Math.abs(meanBy(of) / mean - 1) < 1e-3, `${meanBy(of)} against ${mean}`);
 });
 
-test("fork-join: within 5 % of 4 and 6 million simulated jobs", () => {
+test("fork-join percentiles are within 5% of simulations with 4 to 6 million jobs", () => {
   for (const [servers, load, ...known] of [
     [2, 0.5, 2.3013, 7.2629, 10.5089],
     [2, 0.9, 10.9208, 35.9626, 52.3154],
@@ -77,7 +77,7 @@ test("fork-join: within 5 % of 4 and 6 million simulated jobs", () => {
     );
 });
 
-test("lognormal service: within 2 % of 20 million simulated customers", () => {
+test("percentiles for lognormal service are within 2% of simulations with 20 million requests", () => {
   for (const [scv, load, ...known] of [
     [0.5, 0.5, 1.2961, 4.6745, 7.1914],
     [0.5, 0.8, 2.8273, 11.4705, 17.5452],
@@ -93,7 +93,7 @@ test("lognormal service: within 2 % of 20 million simulated customers", () => {
     );
 });
 
-test("priorities: within 2 % of 8 million simulated customers, both ranks, with interruption and without", () => {
+test("priority percentiles are within 2% of simulations with 8 million requests, with and without preemption", () => {
   const classes = { arrivalRates: [0.4, 0.2], serviceTimes: [1, 2] };
   for (const [model, scv, rank, ...known] of [
     [mg1Priority, 1, 1, 2.3699, 7.9479, 11.4359],
@@ -108,7 +108,7 @@ test("priorities: within 2 % of 8 million simulated customers, both ranks, with 
       known,
       0.02,
     );
-  // One class alone is M/M/1.
+  // A single class is M/M/1.
   const alone = { arrivalRates: [0.8], serviceTimes: [1], serviceScvs: [1] };
   for (const model of [mg1Priority, mg1Preemptive])
     holds(

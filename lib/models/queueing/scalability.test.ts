@@ -1,4 +1,6 @@
-/** Little, Amdahl, the universal scalability law and its fit, against published numbers and fits made to be known. */
+/**
+ * Checks Little's law, Amdahl's law, the USL, and their fits against published numbers and synthetic data.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -15,10 +17,12 @@ const dataset = (name: string): UslPoint[] =>
     .rows.filter((row) => row.dataset === name)
     .map((row) => ({ nodes: Number(row.load), throughput: Number(row.throughput) }));
 
-test("published: a wine rack, a part made faster, and the fits of the usl package", () => {
-  // Little and Graves, "Little's law" (2008), §5.1: 8 bottles a month into a rack that holds 160: 20 months each.
+test("matches published examples of Little's and Amdahl's laws, and the fits of the usl package", () => {
+  // Little and Graves, "Little's law" (2008), §5.1: a wine rack holds 160 bottles and gets 8 per month, so
+  // each stays 20 months.
   near(little({ arrivalRate: 8, responseTime: 20 }).inSystem, 160);
-  // Hennessy and Patterson, Computer Architecture (5th ed. 2012), §1.9: 40 % made ten times faster, 1.56 in all.
+  // Hennessy and Patterson, Computer Architecture (5th ed. 2012), §1.9: making 40% of the work ten times
+  // faster gives a speedup of 1.56.
   within(amdahl({ nodes: 10, contention: 0.6 }).speedup, 1.56, 5e-3);
   const fit = fitUsl(dataset("specsdm91"));
   const [row] = publishedTable("usl_fits").rows;
@@ -38,7 +42,7 @@ const constants = fc.record({
 });
 const NODES = [1, 2, 4, 8, 16, 32, 64];
 
-test("reductions: without coherency the law is Amdahl's, without both it is a line; one node is one", () => {
+test("the USL reduces to Amdahl's law without coherency, and to linear scaling without contention too", () => {
   fc.assert(
     fc.property(constants, fc.integer({ min: 1, max: 1000 }), ({ single, contention }, nodes) => {
       if (contention > 0)
@@ -54,7 +58,7 @@ test("reductions: without coherency the law is Amdahl's, without both it is a li
   );
 });
 
-test("properties: the peak is the highest point, Amdahl stays below 1/α, efficiency falls", () => {
+test("USL throughput never exceeds its peak, and Amdahl's speedup stays below 1/α", () => {
   fc.assert(
     fc.property(constants, fc.double({ min: 1, max: 1000, noNaN: true }), (given, nodes) => {
       const here = usl({ ...given, nodes });
@@ -70,7 +74,7 @@ test("properties: the peak is the highest point, Amdahl stays below 1/α, effici
   );
 });
 
-test("a fit of data without error gives the constants back, also at the bounds", () => {
+test("fitting exact data recovers the parameters, including at the constraints", () => {
   fc.assert(
     fc.property(constants, ({ single, contention, coherency }) => {
       const points = NODES.map((nodes) => ({
@@ -85,7 +89,7 @@ test("a fit of data without error gives the constants back, also at the bounds",
         nodes,
         throughput: (single * nodes) / (1 + contention * (nodes - 1)),
       }));
-      holds(fitUsl(serial).coherency < 1e-8, "coherency out of nothing");
+      holds(fitUsl(serial).coherency < 1e-8, "no coherency is found in data that follow Amdahl's law");
     }),
     { numRuns: cases(15), seed: 63 },
   );
@@ -96,7 +100,7 @@ test("a fit of data without error gives the constants back, also at the bounds",
   );
 });
 
-test("the fit is the constrained minimum: no point of a fine grid is better, and weights draw it to their points", () => {
+test("the fit is the constrained minimum on a fine grid, and heavily weighted points pull it toward them", () => {
   const points = dataset("raytracer");
   const fit = fitUsl(points);
   assert.deepEqual(fit.atBound, ["coherency"]);
@@ -110,7 +114,10 @@ test("the fit is the constrained minimum: no point of a fine grid is better, and
   for (let i = 0; i <= 100; i++)
     for (let j = 0; j <= 100; j++)
       for (const b of [0, 1e-6, 1e-5, 1e-4])
-        holds(left(18 + i * 0.08, 0.03 + j * 0.0006, b) >= fit.residualSquares * (1 - 1e-9), "a better law");
+        holds(
+          left(18 + i * 0.08, 0.03 + j * 0.0006, b) >= fit.residualSquares * (1 - 1e-9),
+          "no grid point fits better",
+        );
   const heavy = fitUsl(points.map((point) => ({ ...point, weight: point.nodes === 64 ? 1e9 : 1 })));
   within((heavy.single * 64) / (1 + heavy.contention * 63 + heavy.coherency * 64 * 63), 310, 1e-3);
   const doubled = fitUsl([...points, ...points]);
@@ -118,7 +125,7 @@ test("the fit is the constrained minimum: no point of a fine grid is better, and
   near(doubled.contention, weighted.contention, 1e-6);
 });
 
-test("Amdahl's fit: constants of exact data, the constrained minimum, and the interval that tells whether β is needed", () => {
+test("fitAmdahl recovers exact parameters, finds the constrained minimum, and agrees with the USL interval for β", () => {
   for (const [single, contention] of [
     [20, 0.03],
     [1, 0.5],
@@ -132,7 +139,7 @@ test("Amdahl's fit: constants of exact data, the constrained minimum, and the in
     if (contention > 0) near(fit.limit ?? 0, single / contention, 1e-6);
     else assert.equal(fit.limit, null);
   }
-  // Where the other fit ends at β = 0 the two are one; there no point of a grid is better.
+  // If the USL fit has β = 0, the two fits coincide.
   const open = dataset("raytracer");
   const [serial, both] = [fitAmdahl(open), fitUsl(open)];
   near(serial.residualSquares, both.residualSquares, 1e-12);
@@ -150,9 +157,10 @@ test("Amdahl's fit: constants of exact data, the constrained minimum, and the in
       holds(
         left(fallen, best.single * (1 + i / 500), best.contention * (1 + j / 500)) >=
           best.residualSquares * (1 - 1e-9),
-        "a better law",
+        "no grid point fits better",
       );
-  // Seven points leave four degrees of freedom: t = 2.776 at 97.5 % (Abramowitz and Stegun 1964, Table 26.10).
+  // Seven points leave four degrees of freedom, so t = 2.776 at 97.5% (Abramowitz and Stegun 1964, Table
+  // 26.10).
   const full = fitUsl(fallen);
   const worse = (best.residualSquares / full.residualSquares - 1) * 4 > 2.776 ** 2;
   assert.equal(worse, full.intervals.coherency.low > 0);
@@ -162,7 +170,7 @@ test("Amdahl's fit: constants of exact data, the constrained minimum, and the in
   );
 });
 
-test("an interval ends where the squares have grown by t²/(n − 3), t from the printed table", () => {
+test("a confidence interval ends where the sum of squares has grown by the fraction t²/(n − 3)", () => {
   const points = dataset("specsdm91");
   const fit = fitUsl(points);
   const left = (a: number, b: number): number => {
@@ -171,7 +179,7 @@ test("an interval ends where the squares have grown by t²/(n − 3), t from the
       points.reduce((sum, p, i) => sum + p.throughput * f[i], 0) / f.reduce((sum, x) => sum + x * x, 0);
     return points.reduce((sum, p, i) => sum + (p.throughput - single * f[i]) ** 2, 0);
   };
-  /** The least over the other constant, by thirds. */
+  /** Minimizes over the other parameter by ternary search. */
   const least = (of: (x: number) => number, from: number, to: number): number => {
     let [low, high] = [from, to];
     for (let i = 0; i < 120; i++) {
@@ -181,7 +189,8 @@ test("an interval ends where the squares have grown by t²/(n − 3), t from the
     }
     return of(low);
   };
-  // Seven points leave four degrees of freedom: t = 2.776 at 97.5 % (Abramowitz and Stegun 1964, Table 26.10).
+  // Seven points leave four degrees of freedom, so t = 2.776 at 97.5% (Abramowitz and Stegun 1964, Table
+  // 26.10).
   const limit = fit.residualSquares * (1 + 2.776 ** 2 / 4);
   const { contention, coherency } = fit.intervals;
   for (const a of [contention.low, contention.high ?? 0])
@@ -198,7 +207,7 @@ test("an interval ends where the squares have grown by t²/(n − 3), t from the
     );
 });
 
-test("intervals hold the truth about as often as they say, and look one way at a bound", () => {
+test("confidence intervals have about their nominal coverage, and are one-sided at a constraint", () => {
   const stream = randomStreams(64).stream("noise");
   const [single, contention, coherency] = [100, 0.03, 0.0005];
   const runs = cases(100);
@@ -211,16 +220,19 @@ test("intervals hold the truth about as often as they say, and look one way at a
     const { low, high } = fitUsl(points).intervals.contention;
     if (low <= contention && (high === null || contention <= high)) held++;
   }
-  // 95 of 100 are due, with deviation 2.2: more than 4 deviations below would show a fault.
+  // The expected count is 95 of 100, with a standard deviation of 2.2. Allow four standard deviations.
   const least = Math.floor(0.95 * runs - 4 * Math.sqrt(0.95 * 0.05 * runs));
-  holds(held >= least && held < 100, `${held} of ${runs} intervals hold the truth`);
+  holds(held >= least && held < 100, `${held} of ${runs} intervals contain the true value`);
   const { intervals } = fitUsl(dataset("raytracer"));
   assert.equal(intervals.coherency.low, 0);
   assert.equal(intervals.peakNodes.high, null);
-  holds((intervals.coherency.high ?? 0) > 0 && intervals.peakNodes.low > 64, "what the data leave open");
+  holds(
+    (intervals.coherency.high ?? 0) > 0 && intervals.peakNodes.low > 64,
+    "the data allow β > 0 and only a peak beyond 64 nodes",
+  );
 });
 
-test("finite at the edges, and data that cannot be fitted are refused by name", () => {
+test("results are finite at extreme inputs, and errors explain why data cannot be fitted", () => {
   const far = usl({ nodes: 1e12, contention: 1, coherency: 1e-300 });
   near(far.speedup, 1, 1e-9);
   assert.equal(usl({ nodes: 5, contention: 0.2, coherency: 10 }).peakNodes, 1);
@@ -238,7 +250,7 @@ test("finite at the edges, and data that cannot be fitted are refused by name", 
   );
   refused(
     [1, 1, 2, 2].map((nodes) => ({ nodes, throughput: nodes })),
-    "fitUsl: points must have at least 3 different nodes, got 2",
+    "fitUsl: points must include at least 3 different node counts, got 2",
   );
   refused([], "fitUsl: points must be a list of at least 4 measurements, got []");
   assert.throws(

@@ -1,4 +1,4 @@
-/** Limits of three collapses, compared with queues that are followed step by step. */
+/** Checks the restart, autoscaling, and rollout models against step-by-step queue calculations. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -9,9 +9,9 @@ import { scalingDelay } from "./scaling-delay.ts";
 
 const between = (min: number, max: number) => fc.double({ min, max, noNaN: true });
 
-/** Whether a first-come-first-served queue full of abandoned attempts ever answers a client in time. */
+/** Returns whether a FIFO queue that starts full of abandoned attempts ever replies to a client in time. */
 function comesBack(clients: number, timeout: number, pause: number): boolean {
-  // Attempts in order, one service per unit of time; each client begins at its own moment of the period.
+  // Each service takes one time unit. The clients' attempts are evenly spaced over the retry period.
   const period = timeout + pause;
   let freeAt = 20 * period;
   for (let attempt = 0; attempt < 400 * clients; attempt++) {
@@ -22,7 +22,7 @@ function comesBack(clients: number, timeout: number, pause: number): boolean {
   return false;
 }
 
-test("a service full of abandoned attempts comes back below the threshold and never above it", () => {
+test("a service full of abandoned attempts recovers below the threshold but not above it", () => {
   fc.assert(
     fc.property(between(20, 60), between(0, 60), (timeout, pause) => {
       const { threshold } = restartHerd({ clients: 1, capacity: 1, timeout, pause });
@@ -33,21 +33,21 @@ test("a service full of abandoned attempts comes back below the threshold and ne
   );
 });
 
-test("clients that pause for as long as the formula says bring the load of a storm to 1", () => {
+test("the computed safe backoff brings the retry storm's load to exactly 1", () => {
   const herd = { clients: 500, capacity: 20, timeout: 2 };
   const { safePause, stormLoad } = restartHerd(herd);
   assert.deepEqual([safePause, stormLoad], [23, 12.5]);
   assert.equal(restartHerd({ ...herd, pause: safePause }).stormLoad, 1);
-  // Where few clients ask, none has to pause.
+  // With few clients, no backoff is needed.
   assert.equal(restartHerd({ ...herd, clients: 30 }).safePause, 0);
 });
 
-test("the delays of Kubernetes and a new machine add up to five minutes (Cluster Autoscaler FAQ)", () => {
+test("Kubernetes and machine startup delays add up to five minutes (Cluster Autoscaler FAQ)", () => {
   const { scalingDelay: delay } = scalingDelay({ scaleDelay: 10 + 5 + 210, arrivalRate: 2, capacity: 1 });
   assert.equal(delay, 300);
 });
 
-test("the last request before help comes waits as long as in a queue that is followed second by second", () => {
+test("the backlog and the longest wait match a time-stepped queue", () => {
   fc.assert(
     fc.property(between(10, 100), between(1.01, 3), between(1, 200), (capacity, rise, start) => {
       const arrivalRate = rise * capacity;
@@ -57,7 +57,7 @@ test("the last request before help comes waits as long as in a queue that is fol
       for (let i = 0; i < steps; i++) waiting += ((arrivalRate - capacity) * law.scalingDelay) / steps;
       assert.ok(Math.abs(waiting / law.backlog - 1) < 1e-9);
       assert.ok(Math.abs(law.longestWait - waiting / capacity) < 1e-9 * law.longestWait);
-      // A delay of `latestDelay` makes the last one wait for exactly the timeout.
+      // With a delay of `latestDelay`, the last request waits exactly as long as the timeout.
       const last = scalingDelay({ arrivalRate, capacity, metricAge: law.latestDelay, scaleInterval: 0 });
       assert.ok(Math.abs(last.longestWait - 7) < 1e-9);
     }),
@@ -65,7 +65,7 @@ test("the last request before help comes waits as long as in a queue that is fol
   );
 });
 
-test("a rollout overloads the servers at the number at which their speeds add up to less than the load", () => {
+test("a rollout causes overload exactly when the total server speed drops below the load", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 200 }),

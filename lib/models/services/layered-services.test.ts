@@ -1,4 +1,4 @@
-/** Layered services: reductions to single queues, and Jackson's networks. */
+/** Checks that `layeredServices` reduces to single queues and to Jackson networks. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -11,14 +11,14 @@ import { layeredServices } from "./layered-services.ts";
 const near = (actual: number, expected: number): void =>
   assert.ok(Math.abs(actual - expected) <= 1e-9 * expected, `got ${actual}, expected ${expected}`);
 
-test("one service is M/M/c: 4 workers at load 2 wait with chance 4/23 (Erlang C)", () => {
+test("a single service is M/M/c: with 4 workers at load 2, the probability of waiting is 4/23", () => {
   const one = { arrivalRate: 2, workTimes: [1], workers: [4], servers: [1], waits: [1], calls: [[0]] };
   const { commitLatency } = layeredServices(one);
   near(commitLatency, 1 + 4 / 23 / 2);
   near(commitLatency, mmc({ arrivalRate: 2, serviceTime: 1, servers: 4 }).responseTime);
 });
 
-test("one thread that waits for a call is M/G/1 of both works together", () => {
+test("one worker that blocks on a call is M/G/1 with the two work times combined", () => {
   const pair = { workTimes: [1, 1], workers: [1, 1e6], servers: [1, 1], waits: [1, 1] };
   const { commitLatency } = layeredServices({
     ...pair,
@@ -31,7 +31,7 @@ test("one thread that waits for a call is M/G/1 of both works together", () => {
   near(commitLatency, mg1({ arrivalRate: 0.25, serviceTime: 2, serviceScv: 0.5 }).responseTime);
 });
 
-test("workers that do not wait for calls make a network of Jackson", () => {
+test("services with asynchronous calls form a Jackson network", () => {
   const rate = fc.double({ min: 0.01, max: 0.9, noNaN: true });
   const workers = fc.integer({ min: 1, max: 5 });
   fc.assert(
@@ -68,7 +68,7 @@ test("an async request that begins with a call waits for a worker twice", () => 
   near(layeredServices({ ...pair, calls, callsFirst: [1, 0] }).commitLatency, 1 + 2 + 1 + 1);
 });
 
-test("calls in a circle and lists of several lengths are refused", () => {
+test("rejects cyclic calls and lists of different lengths", () => {
   const given = { arrivalRate: 0.1, workTimes: [1, 1], workers: [1, 1], servers: [1, 1], waits: [1, 1] };
   assert.throws(
     () =>
@@ -79,7 +79,7 @@ test("calls in a circle and lists of several lengths are refused", () => {
           [1, 0],
         ],
       }),
-    /calls must not go in a circle/,
+    /calls must not form a cycle/,
   );
   assert.throws(
     () =>
@@ -91,6 +91,6 @@ test("calls in a circle and lists of several lengths are refused", () => {
           [0, 0],
         ],
       }),
-    /as long as/,
+    /must have as many entries as/,
   );
 });

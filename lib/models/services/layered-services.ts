@@ -32,16 +32,16 @@ interface Layer {
 function queueOf(rate: number, hold: number, variance: number, workers: number): Layer {
   if (hold === 0) return { mean: 0, variance: 0, utilisation: 0 };
   const load = rate * hold;
-  const taken = load / workers;
-  if (!(taken < 1))
-    return { mean: Number.POSITIVE_INFINITY, variance: Number.POSITIVE_INFINITY, utilisation: taken };
+  const utilisation = load / workers;
+  if (!(utilisation < 1))
+    return { mean: Number.POSITIVE_INFINITY, variance: Number.POSITIVE_INFINITY, utilisation };
   const waitProbability = load === 0 ? 0 : erlangC(workers, load);
   const wait = ((hold / (workers - load)) * (1 + variance / hold ** 2)) / 2;
   const waits = waitProbability * wait;
   return {
     mean: hold + waits,
     variance: variance + 2 * waitProbability * wait ** 2 - waits ** 2,
-    utilisation: taken,
+    utilisation,
   };
 }
 
@@ -67,7 +67,7 @@ export function layersOf(
   visit(0, []);
   for (const at of [...order].reverse())
     for (const [to, count] of calls[at].entries()) rates[to] += count * rates[at];
-  const layers: Layer[] = work.map(() => ({ mean: 0, variance: 0, taken: 0 }));
+  const layers: Layer[] = work.map(() => ({ mean: 0, variance: 0, utilisation: 0 }));
   for (const at of order) {
     const called = calls[at].map((count, to) => [count, layers[to]] as const).filter(([count]) => count > 0);
     const callTime = called.reduce((sum, [count, { mean }]) => sum + count * (mean + roundTrip), 0);
@@ -77,14 +77,14 @@ export function layersOf(
     if (waits[at] > 0)
       layers[at] = queueOf(ratePerServer, work[at] + callTime, own + callVariance, workers[at]);
     else {
-      const { mean, variance, utilisation: taken } = queueOf(ratePerServer, work[at], own, workers[at]);
+      const { mean, variance, utilisation } = queueOf(ratePerServer, work[at], own, workers[at]);
       // A request that begins with a call queues for a worker twice: once to make the call, and once for its
       // own work.
       const again = callsFirst[at] ?? 0;
       layers[at] = {
         mean: mean + callTime + (again && mean - work[at]),
         variance: variance + callVariance + (again && variance - own),
-        utilisation: taken,
+        utilisation,
       };
     }
   }
@@ -220,7 +220,7 @@ export const layeredServices = defineModel({
       // Callers of an overloaded service have infinite utilization. Skip them, so that the root cause is
       // reported.
       compute: (layers: readonly Layer[]) =>
-        Math.max(...layers.map(({ utilisation: taken }) => taken).filter(Number.isFinite)),
+        Math.max(...layers.map(({ utilisation }) => utilisation).filter(Number.isFinite)),
     },
     first: {
       tex: "T_1",

@@ -1,4 +1,6 @@
-/** Hits of a cache: the published limit of the misses, exact chains of small caches, sums and a root found another way. */
+/**
+ * Checks `lruHitShare` against a published limit, exact chains for small caches, and an independent solver.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -19,8 +21,9 @@ const lawOf = (keys: number, exponent: number): number[] => {
   return Array.from({ length: keys }, (_, key) => probability(key));
 };
 
-test("lruHitShare: misses over those of the perfect cache tend to (1 − 1/α)Γ(1 − 1/α)^α, and to e^γ ≈ 1.78", () => {
-  // Jelenković, Annals of Applied Probability 9(2), 1999, p. 430 (abstract) and theorem 3: for α = 2, π/2.
+test("lruHitShare: the miss rate relative to a perfect cache tends to (1 − 1/α)Γ(1 − 1/α)^α, at most e^γ ≈ 1.78", () => {
+  // Jelenković, Annals of Applied Probability 9(2), 1999, p. 430 (abstract) and theorem 3. For α = 2, the
+  // ratio is π/2.
   const ratio = (exponent: number, entries: number): number => {
     const { hitShare, perfectShare } = lruHitShare({ keys: 1e5, exponent, entries });
     return (1 - hitShare) / (1 - perfectShare);
@@ -31,7 +34,7 @@ test("lruHitShare: misses over those of the perfect cache tend to (1 − 1/α)Γ
   assert.ok(ratio(6, 5) < 1.7811 * 1.1 && ratio(3, 30) > ratio(2, 300));
 });
 
-test("lruHitShare: even keys are hit as often as they are held; writes halve that; the perfect cache is the hot shard's", () => {
+test("lruHitShare: uniform keys hit in proportion to the cache size, and the perfect cache matches hotShard", () => {
   for (const [keys, entries] of [
     [10, 1],
     [1000, 999],
@@ -41,7 +44,7 @@ test("lruHitShare: even keys are hit as often as they are held; writes halve tha
     near(even.hitShare, entries / keys, 1e-9);
     near(even.stay, -keys * Math.log1p(-entries / keys), 1e-9);
   }
-  // Half the operations write: as many keys are held, by keys touched twice as far back, of which half are hits.
+  // With 50% writes, the cache is still full, because keys stay longer. The hit rate is unchanged.
   near(lruHitShare({ keys: 1000, exponent: 0, entries: 100, reads: 0.5 }).hitShare, 0.1, 1e-9);
   for (const exponent of [0.5, 0.99, 2])
     near(
@@ -51,7 +54,7 @@ test("lruHitShare: even keys are hit as often as they are held; writes halve tha
     );
 });
 
-test("lruHitShare: the root by bisection and plain sums, on random inputs; below the perfect cache; more keys, more hits", () => {
+test("lruHitShare: matches bisection on random inputs, stays below the perfect cache, and grows with cache size", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 3, max: 150 }),
@@ -67,7 +70,7 @@ test("lruHitShare: the root by bisection and plain sums, on random inputs; below
           law.reduce((sum, p) => sum + reads * (1 - Math.exp(-p * time)), 0);
         let [low, high] = [0, 1];
         while (held(high) < entries && high < 1e15) high *= 2;
-        if (high >= 1e12) return; // so steep a law that the last keys never come: the bisection loses its digits
+        if (high >= 1e12) return; // The distribution is too skewed for bisection to stay accurate.
         for (let i = 0; i < 200; i++) {
           const middle = (low + high) / 2;
           if (held(middle) < entries) low = middle;
@@ -88,7 +91,7 @@ test("lruHitShare: the root by bisection and plain sums, on random inputs; below
   );
 });
 
-/** The chain of all ordered contents of a cache: its stationary law by iteration, and the hits. */
+/** Returns the exact hit rate, by power iteration on the Markov chain of ordered cache contents. */
 function exactHits(law: readonly number[], entries: number): number {
   let states = new Map<string, number>([
     [
@@ -117,7 +120,7 @@ function exactHits(law: readonly number[], entries: number): number {
   return hits;
 }
 
-test("lruHitShare: the exact chain of a cache of 2 in 5 keys and of 3 in 6 lies within 3 % of the approximation", () => {
+test("lruHitShare: is within 3% of the exact chain for caches of 2 out of 5 keys and 3 out of 6", () => {
   for (const [keys, entries, exponent] of [
     [5, 2, 0.6],
     [6, 3, 0.99],
@@ -127,7 +130,7 @@ test("lruHitShare: the exact chain of a cache of 2 in 5 keys and of 3 in 6 lies 
   }
 });
 
-test("lruHitShare: finite at the edges of its domain; a cache of everything is refused", () => {
+test("lruHitShare: is finite at extreme inputs, and rejects a cache that holds every key", () => {
   for (const given of [
     { keys: 1e6, exponent: 0.99, entries: 999_999 },
     { keys: 2, exponent: 20, entries: 1 },

@@ -1,4 +1,4 @@
-/** Heirs on a ring: every order of few points, exact small cases, real rings, and the limits. */
+/** Checks `ringHeirs` against an enumeration of small rings, limiting cases, and real hash rings. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -13,7 +13,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-/** All orders of a list of nodes, equal ones told apart or not: only the mean is asked for. */
+/** Returns all permutations of a list. Duplicates are kept, which does not affect the mean. */
 function orders(left: readonly number[]): number[][] {
   if (left.length === 0) return [[]];
   return left.flatMap((first, i) =>
@@ -21,7 +21,7 @@ function orders(left: readonly number[]): number[][] {
   );
 }
 
-/** Nodes that own the first foreign point after a point of node 0. */
+/** Counts the nodes that directly follow one of node 0's virtual nodes on the ring. */
 function heirsOf(circle: readonly number[]): number {
   const heirs = new Set<number>();
   circle.forEach((node, i) => {
@@ -33,7 +33,7 @@ function heirsOf(circle: readonly number[]): number {
   return heirs.size;
 }
 
-test("ringHeirs: all orders of the points on small rings", () => {
+test("ringHeirs: matches an enumeration of all orders on small rings", () => {
   for (const [nodes, points] of [
     [2, 1],
     [3, 1],
@@ -48,15 +48,15 @@ test("ringHeirs: all orders of the points on small rings", () => {
   }
 });
 
-test("ringHeirs: one point has one heir, two nodes have one; many points reach all", () => {
+test("ringHeirs: one node takes over with one virtual node or two nodes, and all do with many virtual nodes", () => {
   for (const nodes of [2, 3, 10, 1000, 1e6]) near(ringHeirs({ nodes, points: 1 }).heirs, 1, 1e-9);
   for (const points of [1, 7, 1e6]) near(ringHeirs({ nodes: 2, points }).heirs, 1, 1e-12);
   near(ringHeirs({ nodes: 100, points: 1e6 }).heirShare, 1, 1e-12);
-  // Few points on a large ring fall to different nodes.
+  // On a large ring, a few virtual nodes all have different successors.
   near(ringHeirs({ nodes: 1e6, points: 100 }).heirs, 100, 1e-3);
 });
 
-test("ringHeirs: between 1 and the lesser of points and nodes that stay, and growing in both", () => {
+test("ringHeirs: lies between 1 and min(virtual nodes, remaining nodes), and grows with both", () => {
   fc.assert(
     fc.property(fc.integer({ min: 2, max: 500 }), fc.integer({ min: 1, max: 500 }), (nodes, points) => {
       const { heirs } = ringHeirs({ nodes, points });
@@ -68,7 +68,7 @@ test("ringHeirs: between 1 and the lesser of points and nodes that stay, and gro
   );
 });
 
-test("ringHeirs: real rings that lose a node", () => {
+test("ringHeirs: matches real rings that lose a node", () => {
   for (const [nodes, points] of [
     [10, 1],
     [10, 8],

@@ -1,4 +1,4 @@
-/** Scans counted one by one: every first key, every length, every boundary; hashes as an occupancy chain. */
+/** Checks `scanFanOut` by enumerating all scans, with a Markov chain for hash slot occupancy. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -9,7 +9,7 @@ import { scanFanOut } from "./scan-fan-out.ts";
 const near = (actual: number, expected: number): void =>
   assert.ok(Math.abs(actual - expected) <= 1e-9 * Math.abs(expected), `got ${actual}, expected ${expected}`);
 
-/** Mean over all scans of what is counted of each. */
+/** Returns the mean of `count` over all start keys and scan lengths. */
 function overScans(keys: number, longest: number, count: (first: number, length: number) => number): number {
   let sum = 0;
   for (let first = 0; first < keys; first++)
@@ -17,7 +17,10 @@ function overScans(keys: number, longest: number, count: (first: number, length:
   return sum / (keys * longest);
 }
 
-/** Mean number of slots that so many keys meet: from how many are met after each, as a Markov chain. */
+/**
+ * Returns the mean number of slots that `length` keys touch, from a Markov chain on the number touched so
+ * far.
+ */
 function met(length: number, slots: number): number {
   let chances = [1];
   for (let key = 0; key < length; key++) {
@@ -31,7 +34,7 @@ function met(length: number, slots: number): number {
   return chances.reduce((sum, chance, count) => sum + chance * count, 0);
 }
 
-test("scanFanOut: counted scan by scan, on random inputs", () => {
+test("scanFanOut: matches an enumeration of all scans on random inputs", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 5 }),
@@ -62,7 +65,7 @@ test("scanFanOut: counted scan by scan, on random inputs", () => {
   );
 });
 
-test("scanFanOut: single keys meet one piece; with slots without end every key meets its own; one slot, one range", () => {
+test("scanFanOut: handles single-key scans, unlimited slots, and a single slot and range", () => {
   const single = scanFanOut({ keys: 1000, longest: 1, ranges: 10, slots: 7 });
   assert.deepEqual([single.meanLength, single.rangeParts, single.hashParts, single.spread], [1, 1, 1, 1]);
   const fine = scanFanOut({ keys: 1000, longest: 100, ranges: 10, slots: 1e9 });
@@ -71,7 +74,7 @@ test("scanFanOut: single keys meet one piece; with slots without end every key m
   assert.deepEqual([one.rangeParts, one.hashParts], [1, 1]);
 });
 
-test("scanFanOut: finite at the edge, refused beyond it", () => {
+test("scanFanOut: is finite at extreme inputs, and rejects scans longer than a range", () => {
   const edge = scanFanOut({ keys: 1e12, longest: 1e6, ranges: 1e6, slots: 1e9 });
   assert.ok(Object.values(edge).every(Number.isFinite));
   assert.throws(() => scanFanOut({ keys: 100, longest: 60, ranges: 2, slots: 2 }), DomainError);

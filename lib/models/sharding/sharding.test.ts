@@ -1,4 +1,6 @@
-/** Shares, moves, bounds and hot spots: published numbers, exact small cases, enumerations, real placements. */
+/**
+ * Checks the sharding models against published numbers, exact small cases, enumerations, and real placements.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -24,22 +26,22 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
 const nodesUpTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i);
 const counts = fc.integer({ min: 1, max: 500 });
 
-test("keyShares: the table of Lamping and Veach 2014, figure 2, deviation within 1 %, 99 % interval within 2 %", () => {
+test("keyShares: matches Lamping and Veach 2014, figure 2, within 1% for the deviation and 2% for the 99% interval", () => {
   const rows = publishedTable("jump_hash_uniformity").rows.filter((row) => row.algorithm === "karger");
   assert.equal(rows.length, 4);
   for (const row of rows) {
     const given = { nodes: 1000, points: Number(row.points_per_bucket) };
     near(keyShares(given).loadDeviation, Number(row.standard_error), 0.01);
     near(keyShares({ ...given, probability: 0.995 }).quantileOverMean, Number(row.ci99_high), 0.02);
-    // Printed to two decimals, which is coarser than 2 % for the smallest.
+    // The table has two decimals, which is coarser than 2% for the smallest value.
     const low = keyShares({ ...given, probability: 0.005 }).quantileOverMean;
     assert.ok(Math.abs(low - Number(row.ci99_low)) <= Math.max(0.02 * Number(row.ci99_low), 0.005));
   }
-  // Chord, SIGCOMM 2001, §6.2: 99th percentile of 4.6 times the mean at 50 keys a node.
+  // Chord, SIGCOMM 2001, §6.2: at 50 keys per node, the 99th percentile is 4.6 times the mean.
   near(keyShares({ nodes: 10_000, points: 1, keysPerNode: 50 }).quantileOverMean, 4.6, 0.02);
 });
 
-test("keyShares: bare rings by harmonic numbers, two nodes by the beta law, many keys by the ring alone", () => {
+test("keyShares: matches closed forms for one virtual node and for two nodes, and converges for many keys", () => {
   for (const nodes of [1, 2, 3, 10, 1000, 100_000]) {
     let harmonic = 0;
     for (let i = nodes; i >= 1; i--) harmonic += 1 / i;
@@ -66,7 +68,7 @@ test("keyShares: bare rings by harmonic numbers, two nodes by the beta law, many
     near(keyed.loadDeviation, ring.loadDeviation, 1e-3);
     near(keyed.quantileOverMean, ring.quantileOverMean, 2e-3);
   }
-  // Two nodes with a point each: every split of the keys has the same chance.
+  // With two nodes and one virtual node each, every split of the keys is equally likely.
   const even = (keys: number) => keyShares({ nodes: 2, points: 1, keysPerNode: keys / 2 });
   near(even(2).maxOverMean, 5 / 3);
   near(even(3).maxOverMean, 10 / 6);
@@ -77,7 +79,7 @@ test("keyShares: bare rings by harmonic numbers, two nodes by the beta law, many
   assert.deepEqual(Object.values(keyShares({ nodes: 1, points: 5, keysPerNode: 3 })), [0, 1, 1]);
 });
 
-test("keyShares: drawn Dirichlet shares and binomial keys have these moments; monotone; finite at the edges", () => {
+test("keyShares: matches sampled rings, improves with more virtual nodes, and is finite at extreme inputs", () => {
   const stream = randomStreams(8).stream("shares");
   for (const [nodes, points, keysPerNode] of [
     [8, 3, 0],
@@ -94,7 +96,7 @@ test("keyShares: drawn Dirichlet shares and binomial keys have these moments; mo
       });
       const total = parts.reduce((a, b) => a + b, 0);
       const loads = parts.map((part) => (keysPerNode === 0 ? (part / total) * nodes : 0));
-      // Keys one by one along the cumulated shares.
+      // Assign each key to a node in proportion to its fraction of the ring.
       for (let key = 0; key < nodes * keysPerNode; key++) {
         let at = stream.uniform() * total;
         let node = 0;
@@ -126,7 +128,7 @@ test("keyShares: drawn Dirichlet shares and binomial keys have these moments; mo
     for (const value of Object.values(keyShares(given))) assert.ok(Number.isFinite(value));
 });
 
-test("keysMoved: counted over all residues; one node more or less; nothing when nothing changes", () => {
+test("keysMoved: matches a count over all residues, is symmetric, and is zero if the size does not change", () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 40 }), fc.integer({ min: 1, max: 40 }), (n, m) => {
       let moved = 0;
@@ -147,7 +149,7 @@ test("keysMoved: counted over all residues; one node more or less; nothing when 
   }
 });
 
-test("boundedLoad: full nodes and nodes passed in real placements", () => {
+test("boundedLoad: the fraction of full nodes and the displacement match real placements", () => {
   for (const factor of few([1.25, 1.05, 2])) {
     const model = boundedLoad({ keys: 500_000, nodes: 5000, factor });
     let [full, passed] = [0, 0];
@@ -157,7 +159,7 @@ test("boundedLoad: full nodes and nodes passed in real placements", () => {
       assert.equal(placement.capacity, model.capacity);
       const loads = placement.shares().map((share) => Math.round(share * placement.keys));
       full += loads.filter((load) => load === placement.capacity).length / (5000 * seeds.length);
-      // Places on the ring between the first node of a key and the one that has it.
+      // Count the ring positions between a key's first-choice node and its actual owner.
       const place = new Map(
         nodesUpTo(5000).map((point) => [placement.nodes[placement.ring.holderAt(point)], point]),
       );
@@ -171,7 +173,7 @@ test("boundedLoad: full nodes and nodes passed in real placements", () => {
   }
 });
 
-test("boundedLoad: few nodes, by going round random rings; very many, by the wait of D/M/1", () => {
+test("boundedLoad: matches sampled rings for few nodes, and the D/M/1 wait for many", () => {
   const stream = randomStreams(3).stream("arcs");
   for (const [nodes, factor] of [
     [3, 1.1],
@@ -186,7 +188,7 @@ test("boundedLoad: few nodes, by going round random rings; very many, by the wai
       const arcs = nodesUpTo(nodes).map(() => stream.exponential());
       const mean = arcs.reduce((a, b) => a + b) / nodes;
       let over = 0;
-      // What is left after the first time round goes on into the second.
+      // The first pass only computes the overflow that wraps around into the second.
       for (const round of [1, 2])
         for (const arc of arcs) {
           over = Math.max(0, over + arc / mean - factor);
@@ -204,12 +206,12 @@ test("boundedLoad: few nodes, by going round random rings; very many, by the wai
     near(model.fullShare, queue.waitProbability, 1e-4);
     near(model.nodesPassed, queue.waitingTime, 1e-4);
   }
-  // Without any room to spare a key passes √(πn/8) nodes, the mean maximum of a Brownian bridge.
+  // With no spare capacity, a key skips √(πn/8) nodes, the mean maximum of a Brownian bridge.
   const tight = boundedLoad({ keys: 1e12, nodes: 1e6, factor: 1 + 1e-6 });
   near(tight.nodesPassed, Math.sqrt((Math.PI * 1e6) / 8), 3e-3);
 });
 
-test("boundedLoad: no node has more than all keys, shares are shares, and more room never costs more", () => {
+test("boundedLoad: outputs stay in range, and a higher cap never increases displacement", () => {
   fc.assert(
     fc.property(
       fc.double({ min: 1.0001, max: 20, noNaN: true }),
@@ -230,7 +232,7 @@ test("boundedLoad: no node has more than all keys, shares are shares, and more r
   assert.throws(() => boundedLoad({ keys: 10, nodes: 2, factor: 1 }), DomainError);
 });
 
-test("hotShard: the published share of the hottest key; even keys; sums over all keys; placements; caches", () => {
+test("hotShard: matches the published hottest-key fraction, direct sums with and without a cache, and real placements", () => {
   for (const { s, N, top1_share } of publishedTable("zipf_hot_keys").rows) {
     const model = hotShard({ keys: Number(N), exponent: Number(s), nodes: 50, nodeCapacity: 1000 });
     assert.ok(Math.abs(model.topKeyShare - Number(top1_share)) <= 1e-4);
@@ -259,7 +261,7 @@ test("hotShard: the published share of the hottest key; even keys; sums over all
     ),
     { numRuns: cases(1000), seed: 4 },
   );
-  // The node of key 0, over 300 placements.
+  // Average the load on the node of key 0 over 300 placements.
   const law = keySampler(popularity.zipf(2000, 0.99));
   let share = 0;
   for (let seed = 0; seed < 300; seed++) {
@@ -273,7 +275,7 @@ test("hotShard: the published share of the hottest key; even keys; sums over all
   near(edge.maxThroughput, 1e6, 1e-5);
 });
 
-test("smallCache: the worst of all loads, found by search; one constant for a cache of n ln n; more entries, less imbalance", () => {
+test("smallCache: finds the worst workload, is constant for a cache of n ln n, and improves with cache size", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 10_000 }),
@@ -285,7 +287,7 @@ test("smallCache: the worst of all loads, found by search; one constant for a ca
         const y = model.worstKeys - entries;
         for (let power = -40; power <= 40; power++)
           assert.ok(gain(y * 1.1 ** power) <= model.worstImbalance * (1 + 1e-12));
-        // One key more than the cache has, all asked alike.
+        // This is the imbalance from requesting one more key than the cache holds, uniformly.
         assert.ok(model.worstImbalance >= (nodes / (entries + 1)) * (1 - 1e-12));
         assert.ok(smallCache({ nodes, entries: entries + 10 }).worstImbalance < model.worstImbalance);
       },
@@ -302,7 +304,7 @@ test("smallCache: the worst of all loads, found by search; one constant for a ca
       1e-3,
     );
   }
-  // Balls in bins: the worst load thrown at 85 nodes (as many as the paper's cluster) is no worse than that.
+  // Simulating the worst workload on 85 nodes, the size of the paper's cluster, must stay within the bound.
   const nodes = 85;
   const entries = Math.round(nodes * Math.log(nodes));
   const model = smallCache({ nodes, entries });
@@ -321,8 +323,9 @@ test("smallCache: the worst of all loads, found by search; one constant for a ca
   );
 });
 
-test("resharding: a node that comes is its own bottleneck; a hot range goes from one to one; data is conserved", () => {
-  // 900 GB on 9 nodes: 90 GB to the tenth at half of 10 Gbit/s are 144 s; every old node gives it 1/18 of its port.
+test("resharding: a joining node is the bottleneck, a hot range uses one link, and data is conserved", () => {
+  // Adding a tenth node to 900 GB moves 90 GB, which takes 144 s at half of 10 Gbit/s. Each old node uses
+  // 1/18 of its link.
   const tenth = resharding({
     dataSize: "900 GB",
     movedShare: keysMoved({ nodesBefore: 9, nodesAfter: 10 }).consistentShare,
@@ -362,7 +365,7 @@ test("resharding: a node that comes is its own bottleneck; a hot range goes from
           portUtilisation,
           writeBandwidth: rewritten * rate,
         });
-        // What is sent in that time is what there was and what was written meanwhile.
+        // The data sent equals the original data plus the writes made during the move.
         near((rate * model.duration) / 8, 3e9 + (rewritten * rate * model.duration) / 8, 1e-9);
         near(model.copiedSize, (rate * model.duration) / 8, 1e-9);
         near(model.sourcePortShare * sources, model.targetPortShare * targets, 1e-9);

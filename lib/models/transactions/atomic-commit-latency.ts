@@ -50,15 +50,10 @@ const sendToAll = (
   );
 
 /** Broadcasts the outcome to the participants, which log and acknowledge it if the variant requires that. */
-function broadcastOutcome({
-  variant,
-  origin: asked,
-  participants,
-  acceptors: [leader],
-}: Transaction): Action[] {
+function broadcastOutcome({ variant, origin, participants, acceptors: [leader] }: Transaction): Action[] {
   const isAcknowledged = variant === "two-phase" || variant === "presumed-abort";
   return sendToAll(leader, participants, HEADER, (one) => [
-    ...(one === asked ? [{ answer: true } as const] : []),
+    ...(one === origin ? [{ answer: true } as const] : []),
     ...(isAcknowledged ? [FORCED_WRITE, ...send(one, leader, HEADER, [])] : []),
   ]);
 }
@@ -67,7 +62,7 @@ function broadcastOutcome({
  * Builds the flow of 2PC or 3PC. The coordinator collects the votes, logs its decision, and broadcasts it.
  */
 function coordinatorFlow(transaction: Transaction): Flow {
-  const { variant, origin: asked, participants, acceptors } = transaction;
+  const { variant, origin, participants, acceptors } = transaction;
   const [leader] = acceptors;
   const [votes, ready] = ["votes", "ready"];
   const requestVotes = (some: readonly number[]): Action[] =>
@@ -75,14 +70,14 @@ function coordinatorFlow(transaction: Transaction): Flow {
       FORCED_WRITE,
       ...send(one, leader, HEADER, [{ vote: votes }]),
     ]);
-  const others = participants.filter((one) => one !== asked);
+  const others = participants.filter((one) => one !== origin);
   // If the coordinating site is not a participant, it has no vote of its own.
-  const isApart = !participants.includes(asked);
+  const isApart = !participants.includes(origin);
   const does = isApart
     ? [...(variant === "presumed-commit" ? [FORCED_WRITE] : []), ...requestVotes(participants)]
     : variant === "presumed-commit"
-      ? send(asked, leader, OPERATION, [FORCED_WRITE, ...requestVotes(participants)])
-      : [FORCED_WRITE, ...send(asked, leader, OPERATION, [{ vote: votes }, ...requestVotes(others)])];
+      ? send(origin, leader, OPERATION, [FORCED_WRITE, ...requestVotes(participants)])
+      : [FORCED_WRITE, ...send(origin, leader, OPERATION, [{ vote: votes }, ...requestVotes(others)])];
   const all = { at: leader, needed: participants.length };
   const outcome = [
     FORCED_WRITE,
@@ -100,7 +95,7 @@ function coordinatorFlow(transaction: Transaction): Flow {
           { name: ready, ...all, does: outcome },
         ]
       : [{ name: votes, ...all, does: outcome }];
-  return { at: asked, does, quorums };
+  return { at: origin, does, quorums };
 }
 
 /**
@@ -108,20 +103,20 @@ function coordinatorFlow(transaction: Transaction): Flow {
  * the participants in the faster variant.
  */
 function paxosCommitFlow(transaction: Transaction): Flow {
-  const { variant, origin: asked, participants, acceptors } = transaction;
+  const { variant, origin, participants, acceptors } = transaction;
   const [leader, ...further] = acceptors;
   const votesAt = (acceptor: number) => `votes at ${acceptor}`;
   const vote = (from: number, to: readonly number[]): Action[] =>
     sendToAll(from, to, HEADER, (acceptor) => [{ vote: votesAt(acceptor) }]);
-  const others = participants.filter((one) => one !== asked);
+  const others = participants.filter((one) => one !== origin);
   const requestVotes = sendToAll(leader, others, OPERATION, (one) => [FORCED_WRITE, ...vote(one, acceptors)]);
-  const begin = send(asked, leader, OPERATION, [{ vote: votesAt(leader) }, ...requestVotes]);
-  const learns = variant === "paxos" ? leader : asked;
+  const begin = send(origin, leader, OPERATION, [{ vote: votesAt(leader) }, ...requestVotes]);
+  const learns = variant === "paxos" ? leader : origin;
   const learners = variant === "paxos" ? [leader] : participants;
   const accepts: readonly Action[] = [{ vote: "accepted" }];
   return {
-    at: asked,
-    does: [FORCED_WRITE, ...begin, ...vote(asked, further)],
+    at: origin,
+    does: [FORCED_WRITE, ...begin, ...vote(origin, further)],
     quorums: [
       ...acceptors.map((acceptor) => ({
         name: votesAt(acceptor),
@@ -202,17 +197,17 @@ export const atomicCommitLatency = defineFlowModel({
     const isPaxos = variant === "paxos" || variant === "faster-paxos";
     if (coordinator === "site" && !isPaxos) {
       const after = isTogether ? 0 : 1;
-      return Array.from({ length: nodes }, (_, asked) =>
+      return Array.from({ length: nodes }, (_, origin) =>
         coordinatorFlow({
           variant,
-          origin: asked,
-          acceptors: [asked],
-          participants: all.map((one) => (asked + after + one) % nodes),
+          origin,
+          acceptors: [origin],
+          participants: all.map((one) => (origin + after + one) % nodes),
         }),
       );
     }
     const flowOf = isPaxos ? paxosCommitFlow : coordinatorFlow;
-    return all.map((asked) => flowOf({ variant, origin: asked, participants: all, acceptors }));
+    return all.map((origin) => flowOf({ variant, origin, participants: all, acceptors }));
   },
   requires: ["participants <= size(oneWay)", "2 * toleratedFaults < size(oneWay)"],
   view: "0",

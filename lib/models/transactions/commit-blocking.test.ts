@@ -6,7 +6,7 @@ import { commitBlocking } from "./commit-blocking.ts";
 const near = (a: number, b: number, relative = 1e-9): void =>
   assert.ok(Math.abs(a - b) <= relative * Math.abs(b), `${a} is not ${b}`);
 
-test("one coordinator: it is down for a repair, and whoever is in its window is blocked for so long", () => {
+test("with one coordinator, a transaction in its uncertainty window blocks for one repair time", () => {
   const of = commitBlocking({
     uncertaintyWindow: 0.01,
     timeToFailure: 1000,
@@ -20,10 +20,12 @@ test("one coordinator: it is down for a repair, and whoever is in its window is 
   near(of.timeBlocked, (1 - Math.exp(-1)) * (10 / 1010));
 });
 
-/** Mean time from so many of n nodes down until no more than F are, by the steps of the birth and death chain. */
+/**
+ * Returns the mean time to go from F + 1 nodes down to F, in the birth-death chain of failures and repairs.
+ */
 function untilDecided(f: number, fails: number, repairs: number): number {
   const n = 2 * f + 1;
-  // From the state with all down, one repair is the next step; from others there may be another failure first.
+  // With all nodes down, the next event is a repair. In other states, another failure may come first.
   let back = 1 / (n * repairs);
   for (let down = n - 1; down > f; down--) {
     const [worse, better] = [(n - down) * fails, down * repairs];
@@ -32,7 +34,7 @@ function untilDecided(f: number, fails: number, repairs: number): number {
   return back;
 }
 
-test("several acceptors: outages last as long as in the chain of failures and repairs", () => {
+test("with several acceptors, the outage duration matches the chain of failures and repairs", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 50; i++) {
     const toleratedFaults = random.integer(6);
@@ -42,7 +44,7 @@ test("several acceptors: outages last as long as in the chain of failures and re
   }
 });
 
-test("each fault tolerated makes blocking rarer, where nodes are mostly up", () => {
+test("tolerating more faults makes blocking rarer if nodes are mostly up", () => {
   const shares = [0, 1, 2, 5].map(
     (toleratedFaults) =>
       commitBlocking({ uncertaintyWindow: 0.01, timeToFailure: 1000, timeToRepair: 10, toleratedFaults })

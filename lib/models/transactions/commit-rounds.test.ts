@@ -3,10 +3,10 @@ import { test } from "node:test";
 import { commitRounds } from "./commit-rounds.ts";
 import { twoPhaseCommitLatency } from "./two-phase-commit-latency.ts";
 
-// Times whose sums say what they are made of.
+// Powers of ten, so that each digit of a sum counts one kind of step.
 const times = { roundTrip: 1, writeTime: 10, readTime: 100, clockTime: 1000 } as const;
 
-test("Percolator: each key read and locked, a time stamp, the first key's record (Peng and Dabek 2010, figure 6)", () => {
+test("Percolator reads and locks each key, gets a timestamp, and commits the primary (Peng and Dabek 2010, figure 6)", () => {
   const prewrite = times.roundTrip + times.readTime + times.writeTime;
   const commit = times.roundTrip + times.writeTime;
   const percolator = { protocol: "percolator", writes: 3, ...times } as const;
@@ -17,7 +17,7 @@ test("Percolator: each key read and locked, a time stamp, the first key's record
   assert.equal(atOnce.commitLatency, prewrite + times.clockTime + commit);
 });
 
-test("parallel commits save a round and cost a write (Taft et al. 2020, §3)", () => {
+test("parallel commit saves a round and costs an extra write (Taft et al. 2020, §3)", () => {
   const [both, after] = (["parallel", "two-phase"] as const).map((protocol) =>
     commitRounds({ protocol, writes: 3, ...times }),
   );
@@ -25,8 +25,9 @@ test("parallel commits save a round and cost a write (Taft et al. 2020, §3)", (
   assert.equal(both.storageWrites, after.storageWrites + 1);
 });
 
-test("two-phase commit with a coordinator that has no log of its own takes as long step by step", () => {
-  // The coordinator's own record is a round here; there a write beside the coordinator, whose message to it is the other round trip.
+test("two-phase commit matches twoPhaseCommitLatency with an unreplicated coordinator", () => {
+  // `commitRounds` counts the transaction record as a round. `twoPhaseCommitLatency` counts it as the
+  // coordinator's write plus the round trip to the coordinator.
   const [roundTrip, writeTime] = [0.01, 0.004];
   const steps = twoPhaseCommitLatency({
     participants: 2,

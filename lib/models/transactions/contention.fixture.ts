@@ -1,26 +1,35 @@
 /**
- * Transactions one event at a time, on one node that is never busy: what the formulas of contention are held against.
+ * A small discrete-event simulator of transactions on one node with unlimited CPU, used as a reference for
+ * the contention models.
  *
- * Every access takes its key as it begins; the last is followed by the commit. Locks are granted in the order in which they are
- * asked for, and whoever closes a circle of waits begins anew. Optimistic transactions are judged as they end, and begin anew.
+ * Each access takes its key when it starts, and the commit follows the last access. Locks are granted in
+ * request order. A transaction whose request closes a cycle of waits restarts. Optimistic transactions are
+ * validated at the end and restart if they fail.
  */
 import type { RandomStream } from "../../core/random.ts";
 
 export interface Contention {
-  /** `locks` is strict two-phase locking; the others abort who had one of these overwritten since it was read, or since the begin. */
+  /**
+   * `locks` is strict two-phase locking. The other values name the accesses that optimistic control
+   * validates. `writes` is validated from the start of the transaction, and the others from the time of the
+   * access.
+   */
   readonly control: "locks" | "accesses" | "reads" | "writes";
-  /** Transactions under way, each followed by the next; or how many begin a second, at random. */
+  /** A number of closed-loop clients, or a Poisson arrival rate. */
   readonly load: { readonly clients: number } | { readonly arrivalRate: number };
   readonly size: number;
   readonly readShare: number;
   readonly drawKey: () => number;
   readonly accessTime: number;
   readonly commitTime: number;
-  /** Pause of a client between two transactions; default none. */
+  /** Mean client think time between transactions. Defaults to 0. */
   readonly thinkTime?: number;
-  /** Draws times of accesses and pauses, as shares of their means; default evenly from a half to 1.5, and from 0 to 2. */
+  /**
+   * Draws access and think times as multiples of their means. Defaults to uniform on [0.5, 1.5] for accesses
+   * and [0, 2] for think times.
+   */
   readonly drawTime?: () => number;
-  /** So many commits are counted, after a fifth as many that are not. */
+  /** Number of commits to measure, after a warm-up of one fifth as many. */
   readonly commits: number;
   readonly random: RandomStream;
 }
@@ -32,7 +41,7 @@ interface Access {
 
 interface Transaction {
   readonly accesses: readonly Access[];
-  /** Accesses begun. */
+  /** Number of accesses started. */
   done: number;
   readonly arrived: number;
   began: number;
@@ -45,13 +54,13 @@ interface Lock {
   readonly queue: { readonly by: Transaction; readonly writes: boolean }[];
 }
 
-/** Per committed transaction, but for the rate. */
+/** Simulation results. All but `throughput` are means per committed transaction. */
 export interface Contended {
   readonly throughput: number;
   readonly latency: number;
-  /** Requests that had to wait. */
+  /** Lock requests that had to wait. */
   readonly waits: number;
-  /** Deadlocks, or failed validations. */
+  /** Deadlocks or failed validations. */
   readonly aborts: number;
 }
 
@@ -80,7 +89,7 @@ class Store {
     const runUntil = (count: number): void => {
       while (this.total.commits < count) {
         const next = this.events.pop();
-        if (next === undefined) throw new Error("nothing left to do: everybody waits");
+        if (next === undefined) throw new Error("no events left: all transactions are blocked");
         this.now = next.at;
         next.does();
       }
@@ -98,7 +107,7 @@ class Store {
     };
   }
 
-  /** The next event stands last. */
+  /** Schedules an event. The list is sorted in descending time, so the next event is last. */
   private after(delay: number, does: () => void): void {
     const at = this.now + delay;
     let [low, high] = [0, this.events.length];
@@ -125,7 +134,7 @@ class Store {
     this.begin({ accesses, done: 0, arrived: this.now, began: 0, readAt: [], waitsFor: null });
   }
 
-  /** For the first time, or once more with the same accesses. */
+  /** Starts a transaction, or restarts it with the same accesses. */
   private begin(t: Transaction): void {
     Object.assign(t, { done: 0, began: this.now, readAt: [] });
     this.next(t);
@@ -141,7 +150,7 @@ class Store {
     t.done++;
     t.readAt.push(this.now);
     const { accessTime, random, drawTime = () => 0.5 + random.uniform() } = this.given;
-    // Spread by half, lest clients keep step with one another.
+    // Randomize access times so that clients do not run in lockstep.
     this.after(accessTime * drawTime(), () => this.next(t));
   }
 
@@ -171,7 +180,10 @@ class Store {
     }
   }
 
-  /** Whether waits lead from one transaction to another. Who is before it in the queue is waited for like a holder. */
+  /**
+   * Returns whether the waits-for graph has a path from `from` to `to`. A request waits for the holders and
+   * for all requests queued ahead of it.
+   */
   private meets(from: Transaction, to: Transaction, seen: Set<Transaction>): boolean {
     const lock = from.waitsFor;
     if (lock === null || seen.has(from)) return false;
@@ -188,7 +200,7 @@ class Store {
   private release(t: Transaction): void {
     for (const { key } of t.accesses.slice(0, t.done)) {
       const lock = this.locks.get(key);
-      if (lock === undefined) throw new Error(`nobody holds ${key}`);
+      if (lock === undefined) throw new Error(`key ${key} has no lock`);
       lock.holders.delete(t);
       this.grant(lock);
       if (lock.holders.size === 0) this.locks.delete(key);

@@ -1,4 +1,4 @@
-/** Locking and validation under load: against transactions simulated one request at a time, and against what papers print. */
+/** Checks the locking and optimistic models against a discrete-event simulation and published results. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../../cases.fixture.ts";
@@ -23,7 +23,7 @@ interface Setting {
 }
 const roundTrip = 0.01;
 
-/** A setting for the formulas and for the simulation, which share nothing but these numbers. */
+/** Builds the model inputs and a matching simulation, which share only these numbers. */
 function both({ transactionSize, readShare, keys, commitTime }: Setting) {
   const random = new RandomStream(1, 2, 3, 4);
   const { holdTime, executionTime } = lockHoldTime({ transactionSize, roundTrip, commitTime });
@@ -40,7 +40,7 @@ function both({ transactionSize, readShare, keys, commitTime }: Setting) {
   return { given: { transactionSize, readShare, keys, holdTime, executionTime }, simulate };
 }
 
-test("holding times are those of locks taken one after the other, and what they are taken for unless stated", () => {
+test("lockHoldTime matches sequentially acquired locks, and the default executionTime agrees with it", () => {
   const [transactionSize, commitTime] = [7, 0.004];
   const taken = Array.from({ length: transactionSize }, (_, i) => (transactionSize - i) * roundTrip);
   const { holdTime, executionTime } = lockHoldTime({ transactionSize, roundTrip, commitTime });
@@ -64,7 +64,7 @@ const SETTINGS: readonly Setting[] = [
   { transactionSize: 10, readShare: 0.5, keys: 3000, commitTime: 0.03 },
 ];
 
-test("locking under an open load: latency within 2 %, waits within 8 % of the simulation at half the largest load", () => {
+test("open-loop locking at half the maximum load is within 2% of the simulated latency and 8% of the waits", () => {
   for (const setting of SETTINGS) {
     const { given, simulate } = both(setting);
     const arrivalRate = twoPhaseLocking({ arrivalRate: 1, ...given }).throughputMax / 2;
@@ -75,7 +75,7 @@ test("locking under an open load: latency within 2 %, waits within 8 % of the si
   }
 });
 
-test("deadlocks within a fifth, where there are enough to count", () => {
+test("the deadlock rate is within 20% of simulation when deadlocks are frequent enough to count", () => {
   const { given, simulate } = both({ transactionSize: 6, readShare: 0.4, keys: 150, commitTime: 0.01 });
   const arrivalRate = 20;
   const { deadlocks } = twoPhaseLocking({ arrivalRate, ...given });
@@ -100,7 +100,7 @@ function drawnByZipf(keys: number, exponent: number): () => number {
   };
 }
 
-test("uneven keys count as 1/Σp² even ones while the hottest is mostly free, which limits the load in the end", () => {
+test("skewed keys act like 1/Σp² uniform keys at light load, and the hottest key limits throughput", () => {
   const [keys, exponent] = [10_000, 0.8];
   const { given, simulate } = both({ transactionSize: 4, readShare: 0, keys, commitTime: 0.01 });
   const total = harmonicNumber(keys, exponent);
@@ -118,7 +118,7 @@ test("uneven keys count as 1/Σp² even ones while the hottest is mostly free, w
   assert.equal(optimisticControl.evaluate({ arrivalRate: 1.1 * ceiling, ...uneven }).stable, false);
 });
 
-test("with more clients throughput rises to a peak within a tenth of the formula's, and falls from there on", () => {
+test("simulated throughput peaks within 10% of the predicted maximum, and falls with more clients", () => {
   const { given, simulate } = both(SETTINGS[0]);
   const { peakClients, throughputMax } = twoPhaseLockingClosed({ clients: 1, ...given });
   const run = (clients: number): Contended =>
@@ -131,7 +131,7 @@ test("with more clients throughput rises to a peak within a tenth of the formula
   assert.ok(!beyond.stable && beyond.utilisation > 1);
 });
 
-test("few locks and high contention: throughput within 3 % of the simulation up to the peak, which is where it has it", () => {
+test("with few locks and high contention, throughput is within 3% of simulation up to the peak", () => {
   for (const [transactionSize, keys, thinkTime, counts] of [
     [4, 400, 0.01, [16, 32, 40]],
     [2, 100, 0, [10, 30]],
@@ -144,12 +144,12 @@ test("few locks and high contention: throughput within 3 % of the simulation up 
       near(formula.throughput, throughput, 0.03, `${clients} clients, ${transactionSize} locks`);
     }
   }
-  // One lock never thrashes: the keys are busy in the end.
+  // Single-lock transactions never thrash. With many clients, every key is simply always busy.
   const { given } = both({ transactionSize: 1, readShare: 0, keys: 20, commitTime: 0 });
   near(twoPhaseLockingClosed({ clients: 100_000, ...given }).throughput, 20 / given.holdTime, 1e-3);
 });
 
-test("the peak is 5 % higher where accesses take equally long, and 10 % lower where their times are exponential", () => {
+test("peak throughput is 5% higher with constant access times and 10% lower with exponential ones", () => {
   const { given, simulate } = both({ transactionSize: 4, readShare: 0, keys: 400, commitTime: 0 });
   const thinkTime = 0.01;
   const { throughputMax } = twoPhaseLockingClosed({ clients: 1, thinkTime, ...given });
@@ -165,7 +165,7 @@ test("the peak is 5 % higher where accesses take equally long, and 10 % lower wh
   near(most(() => -Math.log(1 - random.uniform())) / throughputMax, 0.91, 0.02);
 });
 
-test("clients that think meet fewer others; one alone waits for nobody", () => {
+test("many thinking clients match the open-loop model, and a single client never waits", () => {
   const { given } = both(SETTINGS[0]);
   const thinkTime = 0.24;
   const closed = twoPhaseLockingClosed({ clients: 1000, ...given, keys: 1e5, thinkTime });
@@ -175,12 +175,12 @@ test("clients that think meet fewer others; one alone waits for nobody", () => {
   assert.equal(twoPhaseLockingClosed({ clients: 1, ...given }).waits, 0);
 });
 
-test("published: locking thrashes from k²N/D of 1.5 or 0.7 waits on (Tay et al. 1985), or 0.15 (Thomasian 1991)", () => {
+test("thrashing starts at k²N/D of 1.5 or 0.7 waits per transaction (Tay et al. 1985), or at 0.15 (Thomasian 1991)", () => {
   const many = { clients: 1, transactionSize: 100, keys: 1e8, holdTime: 1 };
   const { peakClients } = twoPhaseLockingClosed(many);
   near((100 ** 2 * peakClients) / 1e8, 1.5, 0.2);
   near(twoPhaseLockingClosed({ ...many, clients: Math.floor(peakClients) }).waits, 0.7, 0.2);
-  // Thomasian 1991: with very many locks the largest rate is that at which rate · k²S'/(6D) is 0.1502.
+  // Thomasian 1991: with very many locks, the maximum rate satisfies rate · k²S'/(6D) = 0.1502.
   const { throughputMax } = twoPhaseLocking({
     arrivalRate: 1e-9,
     transactionSize: 1000,
@@ -190,13 +190,13 @@ test("published: locking thrashes from k²N/D of 1.5 or 0.7 waits on (Tay et al.
   near((throughputMax * 1000 ** 2) / (6 * 1e9), 0.1502, 0.02);
 });
 
-test("validation: tries within 2 % of the simulation, whatever is judged, open and closed", () => {
+test("optimistic control is within 2% of simulation for every validation mode, under open and closed load", () => {
   for (const validates of ["accesses", "reads", "writes"] as const) {
     const { given, simulate } = both({ transactionSize: 5, readShare: 0.5, keys: 2000, commitTime: 0.01 });
     const arrivalRate = 800;
     const open = simulate({ control: validates, load: { arrivalRate }, commits: 30_000 });
     const formula = optimisticControl({ validates, arrivalRate, ...given });
-    assert.ok(formula.attempts > 1.1, "there is something to see");
+    assert.ok(formula.attempts > 1.1, "the load must be high enough to cause aborts");
     near(formula.attempts, 1 + open.aborts, 0.02, validates);
     near(formula.commitLatency, open.latency, 0.02, validates);
     const clients = 60;
@@ -205,7 +205,7 @@ test("validation: tries within 2 % of the simulation, whatever is judged, open a
   }
 });
 
-test("validation at hot keys: throughput within a fifth of the simulation, down to one try in thirty that commits", () => {
+test("with hot keys, optimistic throughput is within 20% of simulation, even if only 1 in 30 attempts commits", () => {
   for (const [clients, transactionSize, readShare, keys, exponent] of few(
     [
       [64, 4, 0.5, 10_000, 0.6],
@@ -224,18 +224,18 @@ test("validation at hot keys: throughput within a fifth of the simulation, down 
   }
 });
 
-test("one client never fails; many that write one key commit once in the time of an access at most", () => {
+test("a single client never aborts, and a single key allows at most one commit per hold time", () => {
   const { given, simulate } = both({ transactionSize: 1, readShare: 0, keys: 1, commitTime: 0.01 });
   near(optimisticControlClosed({ clients: 1, ...given }).attempts, 1, 1e-12);
   const { throughput } = simulate({ control: "accesses", load: { clients: 50 }, commits: 2000 });
-  // An access takes half as long as its mean at least.
+  // An access takes at least half of its mean time.
   assert.ok(throughput < 1 / (given.holdTime - roundTrip / 2), `${throughput}`);
   const beyond = { arrivalRate: 1 / given.holdTime, ...given };
   assert.equal(optimisticControl.evaluate(beyond).stable, false);
   assert.equal(optimisticControl.evaluate({ ...beyond, validates: "reads" }).stable, true);
 });
 
-test("a hot key near its capacity is waited for as in M/D/1", () => {
+test("a hot key near saturation has the wait of an M/D/1 queue", () => {
   // Half of the requests go to one key, which is held 90% of the time. The other keys are never contended.
   const given = { arrivalRate: 1.8, transactionSize: 1, keys: 4, hottestShare: 0.5, holdTime: 1 };
   const expected = 1 + 0.5 * (0.9 / (2 * (1 - 0.9)));

@@ -6,7 +6,7 @@ import { deterministicOrder } from "./deterministic-order.ts";
 const near = (value: number, expected: number, relative: number): void =>
   assert.ok(Math.abs(value - expected) <= relative * Math.abs(expected), `${value} is not ${expected}`);
 
-/** Mean wait for a key that serves one after the other what arrives at random and is let in as epochs end. */
+/** Simulates the mean wait for one key whose Poisson arrivals are released at the end of each epoch. */
 function simulatedWait(arrivalRate: number, epoch: number, holdTime: number, count: number): number {
   const random = new RandomStream(1, 2, 3, 4);
   let [arrival, free, waited] = [0, 0, 0];
@@ -20,7 +20,7 @@ function simulatedWait(arrivalRate: number, epoch: number, holdTime: number, cou
   return waited / count;
 }
 
-test("the wait for the hottest key within 2 % of a simulated queue, epochs longer and shorter than a transaction", () => {
+test("the hot-key wait is within 2% of simulation, for epochs longer and shorter than a transaction", () => {
   for (const [utilisation, holdTime] of [
     [0.3, 0.001],
     [0.8, 0.0037],
@@ -32,13 +32,13 @@ test("the wait for the hottest key within 2 % of a simulated queue, epochs longe
   }
 });
 
-test("with epochs that hardly last, the key is an M/D/1 queue", () => {
+test("with very short epochs, the hot key is an M/D/1 queue", () => {
   const [holdTime, utilisation] = [0.01, 0.6];
   const given = { arrivalRate: utilisation / holdTime, holdTime, hotShare: 1, epoch: 1e-6 };
   near(deterministicOrder(given).hotWaitingTime, (utilisation / (2 * (1 - utilisation))) * holdTime, 1e-3);
 });
 
-test("the hottest key's ceiling does not depend on the epochs, and beyond it there is no steady state", () => {
+test("the throughput limit does not depend on the epoch length, and there is no steady state at the limit", () => {
   const given = { holdTime: 0.002, hotShare: 0.1 };
   const ceilings = [0.001, 0.1].map((epoch) => deterministicOrder({ arrivalRate: 1, epoch, ...given }));
   for (const { throughputMax } of ceilings) near(throughputMax, 5000, 1e-12);

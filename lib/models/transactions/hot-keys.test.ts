@@ -1,4 +1,4 @@
-/** Commits at hot keys: the counter with a dead time, one event at a time, and sums over all keys. */
+/** Checks the hot-key model against a simulated counter with dead time, and against sums over all keys. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../../core/random.ts";
@@ -14,14 +14,15 @@ const zipf = (keys: number, exponent: number): number[] => {
 
 const ONE_KEY = { keys: 1, hottestShare: 0, exponent: 0 };
 
-test("one key, read at random moments: tries are those of a counter with a dead time, within 1 %", () => {
+test("for one key with Poisson reads, the attempts are within 1% of a simulated counter with dead time", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (const readsInWindow of [0.2, 1, 5]) {
     let [now, committed, commits] = [0, Number.NEGATIVE_INFINITY, 0];
     const reads = 400_000;
     for (let i = 0; i < reads; i++) {
       now -= Math.log(1 - random.uniform()) / readsInWindow;
-      // The last commit came at `committed`: whoever has read before it fails a time of 1 later.
+      // A read before the pending commit at `committed` fails validation. A later one commits one time unit
+      // afterward.
       if (now >= committed) {
         committed = now + 1;
         commits++;
@@ -31,14 +32,14 @@ test("one key, read at random moments: tries are those of a counter with a dead 
   }
 });
 
-test("tries of transactions of one key are the mean over all keys, and of more keys those of a sum over all pairs", () => {
+test("attempts match a sum over all keys for one-key transactions, and over all pairs for two keys", () => {
   const [keys, exponent, commits] = [300, 1, 3];
   const popularity = { keys, exponent, hottestShare: 0 };
   const shares = zipf(keys, exponent);
   near(hottestOf(1, popularity), shares[0], 1e-12);
   const one = shares.reduce((sum, share) => sum + share / (1 - commits * share), 0);
   near(meanAttempts(commits, 1, 1, true, popularity), one, 1e-4);
-  // A second key is drawn from those that are left.
+  // The second key is drawn without replacement.
   const asked = shares.map((share, i) =>
     shares.reduce((sum, other, j) => (i === j ? sum : sum + (share * other) / (1 - other)), share),
   );
@@ -50,7 +51,7 @@ test("tries of transactions of one key are the mean over all keys, and of more k
   near(meanAttempts(commits, 2, 1, true, popularity), two, 0.05);
 });
 
-test("a hottest key beside others alike is told by its share and Σp²", () => {
+test("one hot key among uniform keys is described by its access fraction and Σp²", () => {
   const [hottestShare, others, commits] = [0.05, 100, 8];
   const each = (1 - hottestShare) / others;
   const keys = 1 / (hottestShare ** 2 + others * each ** 2);
@@ -61,7 +62,7 @@ test("a hottest key beside others alike is told by its share and Σp²", () => {
   );
 });
 
-test("a key is written once in the time of a validated access at most; writes that nobody validates may be more", () => {
+test("validated writes saturate a key at one commit per window, but unvalidated writes do not", () => {
   assert.equal(meanAttempts(1, 1, 1, true, ONE_KEY), Number.POSITIVE_INFINITY);
   near(meanAttempts(1, 1, 1, false, ONE_KEY), Math.E, 1e-12);
 });

@@ -5,7 +5,7 @@ import { twoPhaseLocking } from "./two-phase-locking.ts";
 
 const given = { arrivalRate: 10, transactionSize: 4, actionTime: 0.01, keys: 1e6 } as const;
 
-test("ten times the nodes: a thousand times the deadlocks, with a master a hundred times (Gray et al. 1996, abstract)", () => {
+test("ten times the nodes give 1,000 times the deadlocks, or 100 times with a master (Gray et al. 1996, abstract)", () => {
   const grows = (scheme: "eager-group" | "lazy-master"): number => {
     const [ten, one] = [10, 1].map((nodes) => replicationConflicts({ scheme, nodes, ...given }));
     return ten.deadlockRate / one.deadlockRate;
@@ -14,7 +14,7 @@ test("ten times the nodes: a thousand times the deadlocks, with a master a hundr
   assert.ok(Math.abs(grows("lazy-master") - 100) < 1e-9);
 });
 
-test("lazy groups reconcile what eager ones wait for", () => {
+test("lazy-group has as many reconciliations as eager-group has waits", () => {
   const [eager, lazy] = (["eager-group", "lazy-group"] as const).map((scheme) =>
     replicationConflicts({ scheme, nodes: 7, ...given }),
   );
@@ -22,7 +22,7 @@ test("lazy groups reconcile what eager ones wait for", () => {
   assert.equal(lazy.deadlockRate, 0);
 });
 
-test("one node: as many waits as two-phase locking has, and three times its deadlocks, where transactions are long", () => {
+test("on one node with long transactions, waits match two-phase locking and deadlocks are three times as many", () => {
   const transactionSize = 1000;
   const [arrivalRate, actionTime, keys] = [1, 1e-3, 1e10];
   const one = replicationConflicts({ nodes: 1, arrivalRate, transactionSize, actionTime, keys });

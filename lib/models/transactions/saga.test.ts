@@ -6,7 +6,7 @@ import { saga } from "./saga.ts";
 const near = (value: number, expected: number): void =>
   assert.ok(Math.abs(value - expected) <= 1e-12 * Math.abs(expected), `${value} is not ${expected}`);
 
-test("means over every way that a saga can go, listed one by one", () => {
+test("the means match an enumeration of all outcomes", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let run = 0; run < 50; run++) {
     const list = () => Array.from({ length: 1 + (run % 6) }, () => 0.01 + random.uniform() * 0.9);
@@ -29,7 +29,7 @@ test("means over every way that a saga can go, listed one by one", () => {
   }
 });
 
-test("the step that fails most often comes first, if all else is alike", () => {
+test("running the riskiest step first shortens the saga", () => {
   const alike = { stepTimes: [1, 1, 1], compensationTimes: [1, 1, 1] };
   const [first, last] = [
     [0.3, 0, 0],
@@ -38,9 +38,9 @@ test("the step that fails most often comes first, if all else is alike", () => {
   assert.ok(first < last);
 });
 
-test("lists of different lengths are refused by name", () => {
+test("rejects lists of different lengths and names them", () => {
   assert.throws(
     () => saga({ stepTimes: [1, 1], failureShares: [0], compensationTimes: [1, 1] }),
-    /saga: failureShares of length 1 must be as long as stepTimes, 2/,
+    /saga: failureShares must have as many entries as stepTimes \(2\), got 1/,
   );
 });

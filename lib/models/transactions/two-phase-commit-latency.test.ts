@@ -9,7 +9,7 @@ import { twoPhaseCommitLatency } from "./two-phase-commit-latency.ts";
 
 const near = (a: number, b: number): void => assert.ok(Math.abs(a - b) < 1e-12, `${a} is not ${b}`);
 
-test("Gray and Lamport's count: 3N - 1 messages, and four delays where nothing is written", () => {
+test("matches Gray and Lamport: 3N - 1 messages, and four message delays if writes take no time", () => {
   const delay = ms(5);
   for (const [participants, messages] of [
     [2, 5],
@@ -22,12 +22,13 @@ test("Gray and Lamport's count: 3N - 1 messages, and four delays where nothing i
   }
 });
 
-test("a path through the steps, each drawn at random, takes as long", () => {
+test("the latency matches a step-by-step trace with random delays", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 100; i++) {
     const votes = Array.from({ length: 1 + random.integer(5) }, () => [random.uniform(), random.uniform()]);
     const [roundTrip, logLatency, write] = [random.uniform(), random.uniform(), random.uniform()];
-    // The coordinator hears of the transaction, then of each vote; it decides after the last and tells.
+    // The coordinator receives the commit request and then each vote. After the last, it logs and sends its
+    // decision.
     const asked = logLatency + roundTrip / 2;
     const heard = votes.map(([way, log]) => asked + way / 2 + log + way / 2);
     const answered = Math.max(...heard) + write + roundTrip / 2;
@@ -38,17 +39,19 @@ test("a path through the steps, each drawn at random, takes as long", () => {
   }
 });
 
-test("all must vote yes; one alone has nobody to wait for, and commits in one phase", () => {
+test("all participants must vote yes, and a single participant commits in one phase", () => {
   const alone = { participants: 1, roundTrip: ms(10), logLatency: ms(1), slowestVote: 0, write: ms(1) };
   near(twoPhaseCommitLatency(alone).commitLatency, ms(1));
   assert.equal(twoPhaseCommitLatency({ ...alone, logMessages: 4 }).messagesInAll, 4);
   near(twoPhaseCommitLatency({ ...alone, participants: 3, noVotes: 0.5 }).commitShare, 1 / 8);
-  // Three participants on Raft groups of three: 8 messages, 3 acknowledgements, 6 entries of 4 messages.
+  // With three participants on three-node Raft groups: 8 messages, 3 acknowledgments, and 6 entries of 4
+  // messages.
   assert.equal(twoPhaseCommitLatency({ ...alone, participants: 3, logMessages: 4 }).messagesInAll, 35);
 });
 
-test("of participants that stand at different distances the slowest is that of the mean choice", () => {
-  // Three groups beside the one that is asked, 2, 4 and 8 ms away: of two drawn the slower is 4 ms once in three times.
+test("the slowest vote is averaged over random choices of participants at different distances", () => {
+  // The three other groups are 2, 4, and 8 ms away. Of two chosen at random, the slower is 4 ms one time in
+  // three.
   const system = twoPhaseCommit({
     network: network.star({ rtts: [2, 4, 8, 0].map(ms) }),
     participants: 3,
@@ -56,7 +59,7 @@ test("of participants that stand at different distances the slowest is that of t
   });
   const inputs = twoPhaseCommitLatency.fromSystem?.(system, workload.poisson(1));
   near(Number(inputs?.slowestVote), ms((4 + 8 + 8) / 3));
-  // A site asks its own part, too, and that of the key: with the first key that is the same.
+  // A coordinating site also needs the vote of the key's group. For the first key, that is its own group.
   const bySite = { ...system, settings: { ...system.settings, coordinator: "site" } };
   const asked = twoPhaseCommitLatency.fromSystem?.(bySite, workload.poisson(1));
   near(Number(asked?.slowestVote), ms((4 + 8 + 8) / 3));
