@@ -1,4 +1,5 @@
 /** Exact confidence intervals for the rate of rare events, including zero events. */
+import { DomainError } from "../core/errors.ts";
 import { incompleteGammaP } from "../core/special.ts";
 import { checkFinite, checkInteger, checkLevel } from "./checks.ts";
 import { DEFAULT_LEVEL, type Interval } from "./interval.ts";
@@ -22,7 +23,8 @@ export function gammaQuantile(shape: number, probability: number): number {
  * Zero events still give a bound: at 95% confidence, the rate is at most 3.69/`time`.
  *
  * @param time total observation time, > 0. The rate is per unit of this time.
- * @throws DomainError if `events` is not an integer >= 0, `time` is not finite, or the level is not in (0, 1)
+ * @throws DomainError if `events` is not an integer >= 0, `time` is not positive and finite, or the level is
+ *   not in (0, 1)
  * @example
  * poissonRateInterval(0, 1).high.toFixed(2); // => "3.69"
  * poissonRateInterval(10, 2).mean; // => 5
@@ -31,6 +33,7 @@ export function poissonRateInterval(events: number, time: number, level = DEFAUL
   const where = "poissonRateInterval";
   checkInteger(where, "events", events, 0);
   checkFinite(where, "time", time);
+  if (time <= 0) throw new DomainError(`${where}: time must be > 0, got ${time}`);
   checkLevel(where, level);
   const tail = (1 - level) / 2;
   const low = events === 0 ? 0 : gammaQuantile(events, tail) / time;
