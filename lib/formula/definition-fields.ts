@@ -1,4 +1,4 @@
-/** The fields of a model's definition: a word that nothing reads would be a limit that is never checked. */
+/** Rejects unknown fields in a model definition. A misspelled bound would otherwise never be checked. */
 import { refuseStray, refuseUnknown } from "../core/errors.ts";
 import type { AnyDefinition } from "./model-program.ts";
 
@@ -25,9 +25,13 @@ const INPUT_FIELDS: Readonly<Record<string, readonly string[]>> = {
   structured: [...WORDS, "kind", "type", "unit", "read", "default"],
 };
 
-// A symbol may be the input of another model, domain and all.
+// Outputs and intermediate values accept input fields too, so that a model can reuse another model's input.
 
-/** Refuses fields that a definition does not have, in all of its parts. @throws UsageError naming the first */
+/**
+ * Checks every part of a definition for unknown fields.
+ *
+ * @throws UsageError naming the first unknown field
+ */
 export function refuseStrayFields(definition: AnyDefinition): void {
   const { id, inputs, outputs, between = {}, functions = {} } = definition;
   refuseUnknown(id, "field", Object.keys(definition), FIELDS);

@@ -1,8 +1,11 @@
 /**
- * Dimensional analysis of expressions: a formula whose dimensions are wrong does not load.
+ * Dimensional analysis of expressions. A model with inconsistent dimensions fails to load.
  *
- * Rules: a sum, difference or comparison needs equal dimensions; a product adds exponents; a power needs a constant
- * exponent unless its base is a number; exp and log take numbers. A literal 0 fits any dimension (`max(0, x)`).
+ * - Sums, differences, and comparisons need equal dimensions.
+ * - Products add exponents.
+ * - A power needs a constant exponent unless its base is dimensionless.
+ * - `exp` and `log` need dimensionless arguments.
+ * - A literal 0 matches any dimension, as in `max(0, x)`.
  */
 
 import { DomainError, unknownName } from "../core/errors.ts";
@@ -16,18 +19,18 @@ import {
 } from "./dimension.ts";
 import { BUILT_IN, CONSTANTS, type Expression, literalValue } from "./expression.ts";
 
-/** What a symbol is: a quantity with a dimension, a structured value known by its label, or a literal zero. */
+/** The type of an expression: a dimension, the label of a structured value, or the literal zero. */
 export type Kind = DimensionVector | string | "zero";
 
-/** What the check knows of functions: kinds of the arguments and of the result. */
+/** The kinds of a function's arguments and result. */
 export interface Signature {
   readonly arguments: readonly Kind[];
   readonly result: Kind;
 }
 
-/** What stands around an expression. */
+/** The symbols and functions that are in scope for an expression. */
 export interface Surroundings {
-  /** Model and equation, first words of any error. */
+  /** Prefix for error messages, naming the model and the equation. */
   readonly where: string;
   readonly symbols: ReadonlyMap<string, Kind>;
   readonly functions: ReadonlyMap<string, Signature>;
@@ -50,14 +53,14 @@ function fail(at: Surroundings, what: string): never {
   throw new DomainError(`${at.where} ${what}`);
 }
 
-/** The quantity a kind stands for; structured values cannot be calculated with. */
+/** Returns the dimension of a kind. Throws for structured values, which cannot be used in arithmetic. */
 function quantity(at: Surroundings, kind: Kind): DimensionVector {
   if (kind === ZERO) return DIMENSIONLESS;
   if (typeof kind === "string") fail(at, `calculates with a ${kind}`);
   return kind;
 }
 
-/** Two sides that must be alike; returns what they are. */
+/** Checks that two operands have the same dimension, and returns it. */
 function alike(at: Surroundings, left: Kind, right: Kind, says: string): Kind {
   if (left !== ZERO) quantity(at, left);
   if (right !== ZERO) quantity(at, right);
@@ -67,7 +70,8 @@ function alike(at: Surroundings, left: Kind, right: Kind, says: string): Kind {
 }
 
 /**
- * The kind of an expression.
+ * Infers the kind of an expression.
+ *
  * @throws DomainError such as `mm1: equation "a = b + c" adds time and rate`
  */
 export function kindOf(e: Expression, at: Surroundings): Kind {
@@ -160,7 +164,7 @@ function callKind(e: Extract<Expression, { kind: "call" }>, at: Surroundings): K
   return signature.result;
 }
 
-/** Checks `target = expression`. */
+/** Checks that an expression has the declared kind of the symbol it is assigned to. */
 export function checkAssignment(e: Expression, target: string, wanted: Kind, at: Surroundings): void {
   const kind = kindOf(e, at);
   if (!fits(kind, wanted)) fail(at, `gives ${nameOf(kind)}, but ${target} is a ${nameOf(wanted)}`);

@@ -1,19 +1,19 @@
 /**
- * Dimensions as vectors of exponents over second, byte and bit.
+ * Dimensions, represented as exponents of second, byte, and bit.
  *
- * Bytes and bits are kept apart although both measure information: sizes are in bytes and bandwidths in bit/s, so a
- * formula that forgets the factor 8 has the wrong dimension and does not load. The constant `bitsPerByte` (8 bit/B)
- * joins the two. Counts (operations, nodes, messages) have no dimension.
+ * Bytes and bits are deliberately separate. Sizes are in bytes and bandwidths in bit/s, so a formula that
+ * omits the factor of 8 has the wrong dimension and fails to load. The constant `bitsPerByte` (8 bit/B)
+ * converts between them. Counts, such as operations, nodes, and messages, are dimensionless.
  */
 import { DomainError, show } from "../core/errors.ts";
 import type { Dimension } from "../core/units.ts";
 
-/** Exponents of second, byte and bit. */
+/** Exponents of second, byte, and bit. */
 export type DimensionVector = readonly [second: number, byte: number, bit: number];
 
 /**
- * A named dimension of `units.ts` or a product of powers of s, B and bit for quantities between the lines of a
- * formula: `"s^2"`, `"s^2/bit"`, `"bit/B"`.
+ * A dimension, written as a name such as `"time"` or as a product of powers of s, B, and bit. Examples of
+ * products are `"s^2"`, `"s^2/bit"`, and `"bit/B"`.
  */
 export type DimensionText = Dimension | (string & {});
 
@@ -40,8 +40,9 @@ const NAMES: { readonly [D in Dimension]: string } = {
 const BASE = ["s", "B", "bit"] as const;
 
 /**
- * Reads a dimension: a name of `units.ts` or a product such as `"s^2/bit"`.
- * @throws DomainError when the text is neither
+ * Parses a dimension: a name from `units.ts` or a product such as `"s^2/bit"`.
+ *
+ * @throws DomainError if the text is neither
  */
 export function readDimension(where: string, text: DimensionText): DimensionVector {
   if (Object.hasOwn(NAMED, text)) return NAMED[text as Dimension];
@@ -65,12 +66,12 @@ export function sameDimension(a: DimensionVector, b: DimensionVector): boolean {
   return a[0] === b[0] && a[1] === b[1] && a[2] === b[2];
 }
 
-/** a·b^power, as exponents. */
+/** Returns the dimension of a·b^power. */
 export function timesPower(a: DimensionVector, b: DimensionVector, power: number): DimensionVector {
   return [a[0] + power * b[0], a[1] + power * b[1], a[2] + power * b[2]];
 }
 
-/** The unit of a vector in print: `s^2/bit`, `1/s`, `1`. */
+/** Formats a dimension as a unit, such as `s^2/bit`, `1/s`, or `1`. */
 export function unitText(v: DimensionVector): string {
   const part = (sign: number): string =>
     BASE.flatMap((base, i) => {
@@ -82,7 +83,7 @@ export function unitText(v: DimensionVector): string {
   return under === "" ? over || "1" : `${over || "1"}/${under}`;
 }
 
-/** The name of a vector in messages: `time`, `rate`, or its unit where it has no name. */
+/** Returns a dimension's name for error messages, such as `time` or `rate`, or its unit if it has no name. */
 export function dimensionName(v: DimensionVector): string {
   const named = (Object.keys(NAMED) as Dimension[]).find((d) => sameDimension(NAMED[d], v));
   return named === undefined ? unitText(v) : NAMES[named];

@@ -1,4 +1,4 @@
-/** Equation text: reading, typesetting and differentiating it. The only file that calls mathjs. */
+/** Parses, typesets, and differentiates equations. This is the only file that calls mathjs. */
 import type { MathNode, SymbolNode } from "mathjs";
 import { DomainError, show } from "../core/errors.ts";
 import { CONSTANTS, type Expression, expressionOf, symbolsOf } from "./expression.ts";
@@ -9,25 +9,27 @@ import { PREPARED } from "./prepared-formulas.ts";
 export interface Equation {
   readonly text: string;
   readonly target: string;
-  /** Text of the right side. */
+  /** Text of the right-hand side. */
   readonly right: string;
   readonly expression: Expression;
-  /** mathjs's tree of the right side, for typesetting and derivatives. */
+  /** Returns the mathjs tree of the right-hand side, for typesetting and differentiation. */
   readonly tree: () => MathNode;
 }
 
-/** A relation such as `utilisation < 1`. */
+/** A comparison such as `utilisation < 1`. */
 export interface Condition {
   readonly text: string;
   readonly expression: Extract<Expression, { kind: "compare" }>;
 }
 
 const NAME = /^[A-Za-z][A-Za-z0-9]*$/;
-/** What a name must not be, since it becomes a variable of the generated JavaScript. */
+/**
+ * Names that are reserved in mathjs or in JavaScript, where symbols become variables of the generated code.
+ */
 const RESERVED =
   /^(?:Math|arguments|await|break|case|catch|class|const|continue|debugger|default|delete|do|else|enum|eval|export|extends|false|finally|for|function|if|import|in|instanceof|interface|let|new|null|package|private|protected|public|return|static|super|switch|this|throw|true|try|typeof|undefined|var|void|while|with|yield|and|or|not|xor|mod|to|e|i)$/;
 
-/** Refuses names that the generated code or mathjs would read as something else. */
+/** Rejects symbol names that mathjs or the generated code would misinterpret. */
 export function checkName(where: string, name: string): void {
   if (!NAME.test(name) || RESERVED.test(name) || Object.hasOwn(CONSTANTS, name)) {
     throw new DomainError(
@@ -45,7 +47,9 @@ function parseTree(where: string, text: string): MathNode {
   }
 }
 
-/** Reads the text of an expression; mathjs is asked only where nobody has read that very text before. */
+/**
+ * Parses an expression. Uses the precompiled result for this exact text if there is one, and mathjs if not.
+ */
 function readExpression(where: string, text: string): Pick<Equation, "expression" | "tree"> {
   const prepared = PREPARED.expressions.get(text);
   if (prepared !== undefined)
@@ -55,7 +59,8 @@ function readExpression(where: string, text: string): Pick<Equation, "expression
 }
 
 /**
- * Reads `"waitingTime = utilisation / (1 - utilisation) * serviceTime"`.
+ * Parses an equation such as `"waitingTime = utilisation / (1 - utilisation) * serviceTime"`.
+ *
  * @throws DomainError naming the model and the equation
  */
 export function readEquation(id: string, text: string): Equation {
@@ -66,7 +71,7 @@ export function readEquation(id: string, text: string): Equation {
   return { text, target, right, ...readExpression(where, right) };
 }
 
-/** Reads `"utilisation < 1"`. */
+/** Parses a condition such as `"utilisation < 1"`. */
 export function readCondition(id: string, text: string): Condition {
   const where = `${id}: condition ${JSON.stringify(text)}`;
   const { expression } = readExpression(where, text);
@@ -74,13 +79,13 @@ export function readCondition(id: string, text: string): Condition {
   return { text, expression };
 }
 
-/** How symbols and functions are typeset. */
+/** Maps symbol and function names to LaTeX. */
 export interface Notation {
   readonly symbol: (name: string) => string;
   readonly call: (name: string) => string;
 }
 
-/** LaTeX of one side of an equation. */
+/** Returns the LaTeX for one side of an equation. */
 export function latexOf(tree: MathNode, notation: Notation): string {
   const options: { parenthesis: "auto"; handler?: unknown } = { parenthesis: "auto" };
   options.handler = (node: MathNode): string | undefined => {
@@ -93,7 +98,7 @@ export function latexOf(tree: MathNode, notation: Notation): string {
     const args = (node as unknown as { args: MathNode[] }).args.map((arg) => arg.toTex(options));
     return `${own}\\left(${args.join(",\\, ")}\\right)`;
   };
-  // mathjs sets no space behind its sign of a product, so a function's letter became part of it.
+  // mathjs emits no space after \cdot, so a letter that follows would become part of the command name.
   return tree
     .toTex(options)
     .replace(/\s+/g, " ")
@@ -108,10 +113,11 @@ export interface Slope {
 }
 
 /**
- * The partial derivative of an expression, or null where mathjs has none (functions of ours, conditionals, min).
+ * Returns the partial derivative of an expression, or null if mathjs cannot differentiate it (for example,
+ * model functions, conditionals, and min).
  *
- * Symbols defined by earlier lines are put in place where they depend on the variable; the others stay symbols,
- * constant as far as the variable goes.
+ * Symbols from earlier equations are inlined if they depend on `variable`. The others are treated as
+ * constants.
  */
 export function differentiate(
   tree: MathNode,
@@ -125,11 +131,13 @@ export function differentiate(
   );
 }
 
-/** The same derivative simplified for reading, which takes far longer; null where mathjs cannot. */
+/**
+ * Simplifies a derivative for display, which is much slower than differentiating. Returns null on failure.
+ */
 export function tidied(slope: Slope): Slope | null {
   const { tree } = slope;
   if (tree.type === "ConstantNode") return slope;
-  // Decimals stay decimals: one half of a fraction is a fraction in a fraction.
+  // Keep decimals as they are. Exact fractions would be typeset as nested fractions.
   return slopeFrom(() => loadMathjs().simplify(tree, {}, { exactFractions: false }));
 }
 

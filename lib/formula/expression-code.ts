@@ -1,12 +1,13 @@
 /**
- * JavaScript source from expressions: every bracket written out, nothing but arithmetic, Math and declared functions.
+ * Generates JavaScript from expressions. The code is fully parenthesized and uses only operators, `Math`, and
+ * the model's declared functions.
  */
 import { BUILT_IN, CONSTANTS, callsOf, type Expression } from "./expression.ts";
 
-/** Above this, repeated multiplication gives way to Math.pow. */
+/** Largest exponent that is expanded into multiplications. Larger ones use `Math.pow`. */
 const LARGEST_WRITTEN_POWER = 4;
 
-/** Source of an expression; symbols and declared functions appear under their own names. */
+/** Returns JavaScript source for an expression. Symbols and declared functions keep their names. */
 export function codeOf(e: Expression): string {
   switch (e.kind) {
     case "number":
@@ -34,13 +35,13 @@ export function codeOf(e: Expression): string {
   }
 }
 
-/** Small whole powers of a name as products: the same bits on every engine, and faster. */
+/** Expands small integer powers into products, which are faster and bit-identical on every engine. */
 function powerCode(base: Expression, power: Expression): string {
   const code = codeOf(base);
   if (power.kind === "number") {
     if (power.value === 0.5) return `Math.sqrt(${code})`;
     const whole = Number.isInteger(power.value) && power.value >= 2 && power.value <= LARGEST_WRITTEN_POWER;
-    // A repeated bracket is computed once by the compiler; a call to a function of ours would not be.
+    // The JIT evaluates a repeated subexpression once, but it would repeat a call to a model function.
     if (whole && callsOf(base).size === 0) {
       return `(${new Array<string>(power.value).fill(code).join(" * ")})`;
     }

@@ -1,8 +1,9 @@
 /**
- * The expressions a model may write: a closed union, made from mathjs text and nothing else.
+ * The syntax tree of model expressions: a closed union, converted from mathjs parse trees.
  *
- * mathjs parses, typesets and differentiates; everything that computes works on this small tree. What is not in the
- * union (assignments, matrices, strings, units, implicit products) is refused where the text is read.
+ * mathjs is used only to parse, typeset, and differentiate. All evaluation works on this smaller tree.
+ * Anything outside the union (assignments, matrices, strings, units, and implicit products) is rejected
+ * during conversion.
  */
 import type {
   ConditionalNode,
@@ -49,7 +50,7 @@ export type Expression =
     }
   | { readonly kind: "call"; readonly name: string; readonly args: readonly Expression[] };
 
-/** Functions every equation may call, with the number of arguments (−1: two or more). */
+/** Built-in functions and their argument counts. −1 means two or more. */
 export const BUILT_IN: Readonly<Record<string, number>> = {
   sqrt: 1,
   exp: 1,
@@ -63,17 +64,17 @@ export const BUILT_IN: Readonly<Record<string, number>> = {
   max: -1,
 };
 
-/** Names with a fixed value. `bitsPerByte` has the dimension bit/B. */
+/** Named constants. `bitsPerByte` has the dimension bit/B. */
 export const CONSTANTS: Readonly<Record<string, number>> = { pi: Math.PI, bitsPerByte: 8 };
 
 const ARITHMETIC = ["+", "-", "*", "/", "^"];
 const COMPARISONS = ["<", "<=", ">", ">=", "==", "!="];
 
 /**
- * Turns a mathjs tree into an expression.
+ * Converts a mathjs tree to an expression.
  *
- * @param where model and equation, first words of the error
- * @throws DomainError naming what is not allowed
+ * @param where prefix for error messages, naming the model and the equation
+ * @throws DomainError if the tree uses an unsupported construct
  */
 export function expressionOf(where: string, node: MathNode): Expression {
   switch (node.type) {
@@ -132,7 +133,7 @@ function operatorOf(where: string, node: OperatorNode): Expression {
   );
 }
 
-/** The parts of an expression, one level down. */
+/** Returns the direct children of an expression. */
 export function partsOf(e: Expression): readonly Expression[] {
   switch (e.kind) {
     case "number":
@@ -150,21 +151,21 @@ export function partsOf(e: Expression): readonly Expression[] {
   }
 }
 
-/** The symbols an expression reads, each once, in order of appearance; constants such as pi are left out. */
+/** Returns the symbols that an expression uses, in order of first appearance. Omits constants such as pi. */
 export function symbolsOf(e: Expression, found: Set<string> = new Set()): Set<string> {
   if (e.kind === "symbol" && !Object.hasOwn(CONSTANTS, e.name)) found.add(e.name);
   for (const part of partsOf(e)) symbolsOf(part, found);
   return found;
 }
 
-/** The functions an expression calls that are not built in. */
+/** Returns the non-built-in functions that an expression calls. */
 export function callsOf(e: Expression, found: Set<string> = new Set()): Set<string> {
   if (e.kind === "call" && !Object.hasOwn(BUILT_IN, e.name)) found.add(e.name);
   for (const part of partsOf(e)) callsOf(part, found);
   return found;
 }
 
-/** The value of an expression of literals only, such as `1/2`; undefined when it reads anything. */
+/** Evaluates +, -, *, and / on literals, as in `1/2`. Returns undefined for any other expression. */
 export function literalValue(e: Expression): number | undefined {
   if (e.kind === "number") return e.value;
   if (e.kind === "negate") {

@@ -1,14 +1,15 @@
 /**
- * Where mathjs comes from. The built package has another form of this file that loads it when a formula is first read
- * (`scripts/pack/formulas.ts`).
+ * Imports mathjs. The built package replaces this file with one that loads mathjs lazily, when the first
+ * equation is parsed (`scripts/pack/formulas.ts`).
  *
- * mathjs is taken in its build of one file: as some seven hundred modules it loads ten times as long, a second and more of
- * every command and kernel. Worker threads never import models, so they never pay for it.
+ * The single-file build is used because the modular build, with about 700 modules, takes ten times as long to
+ * load. That would add over a second to every command and kernel start. Worker threads never import models,
+ * so they never load mathjs.
  */
 /// <reference path="./mathjs-in-one-file.d.ts" />
 import mathjs from "mathjs/lib/browser/math.js";
 
-/** Gives mathjs, loaded by now. */
+/** Returns the mathjs module. */
 export function loadMathjs(): typeof import("mathjs") {
   return mathjs;
 }

@@ -1,18 +1,22 @@
 /**
- * Generated JavaScript of a model at a single point; `model-loop.ts` writes the loop over a grid.
+ * Generates the JavaScript that evaluates a model at one point. `model-loop.ts` generates the loop over a
+ * grid.
  *
- * Both are plain arithmetic on scalar variables, so the engine compiles them as it would hand-written code; the
- * declared functions of the model come in as arguments of the enclosing factory.
+ * Both use plain arithmetic on scalar variables, so the engine optimizes them like handwritten code. The
+ * model's declared functions are passed as arguments to an enclosing factory.
  */
 import { UsageError } from "../core/errors.ts";
 import type { Expression } from "./expression.ts";
 import { codeOf } from "./expression-code.ts";
 import type { Program, Statement } from "./model-program.ts";
 
-/** 0 when all conditions hold; i + 1 when statement i failed, its two sides then being in out[0] and out[1]. */
+/**
+ * Evaluates a model into `out`. Returns 0 if all conditions hold. If statement i fails, returns i + 1 and
+ * stores the two sides of its comparison in out[0] and out[1].
+ */
 export type PointFunction = (out: Float64Array, ...inputs: readonly unknown[]) => number;
 
-/** The same, but leaves one of several slopes in out[0]. */
+/** Like `PointFunction`, but stores the derivative selected by `which` in out[0]. */
 export type SlopeFunction = (out: Float64Array, which: number, ...inputs: readonly unknown[]) => number;
 
 function functionSource(name: string, first: string, program: Program, results: readonly string[]): string {
@@ -35,34 +39,35 @@ function assignment(statement: Extract<Statement, { does: "assign" }>): string {
   return `const ${statement.equation.target} = ${codeOf(statement.equation.expression)};`;
 }
 
-/** Source of the function for one point. */
+/** Returns the source of a model's `PointFunction`. */
 export function pointSource(program: Program): string {
   const results = program.outputs.map((name, i) => `$out[${i}] = ${name};`);
   return functionSource(program.id, "$out", program, results);
 }
 
-/** Source of the function for the slopes of a model at one point. */
+/** Returns the source of a model's `SlopeFunction`. */
 export function slopeSource(program: Program, slopes: readonly Expression[]): string {
   const cases = slopes.map((slope, i) => `  case ${i}: $out[0] = ${codeOf(slope)}; break;`);
   return functionSource(`${program.id}Slopes`, "$out, $which", program, ["switch ($which) {", ...cases, "}"]);
 }
 
-/** Makes a function of generated source, the model's own functions in scope; null where the process forbids that. */
+/** Compiles source with the model's functions in scope. Returns null if code generation is disallowed. */
 export function buildWherePossible<F>(source: string, program: Program): F | null {
   const names = [...program.functions.keys()];
   try {
     const factory = new Function(...names, `"use strict";\nreturn ${source};`) as (...f: unknown[]) => F;
     return factory(...program.functions.values());
   } catch (error) {
-    // A browser's content security policy, or Node's --disallow-code-generation-from-strings.
+    // Thrown under a browser's content security policy or Node's --disallow-code-generation-from-strings.
     if (error instanceof EvalError) return null;
     throw error;
   }
 }
 
 /**
- * Makes a function of generated source, the model's own functions in scope.
- * @throws UsageError where the process forbids to make code from text
+ * Compiles source with the model's functions in scope.
+ *
+ * @throws UsageError if this process disallows code generation from strings
  */
 export function build<F>(source: string, program: Program): F {
   const built = buildWherePossible<F>(source, program);

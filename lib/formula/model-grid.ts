@@ -1,4 +1,4 @@
-/** A model over a grid: columns in, columns out, one generated loop where the process allows that. */
+/** Evaluates a model over columns of inputs, using a generated loop if code generation is allowed. */
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { buildWherePossible } from "./model-code.ts";
 import { type GridFunction, gridSource } from "./model-loop.ts";
@@ -30,7 +30,7 @@ function toColumn(where: string, values: ArrayLike<number>): Float64Array {
   return column;
 }
 
-/** The `table` method of a model; loops are generated once for each set of columns and outputs. */
+/** Builds a model's `table` method. It generates and caches one loop per set of columns and outputs. */
 export function tableOf(workings: () => Workings): AnyModel["table"] {
   const compiled = new Map<string, GridFunction>();
   return (given, options = {}) => {
@@ -48,7 +48,7 @@ export function tableOf(workings: () => Workings): AnyModel["table"] {
       grid = buildWherePossible<GridFunction>(source, w.program) ?? rowByRow(w, columns, wanted, skip);
       compiled.set(key, grid);
     }
-    // One place more than rows: the loop leaves the number of kept rows there.
+    // One extra entry at the end receives the number of rows kept.
     const rows = skip ? new Uint32Array(length + 1) : null;
     const out = wanted.map(() => new Float64Array(length));
     const stopped = grid(length, rows, values, out);
@@ -98,7 +98,9 @@ function rowOf(w: Workings, values: readonly unknown[], columns: ReadonlySet<str
   return w.names.map((name, i) => (columns.has(name) ? (values[i] as Float64Array)[row] : values[i]));
 }
 
-/** What the generated loop does, to the same bits but slower: each row by the function for one point. */
+/**
+ * Fallback for the generated loop. It evaluates one row at a time, more slowly but with identical results.
+ */
 function rowByRow(
   w: Workings,
   columns: ReadonlySet<string>,
@@ -140,7 +142,7 @@ function rowByRow(
   };
 }
 
-/** What is wrong with one row, found by evaluating it alone; null when nothing is. */
+/** Evaluates one row by itself and returns its error, or null if it has none. */
 function rowError(
   w: Workings,
   values: readonly unknown[],
@@ -165,7 +167,7 @@ function unexplained(id: string, row: number): DomainError {
   return new DomainError(`${id}: row ${row} must be computable, got no reason why it is not`);
 }
 
-/** Looks for the row that is not finite. The sum of finite values may itself overflow: then there is none. */
+/** Throws for the first row that is not finite. There may be none, if the sum of finite values overflowed. */
 function refuseNotFinite(
   w: Workings,
   values: readonly unknown[],

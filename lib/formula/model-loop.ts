@@ -1,8 +1,8 @@
 /**
- * Generated JavaScript of a model over a grid: one loop, columns in and columns out.
+ * Generates the JavaScript loop that evaluates a model over columns of inputs.
  *
- * A row costs what its formula costs and little more: what depends on scalars only is computed before the loop, the
- * domain is checked as values are read, and what is not finite is found without a branch.
+ * The loop adds little overhead per row. Loop-invariant expressions are hoisted, domains are checked as
+ * values are read, and non-finite values are detected without a branch.
  */
 import { callsOf, type Expression, partsOf, symbolsOf } from "./expression.ts";
 import { codeOf } from "./expression-code.ts";
@@ -10,8 +10,8 @@ import { isNumberInput, neededFor, type Program } from "./model-program.ts";
 import type { NumberInput } from "./model-types.ts";
 
 /**
- * 0 when every row is done, NaN when some input or result was not finite, and i − length, which is below 0, when row
- * i stopped it.
+ * The generated loop. Returns 0 on success, NaN if an input or result was not finite, or the negative number
+ * i − length if it stopped at row i.
  */
 export type GridFunction = (
   length: number,
@@ -20,7 +20,10 @@ export type GridFunction = (
   outputs: readonly Float64Array[],
 ) => number;
 
-/** The test that a number lies in its input's domain, infinities apart: NaN fails every comparison. */
+/**
+ * Returns code that tests whether a number is in its input's domain. NaN fails any bound, but infinity can
+ * pass.
+ */
 function domainCode(name: string, p: NumberInput): string {
   const tests = [
     p.min === undefined ? "" : `${name} >= ${p.min}`,
@@ -32,13 +35,13 @@ function domainCode(name: string, p: NumberInput): string {
   return tests.filter((test) => test !== "").join(" && ");
 }
 
-/** Whether passing the domain test leaves room for an infinity or NaN. */
+/** Returns true if an infinite or NaN value could pass the domain test. */
 function mayBeInfinite(p: NumberInput): boolean {
   const bounded = (p.min ?? p.above) !== undefined && (p.max ?? p.below) !== undefined;
   return !bounded && p.integer !== true;
 }
 
-/** Takes the largest parts of an expression that are the same in every row out of it, under names of their own. */
+/** Hoists the largest loop-invariant subexpressions into named constants. */
 class Scalars {
   readonly lines: string[] = [];
   readonly varying: Set<string>;
@@ -51,7 +54,10 @@ class Scalars {
     return [...names].some((name) => this.varying.has(name));
   }
 
-  /** The expression as it stands in the loop. Functions of ours stay there: their conditions come first. */
+  /**
+   * Returns `e` with its invariant parts hoisted. Calls to model functions stay, after the conditions that
+   * guard them.
+   */
   without(e: Expression): Expression {
     const parts = partsOf(e);
     if (parts.length === 0) return e;
@@ -71,7 +77,7 @@ class Scalars {
         return { ...e, when: this.without(e.when), yes: this.without(e.yes), no: this.without(e.no) };
       case "call":
         return { ...e, args: e.args.map((part) => this.without(part)) };
-      // A literal power is told by its value, so the exponent stays.
+      // Leave the exponent in place, because `powerCode` specializes on literal exponents.
       case "arithmetic":
         return { ...e, left: this.without(e.left), right: e.op === "^" ? e.right : this.without(e.right) };
       default:
@@ -81,11 +87,11 @@ class Scalars {
 }
 
 interface GridParts {
-  /** Lines before the loop: what depends on scalars only. */
+  /** Lines that run before the loop and depend only on scalar inputs. */
   readonly before: readonly string[];
-  /** Lines of one row, `stop` being what ends the loop there. */
+  /** Returns the lines for one row. `stop` is the statement that exits the loop on failure. */
   inside(stop: string): readonly string[];
-  /** Operations in a row, roughly. */
+  /** Approximate number of operations per row. */
   readonly operations: number;
 }
 
@@ -105,7 +111,7 @@ function gridParts(
   let operations = 0;
   const row = (expression: Expression, line: (code: string, stop: string) => string): void => {
     const own = scalars.without(expression);
-    // A call leaves the loop, which then is nothing short.
+    // A function call makes a row too expensive to be worth unrolling.
     operations += callsOf(own).size > 0 ? Number.POSITIVE_INFINITY : operationsIn(own);
     const code = codeOf(own);
     inside.push((stop) => line(code, stop));
@@ -115,7 +121,7 @@ function gridParts(
     if (statement.does === "assign") {
       const { target, expression } = statement.equation;
       if (!needed.has(target)) continue;
-      // A function of ours is not called before the conditions that guard it have been checked.
+      // A model function must not be called before the conditions that guard it have been checked.
       if (varies || (conditionInside && callsOf(expression).size > 0)) {
         scalars.varying.add(target);
         row(expression, (code) => `const ${target} = ${code};`);
@@ -138,18 +144,21 @@ const block = (head: string, lines: readonly string[]): string[] => [
   "}",
 ];
 
-/** A row of fewer operations than this costs less than the loop around it, so several are done in each turn. */
+/** Rows with fewer operations than this are dominated by loop overhead, so their loop is unrolled. */
 const SHORT_ROW = 24;
 const ROWS_A_TURN = 8;
 
 /**
- * Source of the loop over a grid.
+ * Returns the source of a model's `GridFunction`.
  *
- * A row outside its domain or unstable stops the loop (unstable rows are passed over when `skip`, the kept ones then
- * being listed in `$rows`, their number last); the caller evaluates that row alone, which gives the exact message.
- * Infinities and NaN are found without a branch: x − x is 0 for finite x and NaN otherwise, so one sum over the grid
- * tells whether any was met. The rows that fill no turn come first, and the end computes nothing: an operation that is
- * met only after the loop would throw away the code compiled while it ran.
+ * A row that is out of domain or unstable stops the loop. The caller then evaluates that row alone to get the
+ * exact error. With `skip`, unstable rows are skipped instead, and `$rows` lists the kept rows, with their
+ * count in its last entry.
+ *
+ * Infinities and NaN are detected without a branch: x − x is 0 for finite x and NaN otherwise, so one sum
+ * over the grid reveals them. The remainder rows of the unrolled loop come first, and nothing is computed
+ * after the loop. An operation first reached after the loop would deoptimize the code that the JIT compiled
+ * while it ran.
  */
 export function gridSource(
   program: Program,
@@ -178,7 +187,7 @@ export function gridSource(
     ...outputs.map((name, i) => `$out${i}[${skip ? "$k" : at}] = ${name};`),
     ...(skip ? [`$rows[$k] = ${at};`, "$k++;"] : []),
   ];
-  // No `continue` may leave a turn halfway.
+  // Skipping uses `continue`, which would also skip the other rows of an unrolled iteration.
   const turn = skip || operations >= SHORT_ROW ? 1 : ROWS_A_TURN;
   const turns = Array.from({ length: turn }, (_, j) => block("", row(j === 0 ? "$i" : `$i + ${j}`)));
   const lines = [

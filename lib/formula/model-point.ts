@@ -1,4 +1,6 @@
-/** One point of a model: reading its inputs, running the generated function, refusing what is not finite. */
+/**
+ * Evaluates a model at one point: parses its inputs, runs the generated code, and rejects non-finite results.
+ */
 
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { domainText, readParameter } from "../core/parameters.ts";
@@ -11,20 +13,20 @@ import type { PreparedModel } from "./prepared-formulas.ts";
 export type Values = readonly unknown[];
 export type Given = Readonly<Record<string, unknown>>;
 
-/** Everything about one model that its methods share. */
+/** The compiled form of a model, which all of its methods share. */
 export interface Workings {
   readonly definition: AnyDefinition;
   readonly program: Program;
   readonly names: readonly string[];
   readonly point: PointFunction;
-  /** LaTeX and derivatives where they have been made beforehand, with the function that computes these. */
+  /** Precompiled LaTeX and derivatives, or null. `slopes` evaluates those derivatives. */
   readonly prepared: PreparedModel | null;
   readonly slopes: SlopeFunction | null;
   readonly out: Float64Array;
   readonly notation: Notation;
 }
 
-/** The reason as it stands after a model's name. */
+/** Rewrites "unstable:" as "unstable," so that the reason can follow a model's name and colon. */
 export function comma(reason: string): string {
   return reason.replace("unstable:", "unstable,");
 }
@@ -60,7 +62,7 @@ export function evaluate(w: Workings, given: Given): ModelAnswer<Readonly<Record
 }
 
 export function answerOf(w: Workings, values: Values): ModelAnswer<Readonly<Record<string, Quantity>>> {
-  // A function of this model may evaluate the model again, so the shared buffer is read out before anything else.
+  // A model function may reenter this model, so read the shared buffer before doing anything else.
   const code = w.point(w.out, ...values);
   if (code !== 0) return refusal(w, code - 1, w.out[0], w.out[1]);
   const outputs: Record<string, number> = {};
@@ -77,7 +79,10 @@ function notFinite(w: Workings, name: string, value: number, values: Values): Do
   return new DomainError(`${w.definition.id}: ${name} must be finite, got ${show(value)} (at ${at})`);
 }
 
-/** A relation that does not hold is an error; a missing steady state is an answer. */
+/**
+ * Handles a failed condition. Throws for a `requires` condition, and returns an unstable result for a
+ * `stable` one.
+ */
 export function refusal(
   w: Workings,
   index: number,

@@ -1,4 +1,4 @@
-/** A model in print: its LaTeX and its table of symbols. */
+/** Renders a model as LaTeX and as a table of symbols. */
 
 import { domainText } from "../core/parameters.ts";
 import { type DimensionText, readDimension, unitText } from "./dimension.ts";
@@ -8,7 +8,7 @@ import type { Workings } from "./model-point.ts";
 import { type AnyDefinition, isNumberInput, pickNames } from "./model-program.ts";
 import type { Quantity, SymbolRow } from "./model-types.ts";
 
-/** How a model typesets its symbols and functions. */
+/** Returns the LaTeX notation for a model's symbols and functions. */
 export function notationOf(definition: AnyDefinition): Notation {
   const { inputs, outputs, between = {}, functions = {} } = definition;
   return {
@@ -22,7 +22,7 @@ export function notationOf(definition: AnyDefinition): Notation {
   };
 }
 
-/** All equations as LaTeX, or the one that defines a symbol. */
+/** Returns all equations as LaTeX, or only the one that defines `symbol`. */
 export function latex(w: Workings, symbol?: string): string {
   const line = (target: string, mark: string): string => {
     const equation = w.program.equations.get(target);
@@ -42,7 +42,7 @@ function unitOf(dimension: DimensionText): string {
   return unitText(readDimension("symbols", dimension));
 }
 
-/** Inputs, quantities between the lines and outputs, in this order. */
+/** Returns the rows of the symbol table: inputs, then intermediate values, then outputs. */
 export function symbolRows(definition: AnyDefinition): readonly SymbolRow[] {
   const { inputs, outputs, between = {} } = definition;
   const rows: SymbolRow[] = Object.entries(inputs).map(([name, input]) => {
@@ -56,7 +56,7 @@ export function symbolRows(definition: AnyDefinition): readonly SymbolRow[] {
       meaning: input.meaning,
       role: "input",
       domain: number !== null ? domainText(number) : choice,
-      // A structured input that may be left out is nothing at all then: no disk, no limits.
+      // The default of a structured input is shown as "none", as in no disk or no limit.
       default:
         fallback === undefined || typeof fallback === "number" || typeof fallback === "string"
           ? fallback

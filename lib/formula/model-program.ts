@@ -1,6 +1,6 @@
 /**
- * A model's text made into a checked program: its equations in order, and each condition right after the last symbol
- * it reads. Everything wrong with a definition is refused here, when it loads.
+ * Turns a model definition into a validated program: its equations in order, with each condition placed right
+ * after the last symbol that it uses. Errors in a definition are reported here, at load time.
  */
 
 import { DomainError, show, unknownName } from "../core/errors.ts";
@@ -14,9 +14,9 @@ export type AnyDefinition = ModelDefinition<InputTable, Readonly<Record<string, 
 
 export type Statement =
   | { readonly does: "assign"; readonly equation: Equation; readonly reads: ReadonlySet<string> }
-  /** A relation that belongs to the domain: DomainError where it does not hold. */
+  /** A precondition. Violating it throws a DomainError. */
   | { readonly does: "require"; readonly condition: Condition; readonly reads: ReadonlySet<string> }
-  /** A condition for a steady state. */
+  /** A condition for the existence of a steady state. */
   | { readonly does: "stabilise"; readonly condition: Condition; readonly reads: ReadonlySet<string> };
 
 type Guard = Exclude<Statement, { readonly does: "assign" }>;
@@ -50,7 +50,7 @@ function kindOfSymbol(where: string, symbol: ModelSymbol): Kind {
   return "type" in symbol ? symbol.type : readDimension(where, symbol.dimension);
 }
 
-/** An argument or result text of a function: a dimension, or else a label of a structured value. */
+/** Parses the type of a function argument or result: the label of a structured value, or else a dimension. */
 function kindOfText(text: string, labels: ReadonlySet<string>, where: string): Kind {
   return labels.has(text) ? text : readDimension(where, text);
 }
@@ -74,7 +74,8 @@ function signatures(definition: AnyDefinition): Map<string, Signature> {
 }
 
 /**
- * Reads and checks a definition.
+ * Parses and validates a definition.
+ *
  * @throws DomainError or UsageError naming the model and the line
  */
 export function programOf(definition: AnyDefinition): Program {
@@ -135,7 +136,7 @@ export function programOf(definition: AnyDefinition): Program {
   return program;
 }
 
-/** Everything declared is defined, and everything given has an effect: an idle parameter is a defect. */
+/** Checks that every declared symbol is defined, and that every input and symbol is used. */
 function checkUse(program: Program, declared: ReadonlyMap<string, Kind>): void {
   for (const name of declared.keys()) {
     if (!program.equations.has(name)) {
@@ -148,7 +149,7 @@ function checkUse(program: Program, declared: ReadonlyMap<string, Kind>): void {
   }
 }
 
-/** The symbols that the given outputs, and every condition, depend on (themselves included). */
+/** Returns the given outputs and all symbols that they or any condition depend on. */
 export function neededFor(program: Program, outputs: readonly string[]): Set<string> {
   const needed = new Set<string>(outputs);
   for (let i = program.statements.length - 1; i >= 0; i--) {
@@ -159,7 +160,7 @@ export function neededFor(program: Program, outputs: readonly string[]): Set<str
   return needed;
 }
 
-/** The names of a list, or a UsageError with the nearest. */
+/** Throws a UsageError that suggests the closest match if any of `names` is not in `known`. */
 export function pickNames(
   where: string,
   what: string,
@@ -171,7 +172,10 @@ export function pickNames(
   }
 }
 
-/** `utilisation 1.200` in messages: three decimals, or the number in full where those say nothing. */
+/**
+ * Formats a number for messages, as in `utilisation 1.200`. Very large or small values get four significant
+ * digits instead of three decimals.
+ */
 export function showMeasure(value: number): string {
   if (!Number.isFinite(value)) return show(value);
   return Math.abs(value) < 1e6 && Math.abs(value) >= 0.001 ? value.toFixed(3) : value.toPrecision(4);

@@ -1,4 +1,4 @@
-/** Derivatives and elasticities of a model: symbolic where the algebra allows, central differences elsewhere. */
+/** Derivatives and elasticities of a model, symbolic where possible and by central differences otherwise. */
 
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { readParameter } from "../core/parameters.ts";
@@ -8,15 +8,15 @@ import { answerOf, comma, type Given, readAll, refusal, type Values, type Workin
 import { isNumberInput, pickNames } from "./model-program.ts";
 import type { Derivative, InputTable, NumberInput } from "./model-types.ts";
 
-/** Cube root of the rounding unit: the step that balances truncation and rounding of a central difference. */
+/** Cube root of machine epsilon. This step balances truncation and rounding error in a central difference. */
 const STEP = 6.055454452393343e-6;
 
-/** A derivative that has a formula. */
+/** A symbolic derivative. */
 interface SlopeFormula {
   readonly text: string;
   readonly latex: string;
   readonly compiled: SlopeFunction;
-  /** Which of its slopes the function is asked for. */
+  /** Index of this derivative within `compiled`. */
   readonly which: number;
 }
 
@@ -41,7 +41,7 @@ function slopeFormula(w: Workings, output: string, input: string, simplify: bool
   };
 }
 
-/** The partial derivative of an output by a continuous input. */
+/** Returns the partial derivative of an output with respect to a continuous input. */
 export function derivativeOf(
   w: Workings,
   output: string,
@@ -77,13 +77,13 @@ export function derivativeOf(
         const { reason } = refusal(w, code - 1, out[0], out[1]);
         throw new DomainError(`${id}: ${comma(reason)}`);
       }
-      // At an edge of the domain the expression may be 0/0 where the slope itself exists.
+      // At the edge of the domain, the expression may be 0/0 even though the derivative exists.
       return Number.isFinite(out[0]) ? out[0] : slope(w, values, output, input, parameter);
     },
   };
 }
 
-/** Central difference, one-sided where a neighbour lies outside the domain. */
+/** Returns a central difference, or a one-sided difference if one neighbor is outside the domain. */
 function slope(w: Workings, values: Values, output: string, input: string, parameter: NumberInput): number {
   const { id } = w.definition;
   const index = w.names.indexOf(input);
@@ -111,7 +111,7 @@ function slope(w: Workings, values: Values, output: string, input: string, param
   return (right.y - left.y) / (right.x - left.x);
 }
 
-/** Elasticities of all outputs by all continuous inputs. */
+/** Returns the elasticity of every output with respect to every continuous input. */
 export function sensitivityOf(
   w: Workings,
   given: Given,

@@ -1,55 +1,61 @@
-/** What a model is made of and what it gives: the types behind `defineModel`. */
+/** The types for defining a model with `defineModel` and for using the result. */
 
 import type { Feature } from "../core/features.ts";
 import type { ChoiceParameter, NumberParameter } from "../core/parameters.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import type { DimensionText } from "./dimension.ts";
 
-/** A numeric input with its symbol. Values are SI numbers or texts with a unit. */
+/** A numeric model input and its LaTeX symbol. Values are numbers in SI units or strings with a unit. */
 export interface NumberInput extends NumberParameter {
   readonly tex: string;
 }
 
-/** A word of a closed list, passed on to a function of the model. */
+/** A model input that takes one of a fixed list of strings. Only the model's functions can use it. */
 export interface ChoiceInput extends ChoiceParameter {
   readonly tex?: string;
 }
 
-/** An input that is no number: a distribution, a list of links. Only declared functions can take it. */
+/**
+ * A non-numeric model input, such as a distribution or a list of links. Only the model's functions can use
+ * it.
+ */
 export interface StructuredInput<Value, Given = unknown> {
   readonly kind: "structured";
-  /** Label matched against the argument types of functions, for instance `distribution`. */
+  /** Type label, such as `distribution`. It is matched against the argument types of functions. */
   readonly type: string;
   readonly tex: string;
   readonly meaning: string;
-  /** Unit or shape in words, for the table of symbols. */
+  /** Unit or shape, as shown in the symbol table. */
   readonly unit: string;
-  /** Reads what the caller gave; `where` starts any error. */
+  /** Parses and validates the caller's value. `where` is the prefix for error messages. */
   read(where: string, given: Given): Value;
   readonly default?: Value;
 }
 
+/** A model input: numeric, a choice, or structured. */
 export type ModelInput = NumberInput | ChoiceInput | StructuredInput<unknown, never>;
+/** A model's inputs, keyed by name. */
 export type InputTable = Readonly<Record<string, ModelInput>>;
 
-/** A result, or a quantity between the lines. */
+/** A numeric output or intermediate value of a model. */
 export interface Quantity {
   readonly tex: string;
   readonly dimension: DimensionText;
   readonly meaning: string;
 }
 
-/** A value between the lines that is no number, handed from one function of the model to another. */
+/** A non-numeric intermediate value that one model function passes to another. */
 export interface StructuredSymbol {
   readonly tex: string;
   readonly type: string;
   readonly meaning: string;
 }
 
+/** An intermediate value of a model, numeric or structured. */
 export type ModelSymbol = Quantity | StructuredSymbol;
 
 /**
- * What no algebra expresses, as a documented TypeScript function the equations may call.
+ * A TypeScript function that a model's equations can call, for calculations that have no closed form.
  *
  * `arguments` and `result` are dimensions (`time`, `one`, `s^2`), labels of structured values, or `choice`.
  */
@@ -57,12 +63,12 @@ export interface ModelFunction {
   readonly tex: string;
   readonly arguments: readonly string[];
   readonly result: string;
-  /** What it computes, how accurately, and its source. */
+  /** A description of the result, with its accuracy and source. */
   readonly meaning: string;
   readonly compute: (...args: never[]) => unknown;
 }
 
-/** The value a model works with for one input. */
+/** The parsed value of one model input. */
 export type InputValue<P> =
   P extends StructuredInput<infer Value, never>
     ? Value
@@ -70,7 +76,7 @@ export type InputValue<P> =
       ? Choice
       : number;
 
-/** What a caller may give for one input. */
+/** The values that a caller can pass for one model input. */
 export type InputGiven<P> =
   P extends StructuredInput<unknown, infer Given>
     ? Given
@@ -82,12 +88,12 @@ type Defaulted<I> = {
   [K in keyof I]: I[K] extends { readonly default: unknown } ? K : never;
 }[keyof I];
 
-/** What a caller must and may give: inputs with a default are optional. */
+/** The inputs that a caller passes to a model. Inputs with a default are optional. */
 export type ModelGiven<I extends InputTable> = {
   readonly [K in Exclude<keyof I, Defaulted<I>>]: InputGiven<I[K]>;
 } & { readonly [K in Defaulted<I>]?: InputGiven<I[K]> | undefined };
 
-/** A column of a grid, or one value for all rows. */
+/** The inputs of a model's `table` method. Each numeric input is a column or a single value for all rows. */
 export type TableGiven<I extends InputTable> = {
   readonly [K in Exclude<keyof I, Defaulted<I>>]:
     | InputGiven<I[K]>
@@ -99,91 +105,96 @@ export type TableGiven<I extends InputTable> = {
     | undefined;
 };
 
-/** The filled set of input values. */
+/** The parsed values of all model inputs, with defaults filled in. */
 export type ModelInputs<I extends InputTable> = { readonly [K in keyof I]: InputValue<I[K]> };
+/** The values of a model's outputs, in SI units. */
 export type ModelOutputs<O> = { readonly [K in keyof O]: number };
 
-/** A model's answer. Unstable is one: it names the utilisation that is not below its limit. */
+/** The result of evaluating a model: its outputs, or the reason and utilization if it is unstable. */
 export type ModelAnswer<O> =
   | { readonly stable: true; readonly outputs: ModelOutputs<O> }
   | { readonly stable: false; readonly reason: string; readonly utilisation: number };
 
-/** Outputs over a grid. */
+/** A model's outputs over a grid, with one column per output. */
 export interface ModelTable<O extends string> {
   readonly length: number;
-  /** Which rows of the grid are kept, when unstable rows are skipped; null when all are. */
+  /** Indexes of the input rows that were kept, or null unless `unstable` is "skip". */
   readonly rows: Uint32Array | null;
   readonly columns: { readonly [K in O]: Float64Array };
 }
 
-/** One line of the printed table of symbols. */
+/** One row of a model's symbol table. */
 export interface SymbolRow {
   readonly name: string;
   readonly tex: string;
   readonly unit: string;
   readonly meaning: string;
   readonly role: "input" | "output" | "between";
-  /** Domain of an input, as in error messages; empty otherwise. */
+  /** The domain of an input, worded as in error messages. Empty for other symbols. */
   readonly domain: string;
   readonly default: number | string | undefined;
 }
 
-/** A partial derivative of an output. */
+/** The partial derivative of a model output with respect to one input. */
 export interface Derivative<I extends InputTable> {
-  /** `symbolic` from the equations, or `numeric` (central difference) where no algebra has one. */
+  /** `symbolic` if derived from the equations, or `numeric` if computed by central differences. */
   readonly kind: "symbolic" | "numeric";
-  /** The expression as text; for a numeric one, what is differenced. */
+  /** The expression as text, or a short description if the derivative is numeric. */
   readonly text: string;
   readonly latex: string;
-  /** Its value; throws as the model does. */
+  /** Evaluates the derivative. Throws the same errors as the model. */
   at(inputs: ModelGiven<I>): number;
 }
 
-/** Everything a model's author states. */
+/** The definition of an analytical model, as passed to `defineModel`. */
 export interface ModelDefinition<I extends InputTable, O extends Readonly<Record<string, Quantity>>> {
-  /** Name in the index and first word of every error. */
+  /** The model's key in the index, and the prefix of its error messages. */
   readonly id: string;
   readonly title: string;
   readonly cites: readonly string[];
   readonly assumes: readonly string[];
-  /** Features of a system the model does not represent; the study names those a system uses. */
+  /** System features that the model omits. A study reports those that the simulated system uses. */
   readonly ignores?: readonly Feature[];
   readonly inputs: I;
   readonly outputs: O;
-  /** Quantities between the lines. */
+  /** Intermediate values that the equations define. */
   readonly between?: Readonly<Record<string, ModelSymbol>>;
   readonly functions?: Readonly<Record<string, ModelFunction>>;
-  /** mathjs text, each line `symbol = expression` over inputs and earlier symbols. */
+  /** Equations in mathjs syntax. Each is `symbol = expression` and may use inputs and earlier symbols. */
   readonly equations: readonly string[];
-  /** Relations that belong to the domain, such as `quorum <= nodes`: a DomainError where one does not hold. */
+  /** Preconditions such as `quorum <= nodes`. Violating one throws a DomainError. */
   readonly requires?: readonly string[];
-  /** What must hold for a steady state, such as `utilisation < 1`: checked as soon as its symbols are known. */
+  /** Steady-state conditions such as `utilisation < 1`. Each is checked as soon as its symbols are known. */
   readonly stable?: readonly string[];
-  /** Reads the inputs out of the shared description; throws DomainError where the model does not apply. */
+  /** Derives the inputs from a system and its workload. Throws DomainError if the model does not apply. */
   fromSystem?(system: SystemSpec, workload: WorkloadSpec): ModelGiven<I>;
-  /** Protocols whose systems it reads. */
+  /** The protocols that `fromSystem` supports. */
   readonly reads?: readonly string[];
 }
 
-/** A model as everybody else sees it: call it, or ask it about itself. */
+/** An analytical model: a function from inputs to outputs, with methods for grids, LaTeX, and derivatives. */
 export interface Model<I extends InputTable, O extends Readonly<Record<string, Quantity>>>
   extends Readonly<ModelDefinition<I, O>> {
-  /** Outputs as numbers. @throws DomainError outside the domain and when unstable */
+  /**
+   * Returns the outputs.
+   *
+   * @throws DomainError if the inputs are outside the domain or the system is unstable
+   */
   (inputs: ModelGiven<I>): ModelOutputs<O>;
-  /** As the call, but unstable is an answer and not an error. */
+  /** Like calling the model, but returns an unstable result instead of throwing for it. */
   evaluate(inputs: ModelGiven<I>): ModelAnswer<O>;
-  /** Outputs over a grid, in one compiled loop. */
+  /** Evaluates the model over columns of inputs in one compiled loop. */
   table<K extends keyof O & string = keyof O & string>(
     inputs: TableGiven<I>,
     options?: { readonly outputs?: readonly K[]; readonly unstable?: "throw" | "skip" },
   ): ModelTable<K>;
-  /** All equations as LaTeX, or the one that defines a symbol. */
+  /** Returns all equations as LaTeX, or only the one that defines `symbol`. */
   latex(symbol?: string): string;
   symbols(): readonly SymbolRow[];
   derivative(output: keyof O & string, input: keyof I & string): Derivative<I>;
   /**
-   * Elasticities x/y · ∂y/∂x: by how many per cent an output moves when an input moves by one per cent. null where
-   * the output is 0. Whole-numbered, chosen and structured inputs are left out.
+   * Returns the elasticities x/y · ∂y/∂x: the percentage change in each output for a 1% change in each input.
+   * An entry is null if the output is 0. Integer, choice, and structured inputs are omitted.
    */
   sensitivity(inputs: ModelGiven<I>): {
     readonly [K in keyof O]: Readonly<Record<string, number | null>>;
@@ -192,7 +203,7 @@ export interface Model<I extends InputTable, O extends Readonly<Record<string, Q
   readonly source: string;
 }
 
-/** Any model, its inputs and outputs forgotten: what the index and the study hold. */
+/** A model without its specific input and output types, as held by the index and by studies. */
 export interface AnyModel
   extends Omit<ModelDefinition<InputTable, Readonly<Record<string, Quantity>>>, "fromSystem"> {
   (inputs: Readonly<Record<string, unknown>>): Readonly<Record<string, number>>;

@@ -1,4 +1,4 @@
-/** What a model's methods share: made from its definition, or taken from what the built package has prepared. */
+/** Builds the compiled form of a model, from its definition or from the built package's precompiled code. */
 import { build, type PointFunction, pointSource } from "./model-code.ts";
 import type { Workings } from "./model-point.ts";
 import { notationOf } from "./model-print.ts";
@@ -6,7 +6,7 @@ import { type AnyDefinition, isNumberInput, programOf } from "./model-program.ts
 import type { ModelInput, ModelSymbol } from "./model-types.ts";
 import { PREPARED, type PreparedModel } from "./prepared-formulas.ts";
 
-/** All of a definition that its checks, its code, its LaTeX and its derivatives depend on. */
+/** Serializes every part of a definition that affects its validation, code, LaTeX, or derivatives. */
 export function definitionText(definition: AnyDefinition): string {
   const { id, inputs, outputs, between = {}, functions = {}, equations, requires, stable } = definition;
   const input = ([name, p]: [string, ModelInput]): unknown[] =>
@@ -27,14 +27,15 @@ export function definitionText(definition: AnyDefinition): string {
   ]);
 }
 
-/** What has been prepared for exactly this definition; null when it must be read. */
+/** Returns the precompiled model that matches this definition exactly, or null if there is none. */
 export function preparedFor(definition: AnyDefinition): PreparedModel | null {
   const prepared = PREPARED.models.get(definition.id);
   return prepared !== undefined && prepared.text === definitionText(definition) ? prepared : null;
 }
 
 /**
- * Reads, checks and compiles a definition, the last only where nobody has.
+ * Parses and validates a definition, and compiles it unless precompiled code is given.
+ *
  * @throws DomainError or UsageError naming the model and the line
  */
 export function workingsOf(definition: AnyDefinition, prepared: PreparedModel | null): Workings {

@@ -1,9 +1,9 @@
 /**
- * Models: closed forms whose one equation text gives the number, the LaTeX, the unit check and the derivatives.
+ * Analytical models. A single set of equations provides the values, LaTeX, dimension checks, and derivatives.
  *
- * A model never returns NaN or Infinity: outside its domain it throws a `DomainError`, and "unstable" is an answer
- * that names the utilisation. Reading inputs, printing and differentiating happen here; the arithmetic is generated
- * JavaScript (`model-code.ts`): when a model is defined, or beforehand for the models of the built package.
+ * A model never returns NaN or Infinity. Outside its domain it throws a `DomainError`, and `evaluate` reports
+ * instability as a result that includes the utilization. The arithmetic runs as generated JavaScript
+ * (`model-code.ts`), compiled when the model is defined or, in the built package, ahead of time.
  */
 
 import { DomainError, show } from "../core/errors.ts";
@@ -20,12 +20,12 @@ import { preparedFor, workingsOf } from "./model-workings.ts";
 export type * from "./model-types.ts";
 
 /**
- * Defines a model. Its equations are read, checked for dimensions and compiled at once: a model that is wrong does
- * not load.
+ * Defines an analytical model from its inputs, outputs, and equations. The equations are parsed, checked for
+ * consistent dimensions, and compiled immediately, so an invalid model fails to load.
  *
- * @param definition inputs, outputs, equations as mathjs text, and what must hold
- * @returns a function from inputs to outputs that also knows its LaTeX, symbols, derivatives and grid form
- * @throws DomainError naming the equation that does not parse or whose dimensions are wrong
+ * @param definition inputs, outputs, equations in mathjs syntax, and conditions
+ * @returns a function from inputs to outputs, with methods for LaTeX, symbols, derivatives, and grids
+ * @throws DomainError naming the equation that fails to parse or has inconsistent dimensions
  * @example
  * defineModel({ id: "demo", title: "Transmission", cites: [], assumes: [], inputs: { size: { tex: "s", dimension: "size", min: 0, meaning: "message" }, bandwidth: { tex: "b", dimension: "bandwidth", above: 0, meaning: "port" } }, outputs: { time: { tex: "t", dimension: "time", meaning: "transmission" } }, equations: ["time = size * bitsPerByte / bandwidth"] })({ size: "1 MB", bandwidth: "8 Mbit/s" }); // => { time: 1 }
  */
@@ -37,7 +37,7 @@ export function defineModel<const I extends InputTable, O extends Readonly<Recor
     throw new DomainError(`model: id must be letters and digits, got ${show(own.id)}`);
   const prepared = preparedFor(own);
   if (prepared === null) refuseStrayFields(own);
-  // What has been checked beforehand waits until somebody asks.
+  // A precompiled model is already validated, so defer building it until first use.
   let made: Workings | null = prepared === null ? workingsOf(own, null) : null;
   const workings = (): Workings => {
     made ??= workingsOf(own, prepared);
@@ -56,7 +56,7 @@ export function defineModel<const I extends InputTable, O extends Readonly<Recor
     derivative: (output: string, input: string) => derivativeOf(workings(), output, input),
     sensitivity: (given: Given) => sensitivityOf(workings(), given),
   };
-  // A function has a `name` of its own; `id` and the rest are plain properties.
+  // The model's name is stored as `id`, because a function's own `name` property is read-only.
   const model = Object.assign(call, definition, methods);
   const source = { enumerable: true, configurable: true, get: () => pointSource(workings().program) };
   return Object.defineProperty(model, "source", source) as unknown as Model<I, O>;

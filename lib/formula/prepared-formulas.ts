@@ -1,35 +1,38 @@
 /**
- * What the shipped models' texts have been made into beforehand. Here that is nothing: sources are read when they load.
- * `scripts/pack/formulas.ts` writes the built package's form of this file.
+ * The precompiled forms of the built-in models. This source version is empty, so models are compiled as they
+ * load. `scripts/pack/formulas.ts` generates the version in the built package.
  */
 import type { PointFunction, SlopeFunction } from "./model-code.ts";
 
-/** A derivative that has a formula. */
+/** A precompiled symbolic derivative. */
 export interface PreparedSlope {
   readonly text: string;
   readonly latex: string;
-  /** Which expression of the model's slope function it is, simplified for reading. */
+  /** Index of the simplified form in the model's `SlopeFunction`. */
   readonly tidy: number;
-  /** The same as it came out of the rules. */
+  /** Index of the unsimplified form. */
   readonly plain: number;
 }
 
-/** A model whose definition has been checked and compiled. */
+/** A model that was validated and compiled ahead of time. */
 export interface PreparedModel {
-  /** All of the definition that the rest depends on, word for word (`definitionText`). */
+  /** The `definitionText` that this entry was built from. It must match exactly for the entry to be used. */
   readonly text: string;
-  /** Right side of the equation that defines a symbol. */
+  /** LaTeX of each equation's right-hand side, keyed by the symbol that it defines. */
   readonly latex: Readonly<Record<string, string>>;
-  /** By output and input, a space between them. */
+  /** Keyed by the output name and the input name, separated by a space. */
   readonly slopes: Readonly<Record<string, PreparedSlope>>;
-  /** Compiled, given the functions that the model declares; null for slopes that are to be derived when they are asked for. */
+  /**
+   * Returns the compiled code, given the model's functions. The second item is null if derivatives were not
+   * precompiled.
+   */
   readonly code: (...functions: readonly unknown[]) => readonly [PointFunction, SlopeFunction | null];
 }
 
 interface Prepared {
-  /** Text of an expression → its tree as JSON. */
+  /** Maps the text of an expression to its tree, as JSON. */
   readonly expressions: ReadonlyMap<string, string>;
-  /** By id. */
+  /** Keyed by model ID. */
   readonly models: ReadonlyMap<string, PreparedModel>;
 }
 

@@ -1,8 +1,8 @@
 /**
- * Models as plain JavaScript: where they are computed needs neither mathjs nor code made from text.
+ * Precompiles models to plain JavaScript, so that they run without mathjs or runtime code generation.
  *
- * The module that this writes takes the place of `prepared-formulas.ts`. Everything in it is found by the text that it was
- * made from, so a formula that has changed since is read like a new one.
+ * The generated module replaces `prepared-formulas.ts`. Its entries are matched by their source text, so a
+ * model that has changed since is compiled like a new one.
  */
 import { differentiate, latexOf, tidied } from "./equation.ts";
 import type { Expression } from "./expression.ts";
@@ -14,12 +14,16 @@ import { definitionText, workingsOf } from "./model-workings.ts";
 import type { PreparedSlope } from "./prepared-formulas.ts";
 
 /**
- * When LaTeX and derivatives are made, whose simplifying takes nearly all of the time: with the rest, by mathjs when somebody
- * asks for them, or never where there is no mathjs. `no slopes` makes the LaTeX alone.
+ * When to generate LaTeX and derivatives. Simplifying derivatives takes nearly all of the build time.
+ *
+ * - "now": precompile both.
+ * - "no slopes": precompile only the LaTeX.
+ * - "when asked": generate both with mathjs on first use.
+ * - "never": omit both, for builds without mathjs.
  */
 export type WhenShown = "now" | "no slopes" | "when asked" | "never";
 
-/** Source of the module that holds what some models' texts have been made into. */
+/** Returns the source of a module that holds the precompiled forms of the given models. */
 export function preparedSource(definitions: readonly AnyDefinition[], shown: WhenShown = "now"): string {
   const all = definitions.map((definition) => workingsOf(definition, null));
   const expressions = new Map(all.flatMap(expressionsOf));
@@ -37,7 +41,7 @@ export function preparedSource(definitions: readonly AnyDefinition[], shown: Whe
   ].join("\n");
 }
 
-/** Every text that a model has mathjs read, with its tree. */
+/** Returns the text and parsed tree of every expression in a model. */
 function expressionsOf({ program }: Workings): [string, Expression][] {
   return program.statements.map((statement) =>
     statement.does === "assign"
@@ -64,12 +68,12 @@ function modelSource(w: Workings, shown: WhenShown): string {
   ].join("\n");
 }
 
-/** All derivatives that have a formula, and the expressions that compute them. */
+/** Returns all symbolic derivatives of a model, and the distinct expressions that compute them. */
 function slopesOf(w: Workings): { slopes: Record<string, PreparedSlope>; expressions: Expression[] } {
   const { definition, program, notation } = w;
   const slopes: Record<string, PreparedSlope> = {};
   const expressions = new Map<string, Expression>();
-  // Many slopes are 0, or the same as another.
+  // Deduplicate, because many derivatives are 0 or equal to each other.
   const placeOf = (expression: Expression): number => {
     const code = codeOf(expression);
     if (!expressions.has(code)) expressions.set(code, expression);

@@ -1,6 +1,4 @@
-/**
- * Every model, by id: to add one, write its file and one line here.
- */
+/** The registry of analytical models. To add a model, write its file and list it here. */
 
 import { unknownName } from "../core/errors.ts";
 import type { AnyModel } from "../formula/model.ts";
@@ -149,7 +147,7 @@ import { saga } from "./transactions/saga.ts";
 import { twoPhaseCommitLatency } from "./transactions/two-phase-commit-latency.ts";
 import { twoPhaseLocking, twoPhaseLockingClosed } from "./transactions/two-phase-locking.ts";
 
-/** All models under the names by which programs know them. */
+/** All analytical models, keyed by ID. */
 export const models = {
   mm1,
   mmc,
@@ -323,15 +321,15 @@ export const models = {
   selfishMining,
 } as const;
 
-/** The same by id, in this order, their input and output types forgotten. */
+/** The same models as an ordered map, without their specific input and output types. */
 export const modelIndex: ReadonlyMap<string, AnyModel> = new Map(
   Object.values(models).map((model) => [model.id, model as unknown as AnyModel]),
 );
 
 /**
- * The model of an id.
+ * Returns the model with the given ID.
  *
- * @throws UsageError with the known ids and the nearest
+ * @throws UsageError if the ID is unknown; the message lists the known IDs and suggests the closest
  * @example
  * modelNamed("mm1").title; // => "M/M/1 queue"
  */

@@ -1,20 +1,22 @@
 /**
- * Delays as weighted atoms: sums and order statistics of independent delays that are not alike.
+ * Discrete approximations of delay distributions, for sums and order statistics of independent, non-identical
+ * delays. A distribution is a list of atoms (point masses).
  *
- * A continuous delay is cut at fixed probabilities, finer towards both ends, and each piece stands at its own mean,
- * so means are kept exactly and a constant delay stays one exact atom. Sums of two delays are cut again the same way.
- * With 96 pieces, means of order statistics are right to a thousandth of the spread (tested).
+ * A continuous distribution is split into bins at fixed quantiles, with finer bins in both tails. Each bin
+ * becomes an atom at its own mean, so the overall mean is exact and a constant remains a single atom. Sums
+ * are rebinned the same way. With 96 bins, tests show that the mean of an order statistic is accurate to 0.1%
+ * of the spread.
  *
- * Every atom also carries how much of it is propagation, disk, waiting for the disk or for a pipeline slot, so that the parts of a
- * decided latency add up to the whole.
+ * Each atom also records how much of its value is propagation, disk writes, disk queueing, or waiting for a
+ * pipeline slot. This lets the components of a quorum's latency add up to the total.
  */
 import type { Distribution } from "../../core/distributions.ts";
 
-/** What a delay is made of. */
+/** The components of a delay. */
 export const DELAY_PARTS = ["propagation", "disk", "diskWait", "slotWait"] as const;
 export type DelayPart = (typeof DELAY_PARTS)[number];
 
-/** Values in ascending order with their probabilities, and the mean share of each part at each value. */
+/** A discrete distribution: ascending values, their probabilities, and each value's mean components. */
 export interface Atoms {
   readonly values: Float64Array;
   readonly weights: Float64Array;
@@ -22,10 +24,10 @@ export interface Atoms {
 }
 
 /**
- * Cut points 0 < … < 1, halving towards both ends.
+ * Returns bin boundaries as ascending probabilities in (0, 1). The bins halve in width toward both ends.
  *
- * @param body pieces of equal width
- * @param tail pieces of each tail: half, a quarter, … of the outermost body piece
+ * @param body number of equal-width bins
+ * @param tail number of times that the outermost bin at each end is halved
  */
 function cutsOf(body: number, tail: number): readonly number[] {
   const width = 1 / body;
@@ -41,8 +43,8 @@ const COARSE = cutsOf(8, 3);
 let cuts = FINE;
 
 /**
- * What a computation gives with a quarter of the pieces, for a curve that follows a finger: sums of delays take a
- * sixteenth of the time, and latencies are off by a percent or so.
+ * Runs `compute` with far fewer bins (14 instead of 96), for curves that update while a slider is dragged.
+ * Sums become much faster, and latencies are off by about 1%.
  */
 export function coarsely<T>(compute: () => T): T {
   cuts = COARSE;
@@ -57,25 +59,25 @@ export function coarsely<T>(compute: () => T): T {
 const NODES = [0.5 - Math.sqrt(0.15), 0.5, 0.5 + Math.sqrt(0.15)];
 const NODE_WEIGHTS = [5 / 18, 8 / 18, 5 / 18];
 
-/** The same shares for every part. */
+/** Returns a record that holds the same value for every component. */
 export function partsOf<T>(share: T): { readonly [P in DelayPart]: T } {
   return { propagation: share, disk: share, diskWait: share, slotWait: share };
 }
 
-/** Atoms that are one part through and through. */
+/** Builds a distribution whose values belong entirely to one component. */
 export function atomsOf(values: Float64Array, weights: Float64Array, part: DelayPart): Atoms {
   const zero = new Float64Array(values.length);
   return { values, weights, parts: { ...partsOf(zero), [part]: values } };
 }
 
-/** One sure delay. */
+/** Returns a constant delay as a single atom. */
 export function constantDelay(value: number, part: DelayPart): Atoms {
   return atomsOf(Float64Array.of(value), Float64Array.of(1), part);
 }
 
 /**
- * A quantile function cut into atoms that keep the given mean; the variance comes out a little smaller.
- * The last piece holds what the mean has left, so a heavy tail is not lost.
+ * Discretizes a quantile function. The result has the given mean and a slightly smaller variance. The last
+ * bin absorbs the remainder of the mean, so a heavy tail is not lost.
  */
 export function cutQuantile(quantile: (p: number) => number, mean: number, part: DelayPart): Atoms {
   const count = cuts.length + 1;
@@ -92,22 +94,23 @@ export function cutQuantile(quantile: (p: number) => number, mean: number, part:
     values[i] = value;
     rest -= value * weights[i];
   }
-  // Rounding must not put the last piece below its neighbour.
+  // Keep the values ascending despite rounding errors.
   values[count - 1] = Math.max(rest / weights[count - 1], values[count - 2]);
   return atomsOf(values, weights, part);
 }
 
-/** A distribution cut into atoms. */
+/** Discretizes a distribution into atoms. */
 export function cutDelay(distribution: Distribution, part: DelayPart): Atoms {
   if (distribution.variance === 0) return constantDelay(distribution.mean, part);
   return cutQuantile((p) => distribution.quantile(p), distribution.mean, part);
 }
 
 /**
- * What is left of a renewal interval at a random time (inspection paradox): density P(S > x)/E[S].
+ * Returns the residual time of a renewal interval S, seen at a random instant (the inspection paradox). Its
+ * density is P(S > x)/E[S].
  *
- * @param interval the interval as atoms
- * @param mean exact mean of what is left, E[S²]/(2 E[S])
+ * @param interval the distribution of S
+ * @param mean the exact mean residual time, E[S²]/(2 E[S])
  */
 export function residualDelay(interval: Atoms, mean: number, part: DelayPart): Atoms {
   const { values, weights } = interval;
@@ -131,14 +134,17 @@ export function residualDelay(interval: Atoms, mean: number, part: DelayPart): A
   return cutQuantile(quantile, mean, part);
 }
 
-/** The sum of two independent delays: all pairs in ascending order, merged from the rows a_i + b_1, a_i + b_2, … */
+/**
+ * Returns the sum of two independent delays. Enumerates all pairs in ascending order with a k-way merge of
+ * the rows a_i + b_1, a_i + b_2, and so on.
+ */
 export function addDelays(a: Atoms, b: Atoms): Atoms {
   const [n, m] = [a.values.length, b.values.length];
   if (n === 1 && m > 1) return addDelays(b, a);
   const cut = new Cutter(n > 1 && m > 1);
   const next = new Int32Array(n);
   const sums = Float64Array.from(a.values, (value) => value + b.values[0]);
-  // Rows start in ascending order, which is a heap already.
+  // The rows' first sums are ascending, so they already form a min-heap.
   const heap = Int32Array.from({ length: n }, (_, i) => i);
   for (let size = n; size > 0; ) {
     const i = heap[0];
@@ -156,7 +162,7 @@ export function addDelays(a: Atoms, b: Atoms): Atoms {
   return cut.done();
 }
 
-/** Puts a row at the top of the heap and lets it sink to its place. */
+/** Puts `row` at the top of the min-heap and sifts it down. */
 function sink(heap: Int32Array, sums: Float64Array, size: number, row: number): void {
   const key = sums[row];
   let at = 0;
@@ -169,14 +175,14 @@ function sink(heap: Int32Array, sums: Float64Array, size: number, row: number): 
   heap[at] = row;
 }
 
-/** The same delay in at most as many atoms as there are pieces. */
+/** Rebins a delay so that it has at most one atom per bin. */
 export function condense(delay: Atoms): Atoms {
   const cut = new Cutter(true);
   for (let i = 0; i < delay.values.length; i++) cut.take(delay, i, delay.weights[i]);
   return cut.done();
 }
 
-/** A delay that is `a` with probability 1 − p and `b` with probability p. */
+/** Returns the mixture that is `a` with probability 1 − p and `b` with probability p. */
 export function mixDelays(a: Atoms, b: Atoms, p: number): Atoms {
   if (p <= 0) return a;
   if (p >= 1) return b;
@@ -190,7 +196,7 @@ export function mixDelays(a: Atoms, b: Atoms, p: number): Atoms {
   return cut.done();
 }
 
-/** Puts atoms offered in ascending order together, piece by piece, keeping all means. */
+/** Builds a distribution from atoms added in ascending order. Merging atoms preserves all means. */
 class Cutter {
   private readonly values: number[] = [];
   private readonly weights: number[] = [];
@@ -207,12 +213,12 @@ class Cutter {
   private value = 0;
   private readonly sums = { propagation: 0, disk: 0, diskWait: 0, slotWait: 0 };
 
-  /** @param merge cuts again at the fixed points; otherwise every atom is kept */
+  /** @param merge whether to merge atoms that fall in the same bin; otherwise every atom is kept */
   constructor(merge: boolean) {
     this.merge = merge;
   }
 
-  /** Takes the i-th atom of a delay with a weight. */
+  /** Adds the i-th atom of a delay with the given weight. */
   take({ values, parts }: Atoms, i: number, weight: number): void {
     const { sums } = this;
     sums.propagation += weight * parts.propagation[i];
@@ -222,7 +228,7 @@ class Cutter {
     this.count(values[i], weight);
   }
 
-  /** Takes the sum of the i-th atom of one delay and the j-th of another. */
+  /** Adds the sum of the i-th atom of `a` and the j-th atom of `b`. */
   takeSum(value: number, a: Atoms, i: number, b: Atoms, j: number): void {
     const weight = a.weights[i] * b.weights[j];
     const { sums } = this;
@@ -269,10 +275,10 @@ class Cutter {
   }
 }
 
-/** Pieces that the range of a law is filled up to. */
+/** `withoutGaps` leaves no gap wider than the range of values divided by this number. */
 const FILLED = 256;
 
-/** The same law with atoms of no weight in its gaps, for what falls between those that have some. */
+/** Pads the gaps in a distribution with zero-weight atoms, so that later steps can move probability there. */
 export function withoutGaps(delay: Atoms): Atoms {
   const { values, weights, parts } = delay;
   const last = values.length - 1;
@@ -303,7 +309,9 @@ export function withoutGaps(delay: Atoms): Atoms {
   };
 }
 
-/** The value at a level, walking up from the atom and the sum of weights before it that an earlier level ended at. */
+/**
+ * Returns the quantile function of a delay. Each call resumes the scan, so probabilities must not decrease.
+ */
 function walk({ values, weights }: Atoms): (level: number) => number {
   let [at, below] = [0, 0];
   return (level) => {
@@ -312,7 +320,7 @@ function walk({ values, weights }: Atoms): (level: number) => number {
   };
 }
 
-/** A delay whose every level comes later by what lies between two other delays at that level. */
+/** Shifts each quantile of `delay` by the difference between the same quantiles of `to` and `from`. */
 export function shiftLevels(delay: Atoms, from: Atoms, to: Atoms): Atoms {
   const [before, after] = [walk(from), walk(to)];
   let below = 0;
@@ -328,7 +336,6 @@ export function shiftLevels(delay: Atoms, from: Atoms, to: Atoms): Atoms {
   };
 }
 
-/** Mean of a delay. */
 export function meanDelay({ values, weights }: Atoms): number {
   let sum = 0;
   for (let i = 0; i < values.length; i++) sum += values[i] * weights[i];

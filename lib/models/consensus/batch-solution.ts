@@ -1,4 +1,7 @@
-/** Finds the batch at which messages and rounds agree: larger messages take longer, and longer rounds gather more. */
+/**
+ * Solves for the steady-state batch size as a fixed point: larger batches make rounds longer, and longer
+ * rounds collect larger batches.
+ */
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { ModelAnswer, ModelGiven, ModelOutputs } from "../../formula/model.ts";
@@ -10,17 +13,17 @@ import type { SlotWait } from "./quorum-round.ts";
 export type LeaderGiven = ModelGiven<typeof COMMIT_INPUTS>;
 type Outputs = ModelOutputs<typeof COMMIT_OUTPUTS>;
 
-/** How a protocol limits what is under way: slots of the log, or appends to each follower. */
+/** The scope of the pipeline limit: log slots shared by all followers, or in-flight appends per follower. */
 export const PIPELINES = ["shared", "each follower"] as const;
 export type PipelineKind = (typeof PIPELINES)[number];
 
-/** Where the iteration settled. */
+/** The result of the fixed-point iteration. */
 export interface BatchSolution {
   readonly batch: number;
-  /** Operations per round over what the pipeline can take in one: below 1 in steady state. */
+  /** Operations that arrive per round, divided by the pipeline's capacity per round. Below 1 when stable. */
   readonly pipelineUtilisation: number;
   readonly leaderUtilisation: number;
-  /** Outputs of the inner model; undefined when nothing is stable. */
+  /** Outputs of `leaderCommitLatency`, or undefined if it is unstable at every batch size tried. */
   readonly outputs: Outputs | undefined;
 }
 
@@ -41,12 +44,15 @@ function spreadOf(delay: unknown): number {
   return typeof delay === "number" ? 0 : (delay as Distribution).variance;
 }
 
-/** Mean propagation of each link, both ways. */
+/** Returns the mean round-trip time of each link. */
 function roundTrips(leader: LeaderGiven): number[] {
   return leader.links.map(({ out, back }) => meanOf(out) + meanOf(back));
 }
 
-/** Equal links without spread, and no disk: all followers answer in step, so their pipelines fill and empty together. */
+/**
+ * Returns true if all followers reply in lockstep, so that their pipelines fill and drain together. This
+ * requires equal, constant round trips and no disk.
+ */
 function inStep(leader: LeaderGiven): boolean {
   const trips = roundTrips(leader);
   const sure = leader.links.every(({ out, back }) => [out, back].every((leg) => spreadOf(leg) === 0));
@@ -63,7 +69,7 @@ function inner(
   return leaderCommitLatency.evaluate({
     ...leader,
     batch,
-    // What gathers behind a full pipeline is a Poisson number on top of the first.
+    // A batch that forms behind a full pipeline holds its first operation plus a Poisson number of others.
     batchScv: gathered.batchScv / natural + (natural - 1) / (natural * batch),
     gatherWait: gathered.wait,
     gatherLongest: gathered.longest,
@@ -73,7 +79,7 @@ function inner(
   });
 }
 
-/** What the pipeline makes of rounds that take `rest` besides propagation. */
+/** Returns the batch size, pipeline load, and extra model inputs implied by the round times in `outputs`. */
 function throughPipeline(
   leader: LeaderGiven,
   gathered: Gathered,
@@ -119,9 +125,9 @@ function throughPipeline(
 }
 
 /**
- * Settles the batch by damped iteration.
+ * Finds the steady-state batch size by damped fixed-point iteration.
  *
- * @throws DomainError when the iteration does not settle
+ * @throws DomainError if the iteration does not converge
  */
 export function settleBatches(
   leader: LeaderGiven,
@@ -138,7 +144,7 @@ export function settleBatches(
   for (let i = 0; i < MAX_ROUNDS; i++) {
     const answer = inner(leader, gathered, batch, extra);
     if (!answer.stable) {
-      // Waiting operations gather: larger messages may bring the processor below its limit.
+      // Queued operations form larger batches, which may bring the CPU back under capacity.
       if (slots === 0 || batch >= batchMax) {
         return {
           batch,

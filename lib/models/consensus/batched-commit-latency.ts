@@ -1,9 +1,10 @@
 /**
- * Commit latency of a stable leader that batches operations and limits what is under way.
+ * Commit latency of a stable leader that batches operations and limits the number of messages in flight.
  *
- * Source: the full model (leader-commit-latency.ts) at the batch that batching.ts finds. Batching by delay is as
- * exact as the full model; a limited pipeline is an approximation, within 10 % of simulation up to 80 % of what the
- * pipeline can take (tested on Multi-Paxos with one and four slots and on Raft).
+ * Evaluates the full model (leader-commit-latency.ts) at the batch size that batching.ts predicts.
+ * Timer-based batching is as accurate as the full model. A limited pipeline is approximated, and the result
+ * is within 10% of simulation at up to 80% of the pipeline's capacity (tested on Raft, and on Multi-Paxos
+ * with one and four slots).
  */
 
 import { DomainError, show } from "../../core/errors.ts";
@@ -15,7 +16,10 @@ import { type BatchSolution, type LeaderGiven, PIPELINES, settleBatches } from "
 import { LEADER_PROTOCOLS, readCommitInputs } from "./commit-inputs.ts";
 import { COMMIT_INPUTS, COMMIT_OUTPUTS } from "./commit-symbols.ts";
 
-/** Numbers and delays of the leader's model as it reads them, since the batch is found from them; the rest it reads itself. */
+/**
+ * Parses the numeric inputs and links of `leaderCommitLatency`, which the batch solver needs. That model
+ * validates the other inputs itself.
+ */
 function readLeader(where: string, given: LeaderGiven): LeaderGiven {
   if (given === null || typeof given !== "object")
     throw new DomainError(`${where} must be inputs of leaderCommitLatency, got ${show(given)}`);
@@ -49,7 +53,7 @@ const read = (result: string, meaning: string, compute: (s: BatchSolution) => nu
   compute,
 });
 
-/** One reader for each output: `commitLatencyOf(solution)`. */
+/** One accessor function per output, such as `commitLatencyOf(solution)`. */
 const readers = Object.fromEntries(
   NAMES.map((name) => [
     `${name}Of`,
@@ -60,7 +64,8 @@ const readers = Object.fromEntries(
 );
 
 /**
- * Commit and client latency with batching and a limited pipeline, with the batch it leads to.
+ * Predicts commit latency, client latency, and mean batch size for a leader with batching and a limited
+ * pipeline.
  *
  * @example
  * models.batchedCommitLatency({ leader: { links: [{ out: 0.005, back: 0.005 }, { out: 0.01, back: 0.01 }], arrivalRate: 100 }, pipeline: 0 }).commitLatency; // => 0.01

@@ -1,23 +1,24 @@
 /**
- * How large messages become when operations gather: by a stated delay, or because the pipeline is full.
+ * Batch sizes when operations accumulate, either behind a batching timer or behind a full pipeline.
  *
- * Gathering by delay is exact for Poisson arrivals. A full pipeline is an approximation by slots: operations that
- * find all P slots taken go together into the next one that comes free (natural batching). For P = 1 and rounds that
- * all take the same time it is the exact law of bulk service without limit (group-commit.ts). The backlog left by a
- * limit B on the batch is that of a Gaussian random walk (Spitzer 1956), whose steps are the operations of one slot
- * time less B.
+ * Timer-based batching is exact for Poisson arrivals. A full pipeline is approximated: operations that find
+ * all P slots busy go together into the next free slot (natural batching). For P = 1 and constant round
+ * times, this is the exact result for unlimited bulk service (group-commit.ts).
+ *
+ * A limit B on the batch size leaves a backlog. It is modeled as a Gaussian random walk (Spitzer 1956) in
+ * which each step is the number of arrivals during one slot time minus B.
  */
 import { incompleteGammaP, normalDensity, normalSurvival } from "../../core/special.ts";
 
-/** Messages as gathered by a delay. */
+/** Statistics of the batches that a batching timer produces. */
 export interface Gathered {
-  /** Mean operations in a message. */
+  /** Mean number of operations per message. */
   readonly batch: number;
-  /** Squared coefficient of variation of that number. */
+  /** Squared coefficient of variation of the batch size. */
   readonly batchScv: number;
-  /** Mean wait of an operation for its message. */
+  /** Mean time that an operation waits for its batch to be sent. */
   readonly wait: number;
-  /** Longest wait. */
+  /** Approximate upper end of the wait. */
   readonly longest: number;
   /** Squared coefficient of variation of the times between messages. */
   readonly gapScv: number;
@@ -25,10 +26,10 @@ export interface Gathered {
 
 const ONE_BY_ONE: Gathered = { batch: 1, batchScv: 0, wait: 0, longest: 0, gapScv: 1 };
 
-/** From about here on e^−m is no number above 0 any more. */
+/** Largest Poisson mean m for which terms are summed directly. Beyond it, e^−m is close to underflow. */
 const MOST_SUMMED = 700;
 
-/** P(N ≥ j) of a Poisson number, for j = 0 … count. */
+/** Returns P(N ≥ j) for a Poisson variable N, for j = 0 to `count`. */
 function poissonAtLeast(mean: number, count: number): Float64Array {
   const chance = new Float64Array(count + 1);
   if (mean > MOST_SUMMED) return chance.map((_, j) => (j === 0 ? 1 : incompleteGammaP(j, mean)));
@@ -43,13 +44,14 @@ function poissonAtLeast(mean: number, count: number): Float64Array {
 }
 
 /**
- * Messages that leave `delay` after their first operation, or as soon as they hold `batchMax`.
- * Exact for Poisson arrivals: a message is open while at most batchMax − 2 further operations have come.
+ * Models a batch that is sent `delay` after its first operation, or as soon as it holds `batchMax`
+ * operations. Exact for Poisson arrivals: a batch stays open while at most batchMax − 2 more operations have
+ * arrived.
  */
 export function gather(rate: number, delay: number, batchMax: number): Gathered {
   if (delay === 0 || batchMax === 1) return ONE_BY_ONE;
   const mean = rate * delay;
-  // Beyond this many the Poisson number has no chance left, so a larger limit changes nothing.
+  // Larger Poisson counts have negligible probability, so a higher limit changes nothing.
   const most = Math.min(batchMax, Math.ceil(mean + 40 + 12 * Math.sqrt(mean)));
   const atLeast = poissonAtLeast(mean, most + 1);
   let batch = 1;
@@ -64,14 +66,14 @@ export function gather(rate: number, delay: number, batchMax: number): Gathered 
     openSquare += (2 * (j + 1) * atLeast[j + 2]) / (rate * rate);
     waited += ((1 + j) * atLeast[j + 1]) / rate;
   }
-  // A message opens an exponential time after the last one left.
+  // The next batch opens an exponentially distributed time after the previous one is sent.
   const gap = open + 1 / rate;
   const gapVariance = openSquare - open * open + 1 / (rate * rate);
   return {
     batch,
     batchScv: Math.max(0, square / (batch * batch) - 1),
     wait: waited / batch,
-    // A message that fills up leaves long before the delay is over.
+    // A batch that fills up is sent well before the timer fires.
     longest: Math.min(delay, (3 * waited) / batch),
     gapScv: Math.max(0, gapVariance / (gap * gap)),
   };
@@ -79,20 +81,23 @@ export function gather(rate: number, delay: number, batchMax: number): Gathered 
 
 /** A pipeline in steady state. */
 export interface Pipeline {
-  /** Chance that an operation finds all slots taken. */
+  /** Probability that an operation finds all slots busy. */
   readonly full: number;
-  /** Operations per message when what finds no slot goes together. */
+  /** Mean number of operations per message under natural batching. */
   readonly growth: number;
   /** Mean wait for a slot, over all operations. */
   readonly wait: number;
 }
 
-/** E[(R − τ)⁺] and E[(R − τ)⁺²] for τ the time of the first k arrivals at rate λ (0 for k = 0). */
+/**
+ * Returns E[(R − τ)⁺] and E[((R − τ)⁺)²], where R is the round time and τ is the time until `arrivals`
+ * Poisson arrivals have occurred (0 if `arrivals` is 0).
+ */
 function leftOver(rate: number, round: number, arrivals: number): readonly [number, number] {
   if (arrivals === 0) return [round, round * round];
   const load = rate * round;
   const atLeast = (k: number): number => incompleteGammaP(k, load);
-  // Moments of an Erlang time cut off at R are Erlang probabilities of higher order.
+  // The moments of an Erlang time truncated at R are Erlang probabilities of higher order.
   const p0 = atLeast(arrivals);
   const p1 = (arrivals / rate) * atLeast(arrivals + 1);
   const p2 = ((arrivals * (arrivals + 1)) / (rate * rate)) * atLeast(arrivals + 2);
@@ -100,12 +105,13 @@ function leftOver(rate: number, round: number, arrivals: number): readonly [numb
 }
 
 /**
- * P slots, each taken for the time of a round; what finds none goes together into the next that comes free.
+ * Models P slots that are each held for one round. Operations that find no free slot are batched into the
+ * next one that becomes free. Exact for P = 1 with constant round times.
  *
- * Slots are taken one after the other by the arrivals that follow a free pipeline, and since rounds take the same
- * time they come free in the same rhythm: all are taken from the (P − 1)-th further arrival on until the first slot's
- * round ends. What comes in between waits for that end. A cycle lasts a round and, when nothing waits at its end, the
- * time to the next arrival. Exact for P = 1 with constant rounds.
+ * Starting from an empty pipeline, successive arrivals take one slot each. Rounds have equal length, so the
+ * slots are released in the same pattern. The pipeline is therefore full from the P-th arrival until the
+ * first round ends, and arrivals in that interval wait. A cycle lasts one round, plus the time to the next
+ * arrival if no operation is waiting when the round ends.
  */
 export function pipeline(rate: number, round: number, slots: number): Pipeline {
   if (slots === 0 || rate * round === 0) return { full: 0, growth: 1, wait: 0 };
@@ -113,7 +119,7 @@ export function pipeline(rate: number, round: number, slots: number): Pipeline {
   const cycle = round + Math.exp(-load) / rate;
   const [left, leftSquare] = leftOver(rate, round, slots - 1);
   const waiting = rate * left;
-  // Of the operations of a cycle, those that wait make one message; the others go alone.
+  // In each cycle, the operations that wait share one message. The others are sent individually.
   const messages = rate * cycle - waiting + 1 - Math.exp(-waiting);
   return {
     full: Math.min(1, left / cycle),
@@ -123,8 +129,8 @@ export function pipeline(rate: number, round: number, slots: number): Pipeline {
 }
 
 /**
- * Mean number left over when each slot time takes at most `limit` of a Poisson number of arrivals, as a Gaussian
- * random walk: Spitzer's identity, E[L] = Σ_k E[(S_k)⁺]/k with S_k normal.
+ * Returns the mean backlog when each slot time serves at most `limit` of a Poisson number of arrivals. Uses
+ * Spitzer's identity for a Gaussian random walk S_k: E[L] = Σ_k E[(S_k)⁺]/k.
  */
 export function backlog(arrivals: number, limit: number): number {
   const drift = limit - arrivals;

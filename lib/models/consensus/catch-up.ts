@@ -1,18 +1,19 @@
 /**
- * How long a follower that fell behind needs: by the log, or by a snapshot and the log since.
+ * Time for a lagging follower to catch up, either from the log or from a snapshot plus the log written since.
  *
- * While it catches up the group goes on writing, so the backlog shrinks at the difference of two rates and does not
- * shrink at all where the writes are as fast. Why a snapshot at all: Ongaro and Ousterhout, ATC 2014, §7; rounds of
- * catching up before a server joins: Ongaro 2014, §4.2.1.
+ * The cluster keeps writing in the meantime, so the backlog shrinks at the transfer rate minus the write
+ * rate. The follower never catches up if writes are at least as fast as the transfer. See Ongaro and
+ * Ousterhout, ATC 2014, §7, for snapshots, and Ongaro 2014, §4.2.1, for catching up a new server in rounds.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
-/** A speed that may be left out. */
+/** Declares an optional speed limit. The default, 0, means no limit. */
 const speed = (tex: string, meaning: string) =>
   ({ tex, dimension: "bandwidth", min: 0, default: 0, meaning }) as const satisfies NumberInput;
 
 /**
- * Time to catch up by log and by snapshot, and from which backlog on the snapshot is faster.
+ * Predicts a follower's catch-up time by log and by snapshot, and the backlog above which a snapshot is
+ * faster.
  *
  * @example
  * models.catchUp({ missed: "1 GB", writes: "200 Mbit/s", bandwidth: "1 Gbit/s", snapshot: "0.5 GB" }).byLog; // => 10

@@ -1,14 +1,18 @@
 /**
- * A closed loop: k clients who think, send one operation to a leader and wait for the answer.
+ * A closed-loop workload: each of k clients sends one request to a leader, waits for the reply, and then
+ * pauses for a think time.
  *
- * Source: Reiser and Lavenberg, "Mean-value analysis of closed multichain queuing networks" (J. ACM 27(2), 1980), for
- * one queueing station and one delay; the asymptotic bounds after Denning and Buzen (1978): X ≤ min(1/S, k/(S + Z)).
+ * Uses mean-value analysis with one queue and one delay center (Reiser and Lavenberg, "Mean-value analysis of
+ * closed multichain queuing networks", J. ACM 27(2), 1980). The asymptotic bound X ≤ min(1/S, k/(S + Z)) is
+ * from Denning and Buzen (1978).
  */
 import { defineModel } from "../../formula/model.ts";
 import { PROBABILITY, QUANTILE_OUTPUTS } from "../queueing/queue-symbols.ts";
 import { closedQuantile } from "../queueing/response-laws.ts";
 
-/** R(k) = S(1 + Q(k − 1)), X = k/(R + Z), Q = XR: one step a client. */
+/**
+ * Returns the mean response time. Adds one client per step: R(k) = S(1 + Q(k − 1)), X = k/(R + Z), Q = XR.
+ */
 function meanValue(clients: number, service: number, think: number): number {
   let queue = 0;
   let response = service;
@@ -20,7 +24,7 @@ function meanValue(clients: number, service: number, think: number): number {
 }
 
 /**
- * Throughput and latency of k clients at one bottleneck, exact and by bounds.
+ * Predicts the throughput and latency of k closed-loop clients at one bottleneck, exactly and as bounds.
  *
  * @example
  * models.closedLoop({ clients: 1, serviceTime: ms(1), thinkTime: ms(9) }).throughput; // => 100
@@ -96,7 +100,7 @@ export const closedLoop = defineModel({
     },
   },
   equations: [
-    // Answered early, the client thinks while the bottleneck is still at work for it.
+    // After an early reply, the client's think time overlaps the rest of its service.
     "thinkLeft = max(0, thinkTime - afterAnswer)",
     "responseTime = meanValue(clients, serviceTime, thinkLeft) - (thinkTime - thinkLeft)",
     "responseTimeQuantile = max(0, quantile(clients, thinkLeft / serviceTime, probability) * serviceTime - (thinkTime - thinkLeft))",

@@ -1,16 +1,19 @@
 /**
- * Availability of a replicated service whose nodes crash and are repaired, and whose leader must be replaced.
+ * Availability of a leader-based replicated service whose nodes crash and are repaired.
  *
- * A Markov chain over (nodes down, leader or not): nodes crash at 1/MTTF each, are repaired at 1/MTTR by so many
- * crews, and while a quorum is up without a leader one is elected at the rate 1/failover. Source of the birth-death
- * part: Trivedi, "Probability and Statistics with Reliability, Queuing, and Computer Science Applications" (2nd ed.
- * 2002), §8.2; of the solution, which subtracts nothing and so keeps the digits of many nines: Grassmann, Taksar and
- * Heyman, "Regenerative analysis and steady state distributions for Markov chains" (Operations Research 33(5), 1985).
+ * The model is a Markov chain whose state is the number of nodes down and whether there is a leader. Each
+ * node crashes at rate 1/MTTF, and each repair crew fixes nodes at rate 1/MTTR. While a quorum is up without
+ * a leader, one is elected at rate 1/failover.
+ *
+ * The birth-death part follows Trivedi, "Probability and Statistics with Reliability, Queuing, and Computer
+ * Science Applications" (2nd ed. 2002), §8.2. The solver avoids subtraction, so it stays accurate at many
+ * nines (Grassmann, Taksar, and Heyman, "Regenerative analysis and steady state distributions for Markov
+ * chains", Operations Research 33(5), 1985).
  */
 import { defineModel } from "../../formula/model.ts";
 import { steadyState } from "./steady-state.ts";
 
-/** Shares of time and rates of the chain. */
+/** Steady-state results: the fractions of time without a leader and without a quorum, and event rates. */
 interface Chain {
   readonly leaderless: number;
   readonly quorumLost: number;
@@ -20,9 +23,9 @@ interface Chain {
 
 function chainOf(n: number, q: number, mttf: number, mttr: number, crews: number, failover: number): Chain {
   const spare = n - q;
-  // So short a failover that its rate is no number takes no time.
+  // Treat a failover as instantaneous if its rate overflows.
   const instant = !Number.isFinite(1 / failover);
-  // State k: k down and led, for k ≤ n − q; state spare + 1 + k: k down and not led.
+  // State k, for k ≤ n − q, has k nodes down and a leader. State spare + 1 + k has k down and no leader.
   const states = spare + 1 + n + 1;
   const open = (down: number): number => spare + 1 + down;
   const rates = Array.from({ length: states }, () => new Float64Array(states));
@@ -33,11 +36,11 @@ function chainOf(n: number, q: number, mttf: number, mttr: number, crews: number
     if (down > spare) continue;
     if (!instant) rates[open(down)][down] += 1 / failover;
     rates[down][open(down + 1)] += 1 / mttf;
-    // The last spare gone, the leader cannot commit and steps down.
+    // If a follower crashes with no spare left, the leader loses its quorum and steps down.
     if (n > 1) rates[down][down < spare ? down + 1 : open(down + 1)] += (n - down - 1) / mttf;
     if (down > 0) rates[down][down - 1] += busy(down) / mttr;
   }
-  // An election that takes no time: whoever is open with a quorum is led at once.
+  // With instant elections, a transition to a leaderless state with a quorum goes to the state with a leader.
   if (instant) for (const row of rates) lead(row, spare, open);
   const kept = instant ? rates.map((row, i) => (i > spare && i <= open(spare) ? row.fill(0) : row)) : rates;
   const share = steadyState(kept);
@@ -59,7 +62,7 @@ function lead(row: Float64Array, spare: number, open: (down: number) => number):
   }
 }
 
-/** One chain serves several outputs. */
+/** Declares a model function that reads one field of the solved chain. */
 const part = (name: keyof Chain, tex: string, result: string, meaning: string) => ({
   tex,
   arguments: ["chain"],
@@ -69,7 +72,7 @@ const part = (name: keyof Chain, tex: string, result: string, meaning: string) =
 });
 
 /**
- * Availability, its two causes of loss, and how often each strikes.
+ * Predicts a cluster's availability, with downtime and event rates for quorum loss and for leader failover.
  *
  * @example
  * models.clusterAvailability({ nodes: 1, mttf: 99, mttr: 1, failover: 0 }).availability; // => 0.99

@@ -1,4 +1,4 @@
-/** What the equations of the commit-latency models call: each with its kinds, meaning and source. */
+/** The functions that the equations of the commit-latency models call. */
 import type { ModelFunction } from "../../formula/model.ts";
 import { stationWait } from "../queueing/station-wait.ts";
 import { commitLaw, quantileOf } from "./commit-quantile.ts";

@@ -1,29 +1,32 @@
-/** How the leader models read their inputs out of the shared description of system and load. */
+/** Derives the inputs of the leader-based models from a system and its workload. */
 import { type Distribution, distributionFrom, lognormal, shifted } from "../../core/distributions.ts";
 import { DomainError, unknownName } from "../../core/errors.ts";
 import { type ArrivalSpec, majority, type SystemSpec, type WorkloadSpec } from "../../core/system.ts";
 import type { Links } from "./quorum-round.ts";
 
-/** Protocols whose steady state is one leader with followers. */
+/** Protocols that have one stable leader in steady state. */
 export const LEADER_PROTOCOLS: readonly string[] = ["flexible-paxos", "multi-paxos", "raft"];
 
-/** A leader, its links in the order of sending, and where its clients stand. */
+/** The cluster as seen from the leader: its links to followers, in send order, and its clients. */
 export interface LeaderView {
   readonly nodes: number;
   readonly leader: number;
   readonly quorum: number;
   readonly links: Links;
   readonly remoteShare: number;
-  /** Mean propagation between client and leader, both ways, over all operations. */
+  /** Mean round-trip time between client and leader, over all operations. */
   readonly clientRoundTrip: number;
 }
 
-/** One-way delay between two sites. */
+/** Returns the one-way network delay between two sites. */
 export function delayBetween(system: SystemSpec, from: number, to: number): Distribution {
   return distributionFrom(system.network.oneWay[from][to]);
 }
 
-/** The same between two nodes, with what their software adds. Of two random times the sum is taken as lognormal. */
+/**
+ * Returns the one-way delay between two nodes, including software delay. If both parts are random, their sum
+ * is approximated as lognormal.
+ */
 export function messageDelay(system: SystemSpec, from: number, to: number): Distribution {
   const link = delayBetween(system, from, to);
   if (system.cpu.delay === undefined) return link;
@@ -35,7 +38,11 @@ export function messageDelay(system: SystemSpec, from: number, to: number): Dist
   return lognormal({ mean, scv: (link.variance + software.variance) / (mean * mean) });
 }
 
-/** Reads the leader's surroundings. @throws DomainError when the protocol has no stable leader */
+/**
+ * Reads the leader's links, quorum, and client locations.
+ *
+ * @throws DomainError if the protocol has no stable leader
+ */
 export function leaderView(where: string, system: SystemSpec, workload: WorkloadSpec): LeaderView {
   if (!LEADER_PROTOCOLS.includes(system.protocol)) {
     throw new DomainError(
@@ -75,9 +82,9 @@ export function leaderView(where: string, system: SystemSpec, workload: Workload
 }
 
 /**
- * How many nodes take part: of Raft those that are members, since nobody speaks to the others.
+ * Returns the number of voting members. Raft sends nothing to non-members, so they can be ignored.
  *
- * @throws DomainError when others only learn, or the leader is no member
+ * @throws DomainError if another protocol has non-voting learners, or if the leader is not a member
  */
 export function votersOf(where: string, { protocol, network, settings }: SystemSpec, leader: number): number {
   const nodes = network.placement.length;
@@ -91,7 +98,7 @@ export function votersOf(where: string, { protocol, network, settings }: SystemS
   return members;
 }
 
-/** Site of a client place; null beside the leader, where no network lies between. */
+/** Returns the site of the clients at `at`, or null if they are colocated with the leader. */
 function clientSite(where: string, system: SystemSpec, at: string, leader: number): number | null {
   const { sites, placement } = system.network;
   if (at === "leader") return null;
@@ -102,7 +109,10 @@ function clientSite(where: string, system: SystemSpec, at: string, leader: numbe
   return site;
 }
 
-/** Rate and squared coefficient of variation of the times between arrivals; of bursts the rate over the mean rate. */
+/**
+ * Returns the mean arrival rate, the squared coefficient of variation of interarrival times, and the ratio of
+ * peak rate to mean rate.
+ */
 export function arrivalMoments(
   where: string,
   arrivals: ArrivalSpec,
@@ -130,7 +140,9 @@ export function arrivalMoments(
   }
 }
 
-/** Mean and squared coefficient of variation of the bytes operations carry: reads carry none. */
+/**
+ * Returns the mean and squared coefficient of variation of the replicated payload. Reads count as 0 bytes.
+ */
 function carriedBytes(workload: WorkloadSpec): { readonly mean: number; readonly scv: number } {
   const payload = distributionFrom(workload.payload);
   const writes = 1 - workload.reads;
@@ -139,7 +151,7 @@ function carriedBytes(workload: WorkloadSpec): { readonly mean: number; readonly
   return { mean, scv: mean > 0 ? Math.max(0, square / (mean * mean) - 1) : 0 };
 }
 
-/** What operations carry, and what a node's machines take for it: inputs of every model of the commit latency. */
+/** Reads the message sizes and the CPU, network, and disk costs that every commit-latency model takes. */
 export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
   const carried = carriedBytes(workload);
   const receive = distributionFrom(system.cpu.receive);
@@ -147,7 +159,7 @@ export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
   const { egress, ingress, order } = system.network;
   const headerBytes = Number(system.settings.headerBytes ?? 0);
   const replyPayload = workload.reads * distributionFrom(workload.payload).mean;
-  // Ports carry the headers of packets as well, and nobody else does.
+  // Packet headers count only on the network, so scale the CPU and disk costs per byte to exclude them.
   const { framing } = system.network;
   const framed = (bytes: number): number =>
     framing === undefined ? 0 : framing.overhead * Math.max(1, Math.ceil(bytes / framing.payload));
@@ -172,13 +184,13 @@ export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
   };
 }
 
-/** What the processor spends on a client's request and its answer more than on a peer's messages. */
+/** Returns how much more CPU time a client request and its reply cost than a peer message in and out. */
 function requestMore({ cpu: { receive, send, request = receive, reply = send } }: SystemSpec): number {
   const mean = (time: typeof receive): number => distributionFrom(time).mean;
   return mean(request) - mean(receive) + mean(reply) - mean(send);
 }
 
-/** Inputs of `leaderCommitLatency`. */
+/** Reads the inputs of `leaderCommitLatency`. */
 export function readCommitInputs(system: SystemSpec, workload: WorkloadSpec) {
   const where = "leaderCommitLatency";
   const view = leaderView(where, system, workload);

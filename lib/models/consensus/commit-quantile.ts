@@ -1,7 +1,8 @@
 /**
- * Quantiles of the commit latency: the decided round and the waits added as independent delays.
+ * Quantiles of the commit latency, modeled as the quorum round plus independent queueing delays.
  *
- * An approximation: waits of one operation at two stations are not quite independent, and sizes enter by their mean.
+ * This is an approximation. An operation's waits at different resources are slightly correlated, and message
+ * sizes are replaced by their mean.
  */
 import { gammaQuantile, waitShape } from "../queueing/gamma-wait.ts";
 import {
@@ -16,7 +17,7 @@ import {
 } from "./atoms.ts";
 import type { Round } from "./quorum-round.ts";
 
-/** A wait as atoms. */
+/** Returns the distribution of a queueing delay: gamma with probability `busy`, and 0 otherwise. */
 export function waitLaw(mean: number, busy: number, typicalJob: number): Atoms {
   const none = constantDelay(0, "diskWait");
   if (mean <= 0 || busy <= 0) return none;
@@ -29,7 +30,10 @@ export function waitLaw(mean: number, busy: number, typicalJob: number): Atoms {
   );
 }
 
-/** A wait up to a longest time: spread evenly, with an atom at 0 or at the longest where the mean asks for one. */
+/**
+ * Returns the distribution of the batching wait: uniform up to `longest`, with a point mass at 0 or at
+ * `longest` to match the mean.
+ */
 function gatherLaw(mean: number, longest: number): Atoms {
   if (mean === 0 || longest === 0) return constantDelay(mean, "diskWait");
   const even = cutQuantile((p) => p * longest, longest / 2, "diskWait");
@@ -38,16 +42,16 @@ function gatherLaw(mean: number, longest: number): Atoms {
   return mixDelays(even, constantDelay(longest, "diskWait"), Math.min(1, share - 1));
 }
 
-/** The decided round as atoms. */
+/** Returns the distribution of the time until the quorum completes. */
 function decidedLaw({ times, weights }: Round): Atoms {
   return condense({ values: times, weights, parts: partsOf(times) });
 }
 
-/** The least value that at least a share p lies at or below, between atoms by straight lines. */
+/** Returns the p-quantile, interpolating linearly between atoms. */
 export function quantileOf({ values, weights }: Atoms, p: number): number {
   let before = 0;
   for (let i = 0; i < values.length; i++) {
-    // An atom stands in the middle of its piece.
+    // Place each atom at the midpoint of its probability range.
     const middle = before + weights[i] / 2;
     if (p <= middle) {
       if (i === 0) return values[0];
@@ -60,10 +64,11 @@ export function quantileOf({ values, weights }: Atoms, p: number): number {
 }
 
 /**
- * The law of the commit latency.
+ * Returns the distribution of the commit latency.
  *
- * @param mean the mean commit latency, which the law is shifted to
- * @param cpuJob typical job at the leader's processor; `copiesWork` the one at its egress port
+ * @param mean the mean commit latency; the distribution is shifted to match it
+ * @param cpuJob typical job length at the leader's CPU
+ * @param copiesWork typical job length at the leader's egress link
  */
 export function commitLaw(
   round: Round,
@@ -78,12 +83,12 @@ export function commitLaw(
   gatherLongest: number,
 ): Atoms {
   let law = decidedLaw(round);
-  // Both waits of an operation at the leader's processor fall into the same busy time: they rise and fall together.
+  // An operation's two waits at the leader's CPU fall in the same busy period, so treat them as one.
   law = addDelays(
     law,
     waitLaw((1 + round.decisions) * cpuQueue, cpuUtilisation, (1 + round.decisions) * cpuJob),
   );
-  // Only a follower's vote has a copy on its way that waited for the port.
+  // The egress queue is on the critical path only if a follower's vote completes the quorum.
   const { byFollower } = round;
   law = addDelays(law, waitLaw(byFollower * egressQueue, byFollower * egressUtilisation, copiesWork));
   law = addDelays(law, gatherLaw(gatherWait, gatherLongest));

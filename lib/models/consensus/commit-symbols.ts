@@ -1,4 +1,4 @@
-/** Symbols of the full commit-latency model: inputs, quantities between the lines, outputs. */
+/** Inputs, intermediate values, and outputs of the full commit-latency model. */
 import type { Distribution } from "../../core/distributions.ts";
 import { toDistribution } from "../../core/distributions.ts";
 import { DomainError, refuseStray, refuseUnknown, show } from "../../core/errors.ts";
@@ -17,13 +17,13 @@ import type { Link, Links, SlotWait } from "./quorum-round.ts";
 
 type Delay = Parameters<typeof toDistribution>[1];
 
-/** What a caller gives for one follower: both ways, as times or distributions. */
+/** One-way delays from the leader to a follower (`out`) and back, each a time or a distribution. */
 export interface LinkGiven {
   readonly out: Delay;
   readonly back: Delay;
 }
 
-/** A delay that is never negative. */
+/** Parses a delay. It must be non-negative and have a finite mean and variance. */
 export function readDelay(where: string, given: Delay): Distribution {
   const delay = toDistribution(where, given);
   if (delay.minimum < 0) throw new DomainError(`${where} must be >= 0 s, got ${delay.describe()}`);
@@ -33,7 +33,7 @@ export function readDelay(where: string, given: Delay): Distribution {
   return delay;
 }
 
-/** Votes that are not alike cost the cube of their number. */
+/** The cost of order statistics over non-identical votes is cubic in the number of links. */
 const MAX_LINKS = 100;
 
 const linksInput: StructuredInput<Links, readonly LinkGiven[]> = {

@@ -1,12 +1,14 @@
 /**
- * Compartmentalised MultiPaxos: leader, proxy leaders, a grid of acceptors and replicas, each scaled by itself.
+ * Compartmentalized MultiPaxos: a leader, proxy leaders, a grid of acceptors, and replicas that scale
+ * independently. See Whittaker et al., "Scaling Replicated State Machines with Compartmentalization" (PVLDB
+ * 14(11), 2021), §3.
  *
- * Source: Whittaker et al., "Scaling Replicated State Machines with Compartmentalization" (PVLDB 14(11), 2021), §3.
- * Messages per command: the leader of MultiPaxos takes one in, sends f + 1 and takes in f + 1 votes, and tells f + 1
- * replicas: 3f + 4; once proxy leaders do the rest it handles 2. A proxy leader takes one in, asks a column of the
- * grid and is answered, and tells all replicas. Counting predicts (3f + 4)/2 = 3.5 times the throughput for f = 1
- * where 6 times was measured: a message of the broadcast costs more than one of a client's, so each role has a time
- * per message of its own here.
+ * A plain MultiPaxos leader handles 3f + 4 messages per command: one request, f + 1 accepts, f + 1 votes, and
+ * f + 1 notifications to replicas. With proxy leaders, it handles 2. A proxy leader receives the command,
+ * collects votes from one column of the grid, and notifies all replicas.
+ *
+ * For f = 1, counting messages predicts a speedup of (3f + 4)/2 = 3.5, but the paper measures 6, because a
+ * broadcast message costs more than a client message. Each role therefore has its own time per message here.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
@@ -18,7 +20,7 @@ const messages = (tex: string, meaning: string) => ({ tex, dimension: "one", mea
 const rate = (tex: string, meaning: string) => ({ tex, dimension: "rate", meaning }) as const;
 
 /**
- * Messages of each role per command, and the rate at which the busiest saturates.
+ * Predicts the messages per command and the maximum throughput of each role in compartmentalized MultiPaxos.
  *
  * @example
  * models.compartmentalized({ proxyLeaders: 10, replicas: 4 }).speedUp; // => 3.5

@@ -1,35 +1,35 @@
 /**
- * Who completes a quorum, and when: order statistics of independent voters that are not alike.
+ * Computes which voter completes a quorum and when, as order statistics of independent, non-identical delays.
  *
- * The number of voters heard by a time is a sum of independent indicators (Poisson-binomial), so the chance that
- * exactly r of the others are in when one more arrives follows from a product of small polynomials. Going through
- * all atoms in ascending order gives, without sampling, the mean k-th vote and who casts it. Equal times are taken
- * in the order of the voters.
+ * The number of votes received by a given time has a Poisson binomial distribution. The probability that
+ * exactly r other votes precede a given one is therefore a coefficient in a product of small polynomials.
+ * Sweeping all atoms in ascending order gives the distribution of the k-th vote without sampling. Ties are
+ * broken by voter index.
  */
 import { type Atoms, DELAY_PARTS, type DelayPart, partsOf } from "./atoms.ts";
 
-/** One voter: a sure offset and a random delay after it. */
+/** A voter whose vote arrives after a constant offset plus a random delay. */
 export interface Voter {
   readonly offset: number;
   readonly delay: Atoms;
-  /** How many votes it brings at once; 1 unless said. */
+  /** Number of votes that it casts at once. Defaults to 1. */
   readonly weight?: number;
 }
 
-/** The k-th vote of all, on average. */
+/** Mean statistics of the k-th vote to arrive. */
 export interface VoteMeans {
-  /** Mean time. */
+  /** Mean arrival time. */
   readonly mean: number;
-  /** Mean of each part of the deciding delay, and of its voter's offset; they add up to the mean. */
+  /** Mean offset of the voter that casts it. `offset` and the components in `parts` add up to `mean`. */
   readonly offset: number;
   readonly parts: { readonly [P in DelayPart]: number };
-  /** Probability that each voter is the one. */
+  /** Probability that each voter casts the k-th vote. */
   readonly byVoter: readonly number[];
 }
 
-/** The k-th vote of all. */
+/** The distribution of the k-th vote to arrive. */
 export interface KthVote extends VoteMeans {
-  /** Times in ascending order with their probabilities. */
+  /** Possible arrival times in ascending order. `weights` holds their probabilities. */
   readonly times: Float64Array;
   readonly weights: Float64Array;
 }
@@ -50,13 +50,14 @@ function eventsOf(voters: readonly Voter[]): Event[] {
   return events.sort((a, b) => a.time - b.time || a.voter - b.voter || a.atom - b.atom);
 }
 
-/** Updates after which rounding is not let grow. */
+/** The polynomial is recomputed from scratch after this many updates, to limit rounding error. */
 const AFRESH = 256;
 
 /**
- * Chances that so many votes are in, by each voter's probability of being in: the product of (1 − p) + p·z^w.
+ * The distribution of the number of votes received so far. It is stored as the coefficients of the product of
+ * (1 − p) + p·z^w over all voters, where p is the probability that a vote of weight w has arrived.
  *
- * A voter is taken out by dividing through its factor, from the end at which that does not magnify errors.
+ * A voter is excluded by dividing out its factor, starting from the end that is numerically stable.
  */
 class Heard {
   private readonly weights: readonly number[];
@@ -74,7 +75,7 @@ class Heard {
     this.rest = new Float64Array(total + 1);
   }
 
-  /** Entry r is the chance that r votes of the other voters are in. */
+  /** Returns an array whose entry r is the probability that r votes from the other voters have arrived. */
   without(voter: number): Float64Array {
     const { all, rest } = this;
     const p = this.inside[voter];
@@ -90,7 +91,7 @@ class Heard {
     return rest;
   }
 
-  /** More of a voter is in; its `without` must have been asked for last. */
+  /** Adds `by` to the probability that a vote has arrived. The last call must have been `without(voter)`. */
   raise(voter: number, by: number): void {
     const { inside, weights } = this;
     inside[voter] = Math.min(1, inside[voter] + by);
@@ -109,7 +110,7 @@ class Heard {
   }
 }
 
-/** `into` = `of`·((1 − p) + p·z^w). */
+/** Sets `into` to the polynomial `of` multiplied by (1 − p) + p·z^w. */
 function multiply(of: Float64Array, p: number, w: number, into: Float64Array): void {
   for (let r = 0; r < of.length; r++) into[r] = of[r] * (1 - p) + (r >= w ? of[r - w] * p : 0);
 }
@@ -134,7 +135,7 @@ function emptyTally(voters: number, events: readonly Event[]): Tally {
   };
 }
 
-/** Notes that with probability p the decision is an event's. */
+/** Records that the given event is the deciding vote with probability `p`. */
 function note(
   tally: Tally,
   at: number,
@@ -150,10 +151,10 @@ function note(
 }
 
 /**
- * The first, second, … last vote.
+ * Returns the distribution of every order statistic of the votes.
  *
  * @param voters independent voters
- * @returns entry k − 1 describes the k-th vote
+ * @returns an array whose entry k − 1 describes the k-th vote
  */
 export function kthVotes(voters: readonly Voter[]): readonly KthVote[] {
   const n = voters.length;
@@ -173,7 +174,7 @@ export function kthVotes(voters: readonly Voter[]): readonly KthVote[] {
   return votes;
 }
 
-/** Mean times of the first, second, … last vote. */
+/** Returns the mean arrival time of the k-th vote, for every k. */
 export function kthTimes(voters: readonly Voter[]): readonly number[] {
   const heard = new Heard(voters.map(() => 1));
   const times = new Float64Array(voters.length);
@@ -187,9 +188,9 @@ export function kthTimes(voters: readonly Voter[]): readonly number[] {
 }
 
 /**
- * What brings the votes to a number, of voters who may bring several votes at once.
+ * Returns the distribution of the vote that brings the total vote weight to `needed`.
  *
- * @param needed votes; all voters together must have as many
+ * @param needed the quorum size, at most the total weight of all voters
  */
 export function completing(voters: readonly Voter[], needed: number): KthVote {
   const events = eventsOf(voters);
@@ -208,7 +209,7 @@ export function completing(voters: readonly Voter[], needed: number): KthVote {
   return decided;
 }
 
-/** The k-th of votes that are all early or all late together: each at the same level of its law. */
+/** Returns the k-th vote when delays are perfectly correlated: all voters are at the same quantile. */
 export function kthInStep(voters: readonly Voter[], k: number): KthVote {
   const n = voters.length;
   const at = new Array<number>(n).fill(0);
@@ -217,7 +218,7 @@ export function kthInStep(voters: readonly Voter[], k: number): KthVote {
   const chances: number[] = [];
   const isDone = (v: number): boolean => at[v] === voters[v].delay.values.length - 1;
   for (let level = 0; level < 1; ) {
-    // Up to the next level at which one of them goes on to its next atom.
+    // Advance to the next probability at which some voter moves on to its next atom.
     const next = Math.min(1, ...ends.map((end, v) => (isDone(v) ? 1 : end)));
     const times = voters.map(({ offset, delay }, v) => offset + delay.values[at[v]]);
     const time = [...times].sort((a, b) => a - b)[k - 1];

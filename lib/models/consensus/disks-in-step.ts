@@ -1,26 +1,34 @@
 /**
- * Disks that write in step: when all writes take the same time, followers' disks stay as far apart as they began.
+ * Models disks that write in lockstep. If all writes take the same time W, the followers' disks keep the
+ * phase offsets that they started with. Derived for Protolab from group commit (group-commit.ts).
  *
- * Source: own derivation from group commit (group-commit.ts). A disk that finds nothing to write stands still; its next write
- * begins with the record that ends the pause, and others follow without a gap for as long as something has come meanwhile.
- * The record reached follower i after f_i on its link. So followers' writes end at the same moments but for the f_i, and an
- * operation that comes when the leader's own write still takes R, and reaches follower i after d_i, waits there
- * (R + f_i − d_i) mod W: R is the same for all, f_i and d_i are two independent delays of one link. With links surer than a
- * write all wait alike, about R; with links far less sure the waits are independent and even, as for other disks.
+ * An idle disk starts writing when a record arrives, and then writes back to back while more records are
+ * waiting. Suppose that this first record took f_i to reach follower i. All disks then finish their writes at
+ * the same times, shifted by f_i. An operation that arrives when the leader's write has R left, and takes d_i
+ * to reach follower i, waits there for (R + f_i − d_i) mod W. R is common to all followers, while f_i and d_i
+ * are independent delays of the same link.
  *
- * Independent waits make a quorum too early: the second of four even waits is 2/5 of a write on average, not half of one.
+ * If link jitter is small compared with W, every follower waits about R. If it is much larger, the waits are
+ * independent and uniform, as they are for disks with variable write times.
+ *
+ * Assuming independent waits would underestimate quorum latency: the second smallest of four uniform waits
+ * averages 2/5 of a write instead of 1/2.
  */
 import { type Atoms, condense, constantDelay, partsOf } from "./atoms.ts";
 import type { VoteMeans } from "./decision.ts";
 
-/** A state of the disks with its chance: nobody writes, or the leader's write takes so much longer. */
+/**
+ * A state of the disks and its probability. Either all are idle, or the leader's write has some time left.
+ */
 export interface DiskState {
   readonly chance: number;
-  /** Seconds left of the write; null when nobody writes. */
+  /** Seconds until the current write ends, or null if the disks are idle. */
   readonly left: number | null;
 }
 
-/** Pieces of a write, halved towards its ends, where the tails of latencies are decided. */
+/**
+ * A write is split into `BODY` intervals. The outer ones are halved `TAIL` times to resolve latency tails.
+ */
 const BODY = 16;
 const TAIL = 4;
 const PIECES: readonly (readonly [from: number, to: number])[] = (() => {
@@ -32,7 +40,7 @@ const PIECES: readonly (readonly [from: number, to: number])[] = (() => {
   return cuts.slice(1).map((to, i) => [cuts[i], to] as const);
 })();
 
-/** The states of disks that are busy for a share of the time with writes of `write` seconds. */
+/** Returns the states of disks that are busy a fraction `busy` of the time with writes of `write` seconds. */
 export function diskStates(busy: number, write: number): DiskState[] {
   const writing = PIECES.map(([from, to]) => ({
     chance: busy * (to - from),
@@ -41,12 +49,12 @@ export function diskStates(busy: number, write: number): DiskState[] {
   return [{ chance: 1 - busy, left: null }, ...writing];
 }
 
-/** From an operation to a follower's disk being free for it, in a state: the way out, and the wait there. */
+/** Returns the time until a follower's disk starts writing an operation: the outbound delay plus the wait. */
 export function waitInStep(out: Atoms, { left }: DiskState, write: number): Atoms {
   if (left === null) return out;
   const list: { value: number; weight: number; trip: number }[] = [];
   for (let first = 0; first < out.values.length; first++) {
-    // A way out of more than end − write, and no more than end, makes it wait until `end`.
+    // A record whose outbound delay is in (end − write, end] waits until `end`.
     let end = left + out.values[first];
     end -= write * Math.floor((end - out.values[0]) / write);
     let [weight, trips] = [0, 0];
@@ -73,10 +81,10 @@ export function waitInStep(out: Atoms, { left }: DiskState, write: number): Atom
   });
 }
 
-/** The leader's own wait. */
+/** Returns the wait at the leader's own disk. */
 export const ownWait = ({ left }: DiskState): Atoms => constantDelay(left ?? 0, "diskWait");
 
-/** A vote on average over all states. */
+/** Averages a vote's statistics over all disk states. */
 export function overStates(states: readonly DiskState[], votes: readonly VoteMeans[]): VoteMeans {
   const mean = (of: (vote: VoteMeans) => number): number =>
     votes.reduce((sum, vote, i) => sum + states[i].chance * of(vote), 0);
@@ -93,7 +101,7 @@ export function overStates(states: readonly DiskState[], votes: readonly VoteMea
   };
 }
 
-/** When it comes, over all states. */
+/** Mixes the per-state distributions of a vote's arrival time, weighted by the probability of each state. */
 export function lawOverStates(states: readonly DiskState[], laws: readonly Atoms[]): Atoms {
   const list = laws.flatMap(({ values, weights }, i) =>
     Array.from(values, (value, at) => ({ value, weight: weights[at] * states[i].chance })),

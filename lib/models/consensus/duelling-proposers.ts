@@ -1,10 +1,13 @@
 /**
- * Two proposers who pre-empt one another (Lamport, "Paxos Made Simple", 2001, §2.4) and back off at random.
+ * Two proposers that preempt each other (Lamport, "Paxos Made Simple", 2001, §2.4) and use random backoff.
  *
- * Both draw a back-off uniform over [0, B] and then need τ undisturbed. The gap of two draws has density 2(1 − g/B)/B,
- * so they disturb one another with chance 1 − (1 − τ/B)². What then happens is modelled twice. `restart`: both fail
- * and draw anew when the later phase is over. `pre-emption`: the later one goes on; the earlier one hears of it a
- * little later and draws anew; it disturbs in turn if it is back within τ.
+ * Each draws a backoff uniformly from [0, B] and then needs a time τ without interference. The gap g between
+ * the two draws has density 2(1 − g/B)/B, so they collide with probability 1 − (1 − τ/B)². There are two
+ * models of the aftermath:
+ *
+ * - Restart: both fail, and both draw a new backoff when the later attempt ends.
+ * - Preemption: the later proposer continues. The earlier one finds out shortly afterward and draws a new
+ *   backoff. If it retries within τ, it preempts the other in turn.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
@@ -12,7 +15,7 @@ const time = <const R extends Partial<NumberInput>>(tex: string, meaning: string
   ({ tex, dimension: "time", meaning, ...rule }) as const;
 
 /**
- * Collisions, rounds and time to decide of two proposers.
+ * Predicts the collision probability, number of rounds, and decision time of two dueling Paxos proposers.
  *
  * @example
  * models.duellingProposers({ backOff: ms(100), phase: ms(20) }).collision; // => 0.36

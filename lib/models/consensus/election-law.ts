@@ -1,10 +1,13 @@
 /**
- * The whole law of a Raft election's length, from the leader's crash to its successor's majority.
+ * The distribution of a Raft election's duration, from the leader's crash until its successor has a majority.
  *
- * Ongaro (2014, ch. 9) gives the mean; terms are independent, so the law is a renewal equation: an election ends in
- * this term, or a term is lost and it begins again. First timeout and outcome of a term are taken together, since the
- * later the first timeout, the nearer are the others. The equation is solved on a grid that keeps all means; the
- * collecting of votes and the phase of the last heartbeat are then added without a grid.
+ * Ongaro (2014, ch. 9) gives the mean. Terms are independent, so the distribution satisfies a renewal
+ * equation: either this term elects a leader, or the vote splits and the election starts over. A term's first
+ * timeout and its outcome are treated jointly, because a late first timeout leaves the other timeouts closer
+ * behind it.
+ *
+ * The equation is solved on a grid that preserves means. The time to collect votes and the phase of the last
+ * heartbeat are added afterward, without a grid.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
@@ -12,46 +15,48 @@ import { incompleteBeta } from "../../core/special.ts";
 import { latestFirst, type Term, TermLaw } from "./election-split.ts";
 import { gaussLegendre, pieces } from "./gauss-legendre.ts";
 
-/** Everything an election depends on. Times in seconds. */
+/** The parameters of an election. Times are in seconds. */
 export interface Election {
-  /** The first term after the crash, whose timers may start apart, and all later ones. */
+  /**
+   * The first term after the crash, whose timers may start at different times. `later` is every other term.
+   */
   readonly first: Term;
   readonly later: Term;
-  /** Servers that may win: their timers start elections that end. */
+  /** Number of servers that can win. Only their timeouts start an election that can succeed. */
   readonly eligible: number;
   readonly timeoutMin: number;
   readonly heartbeatInterval: number;
-  /** From the first timeout of a lost term until all timers run again. */
+  /** Time from the first timeout of a failed term until all timers have restarted. */
   readonly restart: number;
-  /** Delay of a vote, the voter's disk included. */
+  /** Delay of a vote, including the voter's disk write. */
   readonly vote: Distribution;
 }
 
-/** Mean, distribution function and quantiles of an election's length. */
+/** The distribution of an election's duration: its CDF, quantiles, and split-vote probabilities. */
 export interface ElectionLaw {
-  /** Chances that the first, and that a later term, is split. */
+  /** Probability of a split vote in the first term. `laterSplit` is the same for each later term. */
   readonly firstSplit: number;
   readonly laterSplit: number;
   cdf(time: number): number;
   quantile(p: number): number;
 }
 
-/** Masses at step · (offset + i). */
+/** Probability masses on a grid. `masses[i]` is at time step · (offset + i). */
 interface Lattice {
   readonly offset: number;
   readonly masses: Float64Array;
 }
 
-/** Points of a term at most, and of the timeouts' range at least, as far as the former allows. */
+/** The grid aims for `RANGE_POINTS` across the timeout range, but uses at most `TERM_POINTS` per term. */
 const TERM_POINTS = 3000;
 const RANGE_POINTS = 200;
-/** Chance of longer elections that is left out of the grid. */
+/** Tail probability of long elections that the grid omits. */
 const REST = 1e-7;
-/** Products of masses, and points, that a grid costs at most: with many lost terms, or long ones, it is coarser. */
+/** Limits on multiplications and grid points. The grid gets coarser if failed terms are many or long. */
 const MOST_PRODUCTS = 1e8;
 const MOST_POINTS = 2e7;
 
-/** Levels of (0, 1) by quadrature, finer towards both ends. */
+/** Returns quadrature nodes and weights on (0, 1), denser toward both ends. */
 export function levels(): { readonly at: number; readonly weight: number }[] {
   const ends = pieces(0, 1, [0.01, 0.1, 0.5, 0.9, 0.99]);
   const { nodes, weights } = gaussLegendre(6);
@@ -63,7 +68,10 @@ export function levels(): { readonly at: number; readonly weight: number }[] {
   );
 }
 
-/** Times until the candidate has its votes: the (q − 1)-th of s − 1 sums of a request and a vote. */
+/**
+ * Returns the distribution of the time to collect a quorum of votes. This is the (q − 1)-th fastest of s − 1
+ * round trips, each a request followed by a vote.
+ */
 export function collecting(
   term: Term,
   vote: Distribution,
@@ -88,7 +96,10 @@ export function collecting(
   });
 }
 
-/** Won and lost masses of a term over its first timeout, on a grid that starts `base` after the term does. */
+/**
+ * Returns the probability that a term is won or lost at each grid time of its first timeout. Timeouts are
+ * offset by `base`, and lost terms also by `restart`.
+ */
 function outcomes(
   term: Term,
   split: number,
@@ -129,7 +140,7 @@ function outcomes(
   };
 }
 
-/** Scales masses to a total and puts each between two points of the grid so that the mean is kept. */
+/** Scales masses to sum to `total`, and splits each between two adjacent grid points to preserve the mean. */
 function spread(from: Float64Array, to: Float64Array, total: number, shift: number): void {
   const sum = from.reduce((a, b) => a + b, 0);
   const part = shift - Math.floor(shift);
@@ -140,7 +151,7 @@ function spread(from: Float64Array, to: Float64Array, total: number, shift: numb
   }
 }
 
-/** Adds the product of two lattices to masses that start at 0. */
+/** Adds the convolution of `starts` and `term` to `into`. Both arrays begin at time 0. */
 function addProduct(into: Float64Array, starts: Float64Array, term: Lattice): void {
   const { offset, masses } = term;
   for (let x = 0; x < starts.length; x++) {
@@ -151,11 +162,15 @@ function addProduct(into: Float64Array, starts: Float64Array, term: Lattice): vo
   }
 }
 
-/** Lost terms after the first, up to the chance that is left out. */
+/** Returns the number of failed terms after the first that the grid must cover. */
 const termsOf = ([, later]: readonly [number, number]): number =>
   later > 0 ? Math.max(0, Math.ceil(Math.log(REST) / Math.log(later))) : 0;
 
-/** The step of the grid. @throws DomainError where no grid of so many points holds both a term and its least timeout */
+/**
+ * Returns the grid step.
+ *
+ * @throws DomainError if the minimum timeout is too short, relative to the range, for any affordable grid
+ */
 function stepOf({ later, timeoutMin, restart }: Election, splits: readonly [number, number]): number {
   const range = later.timers.high - later.timers.low;
   const fine = Math.min(timeoutMin / 2, Math.max(range / RANGE_POINTS, (timeoutMin + range) / TERM_POINTS));
@@ -167,7 +182,7 @@ function stepOf({ later, timeoutMin, restart }: Election, splits: readonly [numb
   );
 }
 
-/** Solves the renewal equation. @returns masses of the winners' first timeouts, at multiples of the step */
+/** Solves the renewal equation. Returns the distribution of the winning term's first timeout on the grid. */
 function winners(election: Election, splits: readonly [number, number], step: number): Float64Array {
   const { first, later, eligible, timeoutMin, restart } = election;
   const one = outcomes(first, splits[0], eligible, timeoutMin, restart, step);
@@ -177,7 +192,7 @@ function winners(election: Election, splits: readonly [number, number], step: nu
   const length = Math.max(end(one.won), end(one.lost)) + terms * end(next.lost) + end(next.won) + 1;
   const starts = new Float64Array(length);
   for (const [i, mass] of one.lost.masses.entries()) starts[one.lost.offset + i] += mass;
-  // Terms last at least one step, so each start is complete when its turn comes.
+  // Convolving in place is safe: a term lasts at least one step, so each entry is final when it is read.
   addProduct(starts, starts, next.lost);
   const won = new Float64Array(length);
   for (const [i, mass] of one.won.masses.entries()) won[one.won.offset + i] += mass;
@@ -186,16 +201,16 @@ function winners(election: Election, splits: readonly [number, number], step: nu
 }
 
 /**
- * The law of an election.
+ * Returns the distribution of an election's duration.
  *
- * @param splits chances that the first, and that a later term, is split
+ * @param splits split-vote probabilities of the first term and of each later term
  */
 export function electionLaw(election: Election, splits: readonly [number, number]): ElectionLaw {
   const { first, heartbeatInterval, vote } = election;
   const step = stepOf(election, splits);
   const won = winners(election, splits, step);
   const votes = collecting(first, vote);
-  // Sums of masses, and of masses times times, up to each point: E[(t − X)⁺] in one look.
+  // Prefix sums of mass and of mass × time, which give E[(t − X)⁺] in constant time.
   const mass = new Float64Array(won.length + 1);
   const moment = new Float64Array(won.length + 1);
   for (let i = 0; i < won.length; i++) {
@@ -206,7 +221,8 @@ export function electionLaw(election: Election, splits: readonly [number, number
     const below = Math.min(won.length, Math.max(0, Math.floor(t / step) + 1));
     return t * mass[below] - moment[below];
   };
-  // A crash at a random time after the last heartbeat; without heartbeats half a step each way smooths the grid.
+  // The crash happens at a uniform time after the last heartbeat. Widen that window to at least one step to
+  // smooth the grid.
   const [low, high] =
     heartbeatInterval > step
       ? [0, heartbeatInterval]

@@ -1,29 +1,31 @@
 /**
- * Who wins a Raft term when request latency varies, by quadrature: nothing is sampled.
+ * The probability that a Raft term elects a leader when request latency varies, computed by quadrature.
  *
- * Ongaro (2014, ch. 9, "Split vote rate with variable latency") simulates these rules instead of calculating them: a
- * server that has not voted when its timer runs out votes for itself and asks all others, each of whom votes for
- * whoever's request comes first; requests may overtake one another. A candidate who gets a majority wins the term.
+ * Ongaro (2014, ch. 9, "Split vote rate with variable latency") simulates the same rules. A server that has
+ * not voted when its timer expires votes for itself and requests votes from all others. Each of them votes
+ * for the first request it receives, and requests may be reordered. A candidate with a majority wins the
+ * term.
  *
- * Given the times t_1 < … < t_k at which candidates stand, all other servers are alike and independent: one votes for
- * candidate j with the chance that j's request is the first to come and comes before its own timer ends. A majority
- * cannot be gathered once k > s − q + 1, so the chance to win is a sum of integrals over at most s − q + 1 candidates.
+ * Given the times t_1 < … < t_k at which candidates start, the other servers are independent and identically
+ * distributed. Each votes for candidate j if j's request arrives first and before its own timer expires. No
+ * majority is possible once k > s − q + 1, so the probability of a win is a sum of integrals over at most s −
+ * q + 1 candidates.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { gaussLegendre, integratePieces, pieces } from "./gauss-legendre.ts";
 
-/** When the timers of a term run out: the law of one, independent and the same for all. */
+/** The distribution of the time at which an election timer expires. Timers are i.i.d. across servers. */
 export interface Timers {
   readonly low: number;
   readonly high: number;
-  /** Where the law has kinks. */
+  /** Times at which the density has kinks. */
   readonly knots: readonly number[];
   density(t: number): number;
   /** P(T > t). */
   survival(t: number): number;
 }
 
-/** Timers that all start at 0 and end uniformly over a range. */
+/** Returns timers that all start at time 0 and expire uniformly over `range`. */
 export function timersTogether(range: number): Timers {
   return {
     low: 0,
@@ -34,26 +36,26 @@ export function timersTogether(range: number): Timers {
   };
 }
 
-/** Share of a delay's law beyond which nothing is counted. */
+/** Tail probability of a delay that is ignored. */
 const FAR = 1e-9;
 const reach = (delay: Distribution): number =>
   Number.isFinite(delay.maximum) ? delay.maximum : delay.quantile(1 - FAR);
 
-/** The same where a tail may reach a thousand times as far as the timeouts, which nobody waits for. */
+/** A looser cutoff for heartbeat delays, whose tail may extend orders of magnitude beyond the timeouts. */
 const LATE = 1e-5;
 
-/** Heartbeats that come later are taken to come then. */
+/** Returns the time at which the heartbeat delay distribution is truncated. */
 function lastHeartbeat(range: number, heartbeat: Distribution): number {
   const all = reach(heartbeat);
   return all <= 3 * range ? all : Math.min(all, Math.max(3 * range, heartbeat.quantile(1 - LATE)));
 }
 
-/** E[(y − H)⁺] as a function of y, from H's quantiles at 84 levels. */
+/** Returns E[(y − H)⁺] as a function of y, for a delay H, approximated from 84 of its quantiles. */
 function excessOver(delay: Distribution): (y: number) => number {
   const levels = pieces(0, 1, [0.01, 0.1, 0.5, 0.9, 0.99, 0.999]);
   const { nodes, weights } = gaussLegendre(12);
   const delays: number[] = [];
-  // Sums of the weights, and of weights times delays, up to each.
+  // Prefix sums of the weights and of weight × delay.
   const [mass, moment] = [[0], [0]];
   for (let i = 1; i < levels.length; i++) {
     const width = levels[i] - levels[i - 1];
@@ -76,8 +78,9 @@ function excessOver(delay: Distribution): (y: number) => number {
 }
 
 /**
- * Timers that start when each server's copy of the last heartbeat comes in: T = H + U. The density at t is
- * (F(t) − F(t − r))/r for H's cdf F, and P(T ≤ t) the same difference of E[(t − H)⁺].
+ * Returns timers that start when each server receives the last heartbeat: T = H + U, with U uniform over a
+ * range r. The density at t is (F(t) − F(t − r))/r, where F is the CDF of H. P(T ≤ t) is the same difference
+ * quotient of E[(t − H)⁺].
  */
 export function timersFromHeartbeat(range: number, heartbeat: Distribution): Timers {
   const [first, last] = [heartbeat.minimum, lastHeartbeat(range, heartbeat)];
@@ -98,16 +101,16 @@ export function timersFromHeartbeat(range: number, heartbeat: Distribution): Tim
     high: last + range,
     knots: [last, first + range],
     density: (t) => (heartbeat.cdf(t) - heartbeat.cdf(t - range)) / range,
-    // A request that never comes is asked for at the end of a law without an upper end: ∞ − ∞ is nobody's chance.
+    // `t` can be infinite if the request delay is unbounded. Check first, because ∞ − ∞ is NaN.
     survival: (t) =>
       t >= last + range ? 0 : Math.min(1, Math.max(0, 1 - (excess(t) - excess(t - range)) / range)),
   };
 }
 
-/** A chance that changes no digit of an answer. */
+/** A probability too small to affect any result. */
 const NONE = 1e-20;
 
-/** When the first of several timers has run out, but for a chance that changes nothing. */
+/** Returns a time by which the first of `several` timers has expired, except with negligible probability. */
 export function latestFirst({ low, high, survival }: Timers, several: number): number {
   if (several === 1) return high;
   let [before, after] = [low, high];
@@ -119,7 +122,9 @@ export function latestFirst({ low, high, survival }: Timers, several: number): n
   return after;
 }
 
-/** One term: servers up, votes needed, their timers and the delay of a request. */
+/**
+ * One election term: the number of live servers, the quorum size, their timers, and the RequestVote delay.
+ */
 export interface Term {
   readonly servers: number;
   readonly quorum: number;
@@ -127,26 +132,31 @@ export interface Term {
   readonly request: Distribution;
 }
 
-/** Nodes on a piece, by the most that may stand and by how many do: late candidates matter less and cost most. */
+/**
+ * Quadrature nodes per interval, indexed by the maximum number of candidates (3, 4, or 5) and then by the
+ * current number. Later candidates get fewer nodes because they matter less and cost more.
+ */
 const NODES = [
   { stand: [12, 10, 8], vote: [12, 12, 8] },
   { stand: [8, 6, 5, 4], vote: [8, 6, 5, 4] },
   { stand: [6, 4, 4, 3, 2], vote: [6, 5, 4, 3, 3] },
 ] as const;
-/** Most candidates among whom somebody may still win, for which the integrals take about a second. */
+/**
+ * Limit on the number of competing candidates, s − q + 1. At this limit, the integrals take about a second.
+ */
 export const MOST_CANDIDATES = 5;
 
-/** Chances of one term, by its first timeout. */
+/** The outcome probabilities of one term, as a function of the time of its first timeout. */
 export class TermLaw {
   private readonly term: Term;
-  /** Most candidates with whom a majority is possible. */
+  /** Largest number of candidates with which a majority is still possible. */
   private readonly most: number;
   private readonly times: number[] = [];
-  /** Ends of the law of a request's delay: where its survival has kinks. */
+  /** Bounds of the request delay, where its survival function has kinks. */
   private readonly kinks: readonly number[];
   private readonly reach: number;
   private readonly middle: number;
-  /** Cuts of the levels of a delay without an upper end, whose quantile is steep at both ends. */
+  /** Extra integration breakpoints for an unbounded delay, whose quantile function is steep at both ends. */
   private readonly levels: readonly number[];
   private readonly nodes: { readonly stand: readonly number[]; readonly vote: readonly number[] };
 
@@ -161,13 +171,13 @@ export class TermLaw {
     this.kinks = Number.isFinite(maximum) ? [minimum, maximum] : [minimum];
   }
 
-  /** Density of the first timeout at t. */
+  /** Returns the density of the first timeout at `t`. */
   firstDensity(t: number): number {
     const { servers, timers } = this.term;
     return servers * timers.density(t) * timers.survival(t) ** (servers - 1);
   }
 
-  /** Density of the first timeout at t and somebody wins the term. */
+  /** Returns the joint density that the first timeout is at `t` and that the term elects a leader. */
   winDensity(t: number): number {
     const { servers, timers } = this.term;
     this.times[0] = t;
@@ -175,8 +185,8 @@ export class TermLaw {
   }
 
   /**
-   * Chance that nobody wins: 1 less the share of first timeouts after which somebody does. Both integrals are taken at the
-   * same times, so that what is missed of a steep density is missed in both.
+   * Returns the probability of a split vote. It is computed from the ratio of two integrals that use the same
+   * nodes, so that quadrature errors from a steep density cancel.
    */
   split(): number {
     const { low, knots } = this.term.timers;
@@ -188,7 +198,7 @@ export class TermLaw {
     return Math.min(1, Math.max(0, 1 - share));
   }
 
-  /** k candidates stand so far: somebody is elected as it is, or one more stands first. */
+  /** Returns the probability of a win given k candidates so far, with or without further candidates. */
   private from(k: number): number {
     let sum = this.elected(k);
     if (k === this.most) return sum;
@@ -208,7 +218,9 @@ export class TermLaw {
     return sum;
   }
 
-  /** Chance that the other s − k all vote and one of the k candidates gets q − 1 of them. */
+  /**
+   * Returns the probability that the other s − k servers all vote, and that one candidate gets q − 1 votes.
+   */
   private elected(k: number): number {
     const { servers, quorum } = this.term;
     const voters = servers - k;
@@ -221,7 +233,7 @@ export class TermLaw {
     let sum = 0;
     for (const share of shares) {
       let ways = 1;
-      // C(voters, votes), from all votes downwards.
+      // `ways` is the binomial coefficient C(voters, votes), updated as `votes` counts down.
       for (let votes = voters; votes >= quorum - 1; votes--) {
         sum += ways * share ** votes * Math.max(0, all - share) ** (voters - votes);
         ways *= votes / (voters - votes + 1);
@@ -231,10 +243,11 @@ export class TermLaw {
   }
 
   /**
-   * Chance that j's request is the first of k to reach a server, and before its timer ends.
+   * Returns the probability that candidate j's request reaches a server before the other k − 1 requests and
+   * before the server's timer expires.
    *
-   * Integrated over the delay's levels u = 1 − w³: quantiles grow without bound as u nears 1, and their product with
-   * the slope 3w² is smooth there.
+   * Integrates over the delay's quantiles, substituting u = 1 − w³. Quantiles grow without bound as u
+   * approaches 1, and the factor 3w² keeps the integrand smooth there.
    */
   private voteFor(j: number, k: number): number {
     const { timers, request } = this.term;

@@ -1,13 +1,13 @@
-/** An election's terms from its settings, and the law of its length for drawing and comparing whole curves. */
+/** Builds an election's terms from its settings, and exposes the full distribution of its duration. */
 import { type Distribution, shifted } from "../../core/distributions.ts";
 import { type ElectionLaw, electionLaw } from "./election-law.ts";
 import { type Term, TermLaw, timersFromHeartbeat, timersTogether } from "./election-split.ts";
 import { integratePieces } from "./gauss-legendre.ts";
 
-/** Whether timers start at the arrivals of the last heartbeat, or all at once. */
+/** When election timers start: as each server receives the last heartbeat, or all at the same time. */
 export type Start = "heartbeat" | "together";
 
-/** One term of n servers of which s are up. */
+/** Builds one term for a cluster of `nodes` servers, of which `servers` are up. */
 export function termOf(
   start: Start,
   nodes: number,
@@ -21,7 +21,7 @@ export function termOf(
   return { servers, quorum: Math.floor(nodes / 2) + 1, timers, request };
 }
 
-/** Mean first timeout of so many servers after the least timeout, by ∫ P(T > t)^e. */
+/** Returns the mean time by which the first of `eligible` timeouts exceeds the minimum: ∫ P(T > t)^e dt. */
 export function firstTimeout({ timers }: Term, eligible: number): number {
   const { low, high, knots } = timers;
   return (
@@ -29,15 +29,16 @@ export function firstTimeout({ timers }: Term, eligible: number): number {
   );
 }
 
-/** Delay of a vote: the voter's write and the way back. */
+/** Returns the delay of a vote: the voter's disk write plus the return trip. */
 export const votesOf = (latency: Distribution, write: number): Distribution =>
   write > 0 ? shifted(latency, write) : latency;
 
 /**
- * The distribution function and quantiles of an election's length, for drawing and comparing whole curves.
- * Assumptions and source as of `models.electionTime`; nothing is checked here.
+ * Returns the CDF and quantile function of a Raft election's duration, for plotting and comparing
+ * distributions. It has the same assumptions and source as `models.electionTime`, but does not validate its
+ * inputs.
  *
- * @param inputs as for `models.electionTime`, in SI
+ * @param inputs the inputs of `models.electionTime`, in SI units
  * @example
  * electionTimeLaw({ nodes: 3, available: 2, timeoutMin: 1, timeoutMax: 2, latency: deterministic(0.1), timers: "together" }).laterSplit.toFixed(6); // => "0.190000"
  */
@@ -60,7 +61,7 @@ export function electionTimeLaw(inputs: ElectionInputs): ElectionLaw {
   );
 }
 
-/** Inputs of `electionTimeLaw`, in SI. */
+/** The inputs of `electionTimeLaw`, in SI units. */
 export interface ElectionInputs {
   readonly nodes: number;
   readonly available: number;

@@ -1,10 +1,12 @@
 /**
- * How long a Raft group is without a leader: mean, quantiles and the whole distribution of an election.
+ * The mean and quantiles of the time that a Raft cluster spends without a leader after a leader crash.
  *
- * Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), ch. 9: E[E_s] = (1 + 1/(s + 1) + E[L])/(1 − p) +
- * E[L] + E[W] − 1/4 for timeouts over [1, 2] and heartbeats every 1/2; here for any timeouts and heartbeats, the
- * votes as the order statistic that they are. AvailSim and ch. 9's split votes start all timers together
- * (`timers: "together"`, no heartbeats); a real crash leaves them at the times the last heartbeat came.
+ * Ongaro ("Consensus: Bridging Theory and Practice", 2014, ch. 9) gives E[E_s] = (1 + 1/(s + 1) + E[L])/(1 −
+ * p) + E[L] + E[W] − 1/4 for timeouts in [1, 2] and a heartbeat interval of 1/2. This model allows any
+ * timeouts and heartbeat interval, and treats vote collection as an order statistic.
+ *
+ * AvailSim and the split-vote analysis in ch. 9 start all timers together (`timers: "together"`, no
+ * heartbeats). After a real crash, each timer has been running since its server received the last heartbeat.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
@@ -17,7 +19,7 @@ const timed = (tex: string, meaning: string) =>
   ({ tex, dimension: "time", min: 0, default: 0, meaning }) as const satisfies NumberInput;
 
 /**
- * Length of an election after the leader's crash.
+ * Predicts the time from a Raft leader's crash until a new leader is elected.
  *
  * @example
  * models.electionTime({ nodes: 5, available: 4, timeoutMin: ms(150), timeoutMax: ms(300), heartbeatInterval: ms(75), latency: 0, timers: "together" }).electionTime; // => 0.1425

@@ -1,12 +1,14 @@
 /**
- * Two interfering commands of EPaxos on their way: which of them is slow, and which waits for the other.
+ * The outcome of two concurrent, interfering EPaxos commands: which takes the slow path, and which depends on
+ * the other.
  *
- * Source: Moraru, Andersen and Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4.3. A replica
- * that has heard of the other command before answers that this one comes after it. Where the fast quorum's answers differ,
- * the leader asks a majority again; and what comes after another is executed only once that one's commit is known.
+ * See Moraru, Andersen, and Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4.3.
+ * A replica that has already seen the other command reports it as a dependency. If the fast quorum's replies
+ * differ, the command leader runs a second round with a majority. A command executes only after its
+ * dependencies are known to be committed.
  */
 
-/** The input of models that says whose answers commit a command in one round. */
+/** The model input that selects which replies can commit a command on the fast path. */
 export const FAST_VOTES = {
   kind: "choice",
   choices: ["first", "named"],
@@ -18,40 +20,43 @@ export const FAST_VOTES = {
 
 type Matrix = readonly (readonly number[])[];
 
-/** Ticks in the longest round trip. */
+/** Number of time steps in the longest round trip. */
 const TICKS = 80;
 /**
- * Longest round trips before and after a request that are looked at. What a command comes after was asked for at most one way
- * after it, is committed within two round trips, and one way later known; and one way is at most a round trip.
+ * Time window on each side of a request, in multiples of the longest round trip. A dependency was submitted
+ * at most one one-way delay after the command, commits within two round trips, and is announced one one-way
+ * delay later. A one-way delay is at most a round trip, so 4 is enough.
  */
 const REACH = 4;
 
-/** What becomes of a command, the other one having been asked for `after` seconds later. */
+/** The outcome of a command that interferes with one other command. */
 export interface PairOutcome {
   readonly fast: boolean;
-  /** Seconds from the request to the commit at its leader. */
+  /** Seconds from the request until the command leader commits it. */
   readonly committed: number;
-  /** Whether it comes after the other. */
+  /** Whether the command depends on the other one. */
   readonly waits: boolean;
 }
 
-/** Replicas at some distances, one of which leads each command. */
+/** Pairwise command outcomes for replicas with fixed delays. Any replica can be a command leader. */
 export class EPaxosPairs {
   private readonly delays: Matrix;
   private readonly named: boolean;
   private readonly majority: number;
-  /** Of each leader: the others by round trip, the nearest first; equals by number from the leader on. */
+  /**
+   * For each leader, the other replicas by increasing round trip. Ties go to the next ID after the leader.
+   */
   private readonly others: readonly (readonly number[])[];
   private readonly peers: number;
-  /** Seconds between the moments that are looked at, and how many of them lie before a request and after it. */
+  /** Length of a time step, in seconds. `windowTicks` steps are examined on each side of a request. */
   readonly tick: number;
   readonly looks = REACH * TICKS;
   private readonly kept: readonly (readonly (readonly PairOutcome[])[])[];
 
   /**
-   * @param delays one-way delays between replicas, s
-   * @param fastQuorum replicas that commit in one round, the leader among them
-   * @param named whether they must agree with one another, or with what the leader knew
+   * @param delays one-way delays between replicas, in seconds
+   * @param fastQuorum size of the fast quorum, including the leader
+   * @param named whether the replies need only match each other, rather than the leader's own dependencies
    */
   constructor(delays: Matrix, fastQuorum: number, named = true) {
     this.named = named;
@@ -79,26 +84,29 @@ export class EPaxosPairs {
     return this.delays[a][b] + this.delays[b][a];
   }
 
-  /** Seconds from request to commit of a command that meets no other. */
+  /** Returns the commit latency, in seconds, of a command with no conflict. */
   alone(leader: number): number {
     return this.peers === 0 ? 0 : this.round(leader, this.others[leader][this.peers - 1]);
   }
 
-  /** Seconds before and after a request that are looked at: no command that meets another takes longer. */
+  /** Seconds examined on each side of a request. No conflicting command takes longer than this. */
   get reach(): number {
     return this.tick * this.looks;
   }
 
-  /** Seconds from one replica to another. */
+  /** Returns the one-way delay between two replicas, in seconds. */
   delay(from: number, to: number): number {
     return this.delays[from][to];
   }
 
-  /** Of a command led by `leader`, when `other` leads one that is asked for `after` seconds later (or earlier, if negative). */
+  /**
+   * Returns the outcome of `leader`'s command if `other` receives an interfering one `after` seconds later.
+   * `after` may be negative.
+   */
   outcome(leader: number, other: number, after: number): PairOutcome {
     const { delays, majority, peers } = this;
     const others = this.others[leader];
-    // The leader knows of the other command already: then so say all.
+    // If the leader already knows of the other command, every reply includes that dependency.
     const known = after + delays[other][leader] < 0;
     let [waits, alike, first] = [false, true, known];
     for (let k = 0; k < others.length; k++) {
@@ -108,22 +116,23 @@ export class EPaxosPairs {
       if (heard) waits = true;
       if (k === 0 && this.named) first = heard;
       if (k < peers && heard !== first) alike = false;
-      // With the answer of this one the fast quorum has answered, and alike; or, not alike, a majority.
+      // The fast path ends when the fast quorum has replied identically. After a mismatch, the slow path
+      // starts as soon as a majority has replied.
       if (alike && k === peers - 1) return { fast: true, committed: this.round(leader, replica), waits };
       if (!alike && k >= majority - 2) {
         const again = this.round(leader, others[majority - 2]);
         return { fast: false, committed: this.round(leader, replica) + again, waits };
       }
     }
-    return { fast: true, committed: 0, waits }; // a group of one
+    return { fast: true, committed: 0, waits }; // A single-replica cluster.
   }
 
-  /** The same at the middle of a tick, before or after; kept. */
+  /** Returns the precomputed outcome at the midpoint of a time step. Negative steps precede the request. */
   at(leader: number, other: number, look: number): PairOutcome {
     return this.kept[leader][other][look + this.looks];
   }
 
-  /** When a command of one replica is committed that others make slow, and how many do. */
+  /** Returns each slow-path latency of `leader`, with the expected number of commands that would cause it. */
   slowOf(leader: number, rates: readonly number[]): { readonly committed: number; readonly count: number }[] {
     const counts = new Map<number, number>();
     for (const [other, rate] of rates.entries()) {

@@ -1,8 +1,8 @@
 /**
- * Commit latency of EPaxos between regions, where commands interfere.
+ * Commit latency of EPaxos across regions, with interfering commands.
  *
- * Source: Moraru, Andersen and Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4.3; how it is
- * reckoned stands in `epaxos-pair.ts` and `epaxos-wan-law.ts`.
+ * See Moraru, Andersen, and Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4.3.
+ * The calculation is in `epaxos-pair.ts` and `epaxos-wan-law.ts`.
  */
 import { DomainError } from "../../core/errors.ts";
 import { allFeaturesBut } from "../../core/features.ts";
@@ -18,14 +18,16 @@ import { lawOverAll, sharesOf, TO_CLIENTS } from "./wan-places.ts";
 
 const WHERE = "epaxosWanCommit";
 
-/** What is known of all commands together. */
+/** Results over all commands: latency distribution, fast-path fraction, and mean conflict-free latency. */
 interface Latencies {
   readonly law: Atoms;
   readonly fast: number;
   readonly alone: number;
 }
 
-/** How operations of each share of keys meet others: a read meets writes alone. */
+/**
+ * Returns the conflict probabilities of reads and writes in each key group. Reads conflict only with writes.
+ */
 const meetingsOf = (groups: readonly KeyGroup[], reads: number): Meeting[] =>
   groups.flatMap(({ share, keys }) => {
     const chance = share / keys;
@@ -72,7 +74,7 @@ function latenciesOf(
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
 /**
- * Mean, median and 99th percentile of the commit latency, and the share of the fast path, where commands interfere.
+ * Predicts the commit latency (mean, median, and p99) and fast-path rate of EPaxos across regions.
  *
  * @example
  * models.epaxosWanCommit({ oneWay: [[0, "10 ms", "20 ms"], ["10 ms", 0, "20 ms"], ["20 ms", "20 ms", 0]], clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency.toFixed(9); // => "0.020000000"

@@ -1,41 +1,47 @@
 /**
- * The law of a command's latency among others that interfere with it at random: EPaxos between regions.
+ * The latency distribution of an EPaxos command across regions when other commands interfere at random.
  *
- * Source: Moraru, Andersen and Kaminsky, SOSP 2013, §4.3; how long a command waits for those it comes after was measured by
- * Tollman, Park and Ousterhout, "EPaxos Revisited", NSDI 2021, §3.
+ * The protocol is from Moraru, Andersen, and Kaminsky, SOSP 2013, §4.3. Tollman, Park, and Ousterhout
+ * ("EPaxos Revisited", NSDI 2021, §3) measured how long commands wait for their dependencies.
  *
- * Those that interfere come as a Poisson process: each makes the command as late as `epaxos-pair` says of the two, and what
- * it comes after is itself told later where a third one makes it slow. Taken one by one the latest decides: a command is
- * late by no more than x when none comes that makes it later, which has probability exp(−rate · how much of time would).
- * Chains of four and more are not followed.
+ * Interfering commands arrive as a Poisson process. Each delays the command by the pairwise amount from
+ * `epaxos-pair.ts`, or by more if a third command forces it onto the slow path. The largest delay wins. The
+ * latency is therefore at most x if no command arrives that would push it past x, which has probability
+ * exp(−rate · length of the window for such arrivals). Chains of four or more commands are ignored.
  */
 import { type Atoms, atomsOf } from "./atoms.ts";
 import type { EPaxosPairs } from "./epaxos-pair.ts";
 
-/** Steps of a law from the latency alone to the longest. */
+/** Number of grid steps between the conflict-free latency and the maximum latency. */
 const STEPS = 960;
 
-/** A share of the operations, and how likely any other interferes with one of them, and a third one with that. */
+/**
+ * A fraction `share` of the operations. `chance` is the probability that another command interferes with one
+ * of them, and `next` is the probability that a third interferes with that command.
+ */
 export interface Meeting {
   readonly share: number;
   readonly chance: number;
   readonly next: number;
 }
 
-/** By how many others a command is later than each step: by two alone, and by what a third one does to the other. */
+/**
+ * For each grid step, the expected number of commands that would push the latency past it if they interfered,
+ * either directly (`byOther`) or because a third command slows them down (`byThird`).
+ */
 interface Lateness {
   readonly byOther: Float64Array;
   readonly byThird: Float64Array;
-  /** By how many it is slow. */
+  /** Expected number of commands that would force the slow path if they interfered. */
   readonly slow: number;
 }
 
-/** Adds to all steps before one. */
+/** Records `count` for all steps before `step`. `suffixSums` later propagates it. */
 function addBefore(counts: Float64Array, step: number, count: number): void {
   if (step > 0) counts[step - 1] += count;
 }
 
-/** Sums from each step to the end. */
+/** Replaces each entry with the sum of itself and all later entries. */
 function fromEach(counts: Float64Array): Float64Array {
   for (let x = counts.length - 2; x >= 0; x--) counts[x] += counts[x + 1];
   return counts;
@@ -72,16 +78,17 @@ function latenessOf(pairs: EPaxosPairs, leader: number, rates: readonly number[]
   return { byOther: fromEach(byOther), byThird: fromEach(byThird), slow };
 }
 
-/** Latency of the commands led by one replica, and the share of them that is committed in one round. */
+/** The latency distribution and fast-path fraction of the commands that one replica leads. */
 export interface ReplicaLaw {
   readonly law: Atoms;
   readonly fast: number;
 }
 
 /**
- * @param leader the replica
- * @param rates commands of each replica, 1/s
- * @param meetings shares of the operations by how likely others interfere with them
+ * Returns the latency distribution and fast-path fraction of the commands that `leader` leads.
+ *
+ * @param rates commands per second at each replica
+ * @param conflictClasses the operations, grouped by their probability of interference
  */
 export function lawAmong(
   pairs: EPaxosPairs,

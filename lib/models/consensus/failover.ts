@@ -1,8 +1,9 @@
 /**
- * Time without service per leader crash: detect, elect, recover.
+ * Downtime per leader crash: failure detection, election, and recovery.
  *
- * The new leader is of use once an entry of its own term is committed (Ongaro and Ousterhout, ATC 2014, §5.4.2 and
- * §8): one round to a quorum, with the writes on the way, after whatever of its log it has yet to apply.
+ * A new leader can serve requests once it has committed an entry from its own term (Ongaro and Ousterhout,
+ * ATC 2014, §5.4.2 and §8). That takes one quorum round, including disk writes, after it has applied the rest
+ * of its log.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
@@ -13,7 +14,7 @@ const time = (tex: string, meaning: string) =>
   ({ tex, dimension: "time", min: 0, default: 0, meaning }) as const satisfies NumberInput;
 
 /**
- * Length and yearly cost of failovers.
+ * Predicts the downtime per leader failover and per year.
  *
  * @example
  * models.failover({ nodes: 5, election: "200 ms", roundTrip: "10 ms", diskWrite: "5 ms", mttf: "1 h" }).unavailable; // => 0.215

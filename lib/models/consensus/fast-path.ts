@@ -1,11 +1,12 @@
 /**
- * Fast and slow path under conflicts: EPaxos and Fast Paxos.
+ * Fast-path and slow-path latency under conflicts, for EPaxos and Fast Paxos.
  *
- * Sources: EPaxos: Moraru, Andersen and Kaminsky, SOSP 2013, §4.3: fast quorum F + ⌊(F + 1)/2⌋ of n = 2F + 1, one
- * round; a second round to a majority after a conflict, which a fast quorum of two never finds. Fast Paxos: Lamport,
- * "Fast Paxos" (Distributed Computing 19(2), 2006), §2.2 and §3.2: fast quorum ⌈3n/4⌉, one more round to a majority
- * after a collision. Conflicting commands that arrive as a Poisson process while one is under way give the chance
- * 1 − e^{−λcD}.
+ * - EPaxos (Moraru, Andersen, and Kaminsky, SOSP 2013, §4.3) has a fast quorum of F + ⌊(F + 1)/2⌋ out of n =
+ *   2F + 1. A conflict adds a round to a majority. A fast quorum of two never sees a conflict.
+ * - Fast Paxos (Lamport, "Fast Paxos", Distributed Computing 19(2), 2006, §2.2 and §3.2) has a fast quorum of
+ *   ⌈3n/4⌉. A collision adds a round to a majority.
+ *
+ * With Poisson arrivals, the probability of a conflict while a command is in flight is 1 − e^{−λcD}.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { defineModel } from "../../formula/model.ts";
@@ -14,10 +15,10 @@ import { delayInput } from "./split-vote-variable.ts";
 
 type Protocol = "epaxos" | "fast-paxos";
 
-/** The fewest replicas that EPaxos commits with in one round, the leader among them. */
+/** Returns the minimum size of an EPaxos fast quorum, including the leader. */
 export function epaxosFastQuorum(n: number): number {
   const faults = Math.floor((n - 1) / 2);
-  // With three replicas F + ⌊(F + 1)/2⌋ is 2, with one it is 0: never less than a majority.
+  // F + ⌊(F + 1)/2⌋ can be less than a majority. For example, it is 0 for a single replica.
   return Math.max(faults + Math.floor((faults + 1) / 2), Math.floor(n / 2) + 1);
 }
 
@@ -25,7 +26,7 @@ const fastQuorum = (protocol: Protocol, n: number): number =>
   protocol === "fast-paxos" ? Math.ceil((3 * n) / 4) : epaxosFastQuorum(n);
 
 /**
- * Chance of a conflict, and mean latency with it.
+ * Predicts the conflict probability and mean latency of a protocol with a fast path (EPaxos or Fast Paxos).
  *
  * @example
  * models.fastPath({ nodes: 5, roundTrip: "100 ms", rate: 0, interference: 1 }).latency; // => 0.1

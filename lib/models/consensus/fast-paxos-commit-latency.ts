@@ -1,9 +1,10 @@
 /**
- * Commit latency of Fast Paxos' fast rounds, under open load, while nobody collides.
+ * Commit latency of Fast Paxos fast rounds under open-loop load, with no collisions.
  *
- * Source: Lamport, "Fast Paxos", Distributed Computing 19(2), 2006, §3.1: the node that is asked proposes to all acceptors
- * itself, and a fast quorum of their votes chooses, two message delays later. The coordinator hears the votes as well and
- * tells everybody: whichever comes first, the quorum or the word of it.
+ * See Lamport, "Fast Paxos", Distributed Computing 19(2), 2006, §3.1. The node that receives a request
+ * proposes directly to all acceptors, and a fast quorum chooses the value two message delays later. The
+ * coordinator also collects the votes and announces the result. The proposer replies as soon as it has either
+ * the quorum or the announcement.
  */
 import { leaderInput, leaderOf, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
@@ -55,7 +56,7 @@ function proposedBy(proposer: number, nodes: number, coordinator: number, fastQu
 }
 
 /**
- * Mean commit and client latency of Fast Paxos without collisions, with the parts it is made of.
+ * Predicts the commit latency, client latency, and latency breakdown of Fast Paxos without collisions.
  *
  * @example
  * models.fastPaxosCommitLatency({ oneWay: Array(5).fill(Array(5).fill("5 ms")), clients: [{ replica: 3, share: 1, roundTrip: null }], fastQuorum: 4, arrivalRate: 1 }).commitLatency; // => 0.01

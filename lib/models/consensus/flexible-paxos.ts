@@ -1,8 +1,8 @@
 /**
- * Flexible Paxos: a small quorum for replication, paid for when a leader must be replaced.
+ * Flexible Paxos, which trades a smaller replication quorum for a larger quorum at leader change.
  *
- * Source: Howard, Malkhi and Spiegelman, "Flexible Paxos: Quorum Intersection Revisited" (OPODIS 2016), §3: only
- * quorums of different phases must intersect, q_1 + q_2 > n.
+ * Only quorums of different phases must intersect: q_1 + q_2 > n. See Howard, Malkhi, and Spiegelman,
+ * "Flexible Paxos: Quorum Intersection Revisited" (OPODIS 2016), §3.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { incompleteBeta } from "../../core/special.ts";
@@ -14,7 +14,7 @@ const size = (tex: string, meaning: string) =>
   ({ tex, dimension: "one", integer: true, min: 0, default: 0, meaning }) as const satisfies NumberInput;
 
 /**
- * Latency of replication and what must be up to commit and to recover.
+ * Predicts the latency and availability of the replication and recovery quorums in Flexible Paxos.
  *
  * @example
  * models.flexiblePaxos({ nodes: 5, replication: 2, roundTrip: "uniform(min=0 ms, max=50 ms)", nodeAvailability: 0.9 }).latency; // => 0.01

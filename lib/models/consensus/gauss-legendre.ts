@@ -1,11 +1,11 @@
 /**
- * Gauss-Legendre rules and integrals over pieces: exact for polynomials up to degree 2n − 1 on each piece.
+ * Piecewise Gauss–Legendre quadrature. An n-node rule is exact for polynomials up to degree 2n − 1.
  *
- * Nodes are the roots of the Legendre polynomial, by Newton's method from Chebyshev's guess (Abramowitz and Stegun
- * 1964, 25.4.29).
+ * The nodes are the roots of the Legendre polynomial, found by Newton's method from Chebyshev starting points
+ * (Abramowitz and Stegun 1964, 25.4.29).
  */
 
-/** Nodes and weights on [0, 1]. */
+/** Quadrature nodes and weights on [0, 1]. */
 export interface Rule {
   readonly nodes: Float64Array;
   readonly weights: Float64Array;
@@ -13,7 +13,7 @@ export interface Rule {
 
 const known = new Map<number, Rule>();
 
-/** The rule of n nodes on [0, 1]. */
+/** Returns the n-node rule on [0, 1]. Rules are cached. */
 export function gaussLegendre(n: number): Rule {
   const found = known.get(n);
   if (found !== undefined) return found;
@@ -38,7 +38,8 @@ export function gaussLegendre(n: number): Rule {
 }
 
 /**
- * The cuts inside (low, high), ascending, between the two ends; cuts nearer than rounding are put together.
+ * Returns `low`, the `cuts` inside (low, high) in ascending order, and `high`. Merges points that differ only
+ * by rounding error.
  */
 export function pieces(low: number, high: number, cuts: readonly number[]): number[] {
   const inside = cuts.filter((cut) => cut > low && cut < high).sort((a, b) => a - b);
@@ -50,7 +51,7 @@ export function pieces(low: number, high: number, cuts: readonly number[]): numb
   return kept;
 }
 
-/** ∫ f over [low, high], n nodes on every piece between cuts. */
+/** Integrates `f` over [low, high], using n nodes on each interval between `cuts`. */
 export function integratePieces(
   f: (x: number) => number,
   low: number,

@@ -1,36 +1,37 @@
 /**
- * A disk with group commit: everything that waits when a write ends goes into the next write together.
+ * A disk with group commit: all records that are waiting when a write ends go into the next write together.
  *
- * Source: a server with bulk service of unlimited size (Bailey 1954, "On queueing processes with bulk service",
- * J. Royal Stat. Soc. B 16(1)), here with writes independent of their size, by renewal reward: a busy period holds a
- * geometric number of writes with mean 1/φ, φ = E[e^(−λS)] being the chance that nothing arrives during one, so the
- * disk is busy for λE[S]/(λE[S] + φ) of the time, and who arrives then waits for what is left of the write.
+ * This is a server with unlimited bulk service (Bailey 1954, "On queueing processes with bulk service", J.
+ * Royal Stat. Soc. B 16(1)), where the write time S does not depend on the batch size. Let φ = E[e^(−λS)] be
+ * the probability that nothing arrives during a write. A busy period then has a geometric number of writes
+ * with mean 1/φ. By renewal reward, the disk is busy a fraction λE[S]/(λE[S] + φ) of the time. A record that
+ * arrives while it is busy waits for the rest of the current write.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { type Atoms, addDelays, constantDelay, cutDelay, mixDelays, residualDelay } from "./atoms.ts";
 
-/** A node's disk as the models read it. */
+/** A node's disk, as the analytical models describe it. */
 export interface DiskLaw {
-  /** Time of one synchronous write. */
+  /** Duration of one synchronous write. */
   readonly fsync: Distribution;
-  /** Time for each byte written, in s/B; 0 when the bandwidth does not matter. */
+  /** Write time per byte, in s/B. 0 means unlimited bandwidth. */
   readonly perByte: number;
 }
 
-/** Time from asking for a record to its being durable, in steady state. */
+/** Steady-state statistics of the time from submitting a record until it is durable. */
 export interface GroupCommit {
-  /** Wait and write. */
+  /** The total: the wait for the current write plus the record's own write. */
   readonly delay: Atoms;
   readonly wait: Atoms;
   readonly write: Atoms;
   readonly busy: number;
-  /** Mean records in one write. */
+  /** Mean number of records per write. */
   readonly batch: number;
-  /** Mean records that are written together with a record: all that come during the write it waits for. */
+  /** Mean number of other records in a record's write: all that arrive during the write that it waits for. */
   readonly companions: number;
 }
 
-/** E[e^(−λS)] of atoms. */
+/** Returns the Laplace transform E[e^(−λS)] of a discrete distribution. */
 function transform(law: Atoms, rate: number): number {
   let sum = 0;
   for (let i = 0; i < law.values.length; i++) sum += law.weights[i] * Math.exp(-rate * law.values[i]);
@@ -42,10 +43,11 @@ function shifted(law: Atoms, by: number): Atoms {
 }
 
 /**
- * Group commit under Poisson arrivals of records.
+ * Models group commit under Poisson arrivals of records.
  *
- * Exact for writes whose time does not depend on their size. With a disk bandwidth the bytes of the mean batch are
- * added to every write; the mean batch then solves m = λ·E[S(m)] + φ(m), found by iteration (λ·bytes·perByte < 1).
+ * Exact if the write time does not depend on the batch size. With limited disk bandwidth, every write is
+ * charged for the bytes of a mean batch. The mean batch size then solves m = λ·E[S(m)] + φ(m), which is found
+ * by iteration. This requires λ·bytes·perByte < 1.
  *
  * @param bytes mean size of a record
  */

@@ -1,14 +1,14 @@
 /**
- * How often two commands meet on a key: one hot key, and the others drawn by Zipf's law.
+ * The probability that two commands access the same key, given one hot key and N Zipf-distributed keys.
  *
- * Source: Zipf's law p_i = i^{−s}/H_{N,s} as the Yahoo! Cloud Serving Benchmark draws keys (Cooper et al., SoCC 2010,
- * §4.1; s = 0.99 by default); two independent draws meet with Σ p_i² = H_{N,2s}/H_{N,s}².
+ * Key i has probability p_i = i^{−s}/H_{N,s}, as in YCSB (Cooper et al., SoCC 2010, §4.1), where s defaults
+ * to 0.99. Two independent draws match with probability Σ p_i² = H_{N,2s}/H_{N,s}².
  */
 import { harmonicNumber } from "../../core/harmonic.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Chance that two commands interfere, and the hottest keys' shares.
+ * Predicts the probability that two commands conflict on a key, and how popular the top key is.
  *
  * @example
  * models.keyConflict({ keys: 1000, exponent: 0 }).interference; // => 0.001

@@ -1,19 +1,19 @@
-/** How operations spread over keys, as a formula reads it: shares of them, each even over so many keys. */
+/** Key popularity in the form that the models use: groups of equally popular keys. */
 import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
 import { harmonicNumber } from "../../core/harmonic.ts";
 import type { PopularitySpec } from "../../core/key-popularity.ts";
 import { checkNumber } from "../../core/parameters.ts";
 import type { StructuredInput } from "../../formula/model.ts";
 
-/** A share of the operations, even over so many keys. */
+/** A group of `keys` equally popular keys that together receive a fraction `share` of the operations. */
 export interface KeyGroup {
   readonly share: number;
   readonly keys: number;
 }
 
-/** Shares are sums of numbers as people write them. */
+/** Tolerance for the sum of the fractions, which users type as rounded decimals. */
 const NEARLY = 1e-6;
-/** Of Zipf's law: the first keys one by one; then each group reaches half as far again. */
+/** Under Zipf, each of this many top keys is its own group. Each later group ends at 1.5 times its start. */
 const SINGLE = 16;
 
 export const keyGroups: StructuredInput<readonly KeyGroup[], readonly KeyGroup[]> = {
@@ -43,9 +43,9 @@ export const keyGroups: StructuredInput<readonly KeyGroup[], readonly KeyGroup[]
 };
 
 /**
- * The groups of a popularity.
+ * Converts a workload's key popularity to groups of equally popular keys.
  *
- * @throws DomainError for a hot spot that moves, and for scans
+ * @throws DomainError for a moving hot spot or for scans
  */
 export function keyGroupsOf(where: string, keys: number, popularity?: PopularitySpec): KeyGroup[] {
   if (popularity === undefined) return [{ share: 1, keys }];

@@ -1,12 +1,17 @@
 /**
- * Commit latency of a stable leader (Multi-Paxos, Flexible Paxos, Raft) under open load: the full model.
+ * The full model of commit latency for a stable leader (Multi-Paxos, Flexible Paxos, Raft) under open-loop
+ * load.
  *
- * Source: the decomposition "wait + service + quorum round trip" is that of Ailijiang, Charapko and Demirbas,
- * "Dissecting the Performance of Strongly-Consistent Replication Protocols" (SIGMOD 2019), §3; here every station of
- * the path is written out. Stations in a row: constant service times make only the slowest of them queue (Friedman,
- * "Reduction methods for tandem queuing systems", Operations Research 13(1), 1965), so the egress port adds what its
- * own wait exceeds that of the stations before it. Waits found anywhere in steady state are taken at their mean;
- * waits an operation causes itself (its later copies, its own votes) are taken apart and do not vanish with the load.
+ * Latency is decomposed into wait + service + quorum round trip, as in Ailijiang, Charapko, and Demirbas,
+ * "Dissecting the Performance of Strongly-Consistent Replication Protocols" (SIGMOD 2019), §3. Here every
+ * resource on the path is modeled separately.
+ *
+ * When queues with constant service times are in series, only the slowest adds delay (Friedman, "Reduction
+ * methods for tandem queuing systems", Operations Research 13(1), 1965). The egress link therefore adds only
+ * the amount by which its wait exceeds that of the queues before it.
+ *
+ * Waits behind other operations are taken at their steady-state means. Waits that an operation causes for
+ * itself, through its own appends and votes, are counted separately because they remain even at zero load.
  */
 import { defineModel } from "../../formula/model.ts";
 import { COMMIT_FUNCTIONS } from "./commit-functions.ts";
@@ -14,7 +19,7 @@ import { LEADER_PROTOCOLS, readCommitInputs } from "./commit-inputs.ts";
 import { COMMIT_INPUTS, COMMIT_OUTPUTS, COMMIT_SYMBOLS } from "./commit-symbols.ts";
 
 /**
- * Mean commit and client latency at a stable leader, with the parts it is made of.
+ * Predicts the commit latency, client latency, and latency breakdown of a cluster with a stable leader.
  *
  * @example
  * models.leaderCommitLatency({ links: [10, 20, 30, 40].map((rtt) => ({ out: ms(rtt / 2), back: ms(rtt / 2) })), arrivalRate: 1 }).commitLatency; // => 0.02
@@ -72,7 +77,7 @@ export const leaderCommitLatency = defineModel({
     "takeInRequest = cpuReceive + requestMore + remoteShare * requestBytes * cpuPerByte",
     "takeInCopy = cpuReceive + copyBytes * cpuPerByte",
     "takeInVote = cpuReceive + headerBytes * cpuPerByte",
-    // Load of every station.
+    // Utilization of each resource.
     "requestWork = batch * takeInRequest + followers * sendCopy",
     "cpuWork = requestWork + followers * takeInVote + batch * sendReply",
     "cpuUtilisation = messageRate * cpuWork / cores",
@@ -83,7 +88,7 @@ export const leaderCommitLatency = defineModel({
     "leaderUtilisation = max(cpuUtilisation, egressUtilisation, ingressUtilisation)",
     "followerCpu = takeInCopy + sendHeader",
     "followerUtilisation = messageRate * max(followerCpu / cores, copyBytes * ingressPerByte, copyBytes * diskPerByte(storage))",
-    // Waits before the copies leave.
+    // Waits before the appends leave the leader.
     "sizeScv = copyBytes > 0 ? (payloadScv / batch + batchScv) * (batch * payload / copyBytes)^2 : 0",
     "requestVariance = batch * cpuReceiveScv * cpuReceive^2 + followers * cpuSendScv * cpuSend^2 + sizeScv * (followers * copyBytes * cpuPerByte)^2",
     "egressAlone = stationWait(waiting, messageRate, copiesWork, copiesWork^2 * (1 + sizeScv), arrivalScv, 1, arrivalPeak)",
@@ -91,7 +96,7 @@ export const leaderCommitLatency = defineModel({
     "requestScv = requestBytes > 0 ? payloadScv * (payload / requestBytes)^2 : 0",
     "ingressAlone = stationWait(waiting, arrivalRate * remoteShare, requestIngress, requestIngress^2 * (1 + requestScv), arrivalScv, 1, arrivalPeak)",
     "egressQueue = max(0, egressAlone - max(ingressAlone, requestCpuAlone))",
-    // The round: from the request taken in to the deciding vote at the leader's processor.
+    // The quorum round, from receiving the request until the deciding vote reaches the leader's CPU.
     "followerSquare = followerCpu^2 + cpuReceiveScv * cpuReceive^2 + cpuSendScv * cpuSend^2 + sizeScv * (copyBytes * cpuPerByte)^2",
     "followerQueue = stationWait(waiting, messageRate, followerCpu, followerSquare, arrivalScv, cores, arrivalPeak)",
     "followerIngress = (copyBytes + headerBytes) * max(0, ingressPerByte - egressPerByte)",
@@ -99,22 +104,23 @@ export const leaderCommitLatency = defineModel({
     "round = quorumRound(links, storage, slotWaits, order, answers, messageRate, needed, copyBytes, sendCopy, transmission, overhead, arrivalScv, arrivalPeak)",
     "byFollower = deciderIsFollower(round)",
     "copies = deciderCopies(round)",
-    // The leader's processor as an arriving request or vote finds it.
+    // Waits at the leader's CPU, as seen by an arriving request or vote.
     "voteVariance = cpuReceiveScv * cpuReceive^2",
     "cpuWaits = leaderCpu(round, waiting, messageRate, takeInRequest, requestWork, requestVariance, takeInVote, voteVariance, batch * sendReply, arrivalScv, cores, arrivalPeak)",
-    // One write makes many votes durable: they come in a burst, one behind the other at the slowest of the stations.
+    // One disk write releases many votes. They arrive in a burst, spaced out by the slowest resource.
     "together = companions(round)",
     "spacing = max(sendHeader, headerTransmission)",
     "voteJob = (takeInVote + byFollower * batch * sendReply / max(1, followers)) / cores",
     "rateOn = messageRate * arrivalPeak",
-    // While a burst comes all other work does, too; over half the time to the next write no more comes of that follower.
+    // Other work keeps arriving while a burst drains, but that follower sends nothing more for half of the
+    // time until its next write ends.
     "wear = 1 - min(0.999, cpuUtilisation * arrivalPeak) + rateOn * voteJob / 2",
     "pileUp = together * max(0, voteJob - wear * spacing)",
     "burst = (together * spacing + pileUp) / 2",
     "burstOwn = together * batch * sendReply / cores / 2",
     "pile = followers * rateOn * voteJob * pileUp / (2 * wear)",
     "cpuQueue = cpuWaitOfOthers(cpuWaits) + pile",
-    // The parts of the client's latency.
+    // Components of the client latency.
     "clientPropagation = clientRoundTrip",
     "ingress = remoteShare * (requestIngress + ingressAlone) + byFollower * (followerIngress + ingressAlone)",
     "cpuWait = (1 + decisions(round)) * cpuQueue + byFollower * (followerQueue + burst) + (1 - byFollower) * burstOwn + cpuWaitOwn(cpuWaits)",
@@ -130,7 +136,7 @@ export const leaderCommitLatency = defineModel({
     "batchWait = gatherWait + slotWait(round) + orderWait(round)",
     "clientLatency = clientPropagation + ingress + cpuWait + cpu + egressWait + egressTransmission + propagation + quorumWait + diskWait + disk + batchWait",
     "commitLatency = clientLatency - clientPropagation - replyEgress",
-    // A burst's pile hardly varies: it is in the mean that the law is shifted to.
+    // The wait behind bursts varies little, so it enters only through the mean of the distribution.
     "law = commitLaw(round, commitLatency, cpuWaitOfOthers(cpuWaits), cpuUtilisation, cpuWork / (1 + followers), egressQueue, egressUtilisation, copiesWork, gatherWait, gatherLongest)",
     "commitLatencyP50 = quantile(law, 0.5)",
     "commitLatencyP99 = quantile(law, 0.99)",

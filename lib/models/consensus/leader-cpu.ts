@@ -1,24 +1,25 @@
-/** The leader's processor: one operation is a request with its sends and, later, one vote of every follower. */
+/** Queueing at the leader's CPU. Each operation is a request with its sends, then one vote per follower. */
 import { type ClusterJob, clusterWaits } from "../queueing/cluster-wait.ts";
 import type { Waiting } from "../queueing/station-wait.ts";
 import type { Round } from "./quorum-round.ts";
 
-/** Waits at the leader's processor. */
+/** Mean waits at the leader's CPU. */
 export interface CpuWaits {
-  /** Of a request behind other operations. */
+  /** Time that a request waits behind other operations. */
   readonly others: number;
-  /** Further wait of the deciding vote behind its own operation's jobs. */
+  /** Extra time that the deciding vote waits behind jobs of its own operation. */
   readonly deciding: number;
   readonly typicalJob: number;
 }
 
 /**
- * Waits at the leader's processor.
+ * Returns the mean waits at the leader's CPU.
  *
- * @param takeIn time from a request's service beginning to the times of the round being counted
- * @param request time and `requestVariance` of a request with its sends
- * @param peak of arrivals on and off, their rate while on over the mean rate
- * @param vote time and `voteVariance` to take in a vote; the deciding one also puts out the answer
+ * @param takeIn time to receive a request; the vote times in `round` are measured from its end
+ * @param request CPU time to receive a request and send its appends, with variance `requestVariance`
+ * @param vote CPU time to receive a vote, with variance `voteVariance`
+ * @param answer CPU time to send the client reply, which is added to the deciding vote
+ * @param peak for on-off arrivals, the rate while on divided by the mean rate
  */
 export function leaderCpu(
   round: Round,
@@ -37,7 +38,7 @@ export function leaderCpu(
   const jobs: ClusterJob[] = [{ time: 0, visit: 0, mean: request, variance: requestVariance }];
   for (const time of round.votes)
     jobs.push({ time: takeIn + time, visit: 1, mean: vote, variance: voteVariance });
-  // Votes count from 1, and the request stands before them; without followers the request's own job answers.
+  // Job 0 is the request and job k is the k-th vote. With no followers, the request's job sends the reply.
   const answering = Math.min(jobs.length - 1, round.late > 0.5 ? round.quorum : round.quorum - 1);
   jobs[answering] = { ...jobs[answering], mean: jobs[answering].mean + answer };
   const { others, own, typicalJob } = clusterWaits(waiting, rate, jobs, arrivalScv, cores, peak);

@@ -1,22 +1,23 @@
 /**
- * Two oracles the tests hold the full commit-latency model against: one operation alone, worked out event by event,
- * and a stream of operations through the same stations. They share no code with the model or with the simulator.
+ * Two test oracles for the full commit-latency model. One traces a single operation event by event, and the
+ * other simulates a stream of operations. They share no code with the model or the simulator.
  */
 
-/** A leader with constant costs. Times in seconds. */
+/** A leader with constant costs. Times are in seconds. */
 export interface OracleCosts {
-  /** Round-trip times to the followers, in the order of sending. */
+  /** Round-trip times to the followers, in send order. */
   readonly rtts: readonly number[];
   readonly quorum: number;
   readonly cpuReceive: number;
   readonly cpuSend: number;
-  /** Egress time of one copy; answers take none. */
+  /** Egress time of one append. Votes and client replies take none. */
   readonly transmission: number;
   readonly fsync: number | null;
 }
 
-/** Commit latency of a single operation in an idle system. */
+/** Returns the commit latency of a single operation in an idle system. */
 export function isolatedOperation(c: OracleCosts): number {
+  // With a disk, receiving is free, because the model does not queue the leader's own vote behind other votes.
   const receive = c.fsync === null ? c.cpuReceive : 0;
   let cpu = receive;
   let port = 0;
@@ -36,7 +37,7 @@ export function isolatedOperation(c: OracleCosts): number {
   return voted[c.quorum - 1] + c.cpuSend;
 }
 
-/** A disk whose writes take the same time, everything that waits going into the next. */
+/** A group-commit disk with a constant write time. */
 class GroupDisk {
   private end = 0;
   private next = 0;
@@ -44,7 +45,7 @@ class GroupDisk {
   constructor(time: number) {
     this.time = time;
   }
-  /** When a record asked for at `at` is durable; calls come in order of time. */
+  /** Returns when a record submitted at `at` becomes durable. Calls must be in time order. */
   write(at: number): number {
     if (at >= this.end && this.next > this.end) this.end = this.next;
     if (at >= this.end) {
@@ -60,12 +61,12 @@ class GroupDisk {
 interface Event {
   readonly time: number;
   readonly operation: number;
-  /** A follower's copy, its vote, the leader's own record, or a request. */
+  /** A client request, an append reaching a follower, a follower's vote, or the leader's own write ending. */
   readonly kind: "request" | "copy" | "vote" | "own";
   readonly follower: number;
 }
 
-/** A small generator of its own (Park and Miller's minimal standard), so that nothing is shared. */
+/** A self-contained random number generator (Park and Miller's minimal standard). */
 function uniforms(seed: number): () => number {
   let state = seed;
   return () => {
@@ -74,7 +75,7 @@ function uniforms(seed: number): () => number {
   };
 }
 
-/** Events in order of time, by insertion into a binary heap. */
+/** A binary min-heap of events, ordered by time. */
 class Agenda {
   private readonly heap: Event[] = [];
   push(event: Event): void {
@@ -103,7 +104,7 @@ class Agenda {
   }
 }
 
-/** Mean commit latency of a Poisson stream of operations, the first tenth left out. */
+/** Returns the mean commit latency of a Poisson stream of operations. The first 10% are warm-up. */
 export function simulateLeader(
   c: OracleCosts & { readonly rate: number; readonly operations: number; readonly seed?: number },
 ): number {

@@ -1,8 +1,9 @@
 /**
- * How a leader's throughput falls with the size of the group: X(n) = 1/(a + c(n − 1)), from two measured groups.
+ * Leader throughput as a function of cluster size, X(n) = 1/(a + c(n − 1)), fitted to two measurements.
  *
- * An operation costs the leader a fixed time a and a time c for every follower (messages counted as in Ailijiang,
- * Charapko and Demirbas 2019, §3). Two rows of a published table fix both; the others test it.
+ * Each operation costs the leader a fixed time a plus a time c per follower, following the message counts in
+ * Ailijiang, Charapko, and Demirbas 2019, §3. Two rows of a published table determine a and c, and the other
+ * rows test the fit.
  */
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
@@ -16,7 +17,7 @@ function timeAt(base: number, perFollower: number, nodes: number): number {
 }
 
 /**
- * Throughput of a group of n, calibrated on two others.
+ * Predicts a leader's throughput at one cluster size from measurements at two other sizes.
  *
  * @example
  * models.leaderScaling({ nodes: 9, firstNodes: 3, firstThroughput: 20000, secondNodes: 5, secondThroughput: 10000 }).throughput; // => 5000

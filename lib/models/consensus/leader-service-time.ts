@@ -1,8 +1,8 @@
 /**
- * What one operation costs a leader's processor and port, and the rates they allow.
+ * The CPU and network time that one operation costs a leader, and the maximum throughput that results.
  *
- * Source: Ailijiang, Charapko and Demirbas (SIGMOD 2019), §3.3: t_s = 2 t_o + N t_i + 2 N s_m/b puts processor and
- * port in a row; here they are kept apart, since they work at the same time, and the slower one sets the limit.
+ * Ailijiang, Charapko, and Demirbas (SIGMOD 2019), §3.3, add the two: t_s = 2 t_o + N t_i + 2 N s_m/b. This
+ * model keeps them separate, because the CPU and the NIC work in parallel and the slower one sets the limit.
  */
 
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
@@ -12,7 +12,7 @@ import { COMMIT_INPUTS } from "./commit-symbols.ts";
 import type { Links } from "./quorum-round.ts";
 
 /**
- * Service time of one operation at a leader, station by station, and the highest rate.
+ * Predicts a leader's service time per operation on each resource, and its maximum throughput.
  *
  * @example
  * models.leaderServiceTime({ followers: 2, payload: 1024, egressPerByte: 8e-9 }).maxThroughput; // => 61035.15625
@@ -72,7 +72,7 @@ export const leaderServiceTime = defineModel({
     "serviceTime = max(cpuTime, egressTime, ingressTime)",
     "maxThroughput = 1 / serviceTime",
   ],
-  // Without any cost there is no limit to name.
+  // If all costs are zero, throughput has no limit.
   requires: ["serviceTime > 0"],
   reads: LEADER_PROTOCOLS,
   fromSystem(system: SystemSpec, workload: WorkloadSpec) {

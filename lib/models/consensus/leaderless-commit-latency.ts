@@ -1,17 +1,19 @@
 /**
- * Commit latency where every replica leads the operations it is asked for (EPaxos' fast path), under open load.
+ * Commit latency of the EPaxos fast path under open-loop load. Each replica leads the commands it receives.
  *
- * Source: Moraru, Andersen and Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4.3, and the
- * authors' code (efficient/epaxos, src/epaxos/epaxos.go): whoever answers first decides, and the client is answered before the
- * commit is on the disk. Where the leader names its fast quorum beforehand, it is those who answer it soonest, of equals the
- * next by number, and the commit is on the disk first.
+ * See Moraru, Andersen, and Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4.3.
+ * As in the authors' code (efficient/epaxos, src/epaxos/epaxos.go), the first replies decide, and the client
+ * gets its reply before the commit is durable.
+ *
+ * With a preselected ("named") fast quorum, the leader picks the replicas that reply fastest, breaking ties
+ * by node ID, and persists the commit before replying.
  */
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, sendAll } from "../flow/message-flow.ts";
 import { FAST_VOTES } from "./epaxos-pair.ts";
 
-/** What happens to an operation that a replica leads; messages carry a dependency for each replica. */
+/** Returns the flow of a command led by `leader`. Each message carries one dependency per replica. */
 function ledBy(
   leader: number,
   replicas: number,
@@ -48,7 +50,7 @@ function ledBy(
 }
 
 /**
- * Mean commit and client latency of EPaxos' fast path, with the parts it is made of.
+ * Predicts the commit latency, client latency, and latency breakdown of the EPaxos fast path.
  *
  * @example
  * models.leaderlessCommitLatency({ oneWay: [[0, "10 ms", "20 ms"], ["10 ms", 0, "20 ms"], ["20 ms", "20 ms", 0]], clients: [{ replica: 2, share: 1, roundTrip: null }], fastQuorum: 2, arrivalRate: 1 }).commitLatency; // => 0.04

@@ -1,22 +1,25 @@
-/** Delays of messages that wait for those before them on a link, or are overtaken by those after them. */
+/** The effect of message ordering on link delay: head-of-line blocking, and overtaking by later messages. */
 import type { Atoms } from "./atoms.ts";
 
-/** Messages of a kind on a link: how many a second, and the chance that one is the first of a bunch. */
+/** One kind of message on a link: its rate per second, and the probability of being first in a burst. */
 export interface Bunches {
   readonly rate: number;
   readonly alone: number;
 }
 
 /**
- * The delay of a link that keeps order, when messages enter it in bunches that come as Poisson processes.
+ * Returns the delay on an in-order link when messages enter in bursts that arrive as Poisson processes.
  *
- * A message is not handed over before those ahead of it: its delay is at most x when its own is, and those of all ahead
- * of it in its bunch, and when each of an earlier bunch, sent a seconds before, took at most x + a. For bunches of
- * geometric size with mean 1/p at the rates λp that has probability
- * pF/(1 − (1 − p)F) · exp(−Σ λp·∫_x^∞ (1 − F)/(1 − (1 − p)F)): exact for Poisson sending times, where p = 1.
+ * A message cannot be delivered before those ahead of it. Its delay is at most x if its own delay and those
+ * ahead of it in its burst are at most x, and every message sent a seconds earlier took at most x + a. For
+ * geometric burst sizes with mean 1/p and burst rates λp, that has probability
  *
- * @param kinds all messages of the link
- * @param alone p of the message
+ *   pF/(1 − (1 − p)F) · exp(−Σ λp·∫_x^∞ (1 − F)/(1 − (1 − p)F)).
+ *
+ * This is exact for Poisson send times, where p = 1.
+ *
+ * @param kinds all traffic on the link
+ * @param alone p for this message
  */
 export function inOrderAmong(delay: Atoms, kinds: readonly Bunches[], alone: number): Atoms {
   const { values, weights } = delay;
@@ -25,9 +28,9 @@ export function inOrderAmong(delay: Atoms, kinds: readonly Bunches[], alone: num
   const kept = new Float64Array(count).fill(1);
   const late = (above: number, p: number): number => above / (1 - (1 - p) * (1 - above));
   let above = weights[count - 1];
-  // Of all kinds: rate times the integral above the edge.
+  // The exponent: the sum over all kinds of burst rate × integral above the current edge.
   let excess = 0;
-  // From the top down, at the edges halfway between atoms: P(D > edge) and the integral above it.
+  // Sweep down the edges midway between atoms, tracking P(D > edge) and the integral above the edge.
   for (let i = count - 2; i >= 0; i--) {
     const half = (values[i + 1] - values[i]) / 2;
     let flow = 0;
@@ -41,15 +44,16 @@ export function inOrderAmong(delay: Atoms, kinds: readonly Bunches[], alone: num
   return { ...delay, weights: result };
 }
 
-/** The same where all messages are of one kind. */
+/** `inOrderAmong` for a link that carries only one kind of message. */
 export const inOrder = (delay: Atoms, rate: number, alone = 1): Atoms =>
   inOrderAmong(delay, [{ rate, alone }], alone);
 
 /**
- * The delay until a message or a later one has come, where they overtake one another and a later one says as much.
+ * Returns the time until a message or any later one arrives, on a link that reorders messages. This applies
+ * when a later message subsumes earlier ones, as cumulative acks do.
  *
- * By x none has when its own delay is above x and no later one, sent after a, took less than x − a: with Poisson sending
- * times (1 − F(x)) · exp(−λ·∫_0^x F).
+ * Nothing has arrived by x if the message's own delay exceeds x and no message sent a seconds later took less
+ * than x − a. With Poisson send times, that has probability (1 − F(x)) · exp(−λ·∫_0^x F).
  */
 export function overtaken(delay: Atoms, rate: number): Atoms {
   const { values, weights } = delay;
@@ -59,7 +63,7 @@ export function overtaken(delay: Atoms, rate: number): Atoms {
   let [below, area, left] = [0, 0, 1];
   for (let i = 0; i < count; i++) {
     below += weights[i];
-    // At the edge halfway to the next atom.
+    // Evaluate at the edge midway to the next atom.
     const half = i < count - 1 ? (values[i + 1] - values[i]) / 2 : 0;
     area += below * half;
     const now = i === count - 1 ? 0 : Math.max(0, 1 - below) * Math.exp(-rate * area);
@@ -70,7 +74,7 @@ export function overtaken(delay: Atoms, rate: number): Atoms {
   return { ...delay, weights: result };
 }
 
-/** The chance that a message is not held back by those ahead of it on a link that keeps order, Poisson sending times. */
+/** Returns the probability that a message on an in-order link is not blocked, for Poisson send times. */
 export function notHeldBack({ values, weights }: Atoms, rate: number): number {
   let [sum, above, excess] = [0, 0, 0];
   for (let i = values.length - 1; i >= 0; i--) {

@@ -1,8 +1,9 @@
 /**
- * Load on the busiest node and latency of leader-based and leaderless protocols in one formula.
+ * A single formula for the bottleneck load and the latency of both leader-based and leaderless protocols.
  *
- * Source: Ailijiang, Charapko and Demirbas, "Dissecting the Performance of Strongly-Consistent Replication Protocols"
- * (SIGMOD 2019), §6: L = (1 + c)(Q + L_n − 2)/L_n, latency (1 + c)((1 − l)(D_L + D_Q) + l·D_Q).
+ * From Ailijiang, Charapko, and Demirbas, "Dissecting the Performance of Strongly-Consistent Replication
+ * Protocols" (SIGMOD 2019), §6. The load is L = (1 + c)(Q + L_n − 2)/L_n, and the latency is (1 + c)((1 −
+ * l)(D_L + D_Q) + l·D_Q).
  */
 import { defineModel } from "../../formula/model.ts";
 
@@ -10,7 +11,7 @@ const time = (tex: string, meaning: string) =>
   ({ tex, dimension: "time", min: 0, default: 0, meaning }) as const;
 
 /**
- * Load per operation, capacity relative to one message, latency.
+ * Predicts a replication protocol's load, capacity, and latency from its leader count and quorum size.
  *
  * @example
  * models.dissectingLoad({ leaders: 1, quorum: 5 }).load; // => 4

@@ -1,9 +1,11 @@
 /**
- * Commit latency of Mencius, under open load at one server at a time; of several at once `mencius-wan-commit.ts` tells.
+ * Commit latency of Mencius under open-loop load, with one server proposing at a time. For concurrent
+ * proposers, see `mencius-wan-commit.ts`.
  *
- * Source: Mao, Junqueira and Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI 2008, §4: a
- * server makes a request the value of its own next slot; a majority chooses it, but it is executed after all slots before
- * it, so its server waits for everybody to say what they skipped: the farthest round trip.
+ * See Mao, Junqueira, and Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI
+ * 2008, §4. A server proposes a request in its own next slot. A majority chooses it, but it can execute only
+ * after all earlier slots. The server must therefore learn which slots every other server skipped, which
+ * takes the longest round trip.
  */
 import { majority } from "../../core/system.ts";
 import { quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
@@ -35,7 +37,7 @@ function suggestedBy(server: number, servers: number, quorum: number, ownWrite: 
 }
 
 /**
- * Mean commit and client latency of Mencius where one server at a time is asked, with the parts it is made of.
+ * Predicts the commit latency, client latency, and latency breakdown of Mencius with one proposer at a time.
  *
  * @example
  * models.menciusCommitLatency({ oneWay: [[0, "10 ms", "20 ms"], ["10 ms", 0, "20 ms"], ["20 ms", "20 ms", 0]], clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency; // => 0.04

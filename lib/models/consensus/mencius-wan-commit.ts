@@ -1,8 +1,8 @@
 /**
- * Commit latency of Mencius between regions, where clients ask several servers at once.
+ * Commit latency of Mencius across regions, with several servers proposing concurrently.
  *
- * Source: Mao, Junqueira and Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI 2008, §4
- * ("delayed commit"); how it is reckoned stands in `mencius-wan-law.ts`.
+ * See "delayed commit" in Mao, Junqueira, and Marzullo, "Mencius: Building Efficient Replicated State
+ * Machines for WANs", OSDI 2008, §4. The calculation is in `mencius-wan-law.ts`.
  */
 import { allFeaturesBut } from "../../core/features.ts";
 import { majority } from "../../core/system.ts";
@@ -19,7 +19,7 @@ import { COMMIT_FUNCTIONS } from "./commit-functions.ts";
 import { MenciusWan } from "./mencius-wan-law.ts";
 import { lawOverAll, sharesOf, TO_CLIENTS } from "./wan-places.ts";
 
-/** How often servers tell all where they stand, when it is left to the protocol: the longest round trip, or this. */
+/** Lower bound, in seconds, on the default `skipDelay`, which is otherwise the longest round trip. */
 const LEAST_SKIP_DELAY = 0.05;
 
 function lawOf(
@@ -56,7 +56,7 @@ const farthest = (delays: Delays, places: readonly ClientPlace[]): number =>
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
 /**
- * Mean, median and 99th percentile of the commit latency while several servers propose.
+ * Predicts the commit latency (mean, median, and p99) of Mencius across regions with concurrent proposers.
  *
  * @example
  * models.menciusWanCommit({ oneWay: [[0, "10 ms", "20 ms"], ["10 ms", 0, "20 ms"], ["20 ms", "20 ms", 0]], clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency.toFixed(9); // => "0.040000000"

@@ -1,33 +1,34 @@
 /**
- * How long an operation of Mencius takes between regions while several servers propose.
+ * The latency distribution of a Mencius operation across regions, with concurrent proposers.
  *
- * Source: Mao, Junqueira and Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI 2008, §4: a
- * majority chooses, but what is in a slot is executed after all slots before it. So a server waits for three things:
+ * See Mao, Junqueira, and Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI
+ * 2008, §4. A majority chooses a slot's value, but the slot executes only after all earlier slots. The
+ * proposer therefore waits for three things:
  *
- * - a majority's answers;
- * - word of every server that its own slots before this one are settled or skipped. Its answer says so, and that takes the
- *   round trip; sooner, whatever it proposes, answers to an earlier operation or tells all every `skipDelay`, once it stands
- *   beyond the slot by what it has heard from others. Proposers being in turn, half of those who have heard the same as this
- *   one stand beyond it;
- * - what others have proposed in earlier slots without having heard of this one ("delayed commit"): their own quorum's
- *   answers, and word of it.
+ * 1. Replies from a majority.
+ * 2. Confirmation from every peer that its earlier slots are decided or skipped. The peer's reply provides
+ *    this after one round trip. It comes sooner if the peer is already past the slot and reveals that in a
+ *    proposal, in a reply to an earlier operation, or in its broadcast every `skipDelay`. Slots rotate, so
+ *    half of the peers that have seen the same proposals as the proposer are past the slot.
+ * 3. The outcome of concurrent proposals in earlier slots ("delayed commit"). Each needs its own quorum, and
+ *    then the result must reach this server.
  *
- * Who stands where is told by the clocks of `slot-clocks.ts`.
+ * The servers' positions in the slot sequence come from the logical clocks in `slot-clocks.ts`.
  */
 import type { Delays } from "../flow/flow-inputs.ts";
 import { type Atoms, atomsOf } from "./atoms.ts";
 import { SlotClocks } from "./slot-clocks.ts";
 
-/** Moments at which it is looked between two servers' news of one another. */
+/** Number of instants at which two servers' clocks are compared over one round trip. */
 const LOOKS = 60;
-/** Moments at which it is asked what has been told, and ages of what was told last. */
+/** Grid sizes for `knownPastSlot`: the number of time steps, and of ages of the peer's last report. */
 const TOLD = 25;
 const AGES = 20;
 const HALVINGS = 40;
-/** Steps of a law from 0 to its end. */
+/** Number of grid steps between 0 and the maximum latency. */
 const STEPS = 500;
 
-/** How one clock stands to another's at moments in a row. */
+/** The probabilities that one clock is behind or ahead of another, sampled at evenly spaced times. */
 interface Standing {
   readonly from: number;
   readonly step: number;
@@ -36,10 +37,12 @@ interface Standing {
 
 type Matrix = readonly (readonly number[])[];
 
-/** How many turns before one server's another's is, its own a whole round before: 1 to n. */
+/**
+ * Returns how many turns `to` precedes `from` in the rotation, from 1 to n. A server precedes itself by n.
+ */
 const back = (from: number, to: number, servers: number): number => ((from - to + servers - 1) % servers) + 1;
 
-/** Products of so many of some numbers: all of one, of two, … */
+/** Returns the elementary symmetric polynomials: entry k is the sum of all products of k of the numbers. */
 function products(numbers: readonly number[]): number[] {
   const sums = [1];
   for (const number of numbers) {
@@ -49,7 +52,7 @@ function products(numbers: readonly number[]): number[] {
   return sums;
 }
 
-/** Servers that propose at some rates, each beside its clients. */
+/** Mencius servers that propose at given rates, each colocated with its clients. */
 export class MenciusWan {
   private readonly delays: Matrix;
   private readonly rates: readonly number[];
@@ -59,10 +62,10 @@ export class MenciusWan {
   private readonly skipDelay: number;
 
   /**
-   * @param delays one-way delays between servers; their means count
-   * @param rates proposals of each server, 1/s
-   * @param quorum servers that choose, the proposer among them
-   * @param skipDelay how often a server tells all where it stands, s
+   * @param delays one-way delays between servers; only their means are used
+   * @param rates proposals per second at each server
+   * @param quorum quorum size, including the proposer
+   * @param skipDelay interval, in seconds, at which a server broadcasts its next slot
    */
   constructor(delays: Delays, rates: readonly number[], quorum: number, skipDelay: number) {
     this.delays = delays.map((row, i) => row.map(({ mean }, j) => (i === j ? 0 : mean)));
@@ -79,12 +82,12 @@ export class MenciusWan {
     return this.delays[a][b] + this.delays[b][a];
   }
 
-  /** The farthest answer: what one that proposes alone waits for. */
+  /** Returns a server's longest round trip, which is its latency if no other server proposes. */
   farthest(server: number): number {
     return Math.max(...this.rates.map((_, other) => this.roundTrip(server, other)));
   }
 
-  /** The law of the commit latency of what a server proposes. */
+  /** Returns the commit-latency distribution of a server's proposals. */
   lawOf(server: number): Atoms {
     const { rates } = this;
     const others = [...rates.keys()].filter((other) => other !== server);
@@ -116,7 +119,7 @@ export class MenciusWan {
         chance,
       );
     };
-    // Where an answer comes the law leaps: these are steps' ends.
+    // The CDF jumps when a reply arrives, so add those times to the grid.
     const times = [...Array.from({ length: STEPS }, (_, i) => i * step), ...trips, end].sort((a, b) => a - b);
     let before = 0;
     const weights = times.map((time, i) => {
@@ -129,7 +132,10 @@ export class MenciusWan {
     return atomsOf(Float64Array.from(times), Float64Array.from(weights), "propagation");
   }
 
-  /** How another's clock stands to a server's of 0, from what the server has heard of it until word of 0 comes to it. */
+  /**
+   * Compares `other`'s clock with `server`'s clock at time 0. The comparison runs from the last state of
+   * `other` that `server` has seen until `server`'s proposal reaches `other`.
+   */
   private standing(server: number, other: number): Standing {
     const from = -this.delays[other][server];
     const step = (this.delays[server][other] - from) / LOOKS;
@@ -140,10 +146,10 @@ export class MenciusWan {
   }
 
   /**
-   * The law of when another has last proposed in a slot before the one that a server takes at 0: the chance that it was by
-   * some time.
+   * Returns the CDF of the time of `other`'s last proposal in a slot before the one that `server` takes at 0.
    *
-   * The other's clock only rises, so that is so if what it proposes next is in a later slot, or comes after word of this one.
+   * Clocks never decrease. That proposal has therefore happened by a given time if `other`'s next proposal is
+   * in a later slot, or is made after `server`'s proposal arrives.
    */
   private lastBefore(
     server: number,
@@ -153,7 +159,8 @@ export class MenciusWan {
     const rate = this.rates[other];
     const to = this.delays[server][other];
     const stay = Math.exp(-rate * step);
-    // At each moment: the chance that the next comes before word of this one, and in an earlier slot, of equal clocks half.
+    // For each instant, the probability that the next proposal is in an earlier slot and is made before
+    // `server`'s proposal arrives. Equal clocks count half.
     const earlier = new Float64Array(looks.length + 1);
     for (let i = looks.length - 1; i >= 0; i--) {
       const { lower, higher } = looks[i];
@@ -169,12 +176,13 @@ export class MenciusWan {
   }
 
   /**
-   * The chance that a server knows by some time that another stands beyond the slot it took at 0, without its answer.
+   * Returns, as a function of time, the probability that `server` knows that `other` is past the slot taken
+   * at time 0, without waiting for `other`'s reply.
    *
-   * The slot is the first own one after the last it had heard of. Slots come in turn, so the other is beyond it if all
-   * that was proposed since what it told last has not led past its own turn.
+   * `server` takes its first own slot after the last slot it knows of. Slots rotate, so `other` is past that
+   * slot unless the proposals since its last report have moved the sequence beyond `other`'s own turn.
    *
-   * @param by who proposed in that last slot
+   * @param by the owner of the last slot that `server` knows of
    */
   private toldBy(
     server: number,
@@ -186,7 +194,7 @@ export class MenciusWan {
     const servers = rates.length;
     const room = back(server, other, servers) - back(server, by, servers);
     if (by === other) return () => 1;
-    // Who may have proposed before `by`, so that none leads past: the other itself first, or none between.
+    // The servers that can have proposed before `by` without moving the sequence past `other`'s turn.
     const shares = rates.flatMap((rate, one) => {
       const way = back(by, one, servers);
       return way < room || (way === room && one === other) ? [rate / total] : [];
@@ -198,10 +206,10 @@ export class MenciusWan {
       let chance = 0;
       for (const age of ages) {
         const then = (at / TOLD) * longest - delays[other][server] - age;
-        // It stands beyond by what it had heard, and the server had not.
+        // Probability that `other` is already ahead because of proposals that `server` has not seen.
         const look = Math.floor((then - from) / step);
         const higher = look >= 0 && look < looks.length ? looks[look].higher : 0;
-        // Proposals the server knew of, and the other had not heard of then.
+        // Expected number of proposals that `server` had seen but `other` had not.
         const unheard = rates.reduce((sum, rate, one) => {
           const known = one === server ? 0 : delays[one][server];
           return one === other ? sum : sum + rate * Math.max(0, delays[one][other] - then - known);
@@ -224,8 +232,8 @@ export class MenciusWan {
   }
 
   /**
-   * How long ago a server was told where another stands, as likely each: by a proposal of the other, by the other's answer
-   * to an earlier one of its own, or from time to time.
+   * Returns equally likely ages of the last report that `server` has of `other`'s position. Reports come with
+   * `other`'s proposals, its replies to `server`, and its periodic broadcasts.
    */
   private agesOf(server: number, other: number): number[] {
     const rate = this.rates[server] + this.rates[other];

@@ -1,9 +1,11 @@
 /**
- * Messages per operation in the steady state, in all and at the busiest node.
+ * Steady-state messages per operation, in total and at the busiest node. The counts include the client's
+ * request and reply, and assume no batching.
  *
- * Sources: Multi-Paxos and Raft: Lamport 2001, §3, Ongaro and Ousterhout 2014, §5.3; Zab: Junqueira, Reed and Serafini,
- * DSN 2011 (proposal, acknowledgement, commit); PBFT: Castro and Liskov 1999, §4; chain replication: van Renesse and
- * Schneider, OSDI 2004. The client's request and the answer are counted, batching is not.
+ * - Multi-Paxos and Raft: Lamport 2001, §3; Ongaro and Ousterhout 2014, §5.3.
+ * - Zab (proposal, acknowledgment, commit): Junqueira, Reed, and Serafini, DSN 2011.
+ * - PBFT: Castro and Liskov 1999, §4.
+ * - Chain replication: van Renesse and Schneider, OSDI 2004.
  */
 import { defineModel } from "../../formula/model.ts";
 
@@ -18,7 +20,7 @@ function inAll(protocol: Protocol, n: number): number {
     case "zab":
       return 3 * (n - 1) + 2;
     case "pbft":
-      // Request, pre-prepare, prepare by all backups to all, commit by all to all, answer by all.
+      // Request, pre-prepares, prepares from each backup to all, commits from all to all, and all replies.
       return 1 + (n - 1) + (n - 1) * (n - 1) + n * (n - 1) + n;
     case "chain":
       return n + 1;
@@ -26,7 +28,7 @@ function inAll(protocol: Protocol, n: number): number {
 }
 
 function atBusiest(protocol: Protocol, n: number): number {
-  // PBFT's primary: request and answer, pre-prepares out, prepares in, commits out and in.
+  // The PBFT primary: request and reply, pre-prepares out, prepares in, and commits out and in.
   if (protocol === "pbft") return 4 * (n - 1) + 2;
   return protocol === "chain" ? 2 : inAll(protocol, n);
 }
@@ -40,7 +42,7 @@ const count = (tex: string, meaning: string, compute: (protocol: Protocol, n: nu
 });
 
 /**
- * Messages per operation.
+ * Counts the messages per operation of Multi-Paxos, Raft, Zab, PBFT, or chain replication.
  *
  * @example
  * models.messagesPerOperation({ protocol: "pbft", nodes: 4 }).messages; // => 29

@@ -1,10 +1,13 @@
 /**
- * Load and latency where every replica leads: Mencius and EPaxos beside Multi-Paxos.
+ * Load and latency of Mencius and EPaxos, in which every replica leads, compared with Multi-Paxos.
  *
- * Sources: Mencius: Mao, Junqueira and Marzullo, OSDI 2008, §4: slots rotate, so a command commits once all others
- * have said that they skip theirs: the farthest answer. EPaxos: Moraru, Andersen and Kaminsky, SOSP 2013, §4.3 and
- * §7.2: a fast quorum's answers, a second round to a majority after a conflict, and commit messages to all. Each
- * message loads two of the n replicas but for those of the client, which load one; the load per replica is the mean.
+ * - Mencius (Mao, Junqueira, and Marzullo, OSDI 2008, §4) rotates slots. A command commits once all other
+ *   replicas have skipped theirs, so it waits for the slowest reply.
+ * - EPaxos (Moraru, Andersen, and Kaminsky, SOSP 2013, §4.3 and §7.2) waits for a fast quorum, adds a
+ *   majority round after a conflict, and sends a commit message to all replicas.
+ *
+ * A message between replicas loads two of them, and a client message loads one. The load per replica is the
+ * average over all n.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { defineModel } from "../../formula/model.ts";
@@ -15,7 +18,7 @@ const load = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning
 const mean = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
 /**
- * Messages per operation and replica, highest rates, mean commit latencies.
+ * Compares the message load, maximum throughput, and mean latency of Multi-Paxos, Mencius, and EPaxos.
  *
  * @example
  * models.multiLeader({ nodes: 3, roundTrip: "uniform(min=0 ms, max=30 ms)" }).menciusLatency; // => 0.02

@@ -1,9 +1,10 @@
 /**
- * Commit latency of PigPaxos at a stable leader: Multi-Paxos through relays, under open load.
+ * Commit latency of PigPaxos (Multi-Paxos through relay nodes) with a stable leader under open-loop load.
  *
- * Source: Charapko, Ailijiang and Demirbas, "PigPaxos: Devouring the Communication Bottlenecks in Distributed
- * Consensus", SIGMOD 2021, §3. For every operation a relay is drawn in each group of followers; it hands the accept on
- * and answers for its whole group once all of it has voted, so the slowest of a group decides when it counts.
+ * See Charapko, Ailijiang, and Demirbas, "PigPaxos: Devouring the Communication Bottlenecks in Distributed
+ * Consensus", SIGMOD 2021, §3. For each operation, the leader picks a random relay in each group of
+ * followers. The relay forwards the accept and replies for the whole group once every member has voted, so a
+ * group is as slow as its slowest member.
  */
 import { DomainError, show } from "../../core/errors.ts";
 import { majority } from "../../core/system.ts";
@@ -22,7 +23,7 @@ import {
 import { votersOf } from "./commit-inputs.ts";
 import { COMMIT_INPUTS } from "./commit-symbols.ts";
 
-/** The region of each node, or null. */
+/** The input that assigns each node to a region. It is null if groups are not based on regions. */
 const regions: StructuredInput<readonly number[] | null, readonly number[] | null> & {
   readonly default: null;
 } = {
@@ -38,7 +39,7 @@ const regions: StructuredInput<readonly number[] | null, readonly number[] | nul
   },
 };
 
-/** Followers in groups: one a region, or as equal as can be, neighbours by number together. */
+/** Splits followers into relay groups: one per region, or else near-equal runs of consecutive node IDs. */
 function groupsOf(
   followers: readonly number[],
   groups: number,
@@ -54,7 +55,10 @@ function groupsOf(
   return parts;
 }
 
-/** A group by one of its members: the accept goes to it, and its answer counts for all, or for all but the slowest. */
+/**
+ * Returns the actions and quorums for reaching a group through `relay`. The relay replies once all but the
+ * `slack` slowest members have voted, and again when the rest have.
+ */
 function byRelay(
   leader: number,
   group: readonly number[],
@@ -111,7 +115,7 @@ function ledBy(
 }
 
 /**
- * Mean commit and client latency of PigPaxos, with the parts it is made of.
+ * Predicts the commit latency, client latency, and latency breakdown of PigPaxos.
  *
  * @example
  * models.pigPaxosCommitLatency({ oneWay: Array(5).fill(Array(5).fill("5 ms")), clients: [{ replica: 0, share: 1, roundTrip: null }], groups: 2, arrivalRate: 1 }).commitLatency; // => 0.02

@@ -1,15 +1,15 @@
 /**
- * Maximum throughput of a Multi-Paxos leader, in the form of the code behind "Dissecting the Performance of
- * Strongly-Consistent Replication Protocols" (Ailijiang, Charapko, Demirbas, SIGMOD 2019).
+ * Maximum throughput of a Multi-Paxos leader, as computed by the code for "Dissecting the Performance of
+ * Strongly-Consistent Replication Protocols" (Ailijiang, Charapko, and Demirbas, SIGMOD 2019).
  *
- * Source: the authors' model (acharapko/ppm, computeRmax): R_max = n_p/(N(m_d + t_tx) + 2(m_s + t_tx)). The leader
- * takes in N messages a round (the request and N − 1 votes), serialises two (the broadcast once, and the answer).
- * The defaults are the parameters of that code.
+ * The authors' model (acharapko/ppm, computeRmax) is R_max = n_p/(N(m_d + t_tx) + 2(m_s + t_tx)). In each
+ * round, the leader receives N messages (the request and N − 1 votes) and serializes two (the broadcast and
+ * the reply). The defaults are the parameters from that code.
  */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Rounds per second at which the leader saturates.
+ * Predicts the rounds per second at which a Multi-Paxos leader saturates, using the model of Ailijiang et al.
  *
  * @example
  * models.paxosLeader({ nodes: 3, messageSize: 0, deserialise: us(100), serialise: us(50) }).maxThroughput; // => 2500

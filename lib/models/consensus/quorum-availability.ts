@@ -1,15 +1,15 @@
 /**
- * Availability of a quorum: at least q of n independent nodes are up.
+ * Quorum availability: the probability that at least q of n independent nodes are up.
  *
- * Source: the binomial k-out-of-n (Barlow and Proschan 1975, §2.1). The unavailability is computed as a tail of its
- * own, so nine nines keep their digits.
+ * This is the binomial k-out-of-n system (Barlow and Proschan 1975, §2.1). Unavailability is computed
+ * directly as its own tail, so it stays accurate even at nine nines.
  */
 
 import { incompleteBeta } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Chance that a quorum is up, and the time a year it is not.
+ * Predicts the probability that a quorum is up, and the downtime per year.
  *
  * @example
  * models.quorumAvailability({ nodes: 3, nodeAvailability: 0.9 }).availability; // => 0.972

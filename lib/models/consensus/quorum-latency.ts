@@ -1,8 +1,9 @@
 /**
- * Quorum latency: the (q − 1)-th answer of n − 1 followers, the leader's own vote being free.
+ * Quorum latency: the time to the (q − 1)-th reply from n − 1 followers. The leader's own vote takes no time.
  *
- * Source: David and Nagaraja, Order Statistics (3rd ed. 2003), §2.1 and §5.2 (not alike); the use for quorums in
- * Ailijiang, Charapko and Demirbas 2019, §3. Exponential round trips: mean·(H_{n−1} − H_{n−q}).
+ * See David and Nagaraja, Order Statistics (3rd ed. 2003), §2.1, and §5.2 for non-identical distributions.
+ * Ailijiang, Charapko, and Demirbas 2019, §3, apply this to quorums. For exponential round trips, the latency
+ * is mean·(H_{n−1} − H_{n−q}).
  */
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
@@ -97,7 +98,7 @@ const assumes = [
 ] as const;
 
 /**
- * Followers all alike, any law of the round trip.
+ * Predicts the time to hear from a quorum when all followers have the same round-trip distribution.
  *
  * @example
  * models.quorumLatency({ nodes: 5, roundTrip: "uniform(min=0 ms, max=50 ms)" }).latency; // => 0.02
@@ -130,7 +131,7 @@ export const quorumLatency = defineModel({
   requires: ["quorum <= nodes"],
 });
 
-/** Σ 1/i over low < i ≤ high, small terms first. */
+/** Returns Σ 1/i over low < i ≤ high. Adds the small terms first for accuracy. */
 function harmonicBetween(low: number, high: number): number {
   let sum = 0;
   for (let i = high; i > low; i--) sum += 1 / i;
@@ -138,7 +139,7 @@ function harmonicBetween(low: number, high: number): number {
 }
 
 /**
- * Followers all alike, exponential round trips: the closed form.
+ * Predicts, in closed form, the mean time to hear from a quorum when round trips are i.i.d. exponential.
  *
  * @example
  * models.quorumLatencyExponential({ nodes: 5, meanRoundTrip: ms(12) }).latency; // => 0.007
@@ -172,7 +173,7 @@ export const quorumLatencyExponential = defineModel({
 });
 
 /**
- * Followers that are not alike: the product form.
+ * Predicts the time to hear from a quorum when each follower has its own round-trip distribution.
  *
  * @example
  * models.quorumLatencyUnequal({ roundTrips: ["10 ms", "20 ms", "30 ms", "40 ms"] }).latency; // => 0.02

@@ -1,9 +1,10 @@
 /**
- * Order statistics of independent delays by quadrature: the exact law, with no sampling and no atoms.
+ * Order statistics of independent delays, computed by quadrature on the exact distributions.
  *
- * The k-th of m delays is later than t when fewer than k are in by t; its mean is the integral of that chance from 0.
- * The integral is adaptive (Gauss-Kronrod 7/15, QUADPACK's rule) between quantiles of the delays; beyond the last of
- * them the steps double until nothing is left, which also reaches the end of a power-law tail.
+ * The k-th of m delays exceeds t if fewer than k have ended by t. Its mean is the integral of that
+ * probability from 0. The integration is adaptive (Gauss–Kronrod 7/15, as in QUADPACK) between quantiles of
+ * the delays. Past the last quantile, the step doubles until the remainder is negligible, which also handles
+ * power-law tails.
  */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import { incompleteBeta } from "../../core/special.ts";
@@ -18,7 +19,7 @@ const KRONROD = [
   [0.2077849550078985, 0.2044329400752989, 0],
 ] as const;
 const CENTRE = [0.2094821410847278, 0.4179591836734694] as const;
-/** Quantiles between which a smooth law is easy to integrate: what lies beyond the last weighs less than 1e-12. */
+/** Quantiles used as integration breakpoints. The probability beyond the last one is 1e-12. */
 const LEVELS = [
   1e-9,
   1e-6,
@@ -52,7 +53,7 @@ function panel(f: (t: number) => number, low: number, high: number): readonly [n
   return [fine * half, Math.abs(fine - coarse) * half];
 }
 
-/** ∫ f over [low, high] to an absolute tolerance; jumps cost bisections only. */
+/** Integrates `f` over [low, high] to an absolute tolerance. Discontinuities only cost extra bisections. */
 function integrate(
   f: (t: number) => number,
   low: number,
@@ -63,18 +64,18 @@ function integrate(
   const [value, error] = panel(f, low, high);
   if (error <= tolerance || depth === 0) return value;
   const middle = (low + high) / 2;
-  // A jump keeps its error until the piece is too short to matter, so the tolerance is not split further.
+  // Do not halve the tolerance. The error at a discontinuity shrinks only as fast as the interval does.
   return integrate(f, low, middle, tolerance, depth - 1) + integrate(f, middle, high, tolerance, depth - 1);
 }
 
-/** P(the k-th of these is later than t). */
+/** Returns the probability that the k-th smallest of `delays` exceeds `t`. */
 export function laterThan(delays: readonly Distribution[], k: number, t: number): number {
   const m = delays.length;
   if (delays.every((delay) => delay === delays[0])) {
     const late = delays[0].survival(t);
     return late <= 0 ? 0 : late >= 1 ? 1 : incompleteBeta(m - k + 1, k, late);
   }
-  // Chances that 0, 1, … k − 1 are in: a product of small polynomials, positive terms only.
+  // Entry r is the probability that exactly r delays have ended. All terms are positive, so nothing cancels.
   const chances = new Float64Array(k);
   chances[0] = 1;
   for (const delay of delays) {
@@ -90,8 +91,9 @@ export function laterThan(delays: readonly Distribution[], k: number, t: number)
 }
 
 /**
- * Where a law may jump or bend: its ends and its quantiles, and those of each part of a mixture. A panel that holds a
- * jump or a corner between its outermost point and its edge would not see it.
+ * Returns the points where a CDF may jump or bend: its bounds and quantiles, and those of each mixture
+ * component. Quadrature would miss a jump or kink that lies between an interval's outermost node and its
+ * edge.
  */
 function landmarks(delay: Distribution): number[] {
   const { spec } = delay;
@@ -109,7 +111,9 @@ function landmarks(delay: Distribution): number[] {
   }
 }
 
-/** Mean of the k-th of independent delays ≥ 0, to about 1e-10 of itself. */
+/**
+ * Returns the mean of the k-th smallest of independent, non-negative delays, to about 1e-10 relative error.
+ */
 export function kthMean(delays: readonly Distribution[], k: number): number {
   const f = (t: number): number => laterThan(delays, k, t);
   const kinds = [...new Set(delays)];
@@ -123,7 +127,7 @@ export function kthMean(delays: readonly Distribution[], k: number): number {
     if (knot > at) mean += integrate(f, at, knot, tolerance);
     at = Math.max(at, knot);
   }
-  // Only a tail without end goes on beyond the last knot.
+  // Only an unbounded tail continues past the last breakpoint.
   let step = at > 0 ? at - first || at : 1;
   for (let i = 0; i < 600 && at < end; i++) {
     const piece = integrate(f, at, at + step, tolerance);
@@ -135,12 +139,13 @@ export function kthMean(delays: readonly Distribution[], k: number): number {
   return mean;
 }
 
-/** p-quantile of the k-th of independent delays, by bisection on its exact law. */
+/** Returns the p-quantile of the k-th smallest of independent delays, by bisection on its exact CDF. */
 export function kthQuantile(delays: readonly Distribution[], k: number, p: number): number {
   let low = Math.min(...delays.map((delay) => delay.minimum));
   let high = Math.max(...delays.map((delay) => delay.quantile(p)));
   if (p === 0) return low;
-  // The k-th is at most the largest, whose quantile lies above every single one: double until past it.
+  // The quantile of an order statistic can exceed that of every single delay, so double `high` until it
+  // brackets the result.
   for (let i = 0; i < 200 && laterThan(delays, k, high) > 1 - p; i++) high = low + 2 * (high - low || 1e-9);
   for (let i = 0; i < 200; i++) {
     const middle = (low + high) / 2;

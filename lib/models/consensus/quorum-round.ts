@@ -1,10 +1,11 @@
 /**
- * One replication round: from the leader having taken in a request to the quorum being complete.
+ * One replication round, from when the leader has received a request until the quorum is complete.
  *
- * Copies leave the leader in ascending order of node, so the k-th is behind by k sends or k transmissions, whichever
- * is slower (a tandem of two stations with constant times). Each follower's vote then takes its way out, its disk
- * and its way back, all independent and not alike; the leader's own write is one more vote. `kthVotes` says which
- * vote completes the quorum, when, and what it was made of.
+ * The leader sends appends in node order. The k-th append is therefore delayed by k CPU sends or k
+ * transmissions, whichever is slower (two queues in series with constant service times). Each follower's vote
+ * then takes an outbound delay, a disk write, and a return delay. These are independent but not identically
+ * distributed. The leader's own write counts as one more vote. `kthVotes` finds which vote completes the
+ * quorum, when it does, and the components of its delay.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import {
@@ -23,81 +24,87 @@ import { diskStates, lawOverStates, overStates, ownWait, waitInStep } from "./di
 import { type DiskLaw, type GroupCommit, groupCommit } from "./group-commit.ts";
 import { inOrder, notHeldBack } from "./link-order.ts";
 
-/** The two directions between the leader and one follower. */
+/** The one-way delays from the leader to one follower and back. */
 export interface Link {
   readonly out: Distribution;
   readonly back: Distribution;
 }
 
-/** Links of the leader in the order in which copies are sent. */
+/** The leader's links, in the order in which it sends appends. */
 export type Links = readonly Link[];
 
-/** What a copy waits for a slot of its follower's pipeline: nothing, or with a chance up to a longest time. */
+/** An append's wait for a pipeline slot: uniform up to `longest` with probability `chance`, otherwise 0. */
 export interface SlotWait {
   readonly chance: number;
   readonly longest: number;
 }
 
-/** What a round needs besides its links. Times in seconds. */
+/** The parameters of a round other than its links. Times are in seconds. */
 export interface RoundCosts {
   /** Messages per second to each follower. */
   readonly messageRate: number;
-  /** Of arrivals on and off: their rate while on over the mean rate, 1 for others; and the scv of the gaps. */
+  /** For on-off arrivals, the rate while on divided by the mean rate; otherwise 1. */
   readonly arrivalPeak: number;
   readonly arrivalScv: number;
   readonly quorum: number;
-  /** One entry for each link, or none when pipelines have no limit. */
+  /** One entry per link, or empty if pipelines are unlimited. */
   readonly slotWaits: readonly SlotWait[];
-  /** Bytes of one record on disk. */
+  /** Size of one record on disk, in bytes. */
   readonly recordBytes: number;
-  /** Leader's processor time to send one copy. */
+  /** Leader CPU time to send one append. */
   readonly send: number;
-  /** Answers go out in the order of the log: an operation waits for those before it. */
+  /** Whether replies go out in log order, so that an operation waits for all earlier ones. */
   readonly inOrderAnswers: boolean;
-  /** Transmission of one copy. */
+  /** Transmission time of one append. */
   readonly transmission: number;
-  /** What every follower's vote costs besides: waits, ports and processors on its way. */
+  /** Delay added to every follower's vote by queues, NICs, and CPUs along its path. */
   readonly overhead: number;
 }
 
-/** What a round comes to. All times are means, counted from the request having been taken in. */
+/** The outcome of a round. Times are means, measured from when the leader has received the request. */
 export interface Round {
-  /** When the operation can be answered: times with their probabilities. */
+  /** Distribution of the time at which the leader can reply. `weights` holds the probabilities. */
   readonly times: Float64Array;
   readonly weights: Float64Array;
-  /** Mean time from the quorum being complete to all earlier operations having theirs. */
+  /** Mean time from completing the quorum until all earlier operations have completed theirs. */
   readonly orderWait: number;
-  /** Probability that it is a follower's. */
+  /** Probability that a follower's vote completes the quorum. */
   readonly byFollower: number;
-  /** Mean position of the deciding follower's copy, 0 counted for the leader's own vote. */
+  /** Mean position of the deciding follower in the send order. The leader's own vote counts as 0. */
   readonly copies: number;
-  /** 1 if the decision is a separate job at the leader's processor, 0 when the request's handler decides alone. */
+  /**
+   * 1 if completing the quorum is a separate job on the leader's CPU, or 0 if the request handler does it.
+   */
   readonly decisions: number;
-  /** Mean time of the sends that go before the leader's own vote, where that decides. */
+  /**
+   * Mean time spent sending before the leader's own vote, counted only when that vote is the deciding one.
+   */
   readonly ownSends: number;
   readonly propagation: number;
-  /** Propagation of the vote that comes back first. */
+  /** Propagation delay of the first vote to return. */
   readonly nearest: number;
   readonly disk: number;
   readonly diskWait: number;
   readonly slotWait: number;
-  /** Share of time a disk is writing. */
+  /** Fraction of time that a disk is writing. */
   readonly diskBusy: number;
-  /** Mean votes that leave a disk at the same moment as a vote. */
+  /** Mean number of other votes released by the same disk write. */
   readonly companions: number;
-  /** Mean times of the followers' first, second, … vote. */
+  /** Mean arrival time of the k-th follower vote, for every k. */
   readonly votes: readonly number[];
   readonly quorum: number;
-  /** Chance that a follower's vote decides while the leader's own is still missing. */
+  /** Probability that the quorum completes before the leader's own write does. */
   readonly late: number;
 }
 
-/** What the disk adds to the way out. */
+/** Adds the disk delay to an outbound delay. */
 type AtDisk = (out: Atoms) => Atoms;
 
 /**
- * A follower's way: out, disk, back. Links that keep order delay messages behind slower ones; what was held back behind
- * one goes on together with it, and what one write made durable.
+ * Returns the delay of a follower's vote: outbound link, disk, and return link.
+ *
+ * In-order links add head-of-line blocking. Messages that were blocked together, or made durable by the same
+ * write, return as one burst.
  */
 function wayOf(link: Link, ordered: boolean, rate: number, batch: number, atDisk: AtDisk): Atoms {
   const [out, back] = [cutDelay(link.out, "propagation"), cutDelay(link.back, "propagation")];
@@ -106,7 +113,7 @@ function wayOf(link: Link, ordered: boolean, rate: number, batch: number, atDisk
   return addDelays(atDisk(inOrder(out, rate)), inOrder(back, rate, alone));
 }
 
-/** The wait for a slot that comes free at a time spread evenly up to the longest. */
+/** Returns the distribution of the wait for a pipeline slot. */
 function slotLaw({ chance, longest }: SlotWait): Atoms {
   const none = constantDelay(0, "slotWait");
   if (chance === 0 || longest === 0) return none;
@@ -117,7 +124,7 @@ function slotLaw({ chance, longest }: SlotWait): Atoms {
   );
 }
 
-/** Each follower's way. Equal links share one, found once. */
+/** Returns the delay of each follower's vote. Identical links share one result. */
 function waysOf(links: Links, ordered: boolean, costs: RoundCosts, batch: number, atDisk: AtDisk): Atoms[] {
   const known = new Map<string, Atoms>();
   return links.map((link, i) => {
@@ -130,7 +137,7 @@ function waysOf(links: Links, ordered: boolean, costs: RoundCosts, batch: number
   });
 }
 
-/** A vote's law as atoms, without those that cannot happen. */
+/** Returns the distribution of a vote's arrival time, without zero-probability atoms. */
 function lawOf({ times, weights }: KthVote): Atoms {
   const kept = [...times.keys()].filter((i) => weights[i] > 0);
   const values = Float64Array.from(kept, (i) => times[i]);
@@ -143,8 +150,8 @@ function lawOf({ times, weights }: KthVote): Atoms {
 }
 
 /**
- * With sure links and writes that all take the same time, every disk meets the same arrivals and is in the same
- * state when an operation comes: all votes wait alike, and the wait is no one voter's.
+ * Returns true if link delays and write times are all constant. Every disk then sees the same arrivals and is
+ * in the same state, so the disk wait is common to all votes.
  */
 function disksInStep(links: Links, disk: DiskLaw | null): boolean {
   return (
@@ -154,15 +161,20 @@ function disksInStep(links: Links, disk: DiskLaw | null): boolean {
   );
 }
 
-/** Votes of the followers with the leader's own, first to last, and of the followers alone. */
+/** Votes in arrival order, both including the leader's own (`all`) and excluding it (`followers`). */
 interface Votes {
   readonly all: readonly VoteMeans[];
   readonly followers: readonly VoteMeans[];
-  /** When the one that completes the quorum comes. */
+  /** Arrival time of the vote that completes the quorum. */
   readonly decided: Atoms;
 }
 
-/** The votes, with what the disk adds to the way of a copy, and the leader's own delay; null without a disk. */
+/**
+ * Returns the order statistics of the votes.
+ *
+ * @param atDisk adds a follower's disk delay to its outbound delay
+ * @param own the leader's own disk delay, or null if there is no disk
+ */
 function votesOf(
   links: Links,
   ordered: boolean,
@@ -176,14 +188,14 @@ function votesOf(
     offset: Math.max(send + (i + 1) * transmission, (i + 1) * send + transmission) + overhead,
     delay,
   }));
-  // The leader's own vote is free, but what its handler does next waits for the sends before it.
+  // The leader's own vote needs no message, but anything that follows it must wait for the sends.
   const offset = own === null && quorum > 1 ? 0 : links.length * send;
   const leader = { offset, delay: own ?? constantDelay(0, "disk") };
   const all = kthVotes([leader, ...followers]);
   return { all, followers: kthVotes(followers), decided: lawOf(all[quorum - 1]) };
 }
 
-/** The same with disks that write in step, over all states they may be in when an operation comes. */
+/** `votesOf` for disks that write in lockstep, averaged over the disk states that an operation can find. */
 function votesInStep(links: Links, ordered: boolean, costs: RoundCosts, commit: GroupCommit): Votes {
   const { busy, write } = commit;
   const [length] = write.values;
@@ -216,10 +228,10 @@ function votesInStep(links: Links, ordered: boolean, costs: RoundCosts, commit: 
 }
 
 /**
- * When an operation can be answered after all before it, on links where messages overtake one another.
+ * Adds the wait for earlier operations, for links that reorder messages.
  *
- * Disks write in the order in which records come, and delay neighbours alike: nobody overtakes there. So the wait is
- * that of a round without disks, at the same level of its law: what comes late by its links waits little.
+ * Disks write records in arrival order, so they cause no reordering. The extra wait is therefore that of a
+ * round without disks, applied at the same quantile. An operation that its links made slow waits little.
  */
 function answeredInOrder(law: Atoms, links: Links, disk: DiskLaw | null, costs: RoundCosts): Atoms {
   const { messageRate } = costs;
@@ -229,24 +241,26 @@ function answeredInOrder(law: Atoms, links: Links, disk: DiskLaw | null, costs: 
 }
 
 /**
- * The rate of messages that one of them finds in the last `horizon` seconds. One that comes comes in a burst, and so did
- * most just before it: of an interrupted Poisson process κ times the mean rate, falling to it as bursts end and pauses too.
+ * Returns the message rate that a typical message sees over the preceding `horizon` seconds.
+ *
+ * With on-off arrivals, a typical message is part of a burst. The rate just before it is κ times the mean,
+ * and decays to the mean over longer horizons.
  */
 function rateBefore({ messageRate, arrivalPeak, arrivalScv }: RoundCosts, horizon: number): number {
   if (arrivalPeak === 1) return messageRate;
   const paused = 1 - 1 / arrivalPeak;
-  // By Kuczura (1973) the gaps' scv is 1 + 2·κλ·on·paused²; bursts and pauses forget each other in on·paused.
+  // By Kuczura (1973), the interarrival SCV is 1 + 2·κλ·on·paused². The correlation time is on·paused.
   const memory = Math.max(0, arrivalScv - 1) / (2 * messageRate * arrivalPeak * paused);
   const kept = horizon > 0 ? (memory / horizon) * (1 - Math.exp(-horizon / memory)) : 1;
   return messageRate * (1 + (arrivalPeak - 1) * (memory > 0 ? kept : 0));
 }
 
-/** For how long messages mind those before them: on a link by its spread, at a disk by a write. */
+/** Returns how long earlier messages affect a later one: a disk write plus the largest link jitter. */
 const horizonOf = (links: Links, disk: DiskLaw | null): number =>
   (disk?.fsync.mean ?? 0) +
   Math.max(0, ...links.map(({ out, back }) => Math.sqrt(out.variance + back.variance)));
 
-/** What a round comes to. */
+/** Computes the timing and latency components of one replication round. */
 export function quorumRound(links: Links, disk: DiskLaw | null, ordered: boolean, mean: RoundCosts): Round {
   const costs = { ...mean, messageRate: rateBefore(mean, horizonOf(links, disk)) };
   const { messageRate, quorum, send } = costs;
@@ -270,7 +284,7 @@ export function quorumRound(links: Links, disk: DiskLaw | null, ordered: boolean
   const decided = all[quorum - 1];
   const byFollower = 1 - decided.byVoter[0];
   const law = common === null ? alone : addDelays(alone, common);
-  // On links that keep order every voter's votes come in order, so quorums are complete in order anyway.
+  // On in-order links, each voter's votes arrive in order, so quorums already complete in order.
   const answered = costs.inOrderAnswers && !ordered ? answeredInOrder(law, links, disk, costs) : law;
   return {
     times: answered.values,
@@ -285,7 +299,7 @@ export function quorumRound(links: Links, disk: DiskLaw | null, ordered: boolean
     disk: decided.parts.disk,
     diskWait: decided.parts.diskWait + commonWait,
     slotWait: decided.parts.slotWait,
-    // Writes per second are messages per second over those that go together.
+    // Writes per second equal messages per second divided by the records per write.
     diskBusy: commit === null ? 0 : (mean.messageRate * meanDelay(commit.write)) / commit.batch,
     companions: commit?.companions ?? 0,
     votes: votes.map((vote) => vote.mean + commonWait),

@@ -1,39 +1,44 @@
-/** When relays have answered for enough followers: the law behind `relay`. */
+/** Computes the time until relays have replied for enough followers. Used by the `relay` model. */
 import type { Distribution } from "../../core/distributions.ts";
 import { incompleteBeta, normalCdf } from "../../core/special.ts";
 import { integratePieces } from "./gauss-legendre.ts";
 
-/** Levels of the relay's own round trip over which a group's law is averaged. */
+/** Quantiles of the relay's own round trip, used as integration breakpoints. */
 const LEVELS = [0.001, 0.02, 0.15, 0.5, 0.85, 0.98, 0.999];
-/** Groups of one size above which their number is taken as normal. */
+/** Above this many groups of each size, the number that have replied is approximated as normal. */
 const MANY = 64;
 
-/** P(a group of g has not answered by t): the relay's round trip, then the slowest of g − 1 more. */
+/**
+ * Returns the probability that a group of g has not replied by t. A group takes the relay's round trip plus
+ * the slowest of g − 1 more.
+ */
 function groupLate(trip: Distribution, g: number, t: number): number {
   if (g === 1) return trip.survival(t);
   const cuts = [...LEVELS, trip.cdf(t - trip.minimum), trip.cdf(t - trip.maximum)];
   const late = (u: number): number => {
     const rest = t - trip.quantile(u);
-    // 1 − F^{g−1} from the survival, so that a small chance keeps its digits.
+    // Compute 1 − F^{g−1} from the survival function, to keep small probabilities accurate.
     return rest < 0 ? 1 : -Math.expm1((g - 1) * Math.log1p(-trip.survival(rest)));
   };
   return Math.max(0, Math.min(1, integratePieces(late, 0, 1, cuts, 8)));
 }
 
-/** P(at most k of n groups have answered), each late with the same chance. */
+/**
+ * Returns the probability that at most k of n groups have replied, if each is late with probability `late`.
+ */
 function atMost(n: number, k: number, late: number): number {
   if (k < 0) return 0;
   return k >= n ? 1 : incompleteBeta(n - k, k + 1, late);
 }
 
-/** Groups alike: how many there are, followers of each, and the chance that one has not answered. */
+/** Groups of equal size: their number, their size, and the probability that one has not replied. */
 interface Groups {
   readonly count: number;
   readonly size: number;
   readonly late: number;
 }
 
-/** P(the groups that have answered hold fewer followers than needed), for groups of two sizes. */
+/** Returns the probability that the groups that have replied hold fewer than `needed` followers. */
 function stillShort(one: Groups, other: Groups, needed: number): number {
   const [few, many] = one.count <= other.count ? [one, other] : [other, one];
   if (needed === few.count * few.size + many.count * many.size)
@@ -55,16 +60,16 @@ function nearlyNormal(few: Groups, many: Groups, needed: number): number {
 }
 
 /**
- * Mean time until relays have answered for enough followers.
+ * Returns the mean time until relays have replied for enough followers.
  *
- * @param trip round trip between two nodes
- * @param followers in groups as equal as can be
- * @param needed followers that must have answered
+ * @param trip round-trip time between two nodes
+ * @param followers number of followers, split into `groups` as evenly as possible
+ * @param needed number of followers that must have replied
  */
 export function relayedMean(trip: Distribution, followers: number, groups: number, needed: number): number {
   const size = Math.floor(followers / groups);
   const more = followers - size * groups;
-  // Groups of one answer after one hop, others after two.
+  // A group of one replies after one round trip. Larger groups take two.
   const first = size === 1 && groups - more > 0 ? 1 : 2;
   const last = size === 1 && more === 0 ? 1 : 2;
   if (trip.variance === 0) return (first === 1 && groups - more >= needed ? 1 : last) * trip.mean;
@@ -74,7 +79,7 @@ export function relayedMean(trip: Distribution, followers: number, groups: numbe
       { count: groups - more, size, late: groupLate(trip, size, t) },
       needed,
     );
-  /** When the chance that they are still short falls to a level: with many groups it does so all at once. */
+  /** Finds when `late` falls to `level`. With many groups the drop is steep, so it needs breakpoints. */
   const fallsTo = (level: number): number => {
     let [low, high] = [0, 2 * trip.mean];
     while (late(high) > level) [low, high] = [high, 2 * high];

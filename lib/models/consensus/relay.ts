@@ -1,9 +1,11 @@
 /**
- * Relays between a leader and its followers (PigPaxos): fewer messages at the leader, one hop more each way.
+ * Relay nodes between a leader and its followers (PigPaxos). They reduce the leader's message load at the
+ * cost of one extra hop in each direction.
  *
- * Source: Charapko, Ailijiang and Demirbas, "PigPaxos: Devouring the Communication Bottlenecks in Distributed
- * Consensus" (SIGMOD 2021), §3 and the message loads of its analysis: the leader handles 2r + 2 messages an operation
- * instead of 2(n − 1) + 2, a follower 2(n − r − 1)/(n − 1) + 2 on average, since relays are drawn anew each time.
+ * See Charapko, Ailijiang, and Demirbas, "PigPaxos: Devouring the Communication Bottlenecks in Distributed
+ * Consensus" (SIGMOD 2021), §3 and its analysis of message loads. The leader handles 2r + 2 messages per
+ * operation instead of 2(n − 1) + 2. Relays are chosen at random each round, so a follower averages 2(n − r −
+ * 1)/(n − 1) + 2.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 import { relayedMean } from "./relay-law.ts";
@@ -18,7 +20,7 @@ const message = {
 } as const satisfies NumberInput;
 
 /**
- * Messages, highest rate and latency with r relay groups.
+ * Predicts the message load, maximum throughput, and latency of PigPaxos with r relay groups.
  *
  * @example
  * models.relay({ nodes: 25, groups: 3, roundTrip: "1 ms" }).leaderMessages; // => 8

@@ -1,11 +1,14 @@
 /**
- * Latency under loss: a request is sent again until it is answered, to one peer and to a quorum.
+ * Latency under message loss when a request is retransmitted until it gets a reply, for one peer and for a
+ * quorum.
  *
- * Attempt i starts at s_i, the sum of the time-outs before it (fixed, or growing by a factor: Jacobson and Karels,
- * SIGCOMM 1988; RFC 6298, §5.5). It is lost with chance ℓ = 1 − (1 − p)² when each way loses p, and otherwise
- * answered after a round trip. Attempts are independent, so nobody has answered by t with chance
- * ∏_{s_i ≤ t} (ℓ + (1 − ℓ)P(R > t − s_i)), whether round trips outlast the time-out or not; a quorum is an order
- * statistic of it.
+ * Attempt i starts at s_i, the sum of the earlier timeouts. Timeouts are fixed or grow by a constant factor
+ * (Jacobson and Karels, SIGCOMM 1988; RFC 6298, §5.5). If each direction loses a fraction p of messages, an
+ * attempt fails with probability ℓ = 1 − (1 − p)². Otherwise, its reply arrives after one round trip.
+ *
+ * Attempts are independent, so the probability of no reply by time t is ∏_{s_i ≤ t} (ℓ + (1 − ℓ)P(R > t −
+ * s_i)). This holds even if round trips exceed the timeout. Quorum latency is an order statistic of this
+ * distribution.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
@@ -14,23 +17,23 @@ import { defineModel, type NumberInput } from "../../formula/model.ts";
 import { integratePieces } from "./gauss-legendre.ts";
 import { delayInput } from "./split-vote-variable.ts";
 
-/** Attempts that are followed: with half of the messages lost fewer than 1e-12 of requests need as many. */
+/** Number of attempts modeled. Even at 50% loss, the probability of needing more is below 1e-12. */
 const ATTEMPTS = 5000;
 
-/** Attempts that one waits for at once: each of them has its knots in every piece of the integral. */
+/** Limit on the attempts in flight at once. Each adds breakpoints to every interval of the integral. */
 const MOST_UNDER_WAY = 300;
 
-/** Levels of the round trip between which its law is smooth enough; the last ones for laws without an end. */
+/** Round-trip quantiles used as integration breakpoints. The last few handle unbounded tails. */
 const LEVELS = [0.001, 0.05, 0.3, 0.7, 0.95, 0.999, 1 - 1e-5, 1 - 1e-8, 1 - 1e-12];
 
-/** How a request is repeated. */
+/** The retransmission schedule of a request. */
 interface Repeats {
   readonly trip: Distribution;
   readonly lost: number;
   readonly timeout: number;
-  /** When each attempt starts, as far as they are followed. */
+  /** Start time of each modeled attempt. */
   readonly starts: readonly number[];
-  /** After so long an attempt is answered or lost. */
+  /** Time after which an attempt without a reply is certainly lost. */
   readonly far: number;
 }
 
@@ -46,7 +49,7 @@ function repeating(trip: Distribution, lost: number, timeout: number, factor: nu
   return { trip, lost, timeout, starts, far };
 }
 
-/** P(one peer has not answered by t). */
+/** Returns the probability that one peer has not replied by `t`. */
 function unanswered({ trip, lost, starts, far }: Repeats, t: number): number {
   let chance = 1;
   for (let i = 0; i < starts.length && starts[i] <= t && chance > 0; i++) {
@@ -56,13 +59,13 @@ function unanswered({ trip, lost, starts, far }: Repeats, t: number): number {
   return chance;
 }
 
-/** P(fewer than k of m peers have answered by t). */
+/** Returns the probability that fewer than k of m peers have replied by `t`. */
 function late(repeats: Repeats, m: number, k: number, t: number): number {
   const one = unanswered(repeats, t);
   return one >= 1 ? 1 : one <= 0 ? 0 : incompleteBeta(m - k + 1, k, one);
 }
 
-/** Mean of the k-th of m answers: the integral of the chance above, attempt by attempt. */
+/** Returns the mean time to the k-th of m replies, by integrating `late` over one attempt at a time. */
 function meanOf(repeats: Repeats, m: number, k: number): number {
   if (k === 0) return 0;
   const { trip, starts } = repeats;
@@ -72,7 +75,7 @@ function meanOf(repeats: Repeats, m: number, k: number): number {
   let sum = 0;
   for (let i = 0; i + 1 < starts.length; i++) {
     const cuts: number[] = [];
-    // Answers of earlier attempts still on their way have knots in this interval too.
+    // Earlier attempts that are still in flight also add breakpoints to this interval.
     for (let j = i; j >= 0 && starts[j] + span >= starts[i]; j--)
       for (const knot of knots) cuts.push(starts[j] + knot);
     const piece = integratePieces((t) => late(repeats, m, k, t), starts[i], starts[i + 1], cuts, 12);
@@ -98,7 +101,8 @@ const quorum = (tex: string, min: number, meaning: string) =>
   ({ tex, dimension: "one", integer: true, min, default: min, meaning }) as const satisfies NumberInput;
 
 /**
- * Mean and quantile of an answered request under loss, to one peer and to a quorum.
+ * Predicts the mean and tail latency of a retransmitted request under message loss, to one peer and to a
+ * quorum.
  *
  * @example
  * models.retransmission({ roundTrip: "10 ms", loss: 0.1, timeout: "100 ms" }).latency; // => 0.01 + 0.1 * 0.19 / 0.81
@@ -196,6 +200,7 @@ export const retransmission = defineModel({
     "penalty = latency - meanTrip",
   ],
   requires: ["answers <= peers"],
-  // Beyond it the mean is infinite: time-outs grow faster than the chance of needing them falls.
+  // At 1 or above, the mean is infinite, because timeouts grow faster than the probability of needing them
+  // falls. The limit of 0.98 leaves a margin.
   stable: ["loss * (2 - loss) * backOff < 0.98"],
 });

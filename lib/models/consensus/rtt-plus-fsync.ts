@@ -1,8 +1,8 @@
 /**
- * "One round trip and one disk write": what is said of the commit latency of a replicated log when nobody measures.
+ * The rule of thumb that committing to a replicated log takes one round trip plus one disk write.
  *
- * Source: folklore; for instance the cost argument of Ongaro's thesis (2014), §10.2, "one round trip and one disk
- * write". It leaves out everything that grows with load or size, and is compared to show where that is enough.
+ * It appears, for example, in Ongaro's thesis (2014), §10.2. It ignores everything that grows with load or
+ * message size. Comparing it with simulation shows where it is good enough.
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
@@ -23,7 +23,7 @@ const meanOf = (delay: { readonly mean: number } | number): number =>
   typeof delay === "number" ? delay : delay.mean;
 
 /**
- * Mean round trip to the follower that completes the quorum, plus one mean fsync.
+ * Estimates commit latency as the mean round trip to the follower that completes the quorum, plus one fsync.
  *
  * @example
  * models.rttPlusFsync({ roundTrip: ms(86), fsync: ms(2) }).commitLatency; // => 0.088

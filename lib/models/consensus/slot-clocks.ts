@@ -1,31 +1,35 @@
 /**
- * Where servers stand in a log whose slots belong to them in turn, while several of them propose.
+ * Models each server's position in a log with rotating slot ownership, while several servers propose.
  *
- * A server proposes in the first own slot after all it has heard of, so that its rounds run as Lamport's clocks do (Lamport,
- * "Time, Clocks, and the Ordering of Events in a Distributed System", 1978): by one with each own proposal, and up to what
- * it hears. Here each server's clock is the greatest of what it knows of every proposer's: where that stood some time ago,
- * the same time for all, and how many proposals it has made since, of which the news has come. Those are Poisson numbers,
- * so all that is asked for is a sum of products of their laws. Where proposers stood then, relative to one another, follows
- * from the same sums: clocks that lag lag always.
+ * A server proposes in its first own slot after every slot it has seen. Its round number therefore behaves
+ * like a Lamport clock: it advances by one with each of its own proposals, and catches up to any value it
+ * receives (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978).
+ *
+ * Here, a server's clock is the maximum over all proposers of two terms added together: the proposer's offset
+ * at a common reference time, and the number of its later proposals that have reached the server. Those
+ * counts are Poisson, so every result is a sum of products of Poisson probabilities. The offsets come from
+ * the same sums, as a fixed point, on the assumption that a lagging clock always lags by the same amount.
  */
 import { incompleteGammaQ, logGamma } from "../../core/special.ts";
 
-/** How long ago all stood where they usually stand, as a multiple of the longest delay: news of then is everywhere. */
+/** How far back the reference time is, in multiples of the longest delay. Every server has heard of it. */
 const AGO = 1.5;
-/** Standard deviations of Poisson numbers that are looked at, and so many beyond. */
+/**
+ * Poisson counts are evaluated within `SPREAD` standard deviations of the mean, plus `MARGIN` on each side.
+ */
 const SPREAD = 8;
 const SOME = 12;
-/** Steps by which the clocks' places are found, each by half. */
+/** Number of fixed-point iterations for the clock offsets. Each moves halfway to the new estimate. */
 const STEPS = 30;
 
-/** P(N ≤ m) and P(N = m) of a Poisson number, for some m in a row. */
+/** P(N ≤ m) in `upTo` and P(N = m) in `just`, for a Poisson variable N and consecutive values of m. */
 interface Counts {
   readonly upTo: Float64Array;
   readonly just: Float64Array;
   readonly mean: number;
 }
 
-/** For `length` numbers from `least` on, from the likeliest of them to both sides. */
+/** Tabulates `length` values starting at `least`, working outward from the most likely one. */
 function countsOf(mean: number, least: number, length: number): Counts {
   const upTo = new Float64Array(length);
   const just = new Float64Array(length);
@@ -43,23 +47,23 @@ function countsOf(mean: number, least: number, length: number): Counts {
   return { upTo, just, mean };
 }
 
-/** One who proposes: its server, how often, and where its clock stands relative to the foremost. */
+/** A proposing server, its proposal rate, and its clock's offset from the most advanced clock. */
 interface Proposer {
   readonly server: number;
   readonly rate: number;
   place: number;
 }
 
-/** The clocks of servers that propose at random times. */
+/** The logical clocks of servers that propose at Poisson times. */
 export class SlotClocks {
   private readonly delays: readonly (readonly number[])[];
   private readonly proposers: readonly Proposer[];
-  /** When all stood at their places, s ago. */
+  /** Age of the reference time, in seconds. */
   private readonly ago: number;
 
   /**
-   * @param delays one-way, by sender and receiver, s
-   * @param rates proposals a second of each server
+   * @param delays one-way delays in seconds, indexed by sender and then by receiver
+   * @param rates proposals per second at each server
    */
   constructor(delays: readonly (readonly number[])[], rates: readonly number[]) {
     this.delays = delays;
@@ -75,20 +79,22 @@ export class SlotClocks {
     return by.rate * Math.max(0, this.ago + time - way);
   }
 
-  /** Where a proposer's clock can stand, as far as a server knows at a time: surely no lower, surely lower. */
+  /**
+   * Returns the range [least, end) of plausible values of a proposer's clock, as `server` sees it at `time`.
+   */
   private reach(by: Proposer, server: number, time: number): readonly [least: number, end: number] {
     const mean = this.news(by, server, time);
     const spread = SPREAD * Math.sqrt(mean) + SOME;
     return [Math.max(0, Math.floor(by.place + mean - spread)), Math.ceil(by.place + mean + spread)];
   }
 
-  /** The same of the server's own clock. */
+  /** Returns the range of plausible values of the server's own clock. */
   private range(server: number, time: number): readonly [least: number, end: number] {
     const reaches = this.proposers.map((by) => this.reach(by, server, time));
     return [Math.max(...reaches.map(([least]) => least)), Math.max(...reaches.map(([, end]) => end))];
   }
 
-  /** Clocks of proposers, as far as a server knows at a time. */
+  /** Returns the distribution of each proposer's clock, as `server` sees it at `time`. */
   private known(
     proposers: readonly Proposer[],
     server: number,
@@ -111,7 +117,7 @@ export class SlotClocks {
     }
   }
 
-  /** Where a server's clock stands on average. */
+  /** Returns the mean value of a server's clock. */
   private stands(server: number): number {
     const range = this.range(server, 0);
     const counts = this.known(this.proposers, server, 0, range);
@@ -122,15 +128,16 @@ export class SlotClocks {
   }
 
   /**
-   * How a server's clock stands to another's of a moment `later`, s (negative: sooner), neither having heard of what the
-   * other proposes then: the chances that it stands lower, and that it stands higher.
+   * Returns the probabilities that `server`'s clock at time `later` is lower or higher than `than`'s clock at
+   * time 0. `later` is in seconds and may be negative. Neither server has seen the other's proposal at that
+   * time.
    */
   compare(server: number, than: number, later: number): { readonly lower: number; readonly higher: number } {
     const range = this.range(than, 0);
     const own = this.range(server, later);
     if (own[1] < range[0]) return { lower: 1, higher: 0 };
     if (own[0] >= range[1]) return { lower: 0, higher: 1 };
-    // Who surely stands lower is out of the question.
+    // Skip proposers whose clocks are certainly below the range.
     const near = this.proposers.filter(
       (by) => this.reach(by, than, 0)[1] >= range[0] || this.reach(by, server, later)[1] >= range[0],
     );
@@ -138,13 +145,14 @@ export class SlotClocks {
     const its = this.known(near, server, later, range);
     let [lower, equal] = [0, 0];
     for (let i = 0; i < range[1] - range[0]; i++) {
-      // Products over proposers, both of whose numbers count the same proposals, up to two moments.
+      // Multiply over proposers. A proposer's two counts are correlated, since they count the same proposals
+      // up to two different times.
       let [both, less, more, neither] = [1, 1, 1, 1];
       for (const [k, a] of theirs.entries()) {
         const b = its[k];
         const [long, short] = a.mean > b.mean ? [a, b] : [b, a];
         const before = i > 0 ? long.upTo[i - 1] : 0;
-        // The same number, and nothing proposed between the two moments.
+        // Probability that both counts equal this value, with no proposal between the two times.
         const alike = short.just[i] * Math.exp(short.mean - long.mean);
         const rest = Math.max(0, long.upTo[i] - alike);
         both *= long.upTo[i];
@@ -152,14 +160,14 @@ export class SlotClocks {
         less *= long === b ? before : rest;
         more *= long === a ? before : rest;
       }
-      // Theirs is at this number: its is at a lower one, or here, too.
+      // `than`'s clock has this value. Add the cases where `server`'s is lower and where it is equal.
       lower += less - neither;
       equal += both - less - more + neither;
     }
     return { lower: Math.max(0, lower), higher: Math.max(0, 1 - lower - equal) };
   }
 
-  /** By server: the chance that the last slot that a server has heard of, or taken, is that one's. */
+  /** Returns, for each server, the probability that it owns the last slot that `server` has seen or taken. */
   lastHeard(server: number): readonly number[] {
     const range = this.range(server, 0);
     const counts = this.known(this.proposers, server, 0, range);
@@ -175,7 +183,7 @@ export class SlotClocks {
     });
     const sum = shares.reduce((all, share) => all + share, 0);
     const rate = this.proposers.reduce((all, proposer) => all + proposer.rate, 0);
-    // Where nothing has been proposed since, whoever proposes more has been the last more often.
+    // If nothing has been proposed since the reference time, weight each proposer by its rate.
     const quiet = Math.exp(-counts.reduce((all, { mean }) => all + mean, 0));
     const chances = new Array<number>(this.delays.length).fill(0);
     for (const [j, proposer] of this.proposers.entries())

@@ -1,16 +1,16 @@
 /**
- * Split votes in a Raft election when the latency of requests varies and they may overtake one another.
+ * Split votes in a Raft election when request latency varies and requests can be reordered.
  *
- * Source: the rules of Ongaro (2014), ch. 9, "Split vote rate with variable latency", which he simulates; here they
- * are integrated (election-split.ts). His contour figure gives about 16 % and nearly 40 % for five servers of which
- * four and three are up, with latencies uniform over 0.1 to 0.2 of the range.
+ * Ongaro (2014, ch. 9, "Split vote rate with variable latency") simulates this case. Here it is integrated
+ * numerically (election-split.ts). For five servers and latencies uniform over 0.1 to 0.2 of the timeout
+ * range, his contour plot shows about 16% with four servers up and nearly 40% with three.
  */
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import { defineModel, type NumberInput, type StructuredInput } from "../../formula/model.ts";
 import { MOST_CANDIDATES, TermLaw, timersTogether } from "./election-split.ts";
 
-/** A delay ≥ 0 of finite mean. */
+/** Declares a model input for a non-negative delay with a finite mean. */
 export const delayInput = (tex: string, meaning: string) =>
   ({
     kind: "structured",
@@ -27,19 +27,19 @@ export const delayInput = (tex: string, meaning: string) =>
     },
   }) as const satisfies StructuredInput<Distribution, DistributionInput>;
 
-/** Servers of the group and how many are up: so many that the rules of quadrature are exact enough. */
+/** The inputs for cluster size and live servers. The size is capped so that the quadrature stays accurate. */
 export const SERVERS = {
   nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 25, meaning: "servers in the group" },
   available: { tex: "s", dimension: "one", integer: true, min: 1, meaning: "servers that are up" },
 } as const satisfies Record<string, NumberInput>;
 
-/** So that somebody can win, and no more than the integrals take in about a second. */
+/** Preconditions: a majority is up, and there are few enough candidates to integrate in about a second. */
 export const ENOUGH = ["available <= nodes", "available >= floor(nodes / 2) + 1", "rivals <= 5"] as const;
 export const RIVALS = "rivals = available - floor(nodes / 2)";
 if (MOST_CANDIDATES !== 5) throw new DomainError("election-split.ts and ENOUGH must name the same limit");
 
 /**
- * Chance of a split vote and expected number of terms.
+ * Predicts Raft's split-vote probability and mean number of terms per election when latency varies.
  *
  * @example
  * Math.round(1e4 * models.splitVoteVariable({ nodes: 5, available: 4, timeoutRange: 1, request: "uniform(min=100 ms, max=200 ms)" }).splitVote); // => 1639

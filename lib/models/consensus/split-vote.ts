@@ -1,15 +1,16 @@
 /**
  * Split votes in a Raft election with a fixed network latency.
  *
- * Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), ch. 9. Of s servers with timeouts uniform over a
- * range, the c-th times out within the latency l of the first with P(Bin(s, l) ≥ c − 1) by his count; with
- * c = s − ⌊n/2⌋ + 1 candidates nobody can gather a majority. Terms are then geometric.
+ * From Ongaro, "Consensus: Bridging Theory and Practice" (2014), ch. 9. Let s servers draw timeouts uniformly
+ * from a range, and let l be the latency as a fraction of that range. The c-th timeout falls within l of the
+ * first with probability P(Bin(s, l) ≥ c − 1). With c = s − ⌊n/2⌋ + 1 candidates, none can win a majority.
+ * The number of terms per election is geometric.
  */
 
 import { incompleteBeta } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
-/** P(Bin(trials, p) ≥ least). */
+/** Returns P(Bin(trials, p) ≥ least). */
 function atLeast(trials: number, least: number, p: number): number {
   if (least <= 0) return 1;
   if (least > trials) return 0;
@@ -17,7 +18,7 @@ function atLeast(trials: number, least: number, p: number): number {
 }
 
 /**
- * Chance of a split vote, expected number of terms, and when the first of the servers times out.
+ * Predicts Raft's split-vote probability, mean number of terms, and first timeout when latency is fixed.
  *
  * @example
  * models.splitVote({ nodes: 5, available: 4, latency: ms(15), timeoutRange: ms(150) }).splitVote; // => 0.0523

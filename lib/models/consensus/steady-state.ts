@@ -1,16 +1,16 @@
 /**
- * Steady state of a Markov chain by the elimination of Grassmann, Taksar and Heyman (1985): it only adds, multiplies
- * and divides positive numbers, so that shares of 1e-12 keep their digits.
+ * Steady state of a Markov chain by GTH elimination (Grassmann, Taksar, and Heyman 1985). It never subtracts,
+ * so probabilities as small as 1e-12 keep their precision.
  */
 
-/** Far from what a number holds, whatever one more state adds. */
+/** Rescaling threshold. It is low enough that one more state cannot cause an overflow. */
 const HUGE = 1e100;
 
 /**
- * Share of time in each state.
+ * Returns the fraction of time spent in each state. An isolated state, whose rates are all 0, gets 0.
  *
- * @param rates rates[i][j] from state i to state j, the diagonal ignored; changed by the elimination. States of which
- * nothing leads into the rest and nothing comes (all rates 0) have the share 0
+ * @param rates `rates[i][j]` is the rate from state i to state j. The diagonal is ignored, and the matrix is
+ *   overwritten.
  */
 export function steadyState(rates: readonly Float64Array[]): Float64Array {
   const n = rates.length;
@@ -34,7 +34,7 @@ export function steadyState(rates: readonly Float64Array[]): Float64Array {
     for (let i = 0; i < k; i++) share[k] += (share[i] * rates[i][k]) / out[k];
     sum += share[k];
     if (sum < HUGE) continue;
-    // The first states are next to never visited: their shares become 0 before the others become infinite.
+    // Rescale to avoid overflow. The first states are almost never visited, so they may safely underflow.
     for (let i = 0; i <= k; i++) share[i] /= sum;
     sum = 1;
   }

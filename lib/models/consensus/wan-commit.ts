@@ -1,9 +1,11 @@
 /**
- * Commit latency between regions, from the matrix of round trips alone.
+ * Commit latency across regions, computed from the round-trip time matrix alone.
  *
- * Sources: Multi-Paxos: client to leader and back, leader to its nearest majority. EPaxos: Moraru, Andersen and
- * Kaminsky, SOSP 2013, §4.3 and §7: the client's own replica and the nearest F + ⌊(F + 1)/2⌋ − 1 others, F = ⌊(n − 1)/2⌋;
- * with three sites that is the nearest peer. The farthest peer bounds Mencius and three-site Generalized Paxos.
+ * - Multi-Paxos takes a round trip from the client to the leader, plus one to the leader's nearest majority.
+ * - EPaxos (Moraru, Andersen, and Kaminsky, SOSP 2013, §4.3 and §7) takes a round trip from the client's
+ *   replica to the nearest F + ⌊(F + 1)/2⌋ − 1 others, where F = ⌊(n − 1)/2⌋. With three sites, that is the
+ *   nearest peer.
+ * - Mencius and three-site Generalized Paxos are bounded by the round trip to the farthest peer.
  */
 import { DomainError, show } from "../../core/errors.ts";
 import { parseQuantity } from "../../core/units.ts";
@@ -33,7 +35,7 @@ const matrix: StructuredInput<Matrix, readonly (readonly (number | string)[])[]>
   },
 };
 
-/** Round trip from a site to its k-th nearest other; 0 for k = 0. */
+/** Returns the round-trip time from a site to its k-th nearest peer, or 0 if k is 0. */
 function nearest(times: Matrix, site: number, k: number): number {
   if (k < 1) return 0;
   return times[site].filter((_, other) => other !== site).sort((a, b) => a - b)[k - 1];
@@ -43,7 +45,7 @@ const site = (tex: string, meaning: string) =>
   ({ tex, dimension: "one", integer: true, min: 0, meaning }) as const;
 
 /**
- * Commit latency of a client's site under a leader, EPaxos, and wait-for-all.
+ * Predicts the commit latency at a client's site for a leader-based protocol, EPaxos, and wait-for-all.
  *
  * @example
  * models.wanCommit({ roundTrips: [["0 ms", "85 ms", "156 ms"], ["85 ms", "0 ms", "90 ms"], ["156 ms", "90 ms", "0 ms"]], client: 2, leader: 1 }).leaderLatency; // => 0.175

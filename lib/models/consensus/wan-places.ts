@@ -1,10 +1,14 @@
-/** What formulas of commit latency between regions have in common: who is asked how often, and the way to clients. */
+/** Helpers for the cross-region commit models: each node's fraction of requests, and client round trips. */
 import { DomainError } from "../../core/errors.ts";
 import type { ModelFunction } from "../../formula/model.ts";
 import type { ClientPlace } from "../flow/flow-inputs.ts";
 import { type Atoms, mixDelays } from "./atoms.ts";
 
-/** @throws DomainError for clients of a node that is not there */
+/**
+ * Returns the fraction of requests that each node receives.
+ *
+ * @throws DomainError if a client group targets a node that does not exist
+ */
 export function sharesOf(where: string, nodes: number, places: readonly ClientPlace[]): number[] {
   const shares = new Array<number>(nodes).fill(0);
   for (const { replica, share } of places) {
@@ -15,7 +19,7 @@ export function sharesOf(where: string, nodes: number, places: readonly ClientPl
   return shares;
 }
 
-/** The law over all operations, of which each node has its share. */
+/** Mixes the per-node latency distributions, weighted by each node's fraction of requests. */
 export function lawOverAll(shares: readonly number[], lawOf: (node: number) => Atoms): Atoms {
   let [law, counted]: [Atoms | null, number] = [null, 0];
   for (const [node, share] of shares.entries()) {
@@ -23,7 +27,7 @@ export function lawOverAll(shares: readonly number[], lawOf: (node: number) => A
     counted += share;
     law = law === null ? lawOf(node) : mixDelays(law, lawOf(node), share / counted);
   }
-  return law as Atoms; // shares add up to 1
+  return law as Atoms; // Never null, because the fractions add up to 1.
 }
 
 export const TO_CLIENTS: ModelFunction = {

@@ -1,16 +1,16 @@
 /**
- * Commit latency of Zab's broadcast phase, under open load at any server.
+ * Commit latency of Zab's broadcast phase under open-loop load, with clients at any server.
  *
- * Source: Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011, §V,
- * phase 3: propose, ack, commit. A server that follows forwards its clients' writes and answers them when it has the
- * leader's commit, so they take one round trip more than the leader's own.
+ * See phase 3 (propose, ack, commit) in Junqueira, Reed, and Serafini, "Zab: High-performance broadcast for
+ * primary-backup systems", DSN 2011, §V. A follower forwards its clients' writes to the leader and replies
+ * when it receives the commit. Those writes take one more round trip than writes sent to the leader.
  */
 import { majority } from "../../core/system.ts";
 import { leaderInput, leaderOf, quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 
-/** What happens to a write that a server is asked for. */
+/** Returns the flow of a write that a client sends to server `entry`. */
 function writeAt(asked: number, nodes: number, leader: number, quorum: number): Flow {
   const others = allBut(leader, nodes);
   const ack: readonly Action[] = [{ send: HEADER, to: leader, does: [{ vote: "acks" }] }];
@@ -37,7 +37,7 @@ function writeAt(asked: number, nodes: number, leader: number, quorum: number): 
 }
 
 /**
- * Mean commit and client latency of writes by Zab, with the parts it is made of.
+ * Predicts the commit latency, client latency, and latency breakdown of writes in Zab (ZooKeeper).
  *
  * @example
  * models.zabCommitLatency({ oneWay: [[0, "10 ms", "20 ms"], ["10 ms", 0, "20 ms"], ["20 ms", "20 ms", 0]], clients: [{ replica: 2, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency; // => 0.06

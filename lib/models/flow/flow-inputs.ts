@@ -1,4 +1,4 @@
-/** Symbols of the models by message flows that all of them have, and how they are read out of system and load. */
+/** The inputs that all message-flow models share, and how to read them from a system and its workload. */
 import type { Distribution, toDistribution } from "../../core/distributions.ts";
 import { DomainError, refuseUnknown, show, unknownName } from "../../core/errors.ts";
 import { checkNumber } from "../../core/parameters.ts";
@@ -9,10 +9,14 @@ import { COMMIT_INPUTS, readDelay } from "../consensus/commit-symbols.ts";
 
 type Delay = Parameters<typeof toDistribution>[1];
 
-/** One-way delays from each node to each other. */
+/** One-way delays between nodes, indexed by sender and then by receiver. */
 export type Delays = readonly (readonly Distribution[])[];
 
-/** Where clients stand: the node they turn to, their share, the round trip to it (null beside it). */
+/**
+ * A group of clients at one location. `replica` is the node they send requests to, and `share` is their
+ * fraction of all requests. `roundTrip` is the mean round-trip time to that node in seconds, or null if they
+ * are colocated with it.
+ */
 export interface ClientPlace {
   readonly replica: number;
   readonly share: number;
@@ -36,7 +40,7 @@ const oneWay: StructuredInput<Delays, readonly (readonly Delay[])[]> = {
   },
 };
 
-/** Shares are sums of numbers as people write them. */
+/** Tolerance for the sum of the client fractions, which users type as rounded decimals. */
 const NEARLY = 1e-6;
 
 const clients: StructuredInput<readonly ClientPlace[], readonly ClientPlace[]> = {
@@ -70,6 +74,7 @@ const clients: StructuredInput<readonly ClientPlace[], readonly ClientPlace[]> =
 const { payload, payloadScv, replyPayload, headerBytes, egressPerByte, ingressPerByte } = COMMIT_INPUTS;
 const { cpuReceive, cpuReceiveScv, cpuSend, cpuSendScv, cpuPerByte, cores, storage, order } = COMMIT_INPUTS;
 
+/** The inputs that every message-flow model takes: link delays, clients, arrival rate, and machine costs. */
 export const FLOW_INPUTS = {
   oneWay,
   clients,
@@ -93,20 +98,22 @@ export const FLOW_INPUTS = {
 const count = { dimension: "one", integer: true, min: 0, default: 0 } as const;
 type Count = NumberInput & { readonly default: number };
 
-/** The node that leads, or coordinates: an input of flows that have one. */
+/** Declares the input that selects the leader or coordinator. The default is node 0. */
 export const leaderInput = (meaning = "number of the leader"): Count => ({ ...count, tex: "L", meaning });
 
-/** How many nodes are enough: an input of flows that count them. */
+/** Declares a quorum-size input described by `who`. The default, 0, means a majority. */
 export const quorumInput = (who: string): Count => ({
   ...count,
   tex: "q",
   meaning: `${who}; 0 is a majority`,
 });
 
-/** Whom clients ask: the one leader, or the node that is nearest to them. */
+/** The node that clients send requests to: a fixed node such as the leader, or the nearest node ("any"). */
 export type Entry = number | "any";
 
-/** The node that clients of a place turn to, and the mean round trip to it; as the simulated clients choose. */
+/**
+ * Returns the target node and mean round-trip time of the clients at `at`. Simulated clients choose alike.
+ */
 function placeOf(where: string, system: SystemSpec, entry: Entry, at: string, share: number): ClientPlace {
   const { sites, placement } = system.network;
   const node = at === "leader" ? leaderOf(system) : Number(/^node (\d+)$/.exec(at)?.[1] ?? -1);
@@ -119,11 +126,15 @@ function placeOf(where: string, system: SystemSpec, entry: Entry, at: string, sh
   return { replica, share, roundTrip: delays[replica] + back };
 }
 
-/** The first leader; of protocols without one the node that such clients begin at. */
+/** Returns the initial leader. For a leaderless protocol, returns the node that clients at "leader" use. */
 export const leaderOf = ({ settings }: SystemSpec): number =>
   Math.max(0, Number(settings.initialLeader ?? 0));
 
-/** What a system and its load say of these inputs. @throws DomainError when it is of another protocol */
+/**
+ * Reads the shared flow inputs from a system and its workload.
+ *
+ * @throws DomainError if the system does not run `protocol`
+ */
 export function readFlowInputs(
   where: string,
   protocol: string,

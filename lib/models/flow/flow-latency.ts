@@ -1,4 +1,4 @@
-/** Means over all operations of a protocol, by its flow: what the models of message flows output. */
+/** Averages the latency components of a protocol's flows over all operations. Flow models output these. */
 import { DomainError } from "../../core/errors.ts";
 import { type Atoms, condense, mixDelays } from "../consensus/atoms.ts";
 import type { DiskLaw } from "../consensus/group-commit.ts";
@@ -8,23 +8,26 @@ import { FlowWaits } from "./flow-waits.ts";
 import type { Flow } from "./message-flow.ts";
 import { meanPart } from "./moment.ts";
 
-/** Means over all operations; without `client…` they add up to the commit latency. */
+/**
+ * Mean latency components, in seconds. The commit latency is `propagation + disk + diskWait + waiting +
+ * service`.
+ */
 export interface FlowLatency {
   readonly clientPropagation: number;
-  /** From the answer put out until it has left the port. */
+  /** Time from when the node sends the reply until the reply has left its NIC. */
   readonly replyEgress: number;
   readonly propagation: number;
   readonly disk: number;
   readonly diskWait: number;
   readonly waiting: number;
   readonly service: number;
-  /** Law of the commit latency. */
+  /** Distribution of the commit latency. */
   readonly law: Atoms;
-  /** Share of time the disk of the node in view is writing. */
+  /** Disk utilization of the observed node. */
   readonly diskBusy: number;
 }
 
-/** Operations by the node that they ask, and by the way they go from there. */
+/** Splits the total request rate into one class of operations per flow. */
 export function classesOf(
   flows: readonly Flow[],
   places: readonly ClientPlace[],
@@ -38,7 +41,11 @@ export function classesOf(
   });
 }
 
-/** @param view the node whose disk is told */
+/**
+ * Computes the latency components and the commit-latency distribution across all flows.
+ *
+ * @param view the observed node, whose disk utilization is reported
+ */
 export function flowLatency(
   delays: Delays,
   flows: readonly Flow[],
@@ -75,7 +82,8 @@ export function flowLatency(
     total.propagation += share * propagation;
     total.disk += share * onDisk;
     total.diskWait += share * diskWait;
-    // Waiting for the order of operations is part of the last delay, and no other part of it.
+    // Compute waiting as the remainder, so that it includes the time spent waiting for earlier operations.
+    // That time is in the mean of the last delay but in none of its named components.
     const waiting = moment.mean - moment.service - propagation - onDisk - diskWait;
     total.waiting += share * waiting;
     total.service += share * moment.service;

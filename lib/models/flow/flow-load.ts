@@ -1,12 +1,12 @@
 /**
- * What a flow asks of every station, by walking through it once: no waits, no delays, only work.
+ * Computes the load that a flow puts on each CPU, NIC, and disk. Queueing and delays are not involved.
  *
- * These are exact: a protocol's flow says how often each message is sent. Whether a group can bear a load follows from
- * them alone.
+ * The loads are exact, because a flow specifies how often each message is sent. They alone determine whether
+ * the cluster can sustain a request rate.
  */
 import type { Action, Carried, Flow } from "./message-flow.ts";
 
-/** What messages and machines cost, in seconds and bytes. */
+/** Message sizes, in bytes, and processing costs, in seconds. */
 export interface FlowCosts {
   readonly headerBytes: number;
   readonly payload: number;
@@ -21,45 +21,51 @@ export interface FlowCosts {
   readonly cpuSendScv: number;
   readonly cpuPerByte: number;
   readonly cores: number;
-  /** State is kept on disks. */
+  /** Whether nodes persist their state to disk. */
   readonly durable: boolean;
 }
 
-/** Operations of one flow: how many a second, and the share of them whose client is not beside the node it asks. */
+/**
+ * The operations that follow one flow. `rate` is in operations per second. `remoteShare` is the fraction
+ * whose client is not colocated with the node that receives the request.
+ */
 export interface FlowClass {
   readonly flow: Flow;
   readonly rate: number;
   readonly remoteShare: number;
 }
 
-/** Messages a second from one node to another, and those of them that a write let go. */
+/** Messages per second on a link: in total (`rate`), and those released by a disk write (`written`). */
 export interface LinkLoad {
   readonly rate: number;
   readonly written: number;
 }
 
-/** Messages that a node gets, alike: from whom (−1 for clients), how many a second, of how many bytes. */
+/** A stream of equal-sized messages into a node. `sender` is −1 for clients, and `rate` is per second. */
 export interface Received {
   readonly sender: number;
   readonly rate: number;
   readonly bytes: number;
 }
 
-/** What a node's stations have to do, in seconds and records a second. */
+/**
+ * The load on one node. `cpu`, `egress`, and `ingress` are busy seconds per second. `records` and
+ * `recordBytes` count the data written to disk per second.
+ */
 export interface NodeLoad {
   cpu: number;
   egress: number;
   ingress: number;
   records: number;
   recordBytes: number;
-  /** Processor time of what writes let go. */
+  /** CPU seconds per second spent on work that disk writes release. */
   letGo: number;
   readonly received: Received[];
 }
 
 export interface FlowLoad {
   readonly nodes: readonly NodeLoad[];
-  /** By sender and receiver. */
+  /** Indexed by sender and then by receiver. */
   readonly links: readonly (readonly LinkLoad[])[];
 }
 
@@ -104,9 +110,12 @@ class LoadWalk {
   }
 
   /**
-   * @param written whether a write has let this go
-   * @param votes whether all votes of a quorum were let go by writes, at the node that counts them or on the way to it
-   * @param inRow whether what is taken in was
+   * Adds the load of `actions`, run `rate` times per second on `node`.
+   *
+   * @param written whether a disk write on this node released these actions
+   * @param votes for each quorum, whether every vote so far was released by a write on the collecting node or
+   *   on the node that sent the vote
+   * @param inBurst whether a write on the sender released the message being handled
    */
   private act(
     actions: readonly Action[],
@@ -155,7 +164,7 @@ class LoadWalk {
   }
 }
 
-/** What operations of several classes ask of every station. */
+/** Returns the total load that the given classes of operations put on each node and link. */
 export function flowLoad(nodes: number, classes: readonly FlowClass[], costs: FlowCosts): FlowLoad {
   const walk = new LoadWalk(nodes, costs);
   for (const one of classes) if (one.rate > 0) walk.add(one);

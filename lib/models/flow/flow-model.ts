@@ -1,9 +1,10 @@
 /**
- * Models by message flows: a protocol's flow, and from it loads, waits and the commit latency.
+ * Builds an analytical model of load, queueing delay, and commit latency from a protocol's message flow.
  *
- * Source: the decomposition "wait + service + quorum round trip" is that of Ailijiang, Charapko and Demirbas,
- * "Dissecting the Performance of Strongly-Consistent Replication Protocols" (SIGMOD 2019), §3, here for every message
- * of the flow at the stations of every node. A model is its flow: to add one, write a file like `zab-commit-latency.ts`.
+ * Latency is decomposed into wait + service + quorum round trip, as in Ailijiang, Charapko, and Demirbas,
+ * "Dissecting the Performance of Strongly-Consistent Replication Protocols" (SIGMOD 2019), §3. Here the
+ * decomposition is applied to every message at every node. To add a model, write its flow in a file like
+ * `zab-commit-latency.ts`.
  */
 import { DomainError, refuseMisplaced } from "../../core/errors.ts";
 import type { Feature } from "../../core/features.ts";
@@ -39,7 +40,7 @@ const OUTPUTS = {
   service: span("T_6", "on processors and ports"),
 } as const;
 
-/** What every flow's model says of itself. */
+/** Assumptions that all flow models share. */
 const ASSUMES = [
   "no faults, steady state, Poisson arrivals",
   "waits are taken at their means",
@@ -64,21 +65,21 @@ const IGNORES: readonly Feature[] = [
 
 type OwnInputs = Readonly<Record<string, ModelInput>>;
 
-/** A model's own part. */
+/** The protocol-specific part of a message-flow model, as passed to `defineFlowModel`. */
 export interface FlowDefinition<Own extends OwnInputs> {
   readonly id: string;
   readonly title: string;
   readonly cites: readonly string[];
   readonly assumes: readonly string[];
   readonly ignores: readonly Feature[];
-  /** Inputs besides those of every flow. */
+  /** Inputs that the model takes in addition to `FLOW_INPUTS`. */
   readonly own: Own;
-  /** The flows of an operation, one for each node that may be asked for it. */
+  /** Returns the flows of an operation, at least one for each node that can receive requests. */
   flows(nodes: number, own: { readonly [K in keyof Own]: InputValue<Own[K]> }): readonly Flow[];
   readonly requires: readonly string[];
-  /** The node whose stations are told: a name of `own`, or a number. */
+  /** The observed node, whose utilizations are reported: the name of an input in `own`, or a node index. */
   readonly view: string;
-  /** The protocol whose systems it reads, and how; of flows that are not simulated neither. */
+  /** The protocol whose systems `fromSystem` reads. Omit both fields if the protocol has no simulation. */
   readonly reads?: string;
   fromSystem?(system: SystemSpec, workload: WorkloadSpec): ModelGiven<typeof FLOW_INPUTS & Own>;
 }
@@ -219,7 +220,7 @@ const FUNCTIONS = {
 const argumentOf = (input: ModelInput): string =>
   "choices" in input ? "choice" : "type" in input ? input.type : String(input.dimension);
 
-/** Intermediate values of every such formula. */
+/** Intermediate values that all flow models share. */
 const BETWEEN = {
   flow: {
     tex: "\\mathcal{F}",
@@ -234,10 +235,11 @@ const BETWEEN = {
 } as const;
 
 /**
- * Defines the model of a protocol's flow.
+ * Defines a latency and utilization model from a protocol's message flow.
  *
- * @returns a model whose inputs are those of every flow (delays in s, sizes in bytes, clients, machines) and `own`
- * @throws DomainError when it is asked with a flow that cannot come to its end, or for clients of a node without one
+ * @returns a model that takes the inputs in `FLOW_INPUTS` (delays in seconds, sizes in bytes) and in `own`
+ * @throws DomainError when the model is evaluated, if a flow cannot complete or if clients send requests to a
+ *   node that has no flow
  * @example
  * defineFlowModel({ id: "backup", title: "Primary and backup", cites: [], assumes: [], ignores: [], own: {}, requires: [], view: "0", flows: () => [{ at: 0, quorums: [], does: [{ send: OPERATION, to: 1, does: [{ persist: OPERATION }, { send: HEADER, to: 0, does: [{ answer: true }] }] }] }] })({ oneWay: [[0, "2 ms"], ["2 ms", 0]], clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1e-6, storage: { fsync: deterministic(0.001), bandwidth: null } }).commitLatency; // => 0.005
  */

@@ -1,8 +1,10 @@
 /**
- * An operation's way through its flow: when each message comes, and when the client is answered.
+ * Follows one operation through its flow to find when each message arrives and when the client gets its
+ * reply.
  *
- * A moment is a sum: random delays of links and disks as a law (`atoms.ts`), and times at processors and ports, served
- * or waited for, at their means. Where votes meet, the one that is enough is found by order statistics (`decision.ts`).
+ * Each instant is a sum of two parts. Link and disk delays are random and kept as distributions (`atoms.ts`).
+ * Service and queueing times at CPUs and NICs are taken at their means. The vote that completes a quorum is
+ * found with order statistics (`decision.ts`).
  */
 import type { Atoms } from "../consensus/atoms.ts";
 import { completing, kthInStep, kthTimes, type Voter } from "../consensus/decision.ts";
@@ -22,78 +24,85 @@ import {
   worked,
 } from "./moment.ts";
 
-/** Processor time: its mean, its variance but for payloads, and how many payloads are in it. */
+/** A service time: its mean, its variance excluding payload-size variation, and the number of payloads. */
 export interface Job {
   mean: number;
   variance: number;
   payloads: number;
 }
 
-/** A course of several that an operation may take. */
+/** One branch of a `oneOf` action. `choice` identifies the action. */
 export interface Course {
   readonly choice: number;
   readonly chance: number;
 }
 
-/** One visit of an operation to a node's processor. */
+/**
+ * One job that an operation runs on a node's CPU: a message handler, or its continuation after a disk write.
+ */
 export interface Turn {
   readonly node: number;
-  /** When it comes there, on average; of votes, when the first, second, … does. */
+  /** Mean arrival time at the CPU. For votes, the mean arrival time of the first, second, or k-th vote. */
   time: number;
   readonly comes: number;
-  /** Turns of one visit come whatever the processor does; a later one is caused by one before. */
+  /**
+   * Visit number at this node. Turns with the same number arrive independently of this CPU. A turn with a
+   * higher number is caused by an earlier one.
+   */
   readonly visit: number;
   readonly job: Job;
-  /** The part of it that takes in what it comes by. */
+  /** The part of `job` spent receiving the message that triggered this turn. */
   readonly takesIn: number;
-  /** Transmission of all that it sends. */
+  /** Transmission time of all messages that this turn sends. */
   readonly port: Job;
-  /** Who sent what it takes in; −1 for a client, null after a write. */
+  /** Sender of the triggering message: −1 for a client, or null if the turn follows a disk write. */
   readonly from: number | null;
-  /** What it takes in was let go by a write. */
+  /** Whether a disk write on the sender released the triggering message, which then arrives in a burst. */
   readonly inRow: boolean;
   course: Course | null;
-  /** Another turn stands for it. */
+  /** Whether this turn was merged into the equivalent turn of another branch. */
   dropped: boolean;
-  /** How often it decides a quorum, and which turn has the work that this makes. */
+  /** Per quorum, the probability that this turn completes it, and the turn that holds the follow-up work. */
   readonly decides: { readonly share: number; readonly ending: number }[];
 }
 
-/** What stations add, as found from all operations. */
+/** The delay that each resource adds, given the load from all operations. */
 export interface Stations {
   cpu(node: number): number;
-  /** Further wait of the k-th turn behind others of its operation. */
+  /** Extra time that a turn waits behind other turns of the same operation. */
   own(turn: number): number;
-  /** Its processor time on average: all of its own, and as often as it decides what that makes. */
+  /** Mean CPU time of a turn, including the expected work of completing a quorum. */
   job(turn: number): number;
   egress(node: number): number;
   ingress(node: number, from: number): number;
-  /** Wait of a message let go by a write at `from`, behind others that were let go with it. */
+  /** Time that a message waits behind the other messages released by the same write on `from`. */
   row(from: number, to: number, takeIn: number): number;
   /**
-   * A link's delay, and the chance that a message is alone after it, and that it is not held back by others.
+   * Returns a link's delay and the probabilities that a message leaves it first in its burst and unblocked.
    *
-   * @param alone that chance before it
-   * @param held a write has let it go
-   * @param chance that it is sent at all
+   * @param alone probability that the message enters the link first in its burst
+   * @param held whether a disk write released the message
+   * @param chance probability that an operation sends this message
    */
   link(from: number, to: number, alone: number, held: boolean, chance: number): Passed;
-  /** What a record waits and takes to be durable; null without disks. */
+  /** Time until a record is durable, including queueing. Null if nodes have no disks. */
   disk(node: number): Delay | null;
-  /** What comes after a write waits for others that it made durable. */
+  /** Time that work released by a write waits behind the other work released by the same write. */
   burst(node: number): number;
-  /** A delay that ends with a later message, where that overtakes. */
+  /** Shortens a delay for cumulative acks, where a later message can overtake this one and acknowledge it. */
   overtaken(delay: Atoms, links: Atoms): Atoms;
   /**
-   * What a random delay, with disks and without, becomes when all asked before must have theirs.
+   * Lengthens a delay for in-order commit, where an operation must also wait for all earlier ones.
    *
-   * @param elsewhere share of them that came by other courses, counting those once that a link held back together
-   * @param written the same, counting those once, too, that one write made durable
+   * @param links the same delay without disk writes
+   * @param elsewhere fraction of earlier operations that took other branches, counting each group that a link
+   *   held back together only once
+   * @param written the same fraction, also counting each group that one write made durable only once
    */
   inOrder(delay: Atoms, links: Atoms, elsewhere: number, written: number): Atoms;
 }
 
-/** Time the processor has spent on a handler, and when the port has passed on all that it was given. */
+/** Time since a handler began: its CPU time so far, and when the NIC finishes sending its messages. */
 interface Progress {
   readonly cpu: number;
   readonly port: number;
@@ -104,33 +113,33 @@ interface Vote {
   readonly turn: number;
   readonly weight: number;
   readonly visits: readonly number[];
-  /** What it waits behind others of its operation is known when all have come. */
+  /** Whether the wait behind the operation's other turns is still to be added, once all votes are known. */
   readonly early: boolean;
-  /** The chance that another operation's vote came by the same course. */
+  /** Probability that another operation's vote took the same branch. */
   readonly alike: number;
 }
 
-/** The answer to the client. */
+/** The reply to the client. */
 export interface Answer {
-  /** When it has been put out. */
+  /** When the node sends the reply. */
   readonly moment: Moment;
-  /** From then until it has left the port, if it goes by that. */
+  /** Additional time until the reply has left the NIC. It applies only to remote clients. */
   readonly egress: number;
 }
 
 const NEVER = -1;
 const CLIENT = -1;
-/** Queues by number: processors, then egress ports. */
+/** Queue indexes. Each node has two: its CPU, followed by its egress link. */
 export const cpuQueue = (node: number): number => 2 * node;
 export const portQueue = (node: number): number => 2 * node + 1;
-/** More than there are nodes. */
+/** A number larger than any node ID, used to wrap IDs around when sorting. */
 const MANY = 1e6;
 
-/** One visit more to a node. */
+/** Returns a copy of `visits` with one more visit to `node`. */
 const counted = (visits: readonly number[], node: number): number[] =>
   visits.map((visit, i) => (i === node ? visit + 1 : visit));
 
-/** Walks through a flow once, with what is known of the stations. */
+/** One pass through a flow, using the current estimates of the delay at each resource. */
 export class FlowPath {
   readonly turns: Turn[] = [];
   answer: Answer | null = null;
@@ -183,7 +192,7 @@ export class FlowPath {
     return this.turns.length - 1;
   }
 
-  /** A message, or a request, at a node's processor. */
+  /** Processes a message or client request that arrives at a node's CPU. */
   private takeIn(
     actions: readonly Action[],
     node: number,
@@ -203,7 +212,7 @@ export class FlowPath {
     job.mean += time;
     job.variance += costs.cpuReceiveScv * costs.cpuReceive ** 2;
     job.payloads += payloads;
-    // What a vote meets of its own operation is known when all have come (`decide`).
+    // A vote's wait behind its operation's other turns depends on all the votes, so `decide` adds it.
     const votes = actions.some((action) => "vote" in action);
     const row = inRow ? stations.row(from, node, time) : 0;
     const queued = queuedAt(arrival, cpuQueue(node), stations.cpu(node));
@@ -212,7 +221,7 @@ export class FlowPath {
     this.act(actions, node, turn, taken, after, course, false, votes);
   }
 
-  /** A handler's actions from a moment on. */
+  /** Runs a handler's actions, starting at `begun`. */
   private act(
     actions: readonly Action[],
     node: number,
@@ -227,7 +236,7 @@ export class FlowPath {
     const { costs, stations } = this;
     let [turn, at, visits, held, early] = [first, begun, seen, written, unplaced];
     let { cpu, port } = progress;
-    // A turn of all courses has so much of each.
+    // A turn that all branches share is charged each branch's work in proportion to its probability.
     const partOf = ({ course: its }: Turn): number => (its === course ? 1 : (course?.chance ?? 1));
     const putOut = (bytes: number, payloads: number): void => {
       const time = sendTime(bytes, costs);
@@ -287,7 +296,7 @@ export class FlowPath {
     return { cpu, port };
   }
 
-  /** The vote that completes a quorum, and what follows. */
+  /** Finds the vote that completes a quorum, then runs the quorum's actions. */
   private decide(quorum: Quorum): void {
     const { name, at: node, needed, among, cumulative, inStep, inOrder, does } = quorum;
     const { turns, stations } = this;
@@ -305,7 +314,7 @@ export class FlowPath {
       turns[votes[v].turn].decides.push({ share, ending: place });
     const byMessage = last.byVoter.reduce((sum, p, v) => sum + (votes[v].early ? p : 0), 0);
     const behind = byMessage * (stations.own(place) + this.behindRow(place));
-    // Of those before it so many came by other courses.
+    // Fraction of earlier operations whose votes took other branches.
     const elsewhere = 1 - all.reduce((product, vote) => product * vote.alike, 1);
     const ordered =
       inOrder === true
@@ -313,13 +322,16 @@ export class FlowPath {
             stations.inOrder(delay, links, elsewhere * moment.free, elsewhere * moment.alone),
           )
         : moment;
-    // What votes bring that writes let go comes in their rows.
+    // If disk writes released all the votes, the quorum's actions also happen in bursts.
     const isWritten = all.every(({ turn }) => turns[turn].from === null || turns[turn].inRow);
     const visits = votes[0].visits.map((_, i) => Math.max(...votes.map((vote) => vote.visits[i])));
     this.act(does, node, place, worked(ordered, 0, behind), visits, turns[place].course, isWritten, false);
   }
 
-  /** Others of its row may decide too: more work than taking them in, which it has waited for. */
+  /**
+   * Returns the extra wait caused by earlier messages in the same burst that also complete quorums. The wait
+   * for merely receiving them has already been counted.
+   */
   private behindRow(turn: number): number {
     const { stations } = this;
     const { from, inRow, node, takesIn } = this.turns[turn];
@@ -327,7 +339,10 @@ export class FlowPath {
     return stations.row(from, node, stations.job(turn)) - stations.row(from, node, takesIn);
   }
 
-  /** Votes that come by one of several courses, the first of each, are one vote, whose way is any of theirs; so the second. */
+  /**
+   * Merges equivalent votes across `oneOf` branches. The k-th votes of all branches become one vote, whose
+   * arrival time is a mixture of theirs.
+   */
   private meeting(votes: readonly Vote[]): readonly Vote[] {
     const { turns } = this;
     const courseOf = ({ turn }: Vote): Course | null => turns[turn].course;
@@ -358,14 +373,14 @@ export class FlowPath {
   }
 
   /**
-   * Puts the turns of votes where the first, second, … comes on average; returns the turn of the one that decides.
+   * Sets the turn of the k-th vote to the mean k-th arrival time, and returns the turn of the deciding vote.
    *
-   * @param decided when that is, of votes that do not all count
+   * @param decided when the quorum completes, if only some votes count (`among`); otherwise null
    */
   private placeVotes(votes: readonly Vote[], needed: number, decided: number | null): number {
     const { turns } = this;
     const { behind, voters } = meetingOf(votes);
-    // Votes come a little before they have been taken in.
+    // A vote reaches the CPU slightly before it is counted, because it must be received first.
     const early = votes.map(({ moment, turn }) => moment.mean - turns[turn].comes);
     const times = kthTimes(
       voters.map((voter, v) => ({ ...voter, offset: behind + voter.offset - early[v] })),
@@ -380,7 +395,9 @@ export class FlowPath {
   }
 }
 
-/** Those whose votes come soonest on average, of equals the next by number after whoever counts. */
+/**
+ * Returns the `among` votes with the earliest mean arrival. Ties go to the next node ID after the collector.
+ */
 function soonest(
   votes: readonly Vote[],
   among: number,

@@ -1,10 +1,11 @@
 /**
- * What waits where: every station's mean wait from all turns of all operations.
+ * Computes the mean queueing delay at every resource from the CPU jobs ("turns") of all operations.
  *
- * An operation's turns at one processor are not independent of one another, so they are taken as a cluster
- * (`queueing/cluster-wait.ts`). Everything that one write made durable goes on at the same moment (`piles.ts`). Behind a
- * station that queues the same work only the slower one queues (Friedman, "Reduction methods for tandem queuing
- * systems", Operations Research 13(1), 1965).
+ * - An operation's turns at one CPU are correlated, so they are treated as a cluster
+ *   (`queueing/cluster-wait.ts`).
+ * - All work that one disk write makes durable is released at once, as a burst (`piles.ts`).
+ * - If the same work passes through two queues in series, only the slower one adds delay (Friedman,
+ *   "Reduction methods for tandem queuing systems", Operations Research 13(1), 1965).
  */
 import {
   type Atoms,
@@ -25,31 +26,31 @@ import { type Delay, LinkLaw, type Passed } from "./link-law.ts";
 import { lawOfDelays, type Moment } from "./moment.ts";
 import { Piles } from "./piles.ts";
 
-/** Rounds in which waits and the times of turns are found from one another. */
+/** Number of fixed-point iterations. Waits and the arrival times of turns depend on each other. */
 const ROUNDS = 4;
 
-/** A node's disk: what its writes let go together. */
+/** A node's disk and its group-commit behavior. */
 interface Storage extends Delay {
   readonly commit: GroupCommit;
-  /** Records a second. */
+  /** Records per second. */
   readonly records: number;
-  /** Mean processor time of what a record lets go. */
+  /** Mean CPU time of the work that one record releases once it is durable. */
   readonly letGo: number;
 }
 
-/** Waits found in one round. */
+/** The mean waits estimated in one iteration. */
 interface Waits {
   readonly cpu: readonly number[];
-  /** The share of that which is queueing, and not for piles. */
+  /** Fraction of each CPU's wait that is ordinary queueing rather than waiting behind bursts. */
   readonly queueing: readonly number[];
-  /** The work that one typically waits for at each processor, and the passing at each egress port. */
+  /** Typical length of the job that an arrival waits behind, at each CPU and at each egress link. */
   readonly typicalCpu: readonly number[];
   readonly typicalEgress: readonly number[];
   readonly egress: readonly number[];
-  /** For each class its turns' further waits behind one another. */
+  /** Extra wait of each turn behind other turns of the same operation, indexed by class and then by turn. */
   readonly own: readonly (readonly number[])[];
   readonly piles: readonly Piles[];
-  /** And their processor time. */
+  /** Mean CPU time of each turn, indexed by class and then by turn. */
   readonly jobs: readonly (readonly number[])[];
 }
 
@@ -102,18 +103,19 @@ export class FlowWaits {
     this.paths = paths;
   }
 
-  /** Share of time a node's disk is writing. */
+  /** Returns the fraction of time that a node's disk is writing. */
   diskBusy(node: number): number {
     const storage = this.storages[node];
     return storage === null ? 0 : (storage.records * meanDelay(storage.commit.write)) / storage.commit.batch;
   }
 
-  /** The law of a moment: its random delays, and what it waited in queues. */
+  /** Returns the distribution of the time until `moment`, including link, disk, and queueing delays. */
   lawOf(moment: Moment): Atoms {
     const { waits, load, costs } = this;
     let law = lawOfDelays(moment);
     for (const [node, { cpu, egress }] of load.nodes.entries()) {
-      // All waits at one processor fall into the same busy time: they rise and fall together. Piles hardly vary.
+      // An operation's waits at one CPU fall in the same busy period, so treat them as perfectly correlated.
+      // Waits behind bursts vary little and count as constant.
       const queues = [
         [
           moment.queued[cpuQueue(node)] * waits.queueing[node],
@@ -157,13 +159,16 @@ export class FlowWaits {
     };
   }
 
-  /** Processor time of what a write lets go besides what one of its records does. */
+  /** Returns the CPU time released by the other records in the same disk write as a given record. */
   private besides(node: number): number {
     const storage = this.storages[node];
     return storage === null ? 0 : storage.commit.companions * storage.letGo;
   }
 
-  /** Of what one write lets go on a link only the first goes alone; what was held back with others does not, either. */
+  /**
+   * Returns a message's delay on a link. Messages that one write releases, or that were held back together
+   * earlier, travel as one burst.
+   */
   private pass(from: number, to: number, before: number, held: boolean, rate: number): Passed {
     const storage = this.storages[from];
     const first =
@@ -173,10 +178,12 @@ export class FlowWaits {
     return this.links[from][to].pass(Math.min(before, first), rate);
   }
 
-  /** What comes in a row with a message that one write let go: the processor time of that, and how long it takes to come. */
+  /**
+   * Returns the CPU work of the other messages in a message's burst, and how long the burst takes to arrive.
+   */
   private rowOf(from: number, to: number, time: number): readonly [work: number, lasts: number] {
     const storage = from < 0 ? null : this.storages[from];
-    // Messages that overtake one another come one by one.
+    // A link that reorders messages spreads a burst out, so its messages arrive individually.
     if (storage === null || (!this.ordered && this.delays[from][to].variance > 0)) return [0, 0];
     const perRecord = this.load.links[from][to].written / storage.records;
     const { companions } = storage.commit;
@@ -184,9 +191,11 @@ export class FlowWaits {
   }
 
   /**
-   * What is decided out of order waits for what was asked before: by links that keep none, or by courses of which some
-   * are longer. The same at every level as without disks, which do not let overtake; but other courses come to a disk at
-   * other moments, and so may be in other writes.
+   * Adds the wait for earlier operations when quorums complete out of order. That happens if links reorder
+   * messages or if some branches are slower than others.
+   *
+   * Disks preserve order, so each quantile shifts by as much as it would without disks. However, different
+   * branches reach a disk at different times and may land in different writes, which can add a longer wait.
    */
   private inOrder(delay: Atoms, links: Atoms, elsewhere: number, written: number): Atoms {
     const all = this.classes.reduce((sum, one) => sum + one.rate, 0);
@@ -201,7 +210,10 @@ export class FlowWaits {
     return meanDelay(byDisks) > meanDelay(byLinks) ? byDisks : byLinks;
   }
 
-  /** Disks do not let overtake, so a delay is as much shorter as without them, at every level. */
+  /**
+   * Shortens a delay for cumulative acks. Disks preserve order, so each quantile drops by as much as it would
+   * without disks.
+   */
   private overtakenBy(delay: Atoms, links: Atoms, rate: number): Atoms {
     if (this.ordered) return delay;
     const sooner = overtaken(links, rate);
@@ -209,7 +221,10 @@ export class FlowWaits {
     return sooner === links ? delay : shiftLevels(delay, links, sooner);
   }
 
-  /** A message does not wait for others of its sender, who cannot send faster. */
+  /**
+   * Returns the mean wait at a node's ingress link. A message does not queue behind others from the same
+   * sender unless the sender transmits faster than this node receives.
+   */
   private ingressWait(node: number, from: number): number {
     const { ingressPerByte, egressPerByte } = this.costs;
     if (ingressPerByte === 0) return 0;
@@ -273,7 +288,7 @@ export class FlowWaits {
     return { time, visit, mean: job.mean, variance: job.variance + sizes };
   }
 
-  /** Counts a turn that comes together with others: after a write here, or let go by one there. */
+  /** Records a turn that arrives in a burst, released by a write on this node or on the sender. */
   private pile(piles: Piles, rate: number, { from, inRow, node }: Turn, time: number): void {
     if (from === null) piles.add(node, rate, time, this.besides(node) / this.costs.cores, 0);
     else if (inRow) piles.add(from, rate, time, ...this.rowOf(from, node, time));
@@ -299,7 +314,7 @@ export class FlowWaits {
   }
 }
 
-/** A turn's processor time on average; what a decision makes falls to whoever decides. */
+/** Returns a turn's mean CPU time. A quorum's follow-up work is charged to the turn that completes it. */
 function jobTime(turns: readonly Turn[], { job, takesIn, decides }: Turn): number {
   if (decides.length === 0) return job.mean;
   return decides.reduce((sum, { share, ending }) => {
@@ -308,7 +323,7 @@ function jobTime(turns: readonly Turn[], { job, takesIn, decides }: Turn): numbe
   }, takesIn);
 }
 
-/** A node's turns by the course that an operation takes: those of every course are in each. */
+/** Groups a node's turns by branch. Turns that belong to no branch appear in every group. */
 function coursesOf(turns: readonly Turn[]): { readonly chance: number; readonly turns: Turn[] }[] {
   const common = turns.filter(({ course }) => course === null);
   const courses = new Map<Course, Turn[]>();

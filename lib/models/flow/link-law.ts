@@ -1,36 +1,37 @@
 /**
- * A link under the messages of all operations: where it keeps order, they wait for those before them.
+ * The delay distribution of a link under load. An ordered link adds head-of-line blocking.
  *
- * Messages of several kinds pass a link (copies, outcomes), each in bunches of its own: what a slower one held back, or
- * one write let go. What passes is counted in one walk through the flows, and the delays of the next follow from it.
+ * A link carries several kinds of messages, such as replicated entries and commit notices. Each kind arrives
+ * in bursts, released by one disk write or held back by one slow message. Each pass through the flows counts
+ * this traffic, and the next pass uses the delays that result.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { type Atoms, constantDelay, cutDelay, meanDelay } from "../consensus/atoms.ts";
 import { type Bunches, inOrderAmong, notHeldBack } from "../consensus/link-order.ts";
 
-/** A random delay, and the chance that what has passed it goes on alone. */
+/** A random delay. `alone` is the probability that a message comes out of it first in its burst. */
 export interface Delay {
   readonly delay: Atoms;
   readonly alone: number;
 }
 
-/** That of a link, and the chance that none of its kind held a message back. */
+/** A link's delay. `free` is the probability that no earlier message of the same kind blocked this one. */
 export interface Passed extends Delay {
   readonly free: number;
 }
 
-/** Digits of a chance by which messages are of one kind. */
+/** Messages count as one kind if their `alone` probabilities agree to this many significant digits. */
 const DIGITS = 9;
 
 export class LinkLaw {
-  /** Its own delay; and the mean of that, for as long as nothing has been counted. */
+  /** The link's delay without blocking. The first pass, before any traffic is counted, uses only its mean. */
   private readonly own: Atoms;
   private readonly mean: Atoms;
   private readonly ordered: boolean;
   private kinds: readonly Bunches[] = [];
-  /** Messages a second, by the chance that one is the first of a bunch, as they are counted. */
+  /** Messages per second counted in this pass, keyed by the probability of being first in a burst. */
   private readonly counted = new Map<number, number>();
-  /** Delays by that chance; and the chance of not being held back, by how many a second there are. */
+  /** Caches. `delays` is keyed like `counted`. `free` maps a rate to the probability of not being blocked. */
   private readonly delays = new Map<number, Atoms>();
   private readonly free = new Map<number, number>();
 
@@ -40,12 +41,16 @@ export class LinkLaw {
     this.ordered = ordered;
   }
 
-  /** Counts messages, so many a second, and says what passing takes. @param alone the chance that one is the first of its bunch */
+  /**
+   * Counts `rate` messages per second toward the link's traffic and returns their delay.
+   *
+   * @param alone probability that a message is first in its burst
+   */
   pass(alone: number, rate: number): Passed {
     const chance = Number(alone.toPrecision(DIGITS));
     this.counted.set(chance, (this.counted.get(chance) ?? 0) + rate);
     if (!this.ordered) return { delay: this.kinds.length === 0 ? this.mean : this.own, alone, free: 1 };
-    // Behind others of its kind it goes on together with them; behind others, alone.
+    // A message blocked by one of its own kind joins that burst. Blocking by another kind forms no burst.
     const free = this.free.get(rate) ?? notHeldBack(this.own, rate);
     this.free.set(rate, free);
     return { delay: this.behindOthers(chance), alone: Math.min(alone, free), free };
@@ -58,7 +63,7 @@ export class LinkLaw {
     return delay;
   }
 
-  /** A walk has ended: what passes is as it has been counted. Delays of before hold where nothing has changed. */
+  /** Ends a pass and adopts the traffic counted in it. Cached delays are kept if the traffic is unchanged. */
   note(): void {
     const kinds = [...this.counted]
       .map(([alone, rate]) => ({ alone, rate }))

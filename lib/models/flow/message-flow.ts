@@ -1,70 +1,74 @@
 /**
- * What happens to one operation, message by message: the steady state of a protocol as data.
+ * Describes a protocol's steady-state message pattern as data.
  *
- * A flow says what the node that a client asks does with the request, and what whoever gets a message of it does with
- * that. Everything else follows from it: how much work, bytes and writes every station of every node has
- * (`flow-load.ts`), what waits where (`flow-waits.ts`), and when the client is answered (`flow-path.ts`). To hold
- * another protocol against its simulation, write its flow down.
+ * A flow is the tree of messages, disk writes, and votes that one client request triggers. The analytical
+ * model derives the rest from it: each node's CPU, network, and disk load (`flow-load.ts`), queueing delays
+ * (`flow-waits.ts`), and the time until the client gets its reply (`flow-path.ts`). To compare another
+ * protocol with its simulation, write a flow for it.
  */
 
 import { DomainError, unknownName } from "../../core/errors.ts";
 
-/** What a message carries besides its header: operations with their payload, and further bytes. */
+/** The body of a message or disk record: a number of operations, each with its payload, plus extra bytes. */
 export interface Carried {
   readonly operations: number;
   readonly bytes?: number;
 }
 
-/** A message without data, only a header. */
+/** A header-only message, such as an acknowledgment. */
 export const HEADER: Carried = { operations: 0 };
-/** A message that carries the operation. */
+/** A message that carries one operation and its payload. */
 export const OPERATION: Carried = { operations: 1 };
 
-/** What a handler does, in order. */
+/** One step of a message handler. Steps run in order. */
 export type Action =
-  /** Sends a message; whoever gets it does the rest. */
+  /** Sends a message to node `to`, which then runs `does`. */
   | { readonly send: Carried; readonly to: number; readonly does: readonly Action[] }
-  /** Makes a record durable: what follows waits for it, and is a turn of its own at the processor. */
+  /** Writes a record to disk. Later steps wait until it is durable, then queue for the CPU again. */
   | { readonly persist: Carried }
-  /** Counts towards a quorum, as so many votes. */
+  /** Casts `weight` votes (default 1) in the named quorum. */
   | { readonly vote: string; readonly weight?: number }
-  /** Answers the client. */
+  /** Replies to the client. */
   | { readonly answer: true }
-  /** One of several courses, each as likely. All end in the same votes. */
+  /** Takes one branch, chosen uniformly at random. Every branch must eventually lead to the same votes. */
   | { readonly oneOf: readonly (readonly Action[])[] };
 
-/** What is done once there are votes enough, by whoever took in the last of them. */
+/** A point where the flow waits for votes. The handler that receives the deciding vote runs `does`. */
 export interface Quorum {
   readonly name: string;
-  /** The node that counts. */
+  /** The node that collects the votes. */
   readonly at: number;
   readonly needed: number;
-  /** Only so many voters count: those whose votes come soonest on average, of equals the next by number. */
+  /**
+   * Counts only this many voters: those with the earliest mean arrival time. Ties are broken by node ID,
+   * counting up from `at` and wrapping around.
+   */
   readonly among?: number;
-  /** The share of operations that come to it: 1 unless it stands in one of several courses. */
+  /** Fraction of operations that reach this quorum. Defaults to 1; set it inside a `oneOf` branch. */
   readonly chance?: number;
-  /** A vote counts for everything asked before it at that node, too. */
+  /** Whether a vote also acknowledges all earlier operations from the collecting node (a cumulative ack). */
   readonly cumulative?: boolean;
-  /** Its votes are early or late together: they are other readings of the same messages. */
+  /** Whether the votes' delays are perfectly correlated, because they derive from the same messages. */
   readonly inStep?: boolean;
-  /** Goes on only when it has its quorum for everything asked before, too. */
+  /** Whether an operation must also wait until all earlier operations have reached this quorum. */
   readonly inOrder?: boolean;
   readonly does: readonly Action[];
 }
 
-/** One operation, from its request on. */
+/** The path of one operation, from the client's request to the reply. */
 export interface Flow {
-  /** The node that is asked. */
+  /** The node that receives the request. */
   readonly at: number;
-  /** The share of that node's operations that go this way, where reads go another than writes; default all. */
+  /** Fraction of that node's operations that use this flow (reads, for example). Defaults to 1. */
   readonly share?: number;
   readonly does: readonly Action[];
-  /** In an order in which they can be complete: what a quorum's votes come from stands before it. */
+  /** In dependency order: a quorum must come after every quorum whose actions vote in it. */
   readonly quorums: readonly Quorum[];
 }
 
 /**
- * The same message to several nodes, in this order.
+ * Builds one `send` action per node in `to`, in that order, all with the same message.
+ *
  * @example sendAll([1, 2], HEADER, () => []).length; // => 2
  */
 export function sendAll(
@@ -76,18 +80,21 @@ export function sendAll(
 }
 
 /**
- * All nodes except one, in the order in which messages to all are sent.
+ * Lists every node except `self` in ascending order, which is the order of a broadcast.
+ *
  * @example allBut(1, 4); // => [0, 2, 3]
  */
 export const allBut = (self: number, nodes: number): number[] =>
   Array.from({ length: nodes }, (_, node) => node).filter((node) => node !== self);
 
 /**
- * Checks that a flow can come to its end: nodes that there are, quorums that can be complete, one answer.
+ * Validates a flow: every node must exist, every quorum must be able to collect enough votes, and the client
+ * must get exactly one reply.
  *
- * @param where what the flow is of, first words of any error
- * @returns the flow
- * @throws DomainError for what cannot be, UsageError for votes in a quorum of an unknown name
+ * @param where prefix for error messages, usually the name of the model
+ * @returns `flow`, unchanged
+ * @throws DomainError if one of these conditions fails
+ * @throws UsageError if a vote names an unknown quorum
  */
 export function checkFlow(where: string, nodes: number, flow: Flow): Flow {
   const check = new FlowCheck(where, nodes, flow.quorums);
@@ -106,7 +113,7 @@ export function checkFlow(where: string, nodes: number, flow: Flow): Flow {
 }
 
 class FlowCheck {
-  /** Votes cast in each quorum. */
+  /** Total vote weight so far, by quorum name. */
   readonly votes = new Map<string, number>();
   private readonly where: string;
   private readonly nodes: number;
@@ -123,7 +130,7 @@ class FlowCheck {
       throw new DomainError(`${this.where}: node must be 0 to ${this.nodes - 1}, got ${node}`);
   }
 
-  /** Answers that come of actions. */
+  /** Validates `actions` recursively, tallies their votes, and returns the number of client replies. */
   actions(actions: readonly Action[]): number {
     let answers = 0;
     for (const action of actions) {
@@ -131,7 +138,8 @@ class FlowCheck {
         this.node(action.to);
         answers += this.actions(action.does);
       } else if ("oneOf" in action) {
-        // Each course in its turn, of which one is taken: what each gives, all give.
+        // Only one branch runs, so start each from the same tally and keep the maximum for each quorum.
+        // Replies are counted on the first branch only; the others are assumed to match.
         const before = new Map(this.votes);
         const each = action.oneOf.map((course) => {
           for (const name of this.names) this.votes.set(name, before.get(name) ?? 0);

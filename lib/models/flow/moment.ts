@@ -1,9 +1,9 @@
 /**
- * When something happens to an operation: random delays of links and disks one after the other, and times at processors
- * and ports at their means.
+ * Represents the random time at which an operation reaches a point in its flow. That time is a chain of
+ * random link and disk delays plus the mean time spent at CPUs and NICs.
  *
- * Delays hang together as a tree: what two moments have behind them in common is the same delay, not two alike. Where
- * ways meet, only what lies after their fork is independent.
+ * The chains form a tree. Two paths with a common prefix share the same random delays, not independent copies
+ * of them. When paths join at a quorum, only the delays after their fork are treated as independent.
  */
 import {
   type Atoms,
@@ -17,30 +17,32 @@ import {
 } from "../consensus/atoms.ts";
 import type { KthVote, Voter } from "../consensus/decision.ts";
 
-/** A random delay after others. */
+/** One random delay in a chain, linked to the delay before it. */
 interface Step {
   readonly before: Step | null;
   readonly delay: Atoms;
-  /** The same without disks: what links alone make of the order of operations. */
+  /** The same delay without disk writes. Only links can reorder operations. */
   readonly links: Atoms;
 }
 
 export interface Moment {
-  /** The random delays since the beginning, the last one first; null before any. */
+  /** The most recent random delay, or null if there has been none. */
   readonly step: Step | null;
-  /** Time at processors and ports, and waiting for them; the mean of everything. */
+  /**
+   * Mean service time at CPUs and NICs. `waiting` is the mean queueing time there, and `mean` is the total.
+   */
   readonly service: number;
   readonly waiting: number;
   readonly mean: number;
-  /** What of the waiting was at each queue, by its number: that varies as its law says. */
+  /** The part of `waiting` spent in each queue, by queue index. It is used to build the wait distribution. */
   readonly queued: readonly number[];
-  /** The chance that it is the first of those that go on together: what a slower one held back, or one write. */
+  /** Probability of being first in a burst, whether a slow message or a disk write formed the burst. */
   readonly alone: number;
-  /** The chance that no link held it back behind others. */
+  /** Probability that no link has blocked the operation behind earlier messages. */
   readonly free: number;
 }
 
-/** @param queues how many there are */
+/** Returns the start of a path, after `service` seconds of work. `queues` is the total number of queues. */
 export function beginning(service: number, queues: number): Moment {
   return {
     step: null,
@@ -53,7 +55,7 @@ export function beginning(service: number, queues: number): Moment {
   };
 }
 
-/** A moment that comes later by so much work and waiting. */
+/** Advances `moment` by the given service and waiting times. */
 export function worked(moment: Moment, service: number, waiting: number): Moment {
   return {
     ...moment,
@@ -63,7 +65,7 @@ export function worked(moment: Moment, service: number, waiting: number): Moment
   };
 }
 
-/** A moment that comes later by the wait in a queue. */
+/** Advances `moment` by a wait in the given queue. */
 export function queuedAt(moment: Moment, queue: number, wait: number): Moment {
   if (wait === 0) return moment;
   const queued = moment.queued.map((before, i) => (i === queue ? before + wait : before));
@@ -77,16 +79,16 @@ function stepped(moment: Moment, delay: Atoms, links: Atoms, alone: number): Mom
   return { ...moment, step, mean: moment.mean + meanDelay(delay), alone };
 }
 
-/** A moment that comes later by the random delay of a link. */
+/** Advances `moment` by the random delay of a link. */
 export const sent = (moment: Moment, link: Atoms, alone: number, free: number): Moment => ({
   ...stepped(moment, link, link, alone),
   free: Math.min(moment.free, free),
 });
-/** A moment that comes later by the random delay of a disk. */
+/** Advances `moment` by the random delay of a disk write. */
 export const durable = (moment: Moment, disk: Atoms, alone: number): Moment =>
   stepped(moment, disk, NONE, Math.min(moment.alone, alone));
 
-/** Sums are asked for again and again, of the same laws. */
+/** Cache of convolutions, because the same pairs of distributions are added many times. */
 const sums = new WeakMap<Atoms, WeakMap<Atoms, Atoms>>();
 
 function sumOf(a: Atoms, b: Atoms): Atoms {
@@ -99,7 +101,7 @@ function sumOf(a: Atoms, b: Atoms): Atoms {
   return sum;
 }
 
-/** Which of a step's two laws. */
+/** Selects one of a step's two distributions: with or without disk writes. */
 type Law = "delay" | "links";
 
 function lawSince(fork: Step | null, { step }: Moment, law: Law): Atoms {
@@ -108,7 +110,7 @@ function lawSince(fork: Step | null, { step }: Moment, law: Law): Atoms {
   return laws.reduceRight(sumOf, NONE);
 }
 
-/** The last random delay that all of some moments have behind them. */
+/** Returns the last random delay that all of `moments` share, or null if they share none. */
 function forkOf(moments: readonly Moment[]): Step | null {
   const paths = moments.map(({ step }) => {
     const path: Step[] = [];
@@ -123,7 +125,7 @@ function forkOf(moments: readonly Moment[]): Step | null {
   return fork;
 }
 
-/** Of random delays: their mean, or that of what they are made of. */
+/** Sums a statistic, such as the mean, over `step` and all the delays before it. */
 function sumUp(step: Step | null, of: (delay: Atoms) => number): number {
   let sum = 0;
   for (let at = step; at !== null; at = at.before) sum += of(at.delay);
@@ -133,30 +135,36 @@ function sumUp(step: Step | null, of: (delay: Atoms) => number): number {
 const meanPartOf = ({ weights, parts }: Atoms, part: DelayPart): number =>
   weights.reduce((sum, weight, i) => sum + weight * parts[part][i], 0);
 
-/** Mean propagation, disk, … in a moment's random delays. */
+/**
+ * Returns the mean of one component, such as propagation or disk time, over all of a moment's random delays.
+ */
 export const meanPart = ({ step }: Moment, part: DelayPart): number =>
   sumUp(step, (delay) => meanPartOf(delay, part));
 
-/** Moments that meet, as independent voters after their fork. */
+/** Paths that join at a quorum, treated as independent voters from their fork onward. */
 export interface Meeting {
   readonly fork: Step | null;
-  /** Mean of the random delays up to the fork. */
+  /** Mean of the shared random delays before the fork. */
   readonly behind: number;
   readonly moments: readonly Moment[];
   readonly voters: readonly Voter[];
-  /** The same voters without disks; the same list where there are none. */
+  /** The voters without their disk delays. This is the `voters` array itself if there are no disk delays. */
   readonly byLinks: readonly Voter[];
 }
 
 type Sooner = (delay: Atoms, links: Atoms) => Atoms;
 
-/** What meets: a moment, as so many votes. */
+/** The arrival time and weight of a vote. */
 interface Coming {
   readonly moment: Moment;
   readonly weight: number;
 }
 
-/** @param sooner what makes a delay end before its time, given what links alone make of it */
+/**
+ * Joins the paths of several votes at their common fork.
+ *
+ * @param sooner shortens a voter's delay, given that delay with and without disk writes (for cumulative acks)
+ */
 export function meetingOf(coming: readonly Coming[], sooner: Sooner = (delay) => delay): Meeting {
   const moments = coming.map(({ moment }) => moment);
   const fork = forkOf(moments);
@@ -173,7 +181,7 @@ export function meetingOf(coming: readonly Coming[], sooner: Sooner = (delay) =>
   return { fork, behind: sumUp(fork, meanDelay), moments, voters, byLinks: sure ? voters : byLinks };
 }
 
-/** The moment that a vote decides, which comes when the last of those needed does. */
+/** Returns the time at which a quorum completes, given the distribution of its deciding vote. */
 export function decidedAt({ fork, behind, moments }: Meeting, last: KthVote, lastByLinks: KthVote): Moment {
   const mean = (of: (moment: Moment) => number): number =>
     moments.reduce((sum, moment, v) => sum + last.byVoter[v] * of(moment), 0);
@@ -192,7 +200,10 @@ export function decidedAt({ fork, behind, moments }: Meeting, last: KthVote, las
   };
 }
 
-/** What is random about a vote: without atoms that cannot be, made of the parts that those who decide it are made of. */
+/**
+ * Returns the random part of the deciding vote's time. Drops points with zero probability, and splits each
+ * remaining point into components in the same proportions as the mean.
+ */
 function lawOf({ times, weights, parts, offset }: KthVote): Atoms {
   const kept = [...times.keys()].filter((i) => weights[i] > 0);
   const values = Float64Array.from(kept, (i) => times[i] - offset);
@@ -210,7 +221,7 @@ function lawOf({ times, weights, parts, offset }: KthVote): Atoms {
   });
 }
 
-/** Any of some moments, each as likely. */
+/** Returns the equally weighted mixture of `moments`. */
 export function anyOf(moments: readonly Moment[]): Moment {
   const fork = forkOf(moments);
   const mean = (of: (moment: Moment) => number): number =>
@@ -239,13 +250,13 @@ export function anyOf(moments: readonly Moment[]): Moment {
   };
 }
 
-/** A moment that waits for others: what its last random delay becomes by that. */
+/** Applies `order` to the last random delay of `moment`, to account for waiting on earlier operations. */
 export function heldUp(moment: Moment, order: (delay: Atoms, links: Atoms) => Atoms): Moment {
   const { step } = moment;
   if (step === null) return moment;
   const { values, weights } = order(step.delay, step.links);
   if (values === step.delay.values && weights === step.delay.weights) return moment;
-  // What it is made of is as before: the rest is waiting.
+  // Keep the mean of each component unchanged, so that the added time counts as waiting.
   const made = (part: DelayPart): Float64Array =>
     new Float64Array(values.length).fill(meanPartOf(step.delay, part));
   const parts = {
@@ -262,5 +273,5 @@ export function heldUp(moment: Moment, order: (delay: Atoms, links: Atoms) => At
   };
 }
 
-/** All of a moment that is random, but for queues. */
+/** Returns the distribution of a moment's total link and disk delay, excluding CPU and NIC queues. */
 export const lawOfDelays = (moment: Moment): Atoms => lawSince(null, moment, "delay");

@@ -1,15 +1,17 @@
 /**
- * Work that comes in piles: what one write lets go, at its own node or where it is sent.
+ * Estimates the CPU wait caused by bursts of work that a disk write releases, locally or at a receiver.
  *
- * Other work comes meanwhile, so a pile of w that takes b to come and wears off at the rate c grows to w − cb, and who
- * comes to the processor finds (w − cb)/2 for the w/c that it lasts, besides what queues there anyway. A pile is early or
- * late work, not more of it: while it lasts no more comes from that disk until its next write ends, half of the time.
+ * A burst of work w that arrives over a time b and drains at rate c leaves a backlog of w − cb. The backlog
+ * lasts w/c, and a job that arrives in that time finds (w − cb)/2 on average, on top of ordinary queueing.
+ *
+ * A burst shifts work in time but does not add any. While it drains, the same disk releases nothing more
+ * until its next write ends. The drain rate assumes that this holds half of the time.
  */
 
-/** The highest utilisation that a pile is taken to wear off at. */
+/** Cap on the utilization, which keeps the drain rate positive. */
 const ALMOST_FULL = 0.999;
 
-/** The piles at one processor. */
+/** The bursts that arrive at one CPU. */
 export class Piles {
   private readonly busy: number;
   private readonly loads = new Map<number, number>();
@@ -19,7 +21,12 @@ export class Piles {
     this.busy = Math.min(ALMOST_FULL, busy);
   }
 
-  /** @param work that comes with a job of a mean time, so many times a second, and how long it `lasts` to come */
+  /**
+   * Records `rate` jobs per second, of mean length `time`, that the disk of node `source` releases.
+   *
+   * @param work CPU time of the other jobs in the same burst
+   * @param lasts time over which the burst arrives
+   */
   add(source: number, rate: number, time: number, work: number, lasts: number): void {
     const load = rate * time;
     this.loads.set(source, (this.loads.get(source) ?? 0) + load);
@@ -30,7 +37,7 @@ export class Piles {
     return 1 - this.busy + (this.loads.get(source) ?? 0) / 2;
   }
 
-  /** How high a pile of a disk's work becomes. */
+  /** Returns the peak backlog left by a burst from the disk of node `source`. */
   left(source: number, work: number, lasts: number): number {
     return Math.max(0, work - this.wearing(source) * lasts);
   }

@@ -1,16 +1,17 @@
 /**
- * Latency of the atomic register of Attiya, Bar-Noy and Dolev, under open load at any node.
+ * Latency of the ABD atomic register under open-loop load, with clients at any node.
  *
- * Sources: Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems", JACM 42(1), 1995, §3; for many
- * writers Lynch and Shvartsman, FTCS 1997, §3. Two rounds with a majority, and 4N messages, for a write and for a read; a read
- * that need not write back has the first round alone. What a read writes back mostly is there already, so no disk is written.
+ * See Attiya, Bar-Noy, and Dolev, "Sharing Memory Robustly in Message-Passing Systems", JACM 42(1), 1995, §3,
+ * and, for multiple writers, Lynch and Shvartsman, FTCS 1997, §3. Reads and writes each take two majority
+ * rounds and 4N messages. A read that needs no write-back takes only the first round. Replicas usually
+ * already have the value that a read writes back, so write-backs cause no disk write.
  */
 import { majority } from "../../core/system.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, type Carried, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 import { readRegisterInputs } from "./register-inputs.ts";
 
-/** A round: a question to every replica, and what each does before it answers. */
+/** Returns one round: a request to every replica, which runs `before` and then replies with a vote. */
 function round(
   asked: number,
   replicas: number,
@@ -24,7 +25,7 @@ function round(
   return [...sendAll(others, question, () => there), ...(asked < replicas ? [...before, { vote }] : [])];
 }
 
-/** What happens to the reads, or the writes, that a node is asked for. */
+/** Returns the flow of the reads or of the writes that node `at` coordinates. */
 function flowAt(at: number, replicas: number, share: number, isRead: boolean, again: boolean): Flow {
   const needed = majority(replicas);
   const first = round(at, replicas, HEADER, isRead ? OPERATION : HEADER, [], "first");
@@ -42,7 +43,7 @@ function flowAt(at: number, replicas: number, share: number, isRead: boolean, ag
 }
 
 /**
- * Mean latency of reads and writes of an ABD register, with the parts it is made of.
+ * Predicts the latency of reads and writes on an ABD register, with its breakdown.
  *
  * @example
  * models.abdCommitLatency({ oneWay: [[0, "10 ms", "20 ms"], ["10 ms", 0, "20 ms"], ["20 ms", "20 ms", 0]], clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency; // => 0.04

@@ -1,18 +1,24 @@
 /**
- * How long replicas need to agree after a partition when each compares with another now and then, and what that costs always.
+ * Convergence time of periodic anti-entropy after a partition heals, and its steady-state traffic.
  *
- * Derivation: every replica has its turn once in an interval, at a moment of its own; the other is drawn. Order and moments are
- * independent, so the mean time is a sum over turns of the chance that somebody still lacks something, times the mean distance to the next
- * turn. Of n uniform moments the neighbours are 1/(n + 1) apart on average, and the last is 2/(n + 1) before the first of the next round.
- * The chance follows from who knows which side's updates: a Markov chain over pairs of sets, for every way the sides may stand in the order.
+ * Each replica syncs once per interval, at its own random phase, with a randomly chosen peer. The order of
+ * the syncs is independent of their spacing. The mean convergence time is therefore a sum, over syncs, of the
+ * probability of not having converged times the mean gap before that sync. Among n uniform phases, neighbors
+ * are 1/(n + 1) of an interval apart on average, and the gap between rounds is 2/(n + 1).
+ *
+ * The probabilities come from a Markov chain that tracks which replicas have each side's updates. The result
+ * is averaged over all positions of the two sides in the sync order.
  */
 import { defineModel } from "../../formula/model.ts";
 
-/** Beyond, there are too many sets; `rumourSpread` has groups of any size. */
+/** Limit on replicas, because the state space grows exponentially. `rumourSpread` handles any size. */
 const MOST = 6;
 const REST = 1e-9;
 
-/** Who knows what after a turn of one replica: bits of the first side's updates, above them those of the other's. */
+/**
+ * Returns the state after replica `turn` syncs with `other`. The low bits mark the replicas that have the
+ * first side's updates, and the high bits those that have the second side's.
+ */
 function afterTurn(state: number, turn: number, other: number, replicas: number, answered: boolean): number {
   const both = (1 << turn) | (1 << (turn + replicas));
   const told = ((state & both) >> turn) << other;
@@ -21,7 +27,7 @@ function afterTurn(state: number, turn: number, other: number, replicas: number,
   return state | told | back;
 }
 
-/** Mean intervals until all replicas know everything, with the first side's at these places in the order of turns. */
+/** Returns the mean intervals until convergence. `side` is a bitmask of the first side's sync positions. */
 function intervalsOf(side: number, replicas: number, answered: boolean): number {
   const all = (1 << (2 * replicas)) - 1;
   const others = ((1 << replicas) - 1) & ~side;
@@ -53,7 +59,7 @@ function meanIntervals(replicas: number, here: number, answered: number): number
 }
 
 /**
- * Time until replicas agree after a partition, and the traffic of their comparisons.
+ * Predicts the time for replicas to converge by anti-entropy after a partition, and the background traffic.
  *
  * @example
  * models.antiEntropyRepair({ replicas: 2, here: 1, interval: "3 s", answered: 1 }).agreedAfter.toFixed(6); // => "1.000000"

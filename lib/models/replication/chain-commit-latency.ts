@@ -1,9 +1,12 @@
 /**
- * Latency of chain replication, and of CRAQ, under open load at any node.
+ * Latency of chain replication and CRAQ under open-loop load, with clients at any node.
  *
- * Sources: van Renesse and Schneider, "Chain Replication for Supporting High Throughput and Availability", OSDI 2004, §2: an update
- * passes every server from head to tail, which answers it, and is acknowledged all the way back; a query is the tail's alone.
- * Terrace and Freedman, "Object Storage on CRAQ", ATC 2009, §2.3: of clean objects any server answers a query.
+ * In chain replication, an update passes through every server from head to tail. The tail replies and sends
+ * an acknowledgment back up the chain. Only the tail serves queries (van Renesse and Schneider, "Chain
+ * Replication for Supporting High Throughput and Availability", OSDI 2004, §2).
+ *
+ * In CRAQ, any server can serve queries for clean objects (Terrace and Freedman, "Object Storage on CRAQ",
+ * ATC 2009, §2.3).
  */
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { NumberInput } from "../../formula/model.ts";
@@ -11,11 +14,14 @@ import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, type Carried, type Flow, HEADER, OPERATION } from "../flow/message-flow.ts";
 import { readRegisterInputs } from "./register-inputs.ts";
 
-/** What is asked at a node goes where it belongs, unless it is there. */
+/** Runs `does` on node `to`, forwarding the request first if it arrived at a different node. */
 const passedOn = (at: number, to: number, carried: Carried, does: readonly Action[]): readonly Action[] =>
   at === to ? does : [{ send: carried, to, does }];
 
-/** An update at a member and from there on; the tail answers before it acknowledges. */
+/**
+ * Returns an update's actions from `member` to the end of the chain. The tail replies before it sends the
+ * ack.
+ */
 function updateAt(chain: readonly number[], member: number): readonly Action[] {
   const write: Action = { persist: OPERATION };
   if (member + 1 < chain.length)
@@ -87,7 +93,7 @@ const NO_WORK =
   "servers do no work besides that for messages; the last node is the master, which takes no part";
 
 /**
- * Mean latency of updates and queries of chain replication: the sum of the hops.
+ * Predicts the latency of updates and queries in chain replication as the sum of their hops.
  *
  * @example
  * models.chainCommitLatency({ oneWay: [[0, "10 ms", "10 ms"], ["10 ms", 0, "10 ms"], ["10 ms", "10 ms", 0]], clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency; // => 0.01
@@ -104,7 +110,7 @@ export const chainCommitLatency = defineFlowModel({
 });
 
 /**
- * The same of CRAQ: queries are answered where they are asked.
+ * Predicts the latency of updates and queries in CRAQ, where any chain member can serve queries.
  *
  * @example
  * models.craqCommitLatency({ oneWay: [[0, "10 ms", "10 ms"], ["10 ms", 0, "10 ms"], ["10 ms", "10 ms", 0]], clients: [{ replica: 2, share: 1, roundTrip: null }], reads: 1, arrivalRate: 1 }).commitLatency; // => 0.01

@@ -1,4 +1,4 @@
-/** What a chain of servers can carry: as much as its busiest one. */
+/** Maximum throughput of a replication chain, which its busiest server limits. */
 import { DomainError, show } from "../../core/errors.ts";
 import { allFeaturesBut } from "../../core/features.ts";
 import { defineModel } from "../../formula/model.ts";
@@ -7,8 +7,8 @@ const work = (tex: string, meaning: string) =>
   ({ tex, dimension: "time", min: 0, default: 0, meaning }) as const;
 
 /**
- * Throughput of one chain by the work of its servers: the head computes an update, the others apply it, queries are the tail's, or
- * with CRAQ everybody's.
+ * Predicts the maximum throughput of one chain in chain replication or CRAQ. The head computes each update
+ * and the other servers apply it. Queries go to the tail or, in CRAQ, to all servers.
  *
  * @example
  * models.chainThroughput({ replicas: 3, reads: 0.5, queryTime: ms(5), updateTime: ms(50), applyTime: ms(20) }).throughput; // => 40

@@ -1,13 +1,14 @@
 /**
- * How often to write a checkpoint: Young's and Daly's intervals, and the exact optimum for exponential failures.
+ * The best checkpoint interval: Young's and Daly's estimates, and the exact optimum for exponential failures.
  *
- * Source: Young, "A first order approximation to the optimum checkpoint interval" (CACM 17(9), 1974); Daly, "A higher order
- * estimate of the optimum checkpoint interval for restart dumps" (FGCS 22, 2006), eq. 20 for the time of a run and eq. 37 for
- * the estimate. The optimum of eq. 20 solves −x − ln(1 − x) = C/M for the interval x in units of M.
+ * See Young, "A first order approximation to the optimum checkpoint interval" (CACM 17(9), 1974), and Daly,
+ * "A higher order estimate of the optimum checkpoint interval for restart dumps" (FGCS 22, 2006). Daly's eq.
+ * 20 gives the run time, and eq. 37 gives the estimate. The interval x, in units of M, that minimizes eq. 20
+ * solves −x − ln(1 − x) = C/M.
  */
 import { defineModel } from "../../formula/model.ts";
 
-/** −x − ln(1 − x), where it is small from its series: Σ x^i / i from i = 2. */
+/** Returns −x − ln(1 − x). For small x, sums the series Σ x^i / i from i = 2 to avoid cancellation. */
 function excess(x: number): number {
   if (x > 0.1) return -x - Math.log1p(-x);
   let [power, sum] = [x, 0];
@@ -18,7 +19,7 @@ function excess(x: number): number {
   return sum;
 }
 
-/** The work between checkpoints that makes a run shortest, by bisection to the last digit. */
+/** Returns the work time between checkpoints that minimizes run time, by bisection to machine precision. */
 export function optimalInterval(checkpoint: number, mttf: number): number {
   let [low, high] = [0, 1];
   for (;;) {
@@ -30,7 +31,7 @@ export function optimalInterval(checkpoint: number, mttf: number): number {
 }
 
 /**
- * Checkpoint intervals and the share of time that is lost with each.
+ * Computes the Young, Daly, and optimal checkpoint intervals, and the fraction of time that each wastes.
  *
  * @example
  * models.checkpointInterval({ checkpoint: "5 min", mttf: "1 d" }).young / 60; // => 120

@@ -1,4 +1,4 @@
-/** What consistency costs where there is no partition: the E of PACELC. */
+/** The latency cost of consistency when there is no partition (the "else" case of PACELC). */
 import { allFeaturesBut } from "../../core/features.ts";
 import { majority } from "../../core/system.ts";
 import { defineModel } from "../../formula/model.ts";
@@ -10,14 +10,14 @@ import {
   readFlowInputs,
 } from "../flow/flow-inputs.ts";
 
-/** Round trip from a node to the q-th nearest, itself the first. */
+/** Returns the round-trip time from a node to its q-th nearest node, counting itself as the first. */
 function distance(delays: Delays, from: number, quorum: number): number {
   const trips = delays.map((_, to) => (to === from ? 0 : delays[from][to].mean + delays[to][from].mean));
   return trips.sort((a, b) => a - b)[(quorum || majority(delays.length)) - 1];
 }
 
 /**
- * Latency of an operation that waits for a quorum, of one that the nearest replica answers, and the difference.
+ * Predicts the extra latency of waiting for a quorum instead of using only the nearest replica.
  *
  * @example
  * models.consistencyPrice({ oneWay: [[0, "5 ms", "40 ms"], ["5 ms", 0, "40 ms"], ["40 ms", "40 ms", 0]], clients: [{ replica: 0, share: 0.5, roundTrip: null }, { replica: 2, share: 0.5, roundTrip: null }] }).price; // => 0.045

@@ -1,14 +1,14 @@
 /**
- * Chance that nodes which are down at the same time hold all copies of something.
+ * The probability that a set of simultaneously failed nodes holds all replicas of some data.
  *
- * Copysets are taken as copyset replication makes them (Cidon et al. 2013, §4): random orders of all nodes, each cut into
- * disjoint sets, and no set twice. Up to N/R sets, the chance is exact: inclusion and exclusion over the sets that are lost.
- * More sets multiply the chances of single orders, corrected because no set comes twice; the last of all possible sets
- * makes a loss certain.
+ * Copysets are generated as in copyset replication (Cidon et al. 2013, §4): random permutations of the nodes,
+ * each split into disjoint sets, with no set repeated. For up to N/R sets, the probability is exact, by
+ * inclusion–exclusion. For more, the probabilities of the individual permutations are multiplied and
+ * corrected for the absence of repeats. If every possible set is in use, any R failures lose data.
  */
 import { integratePieces } from "../consensus/gauss-legendre.ts";
 
-/** C(n, k) as a product; 0 for k > n. */
+/** Returns the binomial coefficient C(n, k), or 0 if k > n. */
 export function binomial(n: number, k: number): number {
   let ways = 1;
   for (let i = 0; i < k; i++) ways *= Math.max(0, n - i) / (k - i);
@@ -16,8 +16,10 @@ export function binomial(n: number, k: number): number {
 }
 
 /**
- * Sets of nodes in a ring of which one is followed by all others within the next `width`: those that leave a gap of the rest
- * between two neighbours. By inclusion and exclusion over the gaps, since of wide windows one set may have several.
+ * Counts the replica sets on a ring in which all other members lie within `width` nodes after one member.
+ *
+ * These are the sets that have a large enough gap between two adjacent members. With wide windows, a set can
+ * have several such gaps, so the count uses inclusion–exclusion.
  */
 export function windowSets(nodes: number, replicas: number, width: number): number {
   let sum = 0;
@@ -29,13 +31,16 @@ export function windowSets(nodes: number, replicas: number, width: number): numb
   return (nodes / replicas) * sum;
 }
 
-/** Factors multiplied one by one; an integral replaces the others. */
+/** Number of factors computed exactly. An integral approximates the rest. */
 const MAX_FACTORS = 64;
 
-/** Logarithm of the chance that different sets, drawn from all, contain none of the `lost` ones: C(M − m, c)/C(M, c). */
+/**
+ * Returns the log probability that c distinct sets, drawn from all M, include none of the m `lost` sets. That
+ * probability is C(M − m, c)/C(M, c).
+ */
 function logDrawnNone(all: number, lost: number, sets: number): number {
   if (lost === 0) return 0;
-  // The chance is at most e^(−c·m/M), which is 0 as a number from there on.
+  // The probability is at most e^(−c·m/M), which underflows to 0 beyond this exponent.
   if (sets > all - lost || (sets * lost) / all > 750) return -Infinity;
   const factor = (i: number): number => Math.log1p(-sets / (all - i));
   let sum = 0;
@@ -44,17 +49,17 @@ function logDrawnNone(all: number, lost: number, sets: number): number {
   return sum + integratePieces(factor, MAX_FACTORS - 0.5, lost - 0.5, cuts, 16);
 }
 
-/** More expected losses than this make a loss certain, and digits of alternating sums disappear. */
+/** Above this many expected losses, a loss is almost certain and the alternating sum loses its precision. */
 const MAX_EXPECTED_LOSSES = 12;
 
-/** Logarithm of the chance that no one of a whole number of disjoint sets is lost. */
+/** Returns the log probability that none of an integer number of disjoint sets is lost. */
 function logDisjointNone(down: number, nodes: number, replicas: number, sets: number): number {
   if (sets === 0 || down < replicas) return 0;
   if (down > nodes - sets) return -Infinity;
   const all = binomial(nodes, replicas);
   const lost = binomial(down, replicas);
   if (replicas === 1 || (sets * lost) / all > MAX_EXPECTED_LOSSES) return logDrawnNone(all, lost, sets);
-  // Σ (−1)^j C(d, j) P(j given sets are all down)
+  // Inclusion–exclusion: Σ (−1)^j C(sets, j) P(j given sets are all down).
   let [term, none] = [1, 0];
   for (let j = 0; j < sets && (j + 1) * replicas <= down; j++) {
     term *= -(sets - j) / (j + 1);
@@ -62,27 +67,27 @@ function logDisjointNone(down: number, nodes: number, replicas: number, sets: nu
     none += term;
     if (Math.abs(term) < 1e-18 * Math.abs(none)) break;
   }
-  // Where a loss is nearly certain, rounding may leave less than nothing.
+  // If a loss is almost certain, rounding can make the probability of no loss negative.
   return Math.log1p(Math.max(-1, none));
 }
 
-/** The same for any whole number of sets. */
+/** Returns the log probability of no loss for any integer number of sets. */
 function logNone(down: number, nodes: number, replicas: number, sets: number): number {
   const inOrder = Math.floor(nodes / replicas);
   if (sets <= inOrder) return logDisjointNone(down, nodes, replicas, sets);
   const [all, lost] = [binomial(nodes, replicas), binomial(down, replicas)];
   const drawn = logDrawnNone(all, lost, sets);
   if (drawn === -Infinity) return drawn;
-  /** What it changes that the sets of one order are disjoint. */
+  /** Corrects for the sets of one permutation being disjoint rather than drawn at random. */
   const correction = (ofOrder: number): number =>
     logDisjointNone(down, nodes, replicas, ofOrder) - logDrawnNone(all, lost, ofOrder);
   return drawn + Math.floor(sets / inOrder) * correction(inOrder) + correction(sets % inOrder);
 }
 
 /**
- * Chance that `down` nodes, any as likely as others, include all nodes of one of the copysets.
+ * Returns the probability that `down` uniformly chosen nodes include every member of some copyset.
  *
- * @param copysets between two whole numbers the chance is interpolated
+ * @param copysets number of copysets; the result is interpolated if it is not an integer
  */
 export function lossChance(down: number, nodes: number, replicas: number, copysets: number): number {
   if (down < replicas) return 0;

@@ -1,10 +1,10 @@
 /**
- * Copysets: sets of nodes that hold all copies of some data, so that their common failure loses it.
+ * Copysets: sets of nodes that hold all replicas of some data, which is lost if they all fail together.
  *
- * Source: Cidon, Rumble, Stutsman, Katti, Ousterhout and Rosenblum, "Copysets: reducing the frequency of data loss in cloud
- * storage" (USENIX ATC 2013), §2–§4. Their text counts 275,000 sets for random placement in a window of 10, where their
- * formula N·C(S, R − 1) gives 225,000; the formula is the exact number of sets of a node and R − 1 of the S that follow it,
- * up to half of the nodes.
+ * See Cidon, Rumble, Stutsman, Katti, Ousterhout, and Rosenblum, "Copysets: reducing the frequency of data
+ * loss in cloud storage" (USENIX ATC 2013), §2–§4. For random placement with a scatter width of 10, their
+ * text gives 275,000 sets, but their formula N·C(S, R − 1) gives 225,000. This model follows the formula,
+ * which is exact as long as S is less than half of the nodes.
  */
 import { defineModel, type ModelFunction, type NumberInput } from "../../formula/model.ts";
 import { binomial, lossChance, windowSets } from "./copyset-chance.ts";
@@ -42,7 +42,8 @@ export const COPYSETS = {
 } as const satisfies NumberInput;
 
 /**
- * How many copysets a placement makes, which is what decides between frequent small losses and rare large ones.
+ * Counts the copysets of each placement scheme. Many copysets mean frequent small losses, and few mean rare
+ * large ones.
  *
  * @example
  * models.copysetCount({ nodes: 9, replicas: 3, scatterWidth: 4 }).copyset; // => 6
@@ -108,7 +109,7 @@ export const copysetCount = defineModel({
 });
 
 /**
- * Chance that nodes which fail together, as after a power cut, take all copies of something with them.
+ * Predicts the probability and extent of data loss when nodes fail together, as in a power outage.
  *
  * @example
  * models.copysetLoss({ nodes: 9, failedNodes: 6, copysets: 3 }).lossProbability.toFixed(4); // => "0.6786"

@@ -1,24 +1,24 @@
 /**
- * When a read's question reached the replicas that answered it first.
+ * The joint distribution of the times at which a read request reached the R replicas that replied first.
  *
- * Derivation: of N replicas asked at the same time, the last needed answer comes at t with a density that is that of one answer, times
- * the chance that R − 1 given others come before t and N − R after it. The other R − 1 are alike and independent, each under the
- * condition that its answer came before t.
+ * All N replicas are queried at once. The density of the R-th reply at time t is the density of one reply,
+ * times the probability that R − 1 given others arrive before t and the remaining N − R after it. Those R − 1
+ * replies are then i.i.d., each conditioned on arriving before t.
  */
 import type { Distribution } from "../../core/distributions.ts";
 
-/** Times of questions and of their answers, as values with weights in ascending order of the answers. */
+/** The discrete joint distribution of a request's arrival time and its reply time, sorted by reply time. */
 export interface Answers {
   readonly weights: Float64Array;
   readonly values: Float64Array;
-  /** By answer: which of the questions' times it had; and these times. */
+  /** For each reply time, the index into `firsts` of the time at which the request arrived. */
   readonly first: Uint16Array;
   readonly firsts: Float64Array;
-  /** The chance that an answer comes later. */
+  /** For each reply time, the probability that a reply comes later. */
   readonly above: Float64Array;
 }
 
-/** The first place at which a running sum reaches a share of its total. */
+/** Returns the first index at which a cumulative sum reaches the given fraction of its total. */
 function placeOf(running: ArrayLike<number>, share: number): number {
   const sought = share * running[running.length - 1];
   let [low, high] = [0, running.length - 1];
@@ -39,22 +39,22 @@ const runningSum = (weights: readonly number[]): readonly number[] => {
 };
 
 export class FirstAnswers {
-  /** Numbers from 0 to 1 that one draw takes. */
+  /** Number of uniform variates that one sample needs. */
   readonly dimensions: number;
   private readonly answers: Answers;
   private readonly answer: Distribution;
   private readonly needed: number;
-  /** Chances of the last needed answer by the time of its question, summed up; and for each of these by its own time. */
+  /** Cumulative weights of the R-th reply over request times. The next field splits each by reply time. */
   private readonly byQuestion: readonly number[];
   private readonly byAnswer: readonly {
     readonly at: readonly number[];
     readonly chances: readonly number[];
   }[];
-  /** By the time of a question: how likely; and the chances of those whose answers come before a moment, summed up. */
+  /** Probability of each request time. `before` is scratch space for a conditional cumulative sum. */
   private readonly weights: Float64Array;
   private readonly before: Float64Array;
 
-  /** @param answer law of the way back */
+  /** @param answer distribution of the reply's network delay */
   constructor(answers: Answers, answer: Distribution, replicas: number, needed: number) {
     this.answers = answers;
     this.answer = answer;
@@ -74,7 +74,10 @@ export class FirstAnswers {
     this.byQuestion = runningSum(this.byAnswer.map(({ chances }) => chances[chances.length - 1]));
   }
 
-  /** The times at which the questions came, the last needed answer's first; smooth in the numbers that it is drawn by. */
+  /**
+   * Maps uniform variates to the request arrival times at the first R replicas to reply, starting with the
+   * R-th. The mapping is smooth, which suits quasi-Monte Carlo.
+   */
   questions(by: readonly number[]): readonly number[] {
     const { firsts, values } = this.answers;
     const last = placeOf(this.byQuestion, by[0]);
@@ -84,7 +87,7 @@ export class FirstAnswers {
     const { before, weights, answer } = this;
     let sum = 0;
     for (let i = 0; i < firsts.length; i++) {
-      // What is later than the answer has no share.
+      // A request that arrives after the R-th reply cannot be among the first R.
       if (firsts[i] < end) sum += weights[i] * (1 - answer.survival(end - firsts[i]));
       before[i] = sum;
     }

@@ -1,8 +1,8 @@
-/** How many versions behind a read of random quorums may be. */
+/** k-staleness: how many versions behind a read can be when quorums are chosen at random. */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Reads and writes of quorums that are drawn anew each time: the chance that one of the last k versions is returned.
+ * Predicts the probability that a read from a random quorum returns one of the last k versions.
  *
  * @example
  * models.kStaleness({ replicas: 3, read: 1, write: 1, versions: 2 }).freshRead.toFixed(4); // => "0.5556"

@@ -1,18 +1,18 @@
-/** Linear programs, solved by YALPS. */
+/** Solves linear programs with YALPS. */
 import { type Constraint, solve } from "yalps";
 import { DomainError } from "../../core/errors.ts";
 
-/** The optimum, and how much of each variable makes it, to ten digits. */
+/** The optimal objective value and the value of each variable, accurate to about ten digits. */
 export interface LinearOptimum {
   readonly value: number;
   readonly amounts: Float64Array;
 }
 
 /**
- * The least cost·x of x >= 0 that gives every row what it needs.
+ * Minimizes costs·x subject to x >= 0 and Ax >= needs.
  *
- * @param columns by variable what one unit of it gives to each row
- * @throws DomainError when no x is enough, or when there is no least
+ * @param columns the columns of A, one per variable
+ * @throws DomainError if the program is infeasible or unbounded
  */
 export function minimise(
   costs: readonly number[],

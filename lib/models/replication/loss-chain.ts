@@ -1,21 +1,26 @@
 /**
- * The birth-death chain of a group's missing copies: state i has i of n missing, and the first state with fewer than k left
- * is the loss.
+ * The birth-death chain of a replica group. In state i, i of the n copies are missing. Data is lost when
+ * fewer than k remain.
  *
- * Source: Trivedi, "Probability and Statistics with Reliability, Queuing, and Computer Science Applications" (2nd ed. 2002),
- * §8.2 and §8.5. Everything here adds, multiplies and divides positive numbers, so that chances of 1e-15 keep their digits.
+ * See Trivedi, "Probability and Statistics with Reliability, Queuing, and Computer Science Applications" (2nd
+ * ed. 2002), §8.2 and §8.5. The calculations avoid cancellation, so probabilities as small as 1e-15 keep
+ * their precision.
  */
 import { DomainError } from "../../core/errors.ts";
 
-/** A group in time units of its own: failures of one copy and repairs of one copy per second. */
+/** The transition rates of a replica group, per second. */
 export interface LossChain {
-  /** Rates from i missing to i + 1, for i from 0 to n − k; the last leads to the loss. */
+  /** Rate from i missing copies to i + 1, for i from 0 to n − k. The last transition is data loss. */
   readonly failures: readonly number[];
-  /** Rates from i missing to i − 1, for the same i; the first is 0. */
+  /** Rate from i missing copies to i − 1, for the same range of i. The first entry is 0. */
   readonly repairs: readonly number[];
 }
 
-/** @param crews repairs at a time; 0 is no limit */
+/**
+ * Builds the chain for n copies, of which k are needed.
+ *
+ * @param crews maximum number of concurrent repairs; 0 means unlimited
+ */
 export function lossChain(n: number, k: number, mttf: number, mttr: number, crews: number): LossChain {
   const missing = Array.from({ length: n - k + 1 }, (_, i) => i);
   return {
@@ -24,7 +29,9 @@ export function lossChain(n: number, k: number, mttf: number, mttr: number, crew
   };
 }
 
-/** Mean time from a whole group to its loss: the mean first passages from each state to the next, added up. */
+/**
+ * Returns the mean time to data loss from a healthy group, by summing the first-passage times between states.
+ */
 export function meanTimeToLoss({ failures, repairs }: LossChain): number {
   let [step, sum] = [0, 0];
   for (const [i, rate] of failures.entries()) {
@@ -36,14 +43,20 @@ export function meanTimeToLoss({ failures, repairs }: LossChain): number {
   return sum;
 }
 
-/** The textbook's product: all repair rates over all failure rates, the way there taken as rare at every step. */
+/**
+ * Returns the textbook MTTDL: the product of repair rates divided by the product of failure rates. It assumes
+ * that repair is much faster than failure in every state.
+ */
 export function productTimeToLoss({ failures, repairs }: LossChain): number {
   return failures.reduce((time, rate, i) => (i === 0 ? 1 / rate : (time * repairs[i]) / rate), 0);
 }
 
 type Matrix = readonly Float64Array[];
 
-/** Product of two stochastic matrices, its rows brought back to the sum 1: rounding would else grow with every square. */
+/**
+ * Multiplies two stochastic matrices. Renormalizes the rows so that repeated squaring does not amplify
+ * rounding errors.
+ */
 function times(a: Matrix, b: Matrix): Float64Array[] {
   return a.map((row) => {
     const out = new Float64Array(row.length);
@@ -55,8 +68,8 @@ function times(a: Matrix, b: Matrix): Float64Array[] {
 }
 
 /**
- * Chance that a whole group is lost within a time: the transition matrix of a short time by uniformisation (Jensen 1953),
- * squared until the time is reached.
+ * Returns the probability that a healthy group loses data within `time`. Computes the transition matrix of a
+ * short interval by uniformization (Jensen 1953), then squares it repeatedly.
  */
 export function lossWithin({ failures, repairs }: LossChain, time: number): number {
   if (time === 0) return 0;
@@ -74,7 +87,8 @@ export function lossWithin({ failures, repairs }: LossChain, time: number): numb
     }
     return row;
   });
-  // The loss takes as many jumps as there are states before it; twenty more are beyond the last digit.
+  // Reaching data loss takes one jump per earlier state. Terms more than 20 beyond that are below machine
+  // precision.
   let term: Float64Array[] = Array.from({ length: states }, (_, i) =>
     new Float64Array(states).fill(1, i, i + 1),
   );

@@ -1,22 +1,26 @@
 /**
- * What a partition does to the answers of a system that answers on both sides.
+ * Stale reads and divergence in a system that keeps serving both sides of a partition.
  *
- * Derivation: writes of a key are Poisson, at rate μ on the reader's side and λ on the other. A read at time t of the partition
- * returns the last write of its own side, or the value from before; of the other side it misses what came since. That time W has
- * density μe^(−μw) below t and weight e^(−μt) at t; a write was missed with probability 1 − e^(−λW), and the first one is
- * W − (1 − e^(−λW))/λ old on average. Reads are uniform in the partition. For λD ≫ 1 and μ = 0 the age is D/2.
+ * Writes to a key are Poisson, at rate μ on the reader's side and λ on the other. A read at time t into the
+ * partition returns its own side's last write, or the value from before the partition. It misses any later
+ * writes on the other side.
+ *
+ * Let W be the time since that last write, capped at t. W has density μe^(−μw) below t and mass e^(−μt) at t.
+ * The read misses a write with probability 1 − e^(−λW), and the expected age of the first missed write is W −
+ * (1 − e^(−λW))/λ. Reads are uniform over the partition's duration D. For λD ≫ 1 and μ = 0, the mean age is
+ * D/2.
  */
 import { defineModel } from "../../formula/model.ts";
 import { integratePieces } from "../consensus/gauss-legendre.ts";
 
-/** 1 − (1 − e^(−x))/x: the mean over a uniform u in (0, 1) of 1 − e^(−xu). */
+/** Returns 1 − (1 − e^(−x))/x, which is the mean of 1 − e^(−xu) for u uniform on (0, 1). */
 const meanMissed = (x: number): number =>
-  // Below, the difference of two nearly equal numbers has no digits left.
+  // Use the series for small x, where the closed form suffers from cancellation.
   x < 1e-4 ? x / 2 - x ** 2 / 6 : 1 + Math.expm1(-x) / x;
 
 /**
- * Mean time since the first write that a stale read misses: ∫ (1 − e^(−λw)) P(W > w) dw over ∫ λe^(−λw) P(W > w) dw. Both are sums
- * of positive numbers, so that rare writes lose no digits.
+ * Returns the mean age of the first write that a stale read misses: ∫ (1 − e^(−λw)) P(W > w) dw divided by ∫
+ * λe^(−λw) P(W > w) dw. Both integrands are positive, so the result stays accurate when writes are rare.
  */
 function meanAge(here: number, there: number, length: number): number {
   const longer = (w: number): number => Math.exp(-here * w) * (1 - w / length);
@@ -29,7 +33,7 @@ function meanAge(here: number, there: number, length: number): number {
 }
 
 /**
- * Stale reads in a partition of a store that answers on both sides, and keys that both sides write.
+ * Predicts stale reads and diverged keys in a store that keeps serving both sides of a partition.
  *
  * @example
  * models.partitionStaleness({ length: "60 s", writesHere: 0, writesThere: 1000 }).staleAge.toFixed(1); // => "30.0"

@@ -1,8 +1,9 @@
-/** What a partition takes from the clients of a system that would rather be silent than wrong. */
+/** Unavailability of a system that chooses consistency over availability during partitions. */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Share of operations that are not answered, since a side without a quorum may not answer.
+ * Predicts the fraction of operations that fail because they come from a side of a partition without a
+ * quorum.
  *
  * @example
  * models.partitionUnavailability({ partedShare: 0.01, minorityShare: 0.2 }).unavailability; // => 0.002

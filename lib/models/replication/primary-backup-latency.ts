@@ -1,15 +1,16 @@
 /**
- * Latency of a write by primary and backups, under open load at any node.
+ * Write latency of primary-backup replication under open-loop load, with clients at any node.
  *
- * Source: Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach", 1993, §8.2. A primary sends what its own
- * disk holds, so the writes of primary and backup follow each other, as in PostgreSQL and MySQL; asynchronously it answers
- * then. A node that is no primary passes its clients' writes on, and their answers back.
+ * See Budhiraja, Marzullo, Schneider, and Toueg, "The Primary-Backup Approach", 1993, §8.2. As in PostgreSQL
+ * and MySQL, the primary ships a record only after it is durable, so its write and the backups' writes happen
+ * in sequence. With asynchronous replication, it replies after its own write. Backups forward their clients'
+ * writes to the primary and relay the replies.
  */
 import { leaderInput, leaderOf, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 
-/** What happens to a write that a node is asked for. */
+/** Returns the flow of a write that a client sends to node `entry`. */
 function writeAt(asked: number, nodes: number, primary: number, acks: number): Flow {
   const answer: Action =
     asked === primary ? { answer: true } : { send: HEADER, to: asked, does: [{ answer: true }] };
@@ -27,7 +28,7 @@ function writeAt(asked: number, nodes: number, primary: number, acks: number): F
 }
 
 /**
- * Mean commit and client latency of writes by primary and backups, with the parts it is made of.
+ * Predicts the commit latency, client latency, and latency breakdown of writes in primary-backup replication.
  *
  * @example
  * models.primaryBackupLatency({ oneWay: [[0, "10 ms", "20 ms"], ["10 ms", 0, "20 ms"], ["20 ms", "20 ms", 0]], acks: 2, clients: [{ replica: 0, share: 1, roundTrip: null }], arrivalRate: 1 }).commitLatency; // => 0.04

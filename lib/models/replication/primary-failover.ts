@@ -1,11 +1,11 @@
-/** How long nobody is served when a primary crashes: until a backup notices, is promoted, and is found. */
+/** Downtime after a primary crashes, until a backup detects the failure, is promoted, and serves clients. */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 
 const time = (tex: string, meaning: string) =>
   ({ tex, dimension: "time", min: 0, default: 0, meaning }) as const satisfies NumberInput;
 
 /**
- * Time without service when the primary of `primary-backup` crashes: detect, promote, redirect.
+ * Predicts the downtime after a primary crash in `primary-backup`: detection, promotion, and redirection.
  *
  * @example
  * models.primaryFailover({ nodes: 3, heartbeatInterval: "100 ms", failoverTimeout: "500 ms", oneWay: "1 ms" }).unavailable.toFixed(3); // => "0.537"

@@ -1,4 +1,4 @@
-/** Load, capacity and latency of any quorum system, with the strategy that is best for it. */
+/** Load, capacity, and latency of an arbitrary quorum system under its optimal access strategy. */
 import { DomainError, show } from "../../core/errors.ts";
 import { parseQuantity } from "../../core/units.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
@@ -51,7 +51,7 @@ const READ_SHARE = {
 
 type OneOrMore = number | string | readonly (number | string)[];
 
-/** A list with an entry for each node, or a single number. */
+/** Declares an input that takes either one value per node or a single value. */
 function perNode(
   ...given: Parameters<typeof listInput>
 ): Omit<StructuredInput<Numbers, OneOrMore>, "default"> {
@@ -64,7 +64,7 @@ const speed = (tex: string, meaning: string) => ({
   default: [1],
 });
 
-/** One value for each node; a single one is that of all. */
+/** Returns one value per node. A single value applies to all nodes. */
 function each(name: string, { nodes }: QuorumMasks, values: Numbers): Numbers {
   if (values.length === 1) return new Array<number>(nodes).fill(values[0]);
   if (values.length === nodes) return values;
@@ -94,8 +94,10 @@ const setSize = (mask: number): number => mask.toString(2).replaceAll("0", "").l
 const smallest = (masks: readonly number[]): number => Math.min(...masks.map(setSize));
 
 /**
- * What no strategy comes below. All writes meet every read quorum and all reads every write quorum, so that the nodes of a small
- * one share them; and all nodes together do at least the smallest sets.
+ * Returns a lower bound on the load of any strategy. It is the larger of two bounds:
+ *
+ * - Every write intersects each read quorum, so that quorum's nodes share all writes, and vice versa.
+ * - The total work across all nodes is at least that of the smallest quorums.
  */
 function boundOf({ system, mix, readTimes, writeTimes }: Solved): number {
   const { nodes, reads, writes } = system;
@@ -110,7 +112,8 @@ function boundOf({ system, mix, readTimes, writeTimes }: Solved): number {
 }
 
 /**
- * Load and capacity of a quorum system under its best strategy, and its least latency at that load.
+ * Computes a quorum system's load and capacity under the optimal strategy, and its lowest latency at that
+ * load.
  *
  * @example
  * models.quorumLoad({ quorums: quorums.majority(3) }).capacity.toFixed(3); // => "1.500"

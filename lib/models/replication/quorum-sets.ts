@@ -1,23 +1,26 @@
 /**
- * Quorum systems as lists of sets: those of the literature, and a user's own.
+ * Quorum systems as explicit lists of node sets, either standard constructions or user-defined.
  *
- * A set is a number whose bit i stands for node i. Reads and writes have sets of their own, and every set of one meets every
- * set of the other.
+ * Internally, a set is a bitmask in which bit i is node i. Reads and writes have separate quorums, and every
+ * read quorum must intersect every write quorum.
  */
 import { DomainError, refuseStray, show } from "../../core/errors.ts";
 
-/** Which nodes a read and a write may ask; nodes are numbered from 0. */
+/** The read quorums and write quorums of a quorum system, as lists of nodes numbered from 0. */
 export interface QuorumSystem {
   readonly reads: readonly (readonly number[])[];
   readonly writes: readonly (readonly number[])[];
 }
 
-/** A system in a user's words: its sets, for reads and writes alike, or those of the reads alone, or both. */
+/**
+ * A user-defined quorum system: one list of quorums for both reads and writes, or separate lists. If `writes`
+ * is omitted, it is derived from `reads`.
+ */
 export type QuorumsGiven =
   | readonly (readonly number[])[]
   | { readonly reads: readonly (readonly number[])[]; readonly writes?: readonly (readonly number[])[] };
 
-/** The sets of a system as bits. */
+/** A quorum system with each quorum stored as a bitmask. */
 export interface QuorumMasks {
   readonly nodes: number;
   readonly reads: readonly number[];
@@ -31,7 +34,7 @@ const membersOf = (mask: number): number[] =>
   Array.from({ length: MOST_NODES }, (_, node) => node).filter((node) => (mask >> node) & 1);
 const sizeOf = (mask: number): number => membersOf(mask).length;
 
-/** Keeps the sets that hold no other. */
+/** Removes duplicates and every set that is a superset of another. */
 function minimal(masks: readonly number[]): number[] {
   const kept: number[] = [];
   const bySize = [...new Set(masks)].map((mask) => [sizeOf(mask), mask] as const);
@@ -40,7 +43,7 @@ function minimal(masks: readonly number[]): number[] {
   return kept;
 }
 
-/** The smallest sets that meet every given one, one given set after the other (Berge 1989, ch. 2). */
+/** Returns the minimal sets that intersect every given set, adding one set at a time (Berge 1989, ch. 2). */
 function meeting(masks: readonly number[]): number[] {
   let found = [0];
   for (const mask of masks) {
@@ -66,7 +69,11 @@ function readSets(where: string, given: unknown): number[] {
   });
 }
 
-/** Reads a system. @throws DomainError for what is no set, and for a read that misses a write */
+/**
+ * Parses and validates a quorum system.
+ *
+ * @throws DomainError if a quorum is malformed, or if a read quorum and a write quorum do not intersect
+ */
 export function readQuorums(where: string, given: QuorumsGiven): QuorumMasks {
   const both = Array.isArray(given);
   if (!both) refuseStray(where, "the sets", given, ["reads", "writes"]);
@@ -94,7 +101,7 @@ function whole(name: string, value: number, least: number, most: number): number
   throw new DomainError(`quorums: ${name} must be an integer from ${least} to ${most}, got ${show(value)}`);
 }
 
-/** The smallest sets whose votes reach a threshold. */
+/** Returns the minimal sets of nodes whose votes add up to at least `threshold`. */
 function votesReach(votes: readonly number[], threshold: number): number[] {
   const found: number[] = [];
   const add = (from: number, mask: number, missing: number): void => {
@@ -109,7 +116,10 @@ function votesReach(votes: readonly number[], threshold: number): number[] {
   return minimal(found);
 }
 
-/** Sets that take over the tree from a node down: the node and a child's set, or the sets of both children. */
+/**
+ * Returns the quorums of the subtree at `node`: the node plus a quorum of one child, or quorums of both
+ * children.
+ */
 function treeSets(node: number, nodes: number): number[] {
   const children = [2 * node + 1, 2 * node + 2].filter((child) => child < nodes);
   if (children.length === 0) return [1 << node];
@@ -118,7 +128,10 @@ function treeSets(node: number, nodes: number): number[] {
   return [...through, ...below.reduce((a, b) => a.flatMap((one) => b.map((other) => one | other)))];
 }
 
-/** Points and lines of a plane over the whole numbers modulo a prime, each as a triple whose first nonzero number is 1. */
+/**
+ * Returns the lines of the projective plane over the integers modulo a prime. Points and lines are triples
+ * whose first nonzero coordinate is 1.
+ */
 function planeLines(order: number): number[] {
   const triples = [[0, 0, 1]];
   for (let a = 0; a < order; a++) triples.push([0, 1, a]);
@@ -131,37 +144,41 @@ function planeLines(order: number): number[] {
 }
 
 /**
- * Quorum systems of the literature, for `models.quorumLoad` and its neighbours.
+ * Builders for standard quorum systems, for use with `models.quorumLoad` and
+ * `models.quorumSystemAvailability`.
  *
  * @example
  * quorums.majority(3).reads; // => [[0, 1], [0, 2], [1, 2]]
  * quorums.readOneWriteAll(3).writes; // => [[0, 1, 2]]
  */
 export const quorums = {
-  /** More than half of the nodes (Thomas 1979). */
+  /** Any majority of the nodes is a quorum (Thomas 1979). */
   majority: (nodes: number): QuorumSystem => {
     whole("nodes", nodes, 1, 15);
     return systemOf(votesReach(new Array<number>(nodes).fill(1), Math.floor(nodes / 2) + 1));
   },
-  /** Reads ask any node, writes all. */
+  /** A read uses any single node, and a write uses all nodes. */
   readOneWriteAll: (nodes: number): QuorumSystem => {
     const singles = Array.from({ length: whole("nodes", nodes, 1, MOST_NODES) }, (_, node) => 1 << node);
     return systemOf(singles, [singles.reduce((a, b) => a | b)]);
   },
-  /** Reads ask a row of a grid, writes a column. */
+  /** A read uses one row of a grid, and a write uses one column. */
   grid: (rows: number, columns: number): QuorumSystem => {
     const [across, down] = lines(rows, columns);
     return systemOf(across, down);
   },
-  /** Reads and writes alike ask a whole row and a whole column (Maekawa 1985; Cheung et al. 1992). */
+  /** Reads and writes both use one full row plus one full column (Maekawa 1985; Cheung et al. 1992). */
   rowAndColumn: (rows: number, columns: number): QuorumSystem => {
     const [across, down] = lines(rows, columns);
     return systemOf(across.flatMap((row) => down.map((column) => row | column)));
   },
-  /** A path from the root of a binary tree to a leaf; round a missing node the paths of both children (Agrawal, El Abbadi 1991). */
+  /**
+   * A quorum is a root-to-leaf path in a binary tree. A missing node is replaced by paths through both of its
+   * children (Agrawal and El Abbadi 1991).
+   */
   tree: (levels: number): QuorumSystem =>
     systemOf(minimal(treeSets(0, 2 ** whole("levels", levels, 1, 4) - 1))),
-  /** Votes of each node, and how many a read and a write need (Gifford 1979). */
+  /** Weighted voting: each node has some votes, and reads and writes each need a threshold (Gifford 1979). */
   weighted: (votes: readonly number[], read: number, write: number): QuorumSystem => {
     whole("votes.length", votes.length, 1, MOST_NODES);
     for (const [i, vote] of votes.entries()) whole(`votes[${i}]`, vote, 0, 1e6);
@@ -170,14 +187,16 @@ export const quorums = {
     whole("read", read, Math.max(1, all - write + 1), all);
     return systemOf(votesReach(votes, read), votesReach(votes, write));
   },
-  /** Lines of a finite projective plane of order 2 or 3: no system has less load (Maekawa 1985). */
+  /**
+   * The quorums are the lines of a projective plane of order 2 or 3, which gives optimal load (Maekawa 1985).
+   */
   projectivePlane: (order: number): QuorumSystem => {
     if (![2, 3].includes(order)) throw new DomainError(`quorums: order must be 2 or 3, got ${show(order)}`);
     return systemOf(planeLines(order));
   },
 } as const;
 
-/** Rows and columns of a grid. */
+/** Returns the rows and the columns of a grid as bitmasks. */
 function lines(rows: number, columns: number): readonly [number[], number[]] {
   whole("rows", rows, 1, MOST_NODES);
   whole("columns", columns, 1, Math.floor(MOST_NODES / rows));

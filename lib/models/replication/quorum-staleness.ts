@@ -1,4 +1,4 @@
-/** Latency and staleness of a quorum store from the laws of its messages. See `staleness-law.ts`. */
+/** Latency and staleness of a quorum store, given its message delay distributions. See `staleness-law.ts`. */
 import { type Distribution, type DistributionInput, distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import { allFeaturesBut } from "../../core/features.ts";
@@ -8,7 +8,7 @@ import { PROBABILITY } from "../queueing/queue-symbols.ts";
 import { StalenessLaw } from "./staleness-law.ts";
 
 const way = (tex: string, meaning: string): typeof RESPONSE => ({ ...RESPONSE, tex, meaning });
-/** Left out, a way takes as long as the message that stores. */
+/** Declares an optional message delay that defaults to the `send` delay. */
 const like = (
   tex: string,
   meaning: string,
@@ -28,7 +28,7 @@ const law = (what: string, compute: (of: StalenessLaw, value: number) => number,
 });
 
 /**
- * A store of which any R of N replicas answer a read and any W a write.
+ * Predicts latency and staleness when reads wait for R of N replicas and writes for W (the PBS model).
  *
  * @example
  * models.quorumStaleness({ replicas: 3, read: 2, write: 2, send: "exponential(mean=5 ms)" }).staleRead; // => 0

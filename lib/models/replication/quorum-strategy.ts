@@ -1,25 +1,27 @@
 /**
- * The best strategy of a quorum system: how often each set is asked, so that the busiest node does least.
+ * Finds the optimal strategy of a quorum system: the quorum probabilities that minimize the busiest node's
+ * load.
  *
- * Source: Naor and Wool, "The load, capacity, and availability of quorum systems" (SIAM J. Comput. 27(2), 1998), §3; reads and
- * writes apart, nodes of different speeds and several mixes: Whittaker, Charapko, Hellerstein, Howard and Stoica, "Read-write
- * quorum systems made practical" (PaPoC 2021), §3.
+ * See Naor and Wool, "The load, capacity, and availability of quorum systems" (SIAM J. Comput. 27(2), 1998),
+ * §3. The extension to separate read and write quorums, heterogeneous nodes, and several workload mixes is
+ * from Whittaker, Charapko, Hellerstein, Howard, and Stoica, "Read-write quorum systems made practical"
+ * (PaPoC 2021), §3.
  */
 import { minimise } from "./linear-program.ts";
 import type { QuorumMasks } from "./quorum-sets.ts";
 
-/** A share of reads, and how often it is that. */
+/** A distribution of workloads, as pairs of a read fraction and its weight. */
 export type ReadMix = readonly (readonly [share: number, weight: number])[];
 
 export interface QuorumProblem {
   readonly system: QuorumMasks;
   readonly mix: ReadMix;
-  /** Time that a read and a write take at each node. */
+  /** Service time of a read at each node. `writeTimes` is the same for a write. */
   readonly readTimes: readonly number[];
   readonly writeTimes: readonly number[];
 }
 
-/** How often each set is asked, as shares of the reads and of the writes. */
+/** A strategy: the probability of choosing each read quorum and each write quorum. */
 export interface QuorumShares {
   readonly reads: Float64Array;
   readonly writes: Float64Array;
@@ -28,10 +30,10 @@ export interface QuorumShares {
 const bit = (mask: number, node: number): number => (mask >> node) & 1;
 
 /**
- * The cheapest shares of all sets: by the busiest node's mean load over the mixes, or by delays within a limit of that load.
+ * Solves for the optimal strategy. Without `limit`, it minimizes the busiest node's load, averaged over the
+ * mixes. With `limit`, it minimizes delay while keeping that load within the limit.
  *
- * @param delays cost of each set, for reads and writes
- * @param limit of the mean load; undefined: the load itself is what costs
+ * @param delays the cost of each read quorum and each write quorum
  */
 function cheapest(
   { system, mix, readTimes, writeTimes }: QuorumProblem,
@@ -39,7 +41,9 @@ function cheapest(
   limit?: number,
 ): { readonly value: number; readonly shares: QuorumShares } {
   const { nodes, reads, writes } = system;
-  // A row for each node in each mix: the busiest node's load less its own; then all reads, all writes, and what the limit leaves.
+  // There is one constraint per node and mix: the node's load is at most that mix's maximum. Three more
+  // follow: the read probabilities sum to at least 1, so do the write probabilities, and the mean load is
+  // within the limit.
   const rowsOf = (mask: number, times: readonly number[], partOf: (share: number) => number): number[] =>
     mix.flatMap(([share]) => times.map((time, node) => -partOf(share) * time * bit(mask, node)));
   const columns = [
@@ -51,11 +55,11 @@ function cheapest(
     costs.push(limit === undefined ? weight : 0);
     columns.push([...mix.flatMap((_, j) => new Array<number>(nodes).fill(i === j ? 1 : 0)), 0, 0, -weight]);
   }
-  // Without a limit the last row asks for nothing: the load is 1 operation's work at most.
+  // Without a limit, make the last constraint slack. The load never exceeds one operation's service time.
   const most = Math.max(...readTimes, ...writeTimes);
   const needs = [...new Array<number>(nodes * mix.length).fill(0), 1, 1, -(limit ?? 2 * most)];
   const { value, amounts } = minimise(costs, columns, needs);
-  // Where more of a set costs nothing there may be more than all.
+  // Normalize, because the probabilities can sum to more than 1 if the excess costs nothing.
   const sharesOf = (from: number, to: number): Float64Array => {
     const sum = amounts.slice(from, to).reduce((a, b) => a + b, 0);
     return amounts.slice(from, to).map((amount) => amount / sum);
@@ -67,7 +71,10 @@ function cheapest(
   return { value, shares };
 }
 
-/** The least mean load of the busiest node per operation and second, and the shares that give it. */
+/**
+ * Returns the minimum mean load of the busiest node, in seconds per operation, and the strategy that achieves
+ * it.
+ */
 export function leastLoad(problem: QuorumProblem): { readonly load: number; readonly shares: QuorumShares } {
   const { reads, writes } = problem.system;
   const none = { reads: reads.map(() => 0), writes: writes.map(() => 0) };
@@ -75,7 +82,7 @@ export function leastLoad(problem: QuorumProblem): { readonly load: number; read
   return { load: value, shares };
 }
 
-/** The busiest node's load in one mix. */
+/** Returns the busiest node's load when a fraction `share` of operations are reads. */
 export function loadOf(
   { system, readTimes, writeTimes }: QuorumProblem,
   shares: QuorumShares,
@@ -93,11 +100,11 @@ export function loadOf(
 }
 
 /**
- * The least mean latency while the busiest node's load is within a limit, on average over the mixes; a set takes as long as its slowest
- * node.
+ * Returns the lowest mean latency of any strategy whose mean load is within a limit. A quorum is as slow as
+ * its slowest node.
  *
- * @param latencies of each node
- * @param loadLimit of the load that `leastLoad` returns
+ * @param latencies the latency of each node
+ * @param loadLimit maximum load, in the units that `leastLoad` returns
  */
 export function leastLatency(
   problem: QuorumProblem,

@@ -1,10 +1,10 @@
-/** How often the nodes that are up hold no quorum, for any system of up to 20 nodes. */
+/** Availability of an arbitrary quorum system of up to 20 nodes, by enumerating all sets of live nodes. */
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
 import { QUORUMS } from "./quorum-load.ts";
 import type { QuorumMasks } from "./quorum-sets.ts";
 
-/** Sets of nodes that are up and hold no whole quorum, by how many are down. */
+/** Counts the sets of live nodes that contain no quorum, indexed by the number of nodes down. */
 function blocked(nodes: number, masks: readonly number[]): Float64Array {
   if (nodes > 20)
     throw new DomainError(`quorumSystemAvailability: quorums must have at most 20 nodes, got ${nodes}`);
@@ -32,7 +32,8 @@ const UNAVAILABLE = {
 const COUNTS = { arguments: ["quorums"], result: "counts" };
 
 /**
- * How often a quorum system has no quorum, and how many failures it always survives.
+ * Computes a quorum system's read and write availability, and the number of failures that it always
+ * tolerates.
  *
  * @example
  * models.quorumSystemAvailability({ quorums: quorums.majority(3), nodeAvailability: 0.9 }).readAvailability; // => 0.972

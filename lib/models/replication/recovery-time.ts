@@ -1,8 +1,8 @@
-/** How long it takes to make a failed node's data whole again, by the nodes that have a part in it. */
+/** The time to re-replicate a failed node's data, given the number of nodes that take part. */
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Recovery time of a node by scatter width and bandwidth.
+ * Predicts the time to recover a failed storage node's data from the scatter width and bandwidth.
  *
  * @example
  * models.recoveryTime({ nodeData: "100 GB", scatterWidth: 10, bandwidth: "1 Gbit/s" }).recoveryTime; // => 80

@@ -1,10 +1,12 @@
-/** What systems whose reads go another way than their writes say of the inputs of message flows. */
+/** Reads the flow-model inputs of systems in which reads and writes follow different flows. */
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { readFlowInputs } from "../flow/flow-inputs.ts";
 
 /**
- * Machines, delays and clients; messages that carry a value carry a whole one, where a log's carry the mean of reads and writes.
- * @throws DomainError when the system is of another protocol
+ * Like `readFlowInputs`, but the payload is the size of a whole value rather than the mean over reads and
+ * writes.
+ *
+ * @throws DomainError if the system does not run `protocol`
  */
 export function readRegisterInputs(
   where: string,

@@ -1,10 +1,13 @@
 /**
- * How many nodes are down at once when each fails by itself, and how often that loses data.
+ * The number of nodes that are down at once under independent failures, and how often that loses data.
  *
- * Every node is up for its mean time to failure and then down until it is rebuilt, so that it is down for the share
- * p = T/(MTTF + T) of the time, whatever the laws of both times are, and the number down is binomial. Cidon, Escriva, Katti,
- * Rosenblum and Sirer, "Tiered replication: a cost-effective alternative to full cluster geo-replication" (USENIX ATC 2015), §2,
- * take it as Poisson, which is the limit of many nodes that are seldom down.
+ * Each node is up for a mean time MTTF and then down for a mean time T while it is rebuilt. Whatever the
+ * distributions of those times, it is down a fraction p = T/(MTTF + T) of the time, and the number of nodes
+ * down is binomial.
+ *
+ * Cidon, Escriva, Katti, Rosenblum, and Sirer ("Tiered replication: a cost-effective alternative to full
+ * cluster geo-replication", USENIX ATC 2015, §2) use a Poisson distribution, which is the limit for many
+ * nodes that are rarely down.
  */
 import { incompleteBeta, logGamma } from "../../core/special.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
@@ -40,14 +43,17 @@ const RATE_EQUATIONS = [
   "load = failureRate * recoveryTime",
 ] as const;
 
-/** Chance that i of n nodes are down, each for a share of the time. */
+/** Returns the probability that exactly i nodes are down, if each is down a fraction `share` of the time. */
 function chanceDown(i: number, nodes: number, share: number): number {
   if (i > nodes) return 0;
   const ways = logGamma(nodes + 1) - logGamma(i + 1) - logGamma(nodes - i + 1);
   return Math.exp(ways + i * Math.log(share) + (nodes - i) * Math.log1p(-share));
 }
 
-/** Mean over the number of nodes down of a value that does not fall with it and is 0 below `first`. */
+/**
+ * Returns the expectation of `value(i)` over the number i of nodes down. `value` must be non-decreasing, and
+ * 0 below `first`.
+ */
 function overNodesDown(nodes: number, share: number, first: number, value: (i: number) => number): number {
   const mean = nodes * share;
   const width = 12 * Math.sqrt(mean) + 40;
@@ -62,7 +68,7 @@ function overNodesDown(nodes: number, share: number, first: number, value: (i: n
 }
 
 /**
- * Chance that a given number of nodes are down at the same time.
+ * Predicts how likely and how often a given number of nodes are down at the same time.
  *
  * @example
  * models.simultaneousFailures({ nodes: 2, mttf: 30, recoveryTime: 10, failures: 2 }).probability.toFixed(4); // => "0.0625"
@@ -118,7 +124,7 @@ export const simultaneousFailures = defineModel({
 });
 
 /**
- * Data loss from nodes that fail independently: how often the nodes down come to hold all copies of something.
+ * Predicts how often independent node failures overlap enough to take down all replicas of some data.
  *
  * @example
  * models.independentLoss({ nodes: 5000, mttf: "10 yr", recoveryTime: "30 min", copysets: 8333 }).mttdl > 3.15e7; // => true

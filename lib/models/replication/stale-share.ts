@@ -1,42 +1,53 @@
 /**
- * The share of stale reads of a quorum store whose key is written at any rate, also by many writes at the same time.
+ * The fraction of stale reads in a quorum store, for any write rate, including overlapping writes.
  *
- * Derivation: writes are Poisson at rate λ, and the newest is the one that began last. Look back from a read's beginning. A write that
- * began s before it is *seen* if it has reached one of the R replicas that answer first by the time r_i at which the question comes there,
- * and *missed* if it has not, but had ended: then W of the other N − R replicas had answered by s. With H(s) = Π P(W_i > s + r_i) and
- * G(s) = P(W of N − R answers by s), both kinds are thinned Poisson processes, at rates λ(1 − H) and λGH. The read is stale when, from
- * the newest write back, the first that is one of them is missed:
+ * Writes are Poisson at rate λ, and the one that started last is the newest. Consider the R replicas that
+ * reply first to a read, and let r_i be the time at which the request reaches replica i. A write that started
+ * s before the read is:
  *
- *   P = E ∫ λGH · exp(−λ ∫_{−max r}^{s} (1 − H(1 − G)) du) ds, over s > 0 and the times r of the questions.
+ * - *seen* if it reached one of these replicas by r_i, or
+ * - *missed* if it did not, but had completed because W of the other N − R replicas had acknowledged it by s.
  *
- * Writes that begin after the read (s < 0) can be seen as well. Where writes are rare this is λ∫GH, as by Bailis et al. (2012, §4.1).
+ * Let H(s) = Π P(W_i > s + r_i) and G(s) = P(W of N − R acknowledge by s). Seen and missed writes are thinned
+ * Poisson processes, at rates λ(1 − H) and λGH. The read is stale if the newest write of either kind is a
+ * missed one:
+ *
+ *   P = E ∫ λGH · exp(−λ ∫_{−max r}^{s} (1 − H(1 − G)) du) ds, over s > 0 and the arrival times r.
+ *
+ * Writes that start after the read (s < 0) can also be seen. For rare writes, this reduces to λ∫GH, as in
+ * Bailis et al. (2012, §4.1).
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { integratePieces } from "../consensus/gauss-legendre.ts";
 import type { FirstAnswers } from "./first-answers.ts";
 
-/** Reads that the mean is taken over. */
+/** Number of quasi-random reads to average over. */
 const READS = 512;
-/** Nodes between two questions. */
+/** Quadrature nodes between consecutive request arrivals. */
 const NODES = 8;
-/** Ratio of neighbouring moments, and how far they go beyond the last quantile, for heavy tails. */
+/** Grid points grow by `RATIO`, and extend to `TAIL` times the last quantile to cover heavy tails. */
 const RATIO = 1.1;
 const TAIL = 1e4;
-/** Nothing is left of a chance of e^−40. */
+/** Integration stops once the remaining probability is below e^−40. */
 const NOTHING_LEFT = 40;
 
-/** What the law needs to know of a store. */
+/** The timing of a store's reads and writes. */
 export interface ReadsAndWrites {
-  /** Time until a write has reached a replica. */
+  /** Time for a write to reach a replica. */
   readonly send: Distribution;
-  /** Moments between which the chance of a finished write changes, ascending. */
+  /** Ascending times across which the probability that a write has completed changes. */
   readonly moments: readonly number[];
-  /** The chance that a write that some replicas lack had ended by a time. */
+  /**
+   * Returns the probability that a write has completed by `time` without the R replicas that serve the read.
+   */
   hadEnded(time: number): number;
   readonly reads: FirstAnswers;
 }
 
-/** Points that fill the unit cube evenly: multiples of powers of the root of x^(d + 1) = x + 1 (Roberts, 2018), modulo 1. */
+/**
+ * Returns a low-discrepancy sequence in the unit cube (Roberts, 2018): multiples, modulo 1, of the inverse
+ * powers of the root of x^(d + 1) = x + 1.
+ */
 function evenly(dimensions: number, count: number): readonly (readonly number[])[] {
   let root = 2;
   for (let i = 0; i < 60; i++) root = (1 + root) ** (1 / (dimensions + 1));
@@ -45,7 +56,10 @@ function evenly(dimensions: number, count: number): readonly (readonly number[])
   return Array.from({ length: count }, (_, i) => steps.map((step) => (0.5 + i * step) % 1));
 }
 
-/** Moments at which the integral over s is cut: where the laws change, and closer to 0 the more often a key is written. */
+/**
+ * Returns the grid for the integral over s. It follows the delay distributions, and starts closer to 0 at
+ * higher write rates.
+ */
 function cutsOf({ send, moments }: ReadsAndWrites, rate: number): readonly number[] {
   const last = Math.max(moments[moments.length - 1], send.mean);
   const cuts = [0, ...moments];
@@ -54,7 +68,11 @@ function cutsOf({ send, moments }: ReadsAndWrites, rate: number): readonly numbe
   return cuts.filter((cut) => cut >= 0 && cut <= end).sort((a, b) => a - b);
 }
 
-/** @param rate writes of the key per second */
+/**
+ * Returns the fraction of reads that are stale.
+ *
+ * @param rate writes per second to the key
+ */
 export function staleShareOf(store: ReadsAndWrites, rate: number): number {
   const { send, reads } = store;
   const cuts = cutsOf(store, rate);
@@ -78,7 +96,7 @@ export function staleShareOf(store: ReadsAndWrites, rate: number): number {
       if (before > NOTHING_LEFT) break;
       const missed = missedBy(middle);
       if (missed === 0) break;
-      // Of the writes that count in this cell, as many are missed as not.
+      // Probability that a write in this cell is either seen or missed.
       const counts = 1 - missed * (1 - ended);
       if (counts === 0) continue;
       const here = rate * counts * width;

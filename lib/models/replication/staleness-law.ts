@@ -1,29 +1,32 @@
 /**
- * How old reads of a quorum store are, exactly where Bailis et al. drew lots.
+ * Read staleness in a quorum store, computed by quadrature where Bailis et al. used Monte Carlo simulation.
  *
- * Source: Bailis et al., "Probabilistically Bounded Staleness for Practical Partial Quorums", PVLDB 5(8), 2012, §4.1 (WARS): a
- * write reaches a replica after W and its answer is back after A more; a read's question takes R, the answer S. A read that begins
- * t after the write has ended is stale when all of the R answers that come first are of replicas that the write reached later
- * than the question.
+ * This is the WARS model from Bailis et al., "Probabilistically Bounded Staleness for Practical Partial
+ * Quorums", PVLDB 5(8), 2012, §4.1. A write takes W to reach a replica, and its acknowledgment takes A. A
+ * read request takes R, and its reply takes S. A read that starts t after the write completes is stale if the
+ * request arrived before the write at each of the first r replicas to reply.
  *
- * Given that the write ended at c, replicas whose answers had come by then have it, and the other n − w are alike and independent:
- * one of them is behind with probability P(W > c + t + R) / P(W + A > c). So the chance is an integral over c, the w-th of n
- * answers, of one over the moment at which the last needed answer comes.
+ * Suppose that the write completed at time c. The w replicas that had acknowledged by then have it. The other
+ * n − w are i.i.d., and each is stale with probability P(W > c + t + R) / P(W + A > c). The result is a
+ * double integral, over c and over the time of the r-th read reply.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { FirstAnswers } from "./first-answers.ts";
 import { staleShareOf } from "./stale-share.ts";
 
-/** Values that stand for a law: so many of its lower half, and fewer of each half of what is left: a tail decides much here. */
+/**
+ * A distribution is discretized into `LOWER` points for its lower half, then `UPPER` points for each of
+ * `HALVES` successively halved upper ranges. Staleness depends heavily on the tail.
+ */
 const LOWER = 60;
 const UPPER = 10;
 const HALVES = 16;
-/** Moments at which the chance that a write has ended is asked. */
+/** Number of times at which the probability that a write has completed is evaluated. */
 const MOMENTS = 160;
-/** Moments at which the write may end. */
+/** Number of quantiles of the write's completion time to average over. */
 const ENDS = 160;
 
-/** A law as values with weights: the rare long ones, on which a tail rests, are not lost among the many. */
+/** A discrete distribution. Weights are unequal so that rare, large values are represented. */
 interface Atoms {
   readonly values: Float64Array;
   readonly weights: Float64Array;
@@ -46,12 +49,12 @@ function atomsOf(law: Distribution): Atoms {
   return { values: Float64Array.from(values), weights: Float64Array.from(weights) };
 }
 
-/** The sum of two independent laws in ascending order, with the first part of each sum. */
+/** The sum of two independent delays, in ascending order, along with the first delay of each sum. */
 interface Sums extends Atoms {
-  /** Number of the first part's atom, and these atoms' values. */
+  /** For each sum, the index into `firsts` of its first delay. */
   readonly first: Uint16Array;
   readonly firsts: Float64Array;
-  /** P(sum > value), halves of equal ones counted. */
+  /** P(sum > value), counting half of the atom's own weight. */
   readonly above: Float64Array;
 }
 
@@ -76,21 +79,21 @@ function sumOf(one: Atoms, other: Atoms): Sums {
   };
 }
 
-/** n over k. */
+/** Returns the binomial coefficient C(n, k). */
 function choose(n: number, k: number): number {
   let product = 1;
   for (let i = 1; i <= k; i++) product *= (n - k + i) / i;
   return product;
 }
 
-/** P(at least k of n independent events happen), each with probability p. */
+/** Returns the probability that at least k of n independent events occur, each with probability p. */
 function atLeast(k: number, n: number, p: number): number {
   let sum = 0;
   for (let i = k; i <= n; i++) sum += choose(n, i) * p ** i * (1 - p) ** (n - i);
   return sum;
 }
 
-/** The four ways of a message between a coordinator and a replica. */
+/** The four message delays between a coordinator and a replica: W, A, R, and S in the WARS model. */
 export interface Ways {
   readonly send: Distribution;
   readonly acknowledge: Distribution;
@@ -98,7 +101,7 @@ export interface Ways {
   readonly answer: Distribution;
 }
 
-/** Latency and staleness of a store of n replicas, r answers to a read and w to a write. */
+/** Latency and staleness of a store with n replicas, where a read waits for r replies and a write for w. */
 export class StalenessLaw {
   private readonly n: number;
   private readonly r: number;
@@ -107,11 +110,11 @@ export class StalenessLaw {
   private readonly answer: Distribution;
   private readonly writes: Sums;
   private readonly reads: Sums;
-  /** By the moment at which the last needed answer comes: the chance that all others come later. */
+  /** For each time of the r-th reply, the probability that the other n − r replies come later. */
   private readonly slower: Float64Array;
-  /** By how long the question took: the chance that a given replica answers before all others. */
+  /** For each request delay, the probability that a given replica has that delay and replies first. */
   private readonly single: Float64Array;
-  /** When the write may end, how likely, and the chance that a replica's answer comes later. */
+  /** Equally likely completion times of a write, each with the probability that an ack arrives later. */
   private readonly ends: readonly { readonly time: number; readonly later: number }[];
 
   constructor(n: number, r: number, w: number, { send, acknowledge, ask, answer }: Ways) {
@@ -136,7 +139,7 @@ export class StalenessLaw {
     });
   }
 
-  /** The chance that a read is stale that begins so long after the last write has ended. */
+  /** Returns the probability that a read is stale if it starts `after` seconds after the write completes. */
   stale(after: number): number {
     const { n, r, w, reads, send } = this;
     if (r + w > n) return 0;
@@ -148,12 +151,15 @@ export class StalenessLaw {
     return Math.min(1, (n - w) * choose(n - w - 1, r - 1) * chance);
   }
 
-  /** The chance that a given replica answers before all others, and that it is behind, by the time that the question took. */
+  /** Returns the probability that a given replica replies first and is stale. */
   private firstMissing(missing: Float64Array): number {
     return missing.reduce((sum, chance, i) => sum + chance * this.single[i], 0);
   }
 
-  /** That r given replicas answer before all others, one of them last of these, and that all are behind. */
+  /**
+   * Returns the probability that r given replicas reply first, with a given one of them last, and all are
+   * stale.
+   */
   private allMissing(missing: Float64Array): number {
     const { r, slower } = this;
     const { weights, first } = this.reads;
@@ -167,7 +173,7 @@ export class StalenessLaw {
     return all;
   }
 
-  /** The time after which a read is stale with no more than `1 - p`. */
+  /** Returns the time after a write at which a read is fresh with probability at least `p`. */
   visibleAfter(p: number): number {
     if (this.stale(0) <= 1 - p) return 0;
     let [low, high] = [0, Math.max(this.send.mean, this.send.quantile(0.5)) || 1e-9];
@@ -180,7 +186,7 @@ export class StalenessLaw {
     return high;
   }
 
-  /** The share of stale reads at random times where a key's writes are Poisson, at any rate. */
+  /** Returns the fraction of stale reads among reads at random times, given Poisson writes to the key. */
   staleShare(writeRate: number): number {
     const { n, r, w, writes, send } = this;
     if (writeRate === 0 || r + w > n) return 0;
@@ -191,7 +197,7 @@ export class StalenessLaw {
     return staleShareOf({ send, moments, hadEnded, reads }, writeRate);
   }
 
-  /** The chance that a replica's answer to a write comes later than a time. */
+  /** Returns the probability that one replica's write acknowledgment arrives after `time`. */
   private laterThan(time: number): number {
     const { values, above } = this.writes;
     let [low, high] = [0, values.length];
@@ -203,7 +209,7 @@ export class StalenessLaw {
     return low === 0 ? 1 : low === values.length ? 0 : above[low];
   }
 
-  /** Where among the sums the p-quantile of the needed one of n answers stands. */
+  /** Returns the index of the p-quantile of the time until `needed` of the n replicas have replied. */
   private placeOf({ above }: Sums, needed: number, p: number): number {
     let [low, high] = [0, above.length - 1];
     while (low < high) {

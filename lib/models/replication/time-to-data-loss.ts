@@ -1,8 +1,10 @@
 /**
- * Time to data loss of copies or of fragments of an erasure code, exactly, with the textbook's product beside it.
+ * Exact mean time to data loss (MTTDL) for replication and erasure coding, alongside the textbook
+ * approximation.
  *
- * Source of the chain: Trivedi 2002, §8.5. Of the product: Patterson, Gibson and Katz, "A case for redundant arrays of
- * inexpensive disks" (SIGMOD 1988), §7, for one failure tolerated; here for any number.
+ * The Markov chain is from Trivedi 2002, §8.5. The approximation is from Patterson, Gibson, and Katz, "A case
+ * for redundant arrays of inexpensive disks" (SIGMOD 1988), §7, generalized from one tolerated failure to any
+ * number.
  */
 import { defineModel, type ModelFunction } from "../../formula/model.ts";
 import { type LossChain, lossChain, lossWithin, meanTimeToLoss, productTimeToLoss } from "./loss-chain.ts";
@@ -11,7 +13,8 @@ const ofChain = (tex: string, meaning: string, compute: (chain: LossChain) => nu
   ({ tex, arguments: ["chain"], result: "time", meaning, compute }) satisfies ModelFunction;
 
 /**
- * Mean time to data loss and the chance of a loss within a time, for n copies or a code of n fragments of which k are needed.
+ * Predicts the MTTDL and the probability of data loss within a given time, for n replicas or a k-of-n erasure
+ * code.
  *
  * @example
  * models.timeToDataLoss({ fragments: 2, mttf: "1000 h", mttr: "1 h" }).mttdl / 3600; // => 501500

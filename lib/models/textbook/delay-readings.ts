@@ -1,10 +1,10 @@
 /**
- * Readings of d = t(n − 1)/b under which it is a time: the sender's port, the sender's processor, parallel senders,
- * a tree.
+ * Interpretations of d = t(n − 1)/b that yield a time: a limit from the sender's link or CPU, parallel
+ * senders, and a broadcast tree.
  *
- * Source: the check of the port by Ongaro, "Consensus: Bridging Theory and Practice" (2014), ch. 10: 1 KiB entries
- * over 1 Gbit/s limit three servers to about 60,000 a second. All are the time to the last follower, or a saturated
- * leader; a quorum needs only the (q − 1)-th answer (`quorumLatency`).
+ * The link limit matches Ongaro, "Consensus: Bridging Theory and Practice" (2014), ch. 10, where 1 KiB
+ * entries over 1 Gbit/s limit three servers to about 60,000 entries per second. All of these models give the
+ * time to reach the last follower. A quorum needs only the (q − 1)-th reply (see `quorumLatency`).
  */
 
 import { allFeaturesBut } from "../../core/features.ts";
@@ -36,7 +36,7 @@ const maxRate = {
 } as const satisfies Quantity;
 
 /**
- * The sender's port: n − 1 copies one after the other.
+ * Predicts broadcast delay and maximum throughput when n − 1 copies share the sender's network link.
  *
  * @example
  * models.nicBound({ nodes: 5, messageSize: "1 MB", bandwidth: "8 Mbit/s" }).delay; // => 4
@@ -57,7 +57,7 @@ export const nicBound = defineModel({
 });
 
 /**
- * The sender's processor: n − 1 messages one after the other.
+ * Predicts broadcast delay and maximum throughput when one CPU core sends n − 1 messages sequentially.
  *
  * @example
  * models.cpuBound({ nodes: 5, messageTime: us(25) }).delay; // => 1e-4
@@ -74,7 +74,7 @@ export const cpuBound = defineModel({
 });
 
 /**
- * b sender threads: n − 1 messages in rounds of b.
+ * Predicts broadcast delay when b threads send n − 1 messages, b at a time.
  *
  * @example
  * models.parallelSends({ nodes: 8, messageTime: ms(1), senders: 3 }).delay; // => 0.003
@@ -94,7 +94,10 @@ export const parallelSends = defineModel({
   equations: ["delay = ceil((nodes - 1) / senders) * messageTime"],
 });
 
-/** Rounds until all know, when everybody who knows tells `fanOut` others: ⌈log_{b+1} n⌉ without logarithms, whose rounding would add a round at exact powers. */
+/**
+ * Returns the rounds needed to reach all nodes if each informed node forwards to `fanOut` others per round.
+ * Computes ⌈log_{b+1} n⌉ with a loop, because floating-point logarithms can add a round at exact powers.
+ */
 function treeRounds(nodes: number, fanOut: number): number {
   let rounds = 0;
   for (let informed = 1; informed < nodes; informed *= fanOut + 1) rounds++;
@@ -102,7 +105,7 @@ function treeRounds(nodes: number, fanOut: number): number {
 }
 
 /**
- * A tree: in every round, everybody who has the message passes it on to b others.
+ * Predicts broadcast delay when every node that has the message forwards it to b others in each round.
  *
  * @example
  * models.treeFanOut({ nodes: 125, fanOut: 4, hopTime: ms(2) }).delay; // => 0.006

@@ -1,8 +1,8 @@
 /**
- * What a formula's dimensions say of it, found from its text and not written down beforehand.
+ * Dimensional analysis of textbook formulas, derived from the text of the equation.
  *
- * A textbook formula is evaluated as printed, with bare numbers; whether the result can be what it is called is a
- * separate question, answered here by the same check that every other model must pass to load.
+ * A textbook formula is evaluated as printed, on plain numbers. Whether its result has the claimed unit is
+ * checked separately here, with the same check that every other model must pass when it is loaded.
  */
 
 import { DomainError, refuseUnknown, UsageError } from "../../core/errors.ts";
@@ -10,15 +10,15 @@ import { type DimensionText, readDimension, sameDimension, unitText } from "../.
 import { kindOf } from "../../formula/dimension-check.ts";
 import { readEquation } from "../../formula/equation.ts";
 
-/** The outcome of a dimensional check. */
+/** The result of a dimensional check. */
 export interface DimensionalVerdict {
-  /** The formula as it is checked. */
+  /** The equation that was checked. */
   readonly formula: string;
-  /** What each symbol was taken to be. */
+  /** The dimension assumed for each symbol. */
   readonly dimensions: Readonly<Record<string, DimensionText>>;
-  /** Unit of the right side; null when it adds or compares quantities that are not alike. */
+  /** Unit of the right-hand side, or null if it adds or compares quantities of different dimensions. */
   readonly unit: string | null;
-  /** Unit that the left side needs. */
+  /** Unit of the left-hand side. */
   readonly wanted: string;
   readonly holds: boolean;
   /** The verdict in one sentence. */
@@ -26,11 +26,13 @@ export interface DimensionalVerdict {
 }
 
 /**
- * Checks `symbol = expression` under given dimensions of all its symbols.
+ * Checks whether both sides of `symbol = expression` have the same dimension.
  *
- * @param where first word of any error
- * @param dimensions a dimension of `units.ts` or a product such as `"s^2/bit"` for each symbol, the result among them
- * @throws UsageError when a symbol has no dimension, DomainError for a dimension that cannot be read
+ * @param where prefix for error messages
+ * @param dimensions the dimension of every symbol, including the result: a name from `units.ts` or a product
+ *   such as `"s^2/bit"`
+ * @throws UsageError if a symbol has no dimension
+ * @throws DomainError if a dimension cannot be parsed
  */
 export function dimensionalVerdict(
   where: string,
@@ -65,15 +67,15 @@ export function dimensionalVerdict(
   }
 }
 
-/** What a model of a formula as printed has besides: its verdict, and the verdict under another reading. */
+/** The dimensional checks that a textbook-formula model offers in addition to evaluation. */
 export interface PrintedFormula {
-  /** Under the reading the article gives. */
+  /** The verdict under the dimensions that the source article states. */
   readonly dimensionalVerdict: DimensionalVerdict;
-  /** Under other dimensions of some symbols: `readAs({ t: "bit" })`. */
+  /** Returns the verdict with some symbols' dimensions overridden, as in `readAs({ t: "bit" })`. */
   readAs(other: Readonly<Record<string, DimensionText>>): DimensionalVerdict;
 }
 
-/** Adds the verdict to a model of one equation over bare numbers. */
+/** Adds dimensional checks to a model that consists of one equation over plain numbers. */
 export function withVerdict<M extends { readonly id: string; readonly equations: readonly string[] }>(
   model: M,
   dimensions: Readonly<Record<string, DimensionText>>,

@@ -1,9 +1,10 @@
 /**
- * Readings of d = L/(n·t): the time to drain a batch, and the latency in steady state, which is another thing.
+ * Interpretations of d = L/(n·t): the time to drain a batch, as distinct from the latency in steady state.
  *
- * Source: Kleinrock, Queueing Systems I (1975), §3.2 and §3.5. A batch of L operations on n nodes of rate μ takes at
- * least L/(nμ). Under a steady load λ an operation takes S/(1 − λS/n) when it is sent to a node at random and less
- * from one common queue; neither falls below S however many nodes there are, and both grow without bound as λS → n.
+ * See Kleinrock, Queueing Systems I (1975), §3.2 and §3.5. A batch of L operations on n nodes of rate μ takes
+ * at least L/(nμ). Under a steady arrival rate λ, an operation takes S/(1 − λS/n) with random routing, and
+ * less with one shared queue. Neither latency falls below S, however many nodes there are, and both grow
+ * without bound as λS approaches n.
  */
 
 import { allFeaturesBut } from "../../core/features.ts";
@@ -36,7 +37,7 @@ const outputs = {
 } as const satisfies Readonly<Record<string, Quantity>>;
 
 /**
- * Batch bound: L operations on n nodes.
+ * Predicts the time for n nodes to drain a batch of L operations.
  *
  * @example
  * models.drainTime({ operations: 1e6, nodes: 4, nodeRate: 1000 }).time; // => 250
@@ -68,7 +69,7 @@ export const drainTime = defineModel({
 });
 
 /**
- * Steady state, every operation to a node at random: n queues M/M/1.
+ * Predicts steady-state latency when each operation goes to a random node (n independent M/M/1 queues).
  *
  * @example
  * models.randomSplit({ arrivalRate: 3200, serviceTime: ms(1), nodes: 4 }).responseTime; // => 0.005
@@ -90,7 +91,7 @@ export const randomSplit = defineModel({
 });
 
 /**
- * Steady state, one queue for all nodes: M/M/n.
+ * Predicts steady-state latency when n nodes share one queue (M/M/n).
  *
  * @example
  * models.centralQueue({ arrivalRate: 800, serviceTime: ms(1), nodes: 1 }).responseTime; // => 0.005

@@ -1,15 +1,16 @@
 /**
- * The reading of d = t(n − 1)/b that counts the quorum: the sender waits for a majority and not for everybody.
+ * The interpretation of d = t(n − 1)/b in which the sender waits for a majority rather than for all nodes.
  *
- * Source: Lamport, "Paxos Made Simple" (2001), §3, for the quorum; Ongaro (2014), ch. 10, for the port that limits the
- * rate. The delay to the deciding copy is about half that of `nicBound`, while the highest rate still falls as
- * 1/(n − 1), since all copies must leave. Links of unequal or random length: `quorumLatencyUnequal`, `quorumLatency`.
+ * See Lamport, "Paxos Made Simple" (2001), §3, for the quorum, and Ongaro (2014), ch. 10, for the link limit.
+ * The delay until the deciding copy is about half that of `nicBound`. Maximum throughput still falls as 1/(n
+ * − 1), because every copy must be sent. For unequal or random link delays, use `quorumLatencyUnequal` or
+ * `quorumLatency`.
  */
 import { allFeaturesBut } from "../../core/features.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Until a majority has answered, over equal links: the copies up to the deciding one, and a round trip.
+ * Predicts the time until a majority replies over equal links: q − 1 transmissions plus one round trip.
  *
  * @example
  * models.quorumBound({ nodes: 5, messageSize: "1 MB", bandwidth: "8 Mbit/s", roundTrip: "10 ms" }).delay; // => 2.01

@@ -1,15 +1,17 @@
 /**
- * The textbook delay d = t(n − 1)/b, exactly as printed.
+ * The textbook delay formula d = t(n − 1)/b, exactly as printed.
  *
- * Source: the article that presents it for the delay of a consensus round, t being a message's time, n the number of
- * nodes and b the bandwidth. Seconds over bits per second are s²/bit: no delay. It is kept as a model over bare
- * numbers so that its error can be measured; `delay-readings.ts` has the readings that make sense.
+ * The source article presents it as the delay of a consensus round, where t is the time per message, n is the
+ * number of nodes, and b is the bandwidth. Seconds divided by bits per second give s²/bit, which is not a
+ * time. The formula is kept as a model over plain numbers so that its error can be measured.
+ * `delay-readings.ts` has the dimensionally valid interpretations.
  */
 import { defineModel } from "../../formula/model.ts";
 import { withVerdict } from "./dimensional-verdict.ts";
 
 /**
- * d = t(n − 1)/b on bare SI numbers; `dimensionalVerdict` says why it is no delay.
+ * Evaluates the textbook formula d = t(n − 1)/b on plain SI numbers. Its result is not a time, as
+ * `dimensionalVerdict` shows.
  *
  * @example
  * models.textbookDelay({ t: ms(1), n: 5, b: 4 }).d; // => 0.001

@@ -1,15 +1,16 @@
 /**
- * The textbook load-balancing time d = L/(n·t), exactly as printed.
+ * The textbook load-balancing formula d = L/(n·t), exactly as printed.
  *
- * Source: the article that presents it for L operations shared by n nodes. With t as a node's rate it is the time to
- * drain a batch under perfect balance; with t as the time of an operation, as t is elsewhere in the same article, it
+ * The source article presents it for L operations shared by n nodes. If t is a node's rate, d is the time to
+ * drain a batch under perfect balance. If t is the time per operation, as it is elsewhere in that article, d
  * is in 1/s. `load-readings.ts` has the batch bound and the steady-state latencies.
  */
 import { defineModel } from "../../formula/model.ts";
 import { withVerdict } from "./dimensional-verdict.ts";
 
 /**
- * d = L/(n·t) on bare SI numbers; `dimensionalVerdict` takes t for a time, `readAs({ t: "rate" })` for a rate.
+ * Evaluates the textbook formula d = L/(n·t) on plain SI numbers. `dimensionalVerdict` treats t as a time,
+ * and `readAs({ t: "rate" })` treats it as a rate.
  *
  * @example
  * models.textbookLoad({ L: 1000, n: 5, t: 100 }).d; // => 2
