@@ -56,7 +56,7 @@ function fail(at: Surroundings, what: string): never {
 /** Returns the dimension of a kind. Throws for structured values, which cannot be used in arithmetic. */
 function quantity(at: Surroundings, kind: Kind): DimensionVector {
   if (kind === ZERO) return DIMENSIONLESS;
-  if (typeof kind === "string") fail(at, `calculates with a ${kind}`);
+  if (typeof kind === "string") fail(at, `uses a ${kind} value in arithmetic`);
   return kind;
 }
 
@@ -111,7 +111,7 @@ export function kindOf(e: Expression, at: Surroundings): Kind {
 
 function needTruth(e: Expression, at: Surroundings): void {
   const kind = kindOf(e, at);
-  if (kind !== "truth") fail(at, `takes a ${nameOf(kind)} for a condition`);
+  if (kind !== "truth") fail(at, `uses a ${nameOf(kind)} as a condition`);
 }
 
 function arithmeticKind(e: Extract<Expression, { kind: "arithmetic" }>, at: Surroundings): Kind {
@@ -122,7 +122,8 @@ function arithmeticKind(e: Extract<Expression, { kind: "arithmetic" }>, at: Surr
   const other = quantity(at, right);
   if (e.op === "*") return timesPower(base, other, 1);
   if (e.op === "/") return timesPower(base, other, -1);
-  if (!sameDimension(other, DIMENSIONLESS)) fail(at, `has the exponent ${nameOf(right)}`);
+  if (!sameDimension(other, DIMENSIONLESS))
+    fail(at, `uses a ${nameOf(right)} as an exponent, but exponents must be dimensionless`);
   if (sameDimension(base, DIMENSIONLESS)) return DIMENSIONLESS;
   const power = literalValue(e.right);
   if (power === undefined) fail(at, `raises ${nameOf(left)} to a power that is not a constant`);
@@ -133,14 +134,15 @@ function builtInKind(e: Extract<Expression, { kind: "call" }>, at: Surroundings)
   const count = BUILT_IN[e.name];
   const kinds = e.args.map((arg) => kindOf(arg, at));
   if (count < 0 ? kinds.length < 2 : kinds.length !== count) {
-    fail(at, `gives ${e.name} ${kinds.length} arguments`);
+    fail(at, `calls ${e.name} with ${kinds.length} arguments instead of ${count < 0 ? "at least 2" : count}`);
   }
   if (e.name === "min" || e.name === "max")
     return kinds.reduce((a, b) => alike(at, a, b, `takes the ${e.name} of`));
   const kind = quantity(at, kinds[0]);
   if (e.name === "sqrt") return timesPower(DIMENSIONLESS, kind, 0.5);
   if (e.name === "abs") return kind;
-  if (!sameDimension(kind, DIMENSIONLESS)) fail(at, `takes ${e.name} of ${nameOf(kind)}`);
+  if (!sameDimension(kind, DIMENSIONLESS))
+    fail(at, `takes ${e.name} of ${nameOf(kind)}, but the argument must be dimensionless`);
   return DIMENSIONLESS;
 }
 
@@ -150,14 +152,14 @@ function callKind(e: Extract<Expression, { kind: "call" }>, at: Surroundings): K
     throw unknownName(at.where, "function", e.name, [...Object.keys(BUILT_IN), ...at.functions.keys()]);
   }
   if (signature.arguments.length !== e.args.length) {
-    fail(at, `gives ${e.name} ${e.args.length} arguments instead of ${signature.arguments.length}`);
+    fail(at, `calls ${e.name} with ${e.args.length} arguments instead of ${signature.arguments.length}`);
   }
   for (const [i, arg] of e.args.entries()) {
     const kind = kindOf(arg, at);
     if (!fits(kind, signature.arguments[i])) {
       fail(
         at,
-        `gives ${e.name} ${nameOf(kind)} for its argument ${i + 1}, a ${nameOf(signature.arguments[i])}`,
+        `passes ${nameOf(kind)} as argument ${i + 1} of ${e.name}, which must be a ${nameOf(signature.arguments[i])}`,
       );
     }
   }

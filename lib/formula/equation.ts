@@ -43,7 +43,7 @@ function parseTree(where: string, text: string): MathNode {
   try {
     return parse(text);
   } catch (error) {
-    throw new DomainError(`${where} cannot be read: ${error instanceof Error ? error.message : error}`);
+    throw new DomainError(`${where} cannot be parsed: ${error instanceof Error ? error.message : error}`);
   }
 }
 
@@ -75,7 +75,7 @@ export function readEquation(id: string, text: string): Equation {
 export function readCondition(id: string, text: string): Condition {
   const where = `${id}: condition ${JSON.stringify(text)}`;
   const { expression } = readExpression(where, text);
-  if (expression.kind !== "compare") throw new DomainError(`${where} must compare two sides`);
+  if (expression.kind !== "compare") throw new DomainError(`${where} must be a comparison, such as "x < 1"`);
   return { text, expression };
 }
 

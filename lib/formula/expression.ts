@@ -81,7 +81,7 @@ export function expressionOf(where: string, node: MathNode): Expression {
     case "ConstantNode": {
       const { value } = node as ConstantNode;
       if (typeof value === "number" && Number.isFinite(value)) return { kind: "number", value };
-      throw new DomainError(`${where} holds ${show(value)}; constants must be finite numbers`);
+      throw new DomainError(`${where} contains ${show(value)}; constants must be finite numbers`);
     }
     case "SymbolNode":
       return { kind: "symbol", name: (node as SymbolNode).name };
@@ -102,7 +102,7 @@ export function expressionOf(where: string, node: MathNode): Expression {
       return operatorOf(where, node as OperatorNode);
     default:
       throw new DomainError(
-        `${where} holds a ${node.type} (${show(node.toString())}); allowed are numbers, symbols, + - * / ^, comparisons, and, or, not, ?: and functions`,
+        `${where} contains a ${node.type} (${show(node.toString())}); only numbers, symbols, + - * / ^, comparisons, and, or, not, ?:, and functions are allowed`,
       );
   }
 }
@@ -122,14 +122,16 @@ function operatorOf(where: string, node: OperatorNode): Expression {
   if (args.length === 2) {
     const [left, right] = args;
     if (node.implicit) {
-      throw new DomainError(`${where} has a product without a sign (${show(node.toString())}); write *`);
+      throw new DomainError(
+        `${where} has an implicit product (${show(node.toString())}); write * between the factors`,
+      );
     }
     if (ARITHMETIC.includes(op)) return { kind: "arithmetic", op: op as Arithmetic, left, right };
     if (COMPARISONS.includes(op)) return { kind: "compare", op: op as Comparison, left, right };
     if (op === "and" || op === "or") return { kind: "logic", op, left, right };
   }
   throw new DomainError(
-    `${where} uses the operator ${op}; allowed are + - * / ^ < <= > >= == != and or not ?:`,
+    `${where} uses the operator ${op}; the allowed operators are + - * / ^ < <= > >= == != and or not ?:`,
   );
 }
 

@@ -73,6 +73,6 @@ export function build<F>(source: string, program: Program): F {
   const built = buildWherePossible<F>(source, program);
   if (built !== null) return built;
   throw new UsageError(
-    `${program.id}: a new formula becomes JavaScript as it is defined, and this process forbids code from text`,
+    `${program.id}: cannot compile a new model, because this process disallows code generation from strings`,
   );
 }

@@ -164,7 +164,7 @@ function rowError(
 }
 
 function unexplained(id: string, row: number): DomainError {
-  return new DomainError(`${id}: row ${row} must be computable, got no reason why it is not`);
+  return new DomainError(`${id}: evaluation stopped at row ${row} for an unknown reason`);
 }
 
 /** Throws for the first row that is not finite. There may be none, if the sum of finite values overflowed. */

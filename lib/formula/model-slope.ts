@@ -53,14 +53,16 @@ export function derivativeOf(
   pickNames(id, "parameter", [input], w.names);
   const parameter = inputs[input];
   if (!isNumberInput(parameter) || parameter.integer) {
-    throw new DomainError(`${id}: ${input} must be a continuous number to differentiate by`);
+    throw new DomainError(
+      `${id}: can differentiate only with respect to a continuous numeric input, got ${input}`,
+    );
   }
   const formula = slopeFormula(w, output, input, simplify);
   const head = `\\frac{\\partial ${w.notation.symbol(output)}}{\\partial ${w.notation.symbol(input)}}`;
   if (formula === null) {
     return {
       kind: "numeric",
-      text: `central difference of ${output} in ${input}`,
+      text: `central difference of ${output} with respect to ${input}`,
       latex: head,
       at: (given) => slope(w, readAll(w, given), output, input, parameter),
     };
@@ -107,7 +109,10 @@ function slope(w: Workings, values: Values, output: string, input: string, param
   const middle = { x, y: here.outputs[output] };
   const right = at(x + h) ?? middle;
   const left = at(x - h) ?? middle;
-  if (right.x === left.x) throw new DomainError(`${id}: ${output} has no slope at ${input} ${show(x)}`);
+  if (right.x === left.x)
+    throw new DomainError(
+      `${id}: cannot differentiate ${output} at ${input} ${show(x)}, because the model is undefined on both sides`,
+    );
   return (right.y - left.y) / (right.x - left.x);
 }
 

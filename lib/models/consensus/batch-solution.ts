@@ -174,6 +174,6 @@ export function settleBatches(
     batch += 0.7 * (next.batch - batch);
   }
   throw new DomainError(
-    `batchedCommitLatency: batch must settle within ${MAX_ROUNDS} rounds, got to ${show(batch)}`,
+    `batchedCommitLatency: batch must converge within ${MAX_ROUNDS} iterations, got ${show(batch)} in the last one`,
   );
 }

@@ -22,7 +22,9 @@ import { COMMIT_INPUTS, COMMIT_OUTPUTS } from "./commit-symbols.ts";
  */
 function readLeader(where: string, given: LeaderGiven): LeaderGiven {
   if (given === null || typeof given !== "object")
-    throw new DomainError(`${where} must be inputs of leaderCommitLatency, got ${show(given)}`);
+    throw new DomainError(
+      `${where} must be an object with the inputs of leaderCommitLatency, got ${show(given)}`,
+    );
   const read = Object.entries(given).map(([name, value]): [string, unknown] => {
     const input = (COMMIT_INPUTS as Readonly<Record<string, ModelInput>>)[name];
     if (name === "links") return [name, COMMIT_INPUTS.links.read(`${where}.links`, value as Links)];
@@ -38,7 +40,7 @@ const leaderInput: StructuredInput<LeaderGiven, LeaderGiven> = {
   type: "leader",
   tex: "\\mathcal{M}",
   meaning: "inputs of leaderCommitLatency",
-  unit: "as there",
+  unit: "as in that model",
   read: readLeader,
 };
 
@@ -79,9 +81,9 @@ export const batchedCommitLatency = defineModel({
     "Santos and Schiper 2012 (tuning batching and pipelining)",
   ],
   assumes: [
-    "those of leaderCommitLatency, messages taken as alike",
-    "operations that find the pipeline full go together into the next slot",
-    "slots come free at evenly spread times",
+    "all assumptions of leaderCommitLatency apply, and all messages are treated as identical",
+    "operations that find the pipeline full are batched into the next free slot",
+    "slots become free at evenly spread times",
   ],
   ignores: [
     "batches of a busy leader",
@@ -100,14 +102,14 @@ export const batchedCommitLatency = defineModel({
       integer: true,
       min: 1,
       default: 1,
-      meaning: "operations that may share one message",
+      meaning: "maximum number of operations in one message",
     },
     batchDelay: {
       tex: "T_B",
       dimension: "time",
       min: 0,
       default: 0,
-      meaning: "how long the leader waits to fill a message",
+      meaning: "time that the leader waits to fill a batch",
     },
     pipeline: {
       tex: "P",
@@ -116,25 +118,29 @@ export const batchedCommitLatency = defineModel({
       min: 0,
       max: 1000,
       default: 0,
-      meaning: "messages that may be under way unanswered; 0 is unlimited",
+      meaning: "maximum number of unacknowledged messages in flight; 0 means unlimited",
     },
     sharing: {
       kind: "choice",
       choices: PIPELINES,
       default: "shared",
       tex: "\\mathit{sharing}",
-      meaning: "whether the pipeline is one for the log (Multi-Paxos) or one for each follower (Raft)",
+      meaning: "whether the pipeline limit applies to the whole log (Multi-Paxos) or to each follower (Raft)",
     },
   },
   between: {
-    solution: { tex: "\\mathcal{B}", type: "solution", meaning: "the full model at the batch found" },
+    solution: {
+      tex: "\\mathcal{B}",
+      type: "solution",
+      meaning: "leaderCommitLatency evaluated at the steady-state batch size",
+    },
   },
   outputs: {
-    batch: { tex: "m", dimension: "one", meaning: "mean operations in one message" },
+    batch: { tex: "m", dimension: "one", meaning: "mean number of operations per message" },
     pipelineUtilisation: {
       tex: "\\rho_P",
       dimension: "one",
-      meaning: "operations per round over what the pipeline takes in one",
+      meaning: "pipeline utilization: operations that arrive per round, divided by the capacity per round",
     },
     ...COMMIT_OUTPUTS,
   },
@@ -143,7 +149,8 @@ export const batchedCommitLatency = defineModel({
       tex: "\\mathrm{Settle}",
       arguments: ["leader", "one", "time", "one", "choice"],
       result: "solution",
-      meaning: "fixed point of batch and round time by damped iteration, to 1e-7 (batch-solution.ts)",
+      meaning:
+        "fixed point of batch size and round time, by damped iteration to a tolerance of 1e-7 (batch-solution.ts)",
       compute: settleBatches,
     },
     batchOf: read("one", "batch found", (s) => s.batch),

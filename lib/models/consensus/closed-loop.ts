@@ -34,8 +34,8 @@ export const closedLoop = defineModel({
   title: "Closed loop of k clients at one bottleneck",
   cites: ["Reiser, Lavenberg 1980", "Denning, Buzen 1978"],
   assumes: [
-    "every client has one operation under way",
-    "exponential service at the bottleneck, first come first served; everything else is a delay without waiting",
+    "each client has at most one request outstanding",
+    "the bottleneck is a FIFO queue with exponential service times; everything else is a pure delay",
     "steady state",
   ],
   inputs: {
@@ -44,14 +44,14 @@ export const closedLoop = defineModel({
       tex: "S",
       dimension: "time",
       above: 0,
-      meaning: "bottleneck's mean time for one operation",
+      meaning: "mean service time per operation at the bottleneck",
     },
     thinkTime: {
       tex: "Z",
       dimension: "time",
       min: 0,
       default: 0,
-      meaning: "think time plus all delays that do not queue, such as round trips",
+      meaning: "think time plus all delays that involve no queueing, such as round trips",
     },
     afterAnswer: {
       tex: "S_+",
@@ -59,7 +59,7 @@ export const closedLoop = defineModel({
       min: 0,
       default: 0,
       meaning:
-        "part of serviceTime that continues after the client has its answer: a leader's copies beyond the quorum",
+        "part of serviceTime that continues after the client has its reply, such as replicating beyond the quorum",
     },
     probability: PROBABILITY,
   },
@@ -67,21 +67,25 @@ export const closedLoop = defineModel({
     thinkLeft: {
       tex: "Z'",
       dimension: "time",
-      meaning: "time from the end of an operation at the bottleneck to the client's next",
+      meaning: "time from the end of an operation's service until the same client's next request",
     },
   },
   outputs: {
     throughput: { tex: "X", dimension: "rate", meaning: "operations per second" },
-    responseTime: { tex: "R", dimension: "time", meaning: "mean time until the answer, waiting included" },
+    responseTime: { tex: "R", dimension: "time", meaning: "mean response time, including queueing" },
     responseTimeQuantile: {
       ...QUANTILE_OUTPUTS.responseTimeQuantile,
       tex: "R^{(p)}",
-      meaning: "p-quantile of the same; exact if no work continues after the answer",
+      meaning: "p-quantile of the response time; exact if no work continues after the reply",
     },
-    utilisation: { tex: "\\rho", dimension: "one", meaning: "of the bottleneck" },
+    utilisation: { tex: "\\rho", dimension: "one", meaning: "utilization of the bottleneck" },
     throughputBound: { tex: "X^+", dimension: "rate", meaning: "upper bound on the throughput" },
     responseTimeBound: { tex: "R^-", dimension: "time", meaning: "lower bound on the response time" },
-    knee: { tex: "k^*", dimension: "one", meaning: "clients at which the two bounds meet" },
+    knee: {
+      tex: "k^*",
+      dimension: "one",
+      meaning: "number of clients at which the bottleneck saturates (where the two asymptotes meet)",
+    },
   },
   functions: {
     meanValue: {
@@ -95,7 +99,8 @@ export const closedLoop = defineModel({
       tex: "t_p",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "quantile of the waiting requests' services and the request's own, by the arrival theorem",
+      meaning:
+        "quantile of the total service time of a request and those queued ahead of it, by the arrival theorem",
       compute: closedQuantile,
     },
   },

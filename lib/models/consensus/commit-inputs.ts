@@ -91,7 +91,7 @@ export function votersOf(where: string, { protocol, network, settings }: SystemS
   const members = Number(settings.members ?? 0) || nodes;
   if (members < nodes && protocol !== "raft")
     throw new DomainError(
-      `${where}: members must be all ${nodes} nodes, got ${members} (those that only learn are not in the model)`,
+      `${where}: members must be all ${nodes} nodes, got ${members} (the model does not cover non-voting learners)`,
     );
   if (leader < 0 || leader >= members)
     throw new DomainError(`${where}: initialLeader must be a member, 0 to ${members - 1}, got ${leader}`);
@@ -135,7 +135,7 @@ export function arrivalMoments(
     case "closed":
     case "mixed":
       throw new DomainError(
-        `${where}: arrivals must be open (poisson, deterministic, on-off), got "${arrivals.process}"`,
+        `${where}: arrivals must be open-loop (poisson, deterministic, on-off), got "${arrivals.process}"`,
       );
   }
 }

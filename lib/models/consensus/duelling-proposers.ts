@@ -22,49 +22,75 @@ const time = <const R extends Partial<NumberInput>>(tex: string, meaning: string
  */
 export const duellingProposers = defineModel({
   id: "duellingProposers",
-  title: "Duelling proposers with random back-off",
+  title: "Dueling proposers with random backoff",
   cites: ["Lamport 2001, §2.4"],
   assumes: [
-    "two proposers, both begin with a back-off at time 0",
-    "a phase (prepare and accept, a quorum's answers) takes a fixed time",
-    "back-offs are independent and uniform; they do not grow",
+    "there are two proposers, and both start a backoff at time 0",
+    "an attempt (prepare and accept, each acknowledged by a quorum) takes a fixed time",
+    "backoffs are independent and uniformly distributed, and do not grow with retries",
   ],
   inputs: {
-    phase: time("\\tau", "time needed undisturbed", { min: 0 }),
-    backOff: time("B", "longest back-off", { above: 0 }),
-    notice: time("a", "until the pre-empted hears of it, from the start of the other", {
-      min: 0,
-      default: 0,
-    }),
+    phase: time("\\tau", "time that a proposer needs without interference to get a value chosen", { min: 0 }),
+    backOff: time("B", "maximum backoff", { above: 0 }),
+    notice: time(
+      "a",
+      "time from the start of a competing attempt until the preempted proposer learns of it",
+      {
+        min: 0,
+        default: 0,
+      },
+    ),
   },
   between: {
-    x: { tex: "x", dimension: "one", meaning: "phase over back-off" },
+    x: { tex: "x", dimension: "one", meaning: "length of an attempt divided by the maximum backoff" },
     firstAlone: {
       tex: "m",
       dimension: "one",
-      meaning: "mean of the earlier draw where the gap is long enough, times its chance",
+      meaning:
+        "mean of the earlier backoff given no collision, times the probability of no collision (in units of B)",
     },
     secondClose: {
       tex: "M",
       dimension: "one",
-      meaning: "mean of the later draw where it is not, times its chance",
+      meaning:
+        "mean of the later backoff given a collision, times the probability of a collision (in units of B)",
     },
     window: {
       tex: "w",
       dimension: "time",
-      meaning: "part of the back-off with which the pre-empted disturbs in turn",
+      meaning: "range of backoffs for which a preempted proposer preempts the other in turn",
     },
   },
   outputs: {
-    collision: { tex: "p", dimension: "one", meaning: "chance that two draws disturb one another" },
-    expectedRounds: { tex: "E[N]", dimension: "one", meaning: "rounds until one decides, both restarting" },
-    decisionTime: { tex: "T", dimension: "time", meaning: "mean time until one decides, both restarting" },
-    preemption: { tex: "r", dimension: "one", meaning: "chance that the pre-empted disturbs in turn" },
-    expectedPreemptions: { tex: "E[K]", dimension: "one", meaning: "pre-emptions until one decides" },
+    collision: {
+      tex: "p",
+      dimension: "one",
+      meaning: "probability that the two proposers collide in a round",
+    },
+    expectedRounds: {
+      tex: "E[N]",
+      dimension: "one",
+      meaning: "mean number of rounds until a decision, if both proposers restart after a collision",
+    },
+    decisionTime: {
+      tex: "T",
+      dimension: "time",
+      meaning: "mean time until a decision, if both proposers restart after a collision",
+    },
+    preemption: {
+      tex: "r",
+      dimension: "one",
+      meaning: "probability that a preempted proposer preempts the other in turn",
+    },
+    expectedPreemptions: {
+      tex: "E[K]",
+      dimension: "one",
+      meaning: "mean number of preemptions before a decision",
+    },
     preemptionTime: {
       tex: "T'",
       dimension: "time",
-      meaning: "mean time until one decides under pre-emption",
+      meaning: "mean time until a decision, if the later proposer continues after a collision",
     },
   },
   equations: [

@@ -178,7 +178,7 @@ function stepOf({ later, timeoutMin, restart }: Election, splits: readonly [numb
   const step = Math.max(fine, Math.sqrt((range * all) / MOST_PRODUCTS), all / MOST_POINTS);
   if (step <= timeoutMin + restart) return step;
   throw new DomainError(
-    `electionTime: timeoutMin must be >= ${(step - restart).toPrecision(2)} s with a range of ${range.toPrecision(2)} s, got ${timeoutMin}`,
+    `electionTime: timeoutMin must be >= ${(step - restart).toPrecision(2)} s for a timeout range of ${range.toPrecision(2)} s, got ${timeoutMin}`,
   );
 }
 

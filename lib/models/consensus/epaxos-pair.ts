@@ -15,7 +15,7 @@ export const FAST_VOTES = {
   default: "first",
   tex: "\\mathit{votes}",
   meaning:
-    "whether the first replicas to answer decide, if they know of no conflict, or replicas chosen beforehand, if they agree",
+    "fast-path rule: the first replicas to reply must report no conflict (first), or preselected replicas must agree with each other (named)",
 } as const;
 
 type Matrix = readonly (readonly number[])[];

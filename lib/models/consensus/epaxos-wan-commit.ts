@@ -52,7 +52,7 @@ function latenciesOf(
   const least = epaxosFastQuorum(replicas);
   if (fastQuorum !== 0 && fastQuorum < least)
     throw new DomainError(
-      `${WHERE}: fastQuorum must be 0 or >= ${least} of ${replicas} replicas, got ${fastQuorum}`,
+      `${WHERE}: fastQuorum must be 0 or >= ${least} for ${replicas} replicas, got ${fastQuorum}`,
     );
   const pairs = new EPaxosPairs(
     delays.map((row, i) => row.map(({ mean }, j) => (i === j ? 0 : mean))),
@@ -81,12 +81,12 @@ const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meanin
  */
 export const epaxosWanCommit = defineModel({
   id: "epaxosWanCommit",
-  title: "Commit latency between regions, commands interfering (EPaxos)",
+  title: "EPaxos commit latency across regions, with conflicting commands",
   cites: ["Moraru, Andersen, Kaminsky 2013, §4.3", "Tollman, Park, Ousterhout 2021, §3"],
   assumes: [
-    "propagation only: no load, no disk; delays are their means",
+    "only propagation delays count, each at its mean; there is no queueing or disk",
     "Poisson arrivals, keys drawn independently, no faults",
-    "a third command may make what this one waits for slow; longer chains are not followed: where all write, within 1 % with one command of a key in the longest round trip, 3 % too high with two and 7 % with four (with named replicas 4 % with four)",
+    "a third command can force a dependency onto the slow path, but longer chains are ignored; for write-only workloads, the result is within 1% at one command per key per longest round trip, 3% too high at two, and 7% too high at four (4% with named replicas)",
   ],
   ignores: allFeaturesBut(
     "client distance",
@@ -102,14 +102,21 @@ export const epaxosWanCommit = defineModel({
     clients: FLOW_INPUTS.clients,
     arrivalRate: FLOW_INPUTS.arrivalRate,
     keys: { ...keyGroups, default: [{ share: 1, keys: 1 }] },
-    reads: { tex: "r", dimension: "one", min: 0, max: 1, default: 0, meaning: "share of reads" },
+    reads: {
+      tex: "r",
+      dimension: "one",
+      min: 0,
+      max: 1,
+      default: 0,
+      meaning: "fraction of operations that are reads",
+    },
     fastQuorum: {
       tex: "q_f",
       dimension: "one",
       integer: true,
       min: 0,
       default: 0,
-      meaning: "replicas that commit in one round, the leader among them; 0 is the fewest of the paper",
+      meaning: "size of the fast quorum, including the leader; 0 means the minimum from the paper",
     },
     fastVotes: FAST_VOTES,
   },
@@ -117,20 +124,26 @@ export const epaxosWanCommit = defineModel({
     latencies: {
       tex: "\\mathcal{L}",
       type: "latencies",
-      meaning: "law of the commit latency over all commands",
+      meaning: "commit latency distribution over all commands",
     },
   },
   outputs: {
-    commitLatency: time("T_c", "from the request at its replica to its answer, mean"),
-    commitLatencyP50: time("T_{c,50}", "median of the commit latency"),
+    commitLatency: time(
+      "T_c",
+      "mean commit latency, from when a request reaches its replica until the reply is sent",
+    ),
+    commitLatencyP50: time("T_{c,50}", "median commit latency"),
     commitLatencyP99: time("T_{c,99}", "99th percentile of the commit latency"),
-    clientLatency: time("T", "as the client sees it, mean"),
+    clientLatency: time("T", "mean latency seen by the client"),
     fastPathShare: {
       tex: "1 - p",
       dimension: "one",
-      meaning: "share of the commands committed in one round",
+      meaning: "fraction of commands that commit on the fast path",
     },
-    aloneLatency: time("T_1", "of commands that meet no other: the fast quorum's answer, mean"),
+    aloneLatency: time(
+      "T_1",
+      "mean latency of commands with no conflict (one round trip to the fast quorum)",
+    ),
   },
   functions: {
     size: {
@@ -145,35 +158,35 @@ export const epaxosWanCommit = defineModel({
       arguments: ["delays", "places", "rate", "keys", "one", "one", "choice"],
       result: "latencies",
       meaning:
-        "a fast quorum, a majority again after a conflict, and what the command comes after (epaxos-wan-law.ts)",
+        "latency distribution: a fast-quorum round, a majority round after a conflict, and the wait for dependencies (epaxos-wan-law.ts)",
       compute: latenciesOf,
     },
     mean: {
       tex: "E",
       arguments: ["latencies"],
       result: "time",
-      meaning: "mean of a law",
+      meaning: "mean of a distribution",
       compute: ({ law }: Latencies) => meanDelay(law),
     },
     quantile: {
       tex: "Q",
       arguments: ["latencies", "one"],
       result: "time",
-      meaning: "quantile of a law",
+      meaning: "quantile of a distribution",
       compute: ({ law }: Latencies, level: number) => COMMIT_FUNCTIONS.quantile.compute(law, level),
     },
     fast: {
       tex: "P_1",
       arguments: ["latencies"],
       result: "one",
-      meaning: "share committed in one round",
+      meaning: "fraction of commands that commit on the fast path",
       compute: ({ fast }: Latencies) => fast,
     },
     alone: {
       tex: "T_1",
       arguments: ["latencies"],
       result: "time",
-      meaning: "mean latency of commands that meet no other",
+      meaning: "mean latency of commands with no conflict",
       compute: ({ alone }: Latencies) => alone,
     },
     toClients: TO_CLIENTS,

@@ -65,16 +65,16 @@ export const fastPaxosCommitLatency = defineFlowModel({
   id: "fastPaxosCommitLatency",
   title: "Commit latency of fast rounds (Fast Paxos)",
   cites: ["Lamport 2006, §3.1"],
-  assumes: ["no two nodes propose in one slot: nothing collides"],
+  assumes: ["there are no collisions: two nodes never propose in the same slot"],
   ignores: ["concurrent proposers"],
   own: {
-    leader: leaderInput("number of the coordinator"),
+    leader: leaderInput("index of the coordinator node"),
     fastQuorum: {
       tex: "Q_f",
       dimension: "one",
       integer: true,
       min: 1,
-      meaning: "acceptors that must vote alike, the proposer among them",
+      meaning: "number of acceptors that must vote for the same value, including the proposer",
     },
   },
   flows: (nodes, { leader, fastQuorum }) =>

@@ -21,11 +21,11 @@ const size = (tex: string, meaning: string) =>
  */
 export const flexiblePaxos = defineModel({
   id: "flexiblePaxos",
-  title: "Flexible Paxos: latency against recovery",
+  title: "Flexible Paxos: replication latency versus recovery",
   cites: ["Howard, Malkhi, Spiegelman 2016, §3"],
   assumes: [
-    "round trips are independent of one law; no queues, no disk",
-    "nodes fail independently and stop",
+    "round trips are independent and identically distributed; there is no queueing or disk",
+    "nodes fail independently by crashing",
   ],
   inputs: {
     nodes: {
@@ -34,30 +34,54 @@ export const flexiblePaxos = defineModel({
       integer: true,
       min: 1,
       max: 10_000,
-      meaning: "acceptors, the leader among them",
+      meaning: "number of acceptors, including the leader",
     },
-    replication: size("q_2", "quorum that accepts a value, the leader among it; 0 is a majority"),
-    recovery: size("q_1", "quorum that promises a new leader; 0 is the least that intersects, n − q₂ + 1"),
-    roundTrip: delayInput("R", "round trip between the leader and an acceptor"),
-    nodeAvailability: { tex: "A", dimension: "one", min: 0, max: 1, meaning: "chance that a node is up" },
+    replication: size(
+      "q_2",
+      "size of the replication (phase 2) quorum, including the leader; 0 means a majority",
+    ),
+    recovery: size(
+      "q_1",
+      "size of the recovery (phase 1) quorum; 0 means the smallest safe size, n − q₂ + 1",
+    ),
+    roundTrip: delayInput("R", "round-trip time between the leader and an acceptor"),
+    nodeAvailability: {
+      tex: "A",
+      dimension: "one",
+      min: 0,
+      max: 1,
+      meaning: "probability that a node is up",
+    },
   },
   between: {
-    accepting: { tex: "q_2'", dimension: "one", meaning: "replication quorum in force" },
-    promising: { tex: "q_1'", dimension: "one", meaning: "recovery quorum in force" },
+    accepting: { tex: "q_2'", dimension: "one", meaning: "effective size of the replication quorum" },
+    promising: { tex: "q_1'", dimension: "one", meaning: "effective size of the recovery quorum" },
   },
   outputs: {
-    latency: { tex: "D_Q", dimension: "time", meaning: "mean time to the replication quorum" },
-    recoveryLatency: { tex: "D_1", dimension: "time", meaning: "mean time to the recovery quorum" },
-    commitAvailability: { tex: "A_2", dimension: "one", meaning: "chance that a replication quorum is up" },
-    recoveryAvailability: { tex: "A_1", dimension: "one", meaning: "chance that a recovery quorum is up" },
-    recoveryUnavailability: { tex: "U_1", dimension: "one", meaning: "chance that it is not" },
+    latency: { tex: "D_Q", dimension: "time", meaning: "mean time to hear from a replication quorum" },
+    recoveryLatency: { tex: "D_1", dimension: "time", meaning: "mean time to hear from a recovery quorum" },
+    commitAvailability: {
+      tex: "A_2",
+      dimension: "one",
+      meaning: "probability that a replication quorum is up",
+    },
+    recoveryAvailability: {
+      tex: "A_1",
+      dimension: "one",
+      meaning: "probability that a recovery quorum is up",
+    },
+    recoveryUnavailability: {
+      tex: "U_1",
+      dimension: "one",
+      meaning: "probability that no recovery quorum is up",
+    },
   },
   functions: {
     round: {
       tex: "E_{(q-1)}",
       arguments: ["distribution", "one", "one"],
       result: "time",
-      meaning: "mean of the (q − 1)-th of n − 1 round trips, by quadrature",
+      meaning: "mean of the (q − 1)-th fastest of n − 1 round trips, by quadrature",
       compute: (trip: Distribution, n: number, q: number) =>
         q === 1 ? 0 : kthMean(new Array<Distribution>(n - 1).fill(trip), q - 1),
     },
@@ -65,7 +89,7 @@ export const flexiblePaxos = defineModel({
       tex: "P_{\\mathrm{Bin}}",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "chance of at least k successes in n trials, by the incomplete beta function",
+      meaning: "probability of at least k successes in n trials, from the incomplete beta function",
       compute: (n: number, k: number, p: number) => incompleteBeta(k, n - k + 1, p),
     },
   },

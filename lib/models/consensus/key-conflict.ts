@@ -15,9 +15,9 @@ import { defineModel } from "../../formula/model.ts";
  */
 export const keyConflict = defineModel({
   id: "keyConflict",
-  title: "Chance that two commands interfere",
+  title: "Probability that two commands conflict on a key",
   cites: ["Cooper et al. 2010, §4.1"],
-  assumes: ["commands choose keys and whether to write independently", "two reads never interfere"],
+  assumes: ["each command independently chooses its key and whether to write", "two reads never interfere"],
   inputs: {
     keys: { tex: "N", dimension: "one", integer: true, min: 1, max: 1e12, meaning: "keys" },
     exponent: {
@@ -26,7 +26,7 @@ export const keyConflict = defineModel({
       min: 0,
       max: 4,
       default: 0.99,
-      meaning: "Zipf's exponent; 0 is uniform",
+      meaning: "Zipf exponent; 0 means uniform",
     },
     hotShare: {
       tex: "h",
@@ -34,26 +34,41 @@ export const keyConflict = defineModel({
       min: 0,
       max: 1,
       default: 0,
-      meaning: "commands on one further key that all share",
+      meaning: "fraction of commands that access one additional hot key",
     },
-    writes: { tex: "w", dimension: "one", min: 0, max: 1, default: 1, meaning: "commands that write" },
+    writes: {
+      tex: "w",
+      dimension: "one",
+      min: 0,
+      max: 1,
+      default: 1,
+      meaning: "fraction of commands that write",
+    },
   },
-  between: { total: { tex: "H_{N,s}", dimension: "one", meaning: "sum of the weights" } },
+  between: { total: { tex: "H_{N,s}", dimension: "one", meaning: "sum of the Zipf weights" } },
   outputs: {
     topShare: {
       tex: "p_1",
       dimension: "one",
-      meaning: "share of the first of the N keys, the hot key aside",
+      meaning: "probability of the most popular of the N keys, among commands that do not access the hot key",
     },
-    sameKey: { tex: "\\kappa", dimension: "one", meaning: "chance that two commands have the same key" },
-    interference: { tex: "c", dimension: "one", meaning: "chance that they interfere" },
+    sameKey: {
+      tex: "\\kappa",
+      dimension: "one",
+      meaning: "probability that two commands access the same key",
+    },
+    interference: {
+      tex: "c",
+      dimension: "one",
+      meaning: "probability that two commands interfere (same key, and at least one writes)",
+    },
   },
   functions: {
     harmonic: {
       tex: "H",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "generalised harmonic number, to 1e-14 by Euler and Maclaurin's formula",
+      meaning: "generalized harmonic number, accurate to 1e-14 by the Euler–Maclaurin formula",
       compute: harmonicNumber,
     },
   },

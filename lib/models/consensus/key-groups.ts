@@ -20,11 +20,11 @@ export const keyGroups: StructuredInput<readonly KeyGroup[], readonly KeyGroup[]
   kind: "structured",
   type: "keys",
   tex: "\\mathcal{K}",
-  meaning: "shares of the operations, and over how many keys each is even",
+  meaning: "groups of equally popular keys, each with its fraction of operations and its number of keys",
   unit: "1, 1",
   read(where, given) {
     if (!Array.isArray(given) || given.length === 0)
-      throw new DomainError(`${where} must be a list of shares of keys, got ${show(given)}`);
+      throw new DomainError(`${where} must be a non-empty list of key groups, got ${show(given)}`);
     const groups = given.map((group: KeyGroup, i): KeyGroup => {
       const at = `${where}[${i}]`;
       refuseUnknown(at, "field", Object.keys(group), ["share", "keys"]);
@@ -61,7 +61,7 @@ export function keyGroupsOf(where: string, keys: number, popularity?: Popularity
         ].filter((group) => group.share > 0);
   }
   if (popularity.kind !== "zipf")
-    throw new DomainError(`${where}: popularity must be uniform, zipf or hot, got ${show(popularity.kind)}`);
+    throw new DomainError(`${where}: popularity must be uniform, zipf, or hot, got ${show(popularity.kind)}`);
   const { exponent } = popularity;
   const total = harmonicNumber(popularity.keys, exponent);
   const groups: KeyGroup[] = [];

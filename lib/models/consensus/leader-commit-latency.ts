@@ -34,12 +34,12 @@ export const leaderCommitLatency = defineModel({
     "Lamport 2001, §3; Ongaro and Ousterhout 2014, §5.3 (the protocols)",
   ],
   assumes: [
-    "one stable leader, no faults, steady state, open arrivals",
-    "every station's wait is taken at its mean and independent of the others",
-    "of several stations in a row that serve the same operations only the slowest queues",
-    "votes are independent of one another given the load; disks whose writes all take the same time write in step",
-    "arrivals at followers' disks and at the links are Poisson; votes leave a disk in bursts, of which each follower's come at other moments",
-    "without batching every operation travels in its own message; with it, messages are alike",
+    "one stable leader, no faults, steady state, open-loop arrivals",
+    "the wait at each resource is taken at its mean and is independent of the other waits",
+    "when the same operations pass through several queues in series, only the slowest adds delay",
+    "votes are independent given the load, except that disks with a constant write time write in lockstep",
+    "arrivals at links and at followers' disks are Poisson; votes leave a disk in bursts, and different followers' bursts do not coincide",
+    "without batching, each operation has its own message; with batching, all messages are treated as identical",
   ],
   ignores: [
     "batching",

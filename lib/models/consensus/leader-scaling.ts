@@ -12,7 +12,7 @@ function timeAt(base: number, perFollower: number, nodes: number): number {
   const time = base + perFollower * (nodes - 1);
   if (time > 0) return time;
   throw new DomainError(
-    `leaderScaling: nodes must be where the fitted time per operation is > 0 s, got ${nodes} (time ${time} s)`,
+    `leaderScaling: nodes must give a fitted time per operation > 0 s, got ${nodes} (time ${time} s)`,
   );
 }
 
@@ -24,36 +24,62 @@ function timeAt(base: number, perFollower: number, nodes: number): number {
  */
 export const leaderScaling = defineModel({
   id: "leaderScaling",
-  title: "Leader's throughput over group size, from two measurements",
+  title: "Leader throughput by cluster size, fitted to two measurements",
   cites: ["Ailijiang, Charapko, Demirbas 2019, §3"],
   assumes: [
-    "the leader is the bottleneck in every group",
+    "the leader is the bottleneck at every cluster size",
     "each follower adds the same time to every operation",
   ],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 1, meaning: "nodes, the leader among them" },
-    firstNodes: { tex: "n_1", dimension: "one", integer: true, min: 1, meaning: "nodes of the first group" },
-    firstThroughput: { tex: "X_1", dimension: "rate", above: 0, meaning: "its measured throughput" },
+    nodes: {
+      tex: "n",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      meaning: "number of nodes, including the leader",
+    },
+    firstNodes: {
+      tex: "n_1",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      meaning: "number of nodes in the first measured cluster",
+    },
+    firstThroughput: {
+      tex: "X_1",
+      dimension: "rate",
+      above: 0,
+      meaning: "measured throughput of the first cluster",
+    },
     secondNodes: {
       tex: "n_2",
       dimension: "one",
       integer: true,
       min: 1,
-      meaning: "nodes of the second group",
+      meaning: "number of nodes in the second measured cluster",
     },
-    secondThroughput: { tex: "X_2", dimension: "rate", above: 0, meaning: "its measured throughput" },
+    secondThroughput: {
+      tex: "X_2",
+      dimension: "rate",
+      above: 0,
+      meaning: "measured throughput of the second cluster",
+    },
   },
   outputs: {
     throughput: { tex: "X", dimension: "rate", meaning: "predicted throughput" },
-    base: { tex: "a", dimension: "time", meaning: "leader's time for an operation without followers" },
-    perFollower: { tex: "c", dimension: "time", meaning: "leader's further time for each follower" },
+    base: { tex: "a", dimension: "time", meaning: "leader's time per operation with no followers" },
+    perFollower: {
+      tex: "c",
+      dimension: "time",
+      meaning: "leader's extra time per operation for each follower",
+    },
   },
   functions: {
     timeAt: {
       tex: "t",
       arguments: ["time", "time", "one"],
       result: "time",
-      meaning: "a + c(n - 1), refused where it is not positive",
+      meaning: "time per operation, a + c(n - 1); must be positive",
       compute: timeAt,
     },
   },

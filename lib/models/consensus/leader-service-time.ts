@@ -19,11 +19,11 @@ import type { Links } from "./quorum-round.ts";
  */
 export const leaderServiceTime = defineModel({
   id: "leaderServiceTime",
-  title: "Service time and highest rate of a leader",
+  title: "Leader service time and maximum throughput",
   cites: ["Ailijiang, Charapko, Demirbas 2019, §3.3", "Ongaro 2014, ch. 10"],
   assumes: [
-    "every follower gets every operation in a separate message and answers it",
-    "processor, egress and ingress port work at the same time; the busiest sets the limit",
+    "each follower receives each operation in a separate message and acknowledges it",
+    "the CPU, egress link, and ingress link work in parallel, and the busiest sets the limit",
   ],
   ignores: [
     "changing load",
@@ -39,7 +39,7 @@ export const leaderServiceTime = defineModel({
     "heartbeats",
   ],
   inputs: {
-    followers: { tex: "f", dimension: "one", integer: true, min: 0, meaning: "followers, n − 1" },
+    followers: { tex: "f", dimension: "one", integer: true, min: 0, meaning: "number of followers, n − 1" },
     payload: COMMIT_INPUTS.payload,
     replyPayload: COMMIT_INPUTS.replyPayload,
     headerBytes: COMMIT_INPUTS.headerBytes,
@@ -53,15 +53,19 @@ export const leaderServiceTime = defineModel({
     remoteShare: COMMIT_INPUTS.remoteShare,
   },
   between: {
-    copyBytes: { tex: "s'", dimension: "size", meaning: "bytes of a copy or a request" },
-    replyBytes: { tex: "s_a", dimension: "size", meaning: "bytes of an answer" },
+    copyBytes: { tex: "s'", dimension: "size", meaning: "size of an append or a client request" },
+    replyBytes: { tex: "s_a", dimension: "size", meaning: "size of a client reply" },
   },
   outputs: {
-    cpuTime: { tex: "S_c", dimension: "time", meaning: "processor time over cores" },
-    egressTime: { tex: "S_x", dimension: "time", meaning: "egress port" },
-    ingressTime: { tex: "S_y", dimension: "time", meaning: "ingress port" },
-    serviceTime: { tex: "t_s", dimension: "time", meaning: "the busiest of them" },
-    maxThroughput: { tex: "X_{max}", dimension: "rate", meaning: "highest rate of operations" },
+    cpuTime: {
+      tex: "S_c",
+      dimension: "time",
+      meaning: "CPU time per operation, divided by the number of cores",
+    },
+    egressTime: { tex: "S_x", dimension: "time", meaning: "egress link time per operation" },
+    ingressTime: { tex: "S_y", dimension: "time", meaning: "ingress link time per operation" },
+    serviceTime: { tex: "t_s", dimension: "time", meaning: "time per operation on the bottleneck resource" },
+    maxThroughput: { tex: "X_{max}", dimension: "rate", meaning: "maximum operations per second" },
   },
   equations: [
     "copyBytes = payload + headerBytes",

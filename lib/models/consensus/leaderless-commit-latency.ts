@@ -60,8 +60,8 @@ export const leaderlessCommitLatency = defineFlowModel({
   title: "Commit latency without a leader (EPaxos)",
   cites: ["Moraru, Andersen, Kaminsky 2013, §4.3"],
   assumes: [
-    "no operation meets one that interferes: all take the fast path and none waits to be executed",
-    "a fast quorum that is named is those with the shortest mean way",
+    "commands never interfere, so all take the fast path and none waits for dependencies",
+    "a preselected fast quorum consists of the replicas with the shortest mean round trips",
   ],
   ignores: ["interfering commands"],
   own: {
@@ -70,14 +70,14 @@ export const leaderlessCommitLatency = defineFlowModel({
       dimension: "one",
       integer: true,
       min: 2,
-      meaning: "replicas that must agree, the leading one among them",
+      meaning: "size of the fast quorum, including the command leader",
     },
     dependencyBytes: {
       tex: "s_d",
       dimension: "size",
       min: 0,
       default: 4,
-      meaning: "bytes of a dependency; messages carry one for each replica",
+      meaning: "size of one dependency; each message carries one per replica",
     },
     fastVotes: FAST_VOTES,
   },

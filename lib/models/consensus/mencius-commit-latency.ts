@@ -44,20 +44,21 @@ function suggestedBy(server: number, servers: number, quorum: number, ownWrite: 
  */
 export const menciusCommitLatency = defineFlowModel({
   id: "menciusCommitLatency",
-  title: "Commit latency of slots in turn (Mencius)",
+  title: "Commit latency with rotating slot ownership (Mencius)",
   cites: ["Mao, Junqueira, Marzullo 2008, §4"],
   assumes: [
-    "no server has its own suggestions under way in earlier slots: only the skipped slots are waited for",
+    "no other server has a proposal in flight in an earlier slot, so the proposer waits only for skips",
   ],
   ignores: ["concurrent proposers"],
   own: {
-    quorum: quorumInput("servers that choose, the suggesting one among them"),
+    quorum: quorumInput("quorum size, including the proposer"),
     ownWrite: {
       kind: "choice",
       tex: "w",
       choices: ["beside", "first"],
       default: "beside",
-      meaning: "whether a server writes its suggestion in parallel with the others, or before it sends it",
+      meaning:
+        "whether a server persists its proposal while sending it (beside) or before sending it (first)",
     },
   },
   flows: (servers, { quorum, ownWrite }) =>

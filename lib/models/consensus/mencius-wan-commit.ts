@@ -63,12 +63,12 @@ const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meanin
  */
 export const menciusWanCommit = defineModel({
   id: "menciusWanCommit",
-  title: "Commit latency of slots in turn between regions, several servers proposing (Mencius)",
+  title: "Mencius commit latency across regions, with concurrent proposers",
   cites: ["Mao, Junqueira, Marzullo 2008, §4", "Lamport 1978 (clocks of slots)"],
   assumes: [
-    "propagation only: no load, no disk; delays are their means",
+    "only propagation delays count, each at its mean; there is no queueing or disk",
     "Poisson arrivals, no faults",
-    "clocks follow every proposer's own count, not chains of one another's: a server far from all others that propose seldom hears sooner, and its latency is up to a fifth lower",
+    "slot clocks follow each proposer's own count and ignore chains through other proposers; for a remote server whose peers rarely propose, the real latency is up to 20% lower",
   ],
   ignores: allFeaturesBut(
     "client distance",
@@ -84,25 +84,31 @@ export const menciusWanCommit = defineModel({
     oneWay: FLOW_INPUTS.oneWay,
     clients: FLOW_INPUTS.clients,
     arrivalRate: FLOW_INPUTS.arrivalRate,
-    quorum: quorumInput("servers that choose, the proposer among them"),
+    quorum: quorumInput("quorum size, including the proposer"),
     skipDelay: {
       tex: "\\tau",
       dimension: "time",
       min: 0,
       default: 0,
       meaning:
-        "time between a server's reports of its position to all others; 0 is the longest round trip, at least 50 ms",
+        "interval at which a server broadcasts its next slot; 0 means the longest round trip, but at least 50 ms",
     },
   },
   between: {
-    law: { tex: "\\mathcal{L}", type: "law", meaning: "law of the commit latency over all operations" },
+    law: { tex: "\\mathcal{L}", type: "law", meaning: "commit latency distribution over all operations" },
   },
   outputs: {
-    commitLatency: time("T_c", "from the request at its server to its answer, mean"),
-    commitLatencyP50: time("T_{c,50}", "median of the commit latency"),
+    commitLatency: time(
+      "T_c",
+      "mean commit latency, from when a request reaches its server until the reply is sent",
+    ),
+    commitLatencyP50: time("T_{c,50}", "median commit latency"),
     commitLatencyP99: time("T_{c,99}", "99th percentile of the commit latency"),
-    clientLatency: time("T", "as the client sees it, mean"),
-    aloneLatency: time("T_1", "of each server if it proposed alone: the farthest answer"),
+    clientLatency: time("T", "mean latency seen by the client"),
+    aloneLatency: time(
+      "T_1",
+      "mean latency if only one server proposed at a time (the round trip to its farthest peer)",
+    ),
   },
   functions: {
     size: {
@@ -117,14 +123,14 @@ export const menciusWanCommit = defineModel({
       arguments: ["delays", "places", "rate", "one", "time"],
       result: "law",
       meaning:
-        "a majority, word of every server's slots, and what others have proposed before (mencius-wan-law.ts)",
+        "latency distribution: the wait for a majority, for every server's skips, and for concurrent proposals in earlier slots (mencius-wan-law.ts)",
       compute: lawOf,
     },
     mean: {
       tex: "E",
       arguments: ["law"],
       result: "time",
-      meaning: "mean of a law",
+      meaning: "mean of a distribution",
       compute: meanDelay,
     },
     quantile: COMMIT_FUNCTIONS.quantile,
@@ -132,7 +138,7 @@ export const menciusWanCommit = defineModel({
       tex: "D_{\\max}",
       arguments: ["delays", "places"],
       result: "time",
-      meaning: "mean round trip to the server that is farthest from the one asked",
+      meaning: "mean round-trip time from the proposer to its farthest peer",
       compute: farthest,
     },
     toClients: TO_CLIENTS,

@@ -56,28 +56,32 @@ export const messagesPerOperation = defineModel({
     "Castro, Liskov 1999",
     "van Renesse, Schneider 2004",
   ],
-  assumes: ["a stable leader or head, no faults, no batching, nothing piggybacked"],
+  assumes: ["a stable leader or chain head, with no faults, batching, or piggybacking"],
   inputs: {
     protocol: {
       kind: "choice",
       choices: PROTOCOLS,
       default: "multi-paxos",
       tex: "\\mathit{protocol}",
-      meaning: "the count",
+      meaning: "protocol whose messages are counted",
     },
     nodes: { tex: "n", dimension: "one", integer: true, min: 1, meaning: "nodes" },
   },
   outputs: {
-    messages: { tex: "M", dimension: "one", meaning: "messages per operation, client's included" },
+    messages: {
+      tex: "M",
+      dimension: "one",
+      meaning: "messages per operation, including the client's request and reply",
+    },
     busiestNode: {
       tex: "M_{\\max}",
       dimension: "one",
-      meaning: "messages that the busiest node sends or takes in",
+      meaning: "messages that the busiest node sends or receives per operation",
     },
   },
   functions: {
-    inAll: count("M", "messages counted phase by phase", inAll),
-    atBusiest: count("M_{\\max}", "the busiest node's share of them", atBusiest),
+    inAll: count("M", "total messages, counted phase by phase", inAll),
+    atBusiest: count("M_{\\max}", "messages that the busiest node sends or receives", atBusiest),
   },
   equations: ["messages = inAll(protocol, nodes)", "busiestNode = atBusiest(protocol, nodes)"],
 });

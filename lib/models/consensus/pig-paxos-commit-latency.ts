@@ -30,12 +30,13 @@ const regions: StructuredInput<readonly number[] | null, readonly number[] | nul
   kind: "structured",
   type: "regions",
   tex: "\\mathcal{R}",
-  meaning: "number of the region of each node, for one group a region; null: groups says how many",
+  meaning:
+    "region index of each node, to form one relay group per region; if null, groups sets the number of groups",
   unit: "1",
   default: null,
   read(where, given) {
     if (given === null || (Array.isArray(given) && given.every(Number.isInteger))) return given;
-    throw new DomainError(`${where} must be null or the number of each node's region, got ${show(given)}`);
+    throw new DomainError(`${where} must be null or a list of each node's region index, got ${show(given)}`);
   },
 };
 
@@ -125,20 +126,20 @@ export const pigPaxosCommitLatency = defineFlowModel({
   title: "Commit latency through relays (PigPaxos)",
   cites: ["Charapko, Ailijiang, Demirbas 2021, §3"],
   assumes: [
-    "one stable leader that all clients ask; no relay times out",
-    "a relay is drawn in each group for every operation",
+    "all clients send requests to one stable leader, and no relay times out",
+    "each operation picks a random relay in each group",
   ],
   ignores: ["batching", "batch delay", "limited pipeline"],
   own: {
     leader: leaderInput(),
-    quorum: quorumInput("nodes that must hold an entry, the leader among them"),
+    quorum: quorumInput("number of nodes that must store an entry, including the leader"),
     groups: {
       tex: "r",
       dimension: "one",
       integer: true,
       min: 1,
       default: 1,
-      meaning: "groups of followers, and so relays",
+      meaning: "number of relay groups",
     },
     answers: COMMIT_INPUTS.answers,
     regions,
@@ -148,7 +149,7 @@ export const pigPaxosCommitLatency = defineFlowModel({
       integer: true,
       min: 0,
       default: 0,
-      meaning: "number of slowest members of a group that its relay does not wait for",
+      meaning: "number of slowest group members that a relay does not wait for",
     },
   },
   flows: (nodes, { leader, quorum, groups, answers, regions, relaySlack }) => {

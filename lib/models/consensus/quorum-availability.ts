@@ -18,7 +18,7 @@ export const quorumAvailability = defineModel({
   id: "quorumAvailability",
   title: "Availability of a quorum",
   cites: ["Barlow, Proschan 1975, §2.1"],
-  assumes: ["nodes fail independently and stop", "failover takes no time"],
+  assumes: ["nodes fail independently by crashing", "failover takes no time"],
   inputs: {
     nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1_000_000, meaning: "nodes" },
     quorum: {
@@ -27,22 +27,28 @@ export const quorumAvailability = defineModel({
       integer: true,
       min: 0,
       default: 0,
-      meaning: "nodes that must be up; 0 is a majority",
+      meaning: "number of nodes that must be up; 0 means a majority",
     },
-    nodeAvailability: { tex: "A", dimension: "one", min: 0, max: 1, meaning: "chance that a node is up" },
+    nodeAvailability: {
+      tex: "A",
+      dimension: "one",
+      min: 0,
+      max: 1,
+      meaning: "probability that a node is up",
+    },
   },
-  between: { needed: { tex: "q'", dimension: "one", meaning: "quorum in force" } },
+  between: { needed: { tex: "q'", dimension: "one", meaning: "effective quorum size" } },
   outputs: {
-    availability: { tex: "A_q", dimension: "one", meaning: "chance that a quorum is up" },
-    unavailability: { tex: "U_q", dimension: "one", meaning: "chance that it is not" },
-    downPerYear: { tex: "d", dimension: "time", meaning: "time without a quorum in a year of 365.25 days" },
+    availability: { tex: "A_q", dimension: "one", meaning: "probability that a quorum is up" },
+    unavailability: { tex: "U_q", dimension: "one", meaning: "probability that no quorum is up" },
+    downPerYear: { tex: "d", dimension: "time", meaning: "time without a quorum per year of 365.25 days" },
   },
   functions: {
     atLeast: {
       tex: "P_{\\mathrm{Bin}}",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "chance of at least k successes in n trials, by the incomplete beta function",
+      meaning: "probability of at least k successes in n trials, from the incomplete beta function",
       compute: (n: number, k: number, p: number) => incompleteBeta(k, n - k + 1, p),
     },
     year: {

@@ -23,7 +23,7 @@ const roundTrip: StructuredInput<Distribution, DistributionInput> = {
   kind: "structured",
   type: "distribution",
   tex: "R",
-  meaning: "round trip between leader and a follower",
+  meaning: "round-trip time between the leader and a follower",
   unit: "s",
   read: readRoundTrip,
 };
@@ -31,7 +31,7 @@ const roundTrips: StructuredInput<readonly Distribution[], readonly Distribution
   kind: "structured",
   type: "distributions",
   tex: "R_{1 \\dots n-1}",
-  meaning: "round trip between leader and each follower",
+  meaning: "round-trip time between the leader and each follower",
   unit: "s",
   read(where, given) {
     if (!Array.isArray(given) || given.length === 0)
@@ -45,7 +45,7 @@ const nodes = {
   integer: true,
   min: 2,
   max: 100_000,
-  meaning: "nodes, the leader among them",
+  meaning: "number of nodes, including the leader",
 } as const satisfies NumberInput;
 const quorum = {
   tex: "q",
@@ -53,7 +53,7 @@ const quorum = {
   integer: true,
   min: 0,
   default: 0,
-  meaning: "nodes that must agree, the leader among them; 0 is a majority",
+  meaning: "quorum size, including the leader; 0 means a majority",
 } as const satisfies NumberInput;
 const probability = {
   tex: "p",
@@ -61,18 +61,18 @@ const probability = {
   min: 0,
   below: 1,
   default: 0.99,
-  meaning: "level of the quantile",
+  meaning: "probability of the reported quantile",
 } as const satisfies NumberInput;
-const needed = { tex: "q'", dimension: "one", meaning: "quorum in force" } as const satisfies Quantity;
+const needed = { tex: "q'", dimension: "one", meaning: "effective quorum size" } as const satisfies Quantity;
 const latency = {
   tex: "D_Q",
   dimension: "time",
-  meaning: "mean time to a quorum",
+  meaning: "mean time to hear from a quorum",
 } as const satisfies Quantity;
 const latencyQuantile = {
   tex: "D_Q^{(p)}",
   dimension: "time",
-  meaning: "p-quantile of the time to a quorum",
+  meaning: "p-quantile of the time to hear from a quorum",
 } as const satisfies Quantity;
 
 const repeated = (delay: Distribution, n: number): Distribution[] => new Array<Distribution>(n).fill(delay);
@@ -81,20 +81,21 @@ const mean = (result: string, compute: ModelFunction["compute"], argument: strin
   tex: "E_{(q-1)}",
   arguments: argument === "distribution" ? [argument, "one", "one"] : [argument, "one"],
   result,
-  meaning: "mean of the (q - 1)-th round trip, by adaptive quadrature to 1e-10 (quorum-quadrature.ts)",
+  meaning:
+    "mean of the (q - 1)-th fastest round trip, by adaptive quadrature to 1e-10 (quorum-quadrature.ts)",
   compute,
 });
 const quantile = (compute: ModelFunction["compute"], argument: string): ModelFunction => ({
   tex: "Q_{(q-1)}",
   arguments: argument === "distribution" ? [argument, "one", "one", "one"] : [argument, "one", "one"],
   result: "time",
-  meaning: "quantile of the (q - 1)-th round trip, by bisection on its exact law",
+  meaning: "quantile of the (q - 1)-th fastest round trip, by bisection on its exact CDF",
   compute,
 });
 const assumes = [
-  "the leader's own vote is free",
+  "the leader's own vote takes no time",
   "round trips are independent",
-  "no waiting, no disk",
+  "there is no queueing or disk",
 ] as const;
 
 /**
@@ -105,7 +106,7 @@ const assumes = [
  */
 export const quorumLatency = defineModel({
   id: "quorumLatency",
-  title: "Quorum latency, followers alike",
+  title: "Quorum latency with identical followers",
   cites: ["David, Nagaraja 2003, §2.1"],
   assumes,
   inputs: { nodes, quorum, roundTrip, probability },
@@ -146,13 +147,13 @@ function harmonicBetween(low: number, high: number): number {
  */
 export const quorumLatencyExponential = defineModel({
   id: "quorumLatencyExponential",
-  title: "Quorum latency, exponential round trips",
+  title: "Quorum latency with exponential round trips",
   cites: ["David, Nagaraja 2003, §2.1"],
   assumes: [...assumes, "round trips are exponential"],
   inputs: {
     nodes,
     quorum,
-    meanRoundTrip: { tex: "\\bar R", dimension: "time", above: 0, meaning: "mean round trip" },
+    meanRoundTrip: { tex: "\\bar R", dimension: "time", above: 0, meaning: "mean round-trip time" },
   },
   between: { needed },
   outputs: { latency },
@@ -180,11 +181,11 @@ export const quorumLatencyExponential = defineModel({
  */
 export const quorumLatencyUnequal = defineModel({
   id: "quorumLatencyUnequal",
-  title: "Quorum latency, followers not alike",
+  title: "Quorum latency with non-identical followers",
   cites: ["David, Nagaraja 2003, §5.2"],
   assumes,
   inputs: { roundTrips, quorum, probability },
-  between: { followers: { tex: "f", dimension: "one", meaning: "followers, n − 1" }, needed },
+  between: { followers: { tex: "f", dimension: "one", meaning: "number of followers, n − 1" }, needed },
   outputs: { latency, latencyQuantile },
   functions: {
     count: {

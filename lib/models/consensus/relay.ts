@@ -16,7 +16,7 @@ const message = {
   dimension: "time",
   above: 0,
   default: 1e-5,
-  meaning: "a node's time to send or take in a message",
+  meaning: "time for a node to send or receive a message",
 } as const satisfies NumberInput;
 
 /**
@@ -30,9 +30,9 @@ export const relay = defineModel({
   title: "Relay groups between leader and followers (PigPaxos)",
   cites: ["Charapko, Ailijiang, Demirbas 2021, §3"],
   assumes: [
-    "followers are in groups of nearly equal size; in each round a random member of a group is its relay",
-    "a relay answers when its whole group has; no node is down",
-    "every message costs a node the same; round trips are independent of one law; no queues, no disk",
+    "followers form groups of nearly equal size, and each round picks a random member of each group as its relay",
+    "a relay replies once its whole group has replied, and no node is down",
+    "all messages cost the same; round trips are independent and identically distributed; there is no queueing or disk",
   ],
   inputs: {
     nodes: {
@@ -41,28 +41,44 @@ export const relay = defineModel({
       integer: true,
       min: 2,
       max: 10_000,
-      meaning: "nodes, the leader among them",
+      meaning: "number of nodes, including the leader",
     },
     groups: {
       tex: "r",
       dimension: "one",
       integer: true,
       min: 1,
-      meaning: "relay groups; n − 1 is Multi-Paxos",
+      meaning: "number of relay groups; n − 1 gives plain Multi-Paxos",
     },
-    roundTrip: delayInput("R", "round trip between two nodes"),
+    roundTrip: delayInput("R", "round-trip time between two nodes"),
     messageTime: message,
   },
-  between: { groupSize: { tex: "g", dimension: "one", meaning: "followers of the largest group" } },
+  between: { groupSize: { tex: "g", dimension: "one", meaning: "number of followers in the largest group" } },
   outputs: {
-    leaderMessages: { tex: "M_l", dimension: "one", meaning: "messages of the leader per operation" },
-    directMessages: { tex: "M_d", dimension: "one", meaning: "the same without relays" },
-    followerMessages: { tex: "M_f", dimension: "one", meaning: "mean messages of a follower per operation" },
-    relayMessages: { tex: "M_r", dimension: "one", meaning: "messages of a relay of the largest group" },
-    maxThroughput: { tex: "X_{\\max}", dimension: "rate", meaning: "highest rate, by leader or followers" },
-    speedUp: { tex: "s", dimension: "one", meaning: "over the rate without relays" },
-    latency: { tex: "T", dimension: "time", meaning: "mean time until enough groups have answered" },
-    latencyAll: { tex: "T_a", dimension: "time", meaning: "mean time until all have" },
+    leaderMessages: { tex: "M_l", dimension: "one", meaning: "messages per operation at the leader" },
+    directMessages: {
+      tex: "M_d",
+      dimension: "one",
+      meaning: "messages per operation at the leader without relays",
+    },
+    followerMessages: { tex: "M_f", dimension: "one", meaning: "mean messages per operation at a follower" },
+    relayMessages: {
+      tex: "M_r",
+      dimension: "one",
+      meaning: "messages per operation at the relay of the largest group",
+    },
+    maxThroughput: {
+      tex: "X_{\\max}",
+      dimension: "rate",
+      meaning: "maximum throughput, limited by the leader or by the followers",
+    },
+    speedUp: { tex: "s", dimension: "one", meaning: "maximum throughput relative to that without relays" },
+    latency: {
+      tex: "T",
+      dimension: "time",
+      meaning: "mean time until enough groups have replied to form a majority",
+    },
+    latencyAll: { tex: "T_a", dimension: "time", meaning: "mean time until all groups have replied" },
   },
   functions: {
     relayed: {
@@ -70,7 +86,7 @@ export const relay = defineModel({
       arguments: ["distribution", "one", "one", "one"],
       result: "time",
       meaning:
-        "mean time until the groups that have answered hold k followers; a group takes a round trip and the slowest of its others'",
+        "mean time until the groups that have replied hold k followers; each takes the relay's round trip plus that of its slowest member",
       compute: relayedMean,
     },
   },

@@ -43,7 +43,7 @@ function repeating(trip: Distribution, lost: number, timeout: number, factor: nu
     starts.push(starts[i - 1] + step);
   if (starts.length > MOST_UNDER_WAY && starts[MOST_UNDER_WAY] < trip.mean)
     throw new DomainError(
-      `retransmission: timeout must leave at most ${MOST_UNDER_WAY} attempts under way in a round trip of ${trip.mean} s, got ${timeout} s`,
+      `retransmission: timeout must be long enough that at most ${MOST_UNDER_WAY} attempts are in flight during a round trip of ${trip.mean} s, got ${timeout} s`,
     );
   const far = Number.isFinite(trip.maximum) ? trip.maximum : trip.quantile(1 - 1e-15);
   return { trip, lost, timeout, starts, far };
@@ -112,79 +112,96 @@ export const retransmission = defineModel({
   title: "Latency under loss with retransmission",
   cites: ["Jacobson, Karels 1988", "RFC 6298, §5.5"],
   assumes: [
-    "messages are lost independently, either way with the same chance",
-    "a request is repeated to each peer until that peer has answered; round trips are independent of one law",
-    "time-outs are fixed or grow by a factor; no queues, no congestion control",
+    "messages are lost independently, with the same probability in both directions",
+    "a request is retransmitted to each peer until that peer replies; round trips are independent and identically distributed",
+    "timeouts are fixed or grow by a constant factor; there is no queueing or congestion control",
   ],
   inputs: {
-    roundTrip: delayInput("R", "round trip of an attempt that is not lost"),
+    roundTrip: delayInput("R", "round-trip time of an attempt that is not lost"),
     loss: {
       tex: "p",
       dimension: "one",
       min: 0,
       max: 0.5,
-      meaning: "chance that a message is lost, each way",
+      meaning: "probability that a message is lost, in each direction",
     },
-    timeout: { tex: "\\tau", dimension: "time", above: 0, meaning: "first time-out" },
+    timeout: { tex: "\\tau", dimension: "time", above: 0, meaning: "initial retransmission timeout" },
     backOff: {
       tex: "\\beta",
       dimension: "one",
       min: 1,
       max: 4,
       default: 1,
-      meaning: "factor of each further time-out",
+      meaning: "factor by which the timeout grows after each attempt",
     },
-    peers: quorum("m", 1, "peers who are asked at once"),
-    answers: quorum("k", 1, "answers that are needed"),
+    peers: quorum("m", 1, "number of peers contacted in parallel"),
+    answers: quorum("k", 1, "number of replies needed"),
     probability: {
       tex: "\\pi",
       dimension: "one",
       above: 0,
       max: 0.999999999,
       default: 0.99,
-      meaning: "level of the quantile",
+      meaning: "probability of the reported quantile",
     },
   },
   between: {
-    attemptLoss: { tex: "\\ell", dimension: "one", meaning: "chance that an attempt is lost" },
-    repeats: { tex: "\\mathcal{R}", type: "repeats", meaning: "round trip, loss and time-outs" },
-    meanTrip: { tex: "E[R]", dimension: "time", meaning: "mean round trip" },
+    attemptLoss: {
+      tex: "\\ell",
+      dimension: "one",
+      meaning: "probability that an attempt loses its request or its reply",
+    },
+    repeats: {
+      tex: "\\mathcal{R}",
+      type: "repeats",
+      meaning: "retransmission schedule: round-trip time, loss probability, and timeouts",
+    },
+    meanTrip: { tex: "E[R]", dimension: "time", meaning: "mean round-trip time" },
   },
   outputs: {
-    attempts: { tex: "E[N]", dimension: "one", meaning: "attempts until one is not lost" },
-    latency: { tex: "T", dimension: "time", meaning: "mean time until one peer has answered" },
-    latencyQuantile: { tex: "T^{(\\pi)}", dimension: "time", meaning: "its quantile" },
-    quorumLatency: { tex: "T_k", dimension: "time", meaning: "mean time until k of m have answered" },
-    quorumQuantile: { tex: "T_k^{(\\pi)}", dimension: "time", meaning: "its quantile" },
-    penalty: { tex: "\\Delta", dimension: "time", meaning: "what loss adds to the mean of one peer" },
+    attempts: { tex: "E[N]", dimension: "one", meaning: "mean number of attempts until one succeeds" },
+    latency: { tex: "T", dimension: "time", meaning: "mean time until a single peer replies" },
+    latencyQuantile: {
+      tex: "T^{(\\pi)}",
+      dimension: "time",
+      meaning: "quantile of the time until a single peer replies",
+    },
+    quorumLatency: { tex: "T_k", dimension: "time", meaning: "mean time until k of m peers have replied" },
+    quorumQuantile: {
+      tex: "T_k^{(\\pi)}",
+      dimension: "time",
+      meaning: "quantile of the time until k of m peers have replied",
+    },
+    penalty: { tex: "\\Delta", dimension: "time", meaning: "mean latency that loss adds for a single peer" },
   },
   functions: {
     repeating: {
       tex: "\\mathrm{repeat}",
       arguments: ["distribution", "one", "time", "one"],
       result: "repeats",
-      meaning: "how a request is repeated",
+      meaning: "retransmission schedule of a request",
       compute: repeating,
     },
     kth: {
       tex: "E_{(k)}",
       arguments: ["repeats", "one", "one"],
       result: "time",
-      meaning: "mean of the k-th of m answers, by quadrature to 1e-9 for smooth round trips",
+      meaning:
+        "mean time to the k-th of m replies, by quadrature (accurate to 1e-9 for smooth round-trip distributions)",
       compute: meanOf,
     },
     kthQuantile: {
       tex: "Q_{(k)}",
       arguments: ["repeats", "one", "one", "one"],
       result: "time",
-      meaning: "quantile of the k-th of m answers, by bisection on the exact law",
+      meaning: "quantile of the time to the k-th of m replies, by bisection on the exact CDF",
       compute: quantileOf,
     },
     mean: {
       tex: "E",
       arguments: ["distribution"],
       result: "time",
-      meaning: "mean round trip",
+      meaning: "mean round-trip time",
       compute: (trip: Distribution) => trip.mean,
     },
   },

@@ -29,14 +29,24 @@ export const delayInput = (tex: string, meaning: string) =>
 
 /** The inputs for cluster size and live servers. The size is capped so that the quadrature stays accurate. */
 export const SERVERS = {
-  nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 25, meaning: "servers in the group" },
-  available: { tex: "s", dimension: "one", integer: true, min: 1, meaning: "servers that are up" },
+  nodes: {
+    tex: "n",
+    dimension: "one",
+    integer: true,
+    min: 1,
+    max: 25,
+    meaning: "number of servers in the cluster",
+  },
+  available: { tex: "s", dimension: "one", integer: true, min: 1, meaning: "number of servers that are up" },
 } as const satisfies Record<string, NumberInput>;
 
 /** Preconditions: a majority is up, and there are few enough candidates to integrate in about a second. */
 export const ENOUGH = ["available <= nodes", "available >= floor(nodes / 2) + 1", "rivals <= 5"] as const;
 export const RIVALS = "rivals = available - floor(nodes / 2)";
-if (MOST_CANDIDATES !== 5) throw new DomainError("election-split.ts and ENOUGH must name the same limit");
+if (MOST_CANDIDATES !== 5)
+  throw new DomainError(
+    "ELECTION_REQUIREMENTS must use the same limit as MAX_CANDIDATES in election-split.ts",
+  );
 
 /**
  * Predicts Raft's split-vote probability and mean number of terms per election when latency varies.
@@ -46,25 +56,33 @@ if (MOST_CANDIDATES !== 5) throw new DomainError("election-split.ts and ENOUGH m
  */
 export const splitVoteVariable = defineModel({
   id: "splitVoteVariable",
-  title: "Raft split vote under a variable latency",
+  title: "Raft split votes with variable latency",
   cites: ["Ongaro 2014, ch. 9"],
   assumes: [
-    "timeouts are independent and uniform over the range, all servers wait afresh",
-    "requests of one candidate to each server take independent times of one law",
-    "no node runs twice before the votes are in; each term is independent of the one before",
-    "every server may be elected by every other (equal logs)",
+    "timeouts are independent and uniform over the range, and all timers start together",
+    "request latencies are independent and identically distributed",
+    "no server starts a second election before the votes arrive, and terms are independent",
+    "all logs are equally up to date, so any server can vote for any other",
   ],
   inputs: {
     ...SERVERS,
-    request: delayInput("L", "from a timeout until the candidate's request is at another server"),
-    timeoutRange: { tex: "r", dimension: "time", above: 0, meaning: "width of the range of timeouts" },
+    request: delayInput("L", "time from a timeout until the candidate's vote request reaches another server"),
+    timeoutRange: { tex: "r", dimension: "time", above: 0, meaning: "width of the election timeout range" },
   },
   between: {
-    rivals: { tex: "k", dimension: "one", meaning: "most candidates with which one can still win" },
+    rivals: {
+      tex: "k",
+      dimension: "one",
+      meaning: "largest number of candidates with which one can still win",
+    },
   },
   outputs: {
-    splitVote: { tex: "p", dimension: "one", meaning: "chance that a term's vote is split" },
-    expectedTerms: { tex: "E[t]", dimension: "one", meaning: "terms until a leader is elected" },
+    splitVote: { tex: "p", dimension: "one", meaning: "probability of a split vote in a term" },
+    expectedTerms: {
+      tex: "E[t]",
+      dimension: "one",
+      meaning: "mean number of terms until a leader is elected",
+    },
   },
   functions: {
     splitChance: {
@@ -72,7 +90,7 @@ export const splitVoteVariable = defineModel({
       arguments: ["one", "one", "time", "distribution"],
       result: "one",
       meaning:
-        "chance that no candidate wins, by quadrature over the times of candidates (election-split.ts): to 1e-6, with four or five rivals to 1e-3",
+        "probability that no candidate wins, by quadrature over the candidates' start times (election-split.ts); accurate to 1e-6, or to 1e-3 with four or five candidates",
       compute: (nodes: number, servers: number, range: number, request: Distribution) =>
         new TermLaw({
           servers,

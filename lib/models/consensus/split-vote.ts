@@ -25,39 +25,58 @@ function atLeast(trials: number, least: number, p: number): number {
  */
 export const splitVote = defineModel({
   id: "splitVote",
-  title: "Raft split vote under a fixed latency",
+  title: "Raft split votes with fixed latency",
   cites: ["Ongaro 2014, ch. 9"],
   assumes: [
-    "timeouts are independent and uniform over the range, all servers wait afresh",
+    "timeouts are independent and uniform over the range, and all timers start together",
     "every message takes the same time",
-    "each term is independent of the one before",
+    "terms are independent of each other",
   ],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 1, meaning: "servers in the group" },
-    available: { tex: "s", dimension: "one", integer: true, min: 1, meaning: "servers that are up" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 1, meaning: "number of servers in the cluster" },
+    available: {
+      tex: "s",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      meaning: "number of servers that are up",
+    },
     latency: { tex: "\\ell", dimension: "time", min: 0, meaning: "one-way latency" },
     timeoutRange: {
       tex: "r",
       dimension: "time",
       above: 0,
-      meaning: "width of the range of election timeouts",
+      meaning: "width of the election timeout range",
     },
   },
   between: {
-    spread: { tex: "l", dimension: "one", meaning: "latency over range, 1 at most" },
-    rivals: { tex: "c", dimension: "one", meaning: "candidates among which the vote is split" },
+    spread: { tex: "l", dimension: "one", meaning: "latency divided by the timeout range, capped at 1" },
+    rivals: {
+      tex: "c",
+      dimension: "one",
+      meaning: "number of simultaneous candidates that causes a split vote",
+    },
   },
   outputs: {
-    splitVote: { tex: "p", dimension: "one", meaning: "chance that a term's vote is split" },
-    expectedTerms: { tex: "E[t]", dimension: "one", meaning: "terms until a leader is elected" },
-    firstTimeout: { tex: "E[M_s]", dimension: "time", meaning: "mean first timeout after the range begins" },
+    splitVote: { tex: "p", dimension: "one", meaning: "probability of a split vote in a term" },
+    expectedTerms: {
+      tex: "E[t]",
+      dimension: "one",
+      meaning: "mean number of terms until a leader is elected",
+    },
+    firstTimeout: {
+      tex: "E[M_s]",
+      dimension: "time",
+      meaning: "mean time by which the first timeout exceeds the minimum timeout",
+    },
   },
   functions: {
     atLeast: {
       tex: "P_{\\mathrm{Bin}}",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "chance of at least k successes in s trials of chance l, by the incomplete beta function",
+      meaning:
+        "probability of at least k successes in s trials with success probability l, from the incomplete beta function",
       compute: atLeast,
     },
   },

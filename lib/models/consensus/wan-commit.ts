@@ -17,7 +17,7 @@ const matrix: StructuredInput<Matrix, readonly (readonly (number | string)[])[]>
   kind: "structured",
   type: "matrix",
   tex: "R_{ij}",
-  meaning: "round trip between each two sites, one replica a site; the diagonal is within a site",
+  meaning: "matrix of round-trip times between sites, with one replica per site; the diagonal is ignored",
   unit: "s",
   read(where, given) {
     if (!Array.isArray(given) || given.length === 0)
@@ -52,23 +52,39 @@ const site = (tex: string, meaning: string) =>
  */
 export const wanCommit = defineModel({
   id: "wanCommit",
-  title: "Commit latency between regions",
+  title: "Commit latency across regions",
   cites: ["Moraru, Andersen, Kaminsky 2013, §7"],
-  assumes: ["one replica a site", "propagation only: no load, no disk, no jitter", "no conflicts"],
+  assumes: [
+    "there is one replica per site",
+    "only propagation delays count; there is no queueing, disk, or jitter",
+    "no conflicts",
+  ],
   inputs: {
     roundTrips: matrix,
-    client: site("i", "site of the client, counted from 0"),
-    leader: site("l", "site of the leader, counted from 0"),
+    client: site("i", "index of the client's site, starting at 0"),
+    leader: site("l", "index of the leader's site, starting at 0"),
   },
   between: {
     sites: { tex: "n", dimension: "one", meaning: "number of sites" },
-    faults: { tex: "F", dimension: "one", meaning: "sites that may fail" },
-    fastPeers: { tex: "k", dimension: "one", meaning: "others in EPaxos' fast quorum" },
+    faults: { tex: "F", dimension: "one", meaning: "number of site failures tolerated" },
+    fastPeers: { tex: "k", dimension: "one", meaning: "number of other replicas in the EPaxos fast quorum" },
   },
   outputs: {
-    leaderLatency: { tex: "T_l", dimension: "time", meaning: "through the leader (Multi-Paxos, Raft)" },
-    leaderlessLatency: { tex: "T_e", dimension: "time", meaning: "EPaxos' fast path from the client's site" },
-    farthestLatency: { tex: "T_f", dimension: "time", meaning: "when all sites must answer the client's" },
+    leaderLatency: {
+      tex: "T_l",
+      dimension: "time",
+      meaning: "commit latency through the leader (Multi-Paxos, Raft)",
+    },
+    leaderlessLatency: {
+      tex: "T_e",
+      dimension: "time",
+      meaning: "commit latency of the EPaxos fast path from the client's site",
+    },
+    farthestLatency: {
+      tex: "T_f",
+      dimension: "time",
+      meaning: "commit latency if the client's site must hear from all sites",
+    },
   },
   functions: {
     size: {
@@ -82,14 +98,14 @@ export const wanCommit = defineModel({
       tex: "R",
       arguments: ["matrix", "one", "one"],
       result: "time",
-      meaning: "round trip between two sites; 0 within one",
+      meaning: "round-trip time between two sites; 0 within a site",
       compute: (times: Matrix, a: number, b: number) => (a === b ? 0 : times[a][b]),
     },
     nearest: {
       tex: "R_{(k)}",
       arguments: ["matrix", "one", "one"],
       result: "time",
-      meaning: "round trip to the k-th nearest other site",
+      meaning: "round-trip time to the k-th nearest other site",
       compute: nearest,
     },
   },

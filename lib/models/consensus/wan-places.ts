@@ -13,7 +13,9 @@ export function sharesOf(where: string, nodes: number, places: readonly ClientPl
   const shares = new Array<number>(nodes).fill(0);
   for (const { replica, share } of places) {
     if (replica >= nodes)
-      throw new DomainError(`${where}: clients must ask a node of 0 to ${nodes - 1}, got ${replica}`);
+      throw new DomainError(
+        `${where}: clients must send requests to a node from 0 to ${nodes - 1}, got ${replica}`,
+      );
     shares[replica] += share;
   }
   return shares;
@@ -34,7 +36,7 @@ export const TO_CLIENTS: ModelFunction = {
   tex: "D_L",
   arguments: ["places"],
   result: "time",
-  meaning: "mean round trip between client and the node it asks",
+  meaning: "mean round-trip time between a client and the node that serves it",
   compute: (places: readonly ClientPlace[]) =>
     places.reduce((sum, { share, roundTrip }) => sum + share * (roundTrip ?? 0), 0),
 };

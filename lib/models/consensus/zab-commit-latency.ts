@@ -46,11 +46,11 @@ export const zabCommitLatency = defineFlowModel({
   id: "zabCommitLatency",
   title: "Commit latency of Zab (ZooKeeper)",
   cites: ["Junqueira, Reed, Serafini 2011, §V"],
-  assumes: ["one established leader; all operations are writes"],
+  assumes: ["there is one established leader, and all operations are writes"],
   ignores: ["reads", "overtaken appends"],
   own: {
     leader: leaderInput(),
-    quorum: quorumInput("servers that must have a transaction on disk, the leader among them"),
+    quorum: quorumInput("number of servers that must have a transaction on disk, including the leader"),
   },
   flows: (nodes, { leader, quorum }) =>
     Array.from({ length: nodes }, (_, asked) => writeAt(asked, nodes, leader, quorum || majority(nodes))),

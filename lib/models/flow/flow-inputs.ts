@@ -27,11 +27,13 @@ const oneWay: StructuredInput<Delays, readonly (readonly Delay[])[]> = {
   kind: "structured",
   type: "delays",
   tex: "D_{ij}",
-  meaning: "one-way delays from each node to each other; the diagonal is not read",
+  meaning: "matrix of one-way delays between nodes; the diagonal is ignored",
   unit: "s",
   read(where, given) {
     if (!Array.isArray(given) || given.length < 2)
-      throw new DomainError(`${where} must be delays between 2 nodes or more, got ${show(given)}`);
+      throw new DomainError(
+        `${where} must be a matrix of delays between at least 2 nodes, got ${show(given)}`,
+      );
     return given.map((row: readonly Delay[], i): Distribution[] => {
       if (!Array.isArray(row) || row.length !== given.length)
         throw new DomainError(`${where}[${i}] must have ${given.length} delays, got ${show(row)}`);
@@ -47,11 +49,12 @@ const clients: StructuredInput<readonly ClientPlace[], readonly ClientPlace[]> =
   kind: "structured",
   type: "places",
   tex: "\\mathcal{C}",
-  meaning: "clients: the node they ask, their share, the mean round trip to it (null if next to it)",
+  meaning:
+    "client groups, each with its target node, fraction of requests, and mean round-trip time (null if colocated)",
   unit: "1, 1, s",
   read(where, given) {
     if (!Array.isArray(given) || given.length === 0)
-      throw new DomainError(`${where} must be a list of places, got ${show(given)}`);
+      throw new DomainError(`${where} must be a non-empty list of client groups, got ${show(given)}`);
     const places = given.map((place: ClientPlace, i): ClientPlace => {
       const at = `${where}[${i}]`;
       refuseUnknown(at, "field", Object.keys(place), ["replica", "share", "roundTrip"]);
@@ -79,7 +82,7 @@ export const FLOW_INPUTS = {
   oneWay,
   clients,
   arrivalRate: COMMIT_INPUTS.arrivalRate,
-  payload: { ...payload, meaning: "mean bytes an operation carries from node to node" },
+  payload: { ...payload, meaning: "mean payload that an operation carries between nodes" },
   payloadScv,
   replyPayload,
   headerBytes,
@@ -99,13 +102,13 @@ const count = { dimension: "one", integer: true, min: 0, default: 0 } as const;
 type Count = NumberInput & { readonly default: number };
 
 /** Declares the input that selects the leader or coordinator. The default is node 0. */
-export const leaderInput = (meaning = "number of the leader"): Count => ({ ...count, tex: "L", meaning });
+export const leaderInput = (meaning = "index of the leader node"): Count => ({ ...count, tex: "L", meaning });
 
 /** Declares a quorum-size input described by `who`. The default, 0, means a majority. */
 export const quorumInput = (who: string): Count => ({
   ...count,
   tex: "q",
-  meaning: `${who}; 0 is a majority`,
+  meaning: `${who}; 0 means a majority`,
 });
 
 /** The node that clients send requests to: a fixed node such as the leader, or the nearest node ("any"). */

@@ -89,6 +89,6 @@ export function flowLatency(
     total.service += share * moment.service;
     total.replyEgress += share * classes[c].remoteShare * egress;
   }
-  if (law === null) throw new DomainError("flow: there must be clients");
+  if (law === null) throw new DomainError("flow: at least one flow must receive client requests");
   return { ...total, law: condense(law), diskBusy: waits.diskBusy(view) };
 }

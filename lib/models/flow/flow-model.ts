@@ -22,30 +22,33 @@ const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning 
 const span = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
 const OUTPUTS = {
-  commitLatency: span("T_c", "from the request at its node's port to its answer put out, mean"),
-  commitLatencyP50: span("T_{c,50}", "median of the commit latency"),
+  commitLatency: span(
+    "T_c",
+    "mean commit latency, from when a request reaches the node's NIC until the reply is sent",
+  ),
+  commitLatencyP50: span("T_{c,50}", "median commit latency"),
   commitLatencyP99: span("T_{c,99}", "99th percentile of the commit latency"),
-  clientLatency: span("T", "as the client sees it, mean"),
-  cpuUtilisation: one("\\rho_c", "of the processor of the node in view, as a study measures it"),
-  egressUtilisation: one("\\rho_x", "of its egress port"),
-  diskUtilisation: one("\\rho_d", "of its disk"),
-  busiestCpu: one("\\rho_c^+", "utilisation of the busiest processor"),
-  busiestEgress: one("\\rho_x^+", "utilisation of the busiest egress port"),
-  busiestIngress: one("\\rho_y^+", "utilisation of the busiest ingress port"),
-  clientPropagation: span("T_1", "between client and node"),
-  propagation: span("T_2", "of the deciding messages"),
-  disk: span("T_3", "in writes"),
-  diskWait: span("T_4", "waiting for the writes before"),
-  waiting: span("T_5", "waiting for processors and ports"),
-  service: span("T_6", "on processors and ports"),
+  clientLatency: span("T", "mean latency seen by the client"),
+  cpuUtilisation: one("\\rho_c", "CPU utilization of the observed node (the node that a study measures)"),
+  egressUtilisation: one("\\rho_x", "egress link utilization of the observed node"),
+  diskUtilisation: one("\\rho_d", "disk utilization of the observed node"),
+  busiestCpu: one("\\rho_c^+", "highest CPU utilization of any node"),
+  busiestEgress: one("\\rho_x^+", "highest egress link utilization of any node"),
+  busiestIngress: one("\\rho_y^+", "highest ingress link utilization of any node"),
+  clientPropagation: span("T_1", "mean round-trip time between client and node"),
+  propagation: span("T_2", "mean propagation delay of the messages on the critical path"),
+  disk: span("T_3", "mean time in disk writes on the critical path"),
+  diskWait: span("T_4", "mean time spent waiting for earlier disk writes"),
+  waiting: span("T_5", "mean time spent queueing for CPUs and network links"),
+  service: span("T_6", "mean service time on CPUs and network links"),
 } as const;
 
 /** Assumptions that all flow models share. */
 const ASSUMES = [
   "no faults, steady state, Poisson arrivals",
-  "waits are taken at their means",
-  "messages from different nodes are independent of one another; records come to a disk one by one",
-  "of several cores what one write lets go keeps no more than its share busy",
+  "each queueing delay is replaced by its mean",
+  "messages from different nodes are independent, and records reach a disk one at a time",
+  "on a multicore node, the work released by one disk write is spread evenly over the cores",
 ];
 const IGNORES: readonly Feature[] = [
   "cost of requests",
@@ -117,14 +120,14 @@ const ofLoad = (tex: string, meaning: string, of: (node: NodeLoad) => number): M
   tex,
   arguments: ["load", "one"],
   result: "one",
-  meaning: `${meaning} a second at a node`,
+  meaning: `${meaning} per second at a node`,
   compute: ({ nodes }: FlowLoad, node: number) => of(nodes[node]),
 });
 const most = (tex: string, meaning: string, of: (node: NodeLoad) => number): ModelFunction => ({
   tex,
   arguments: ["load"],
   result: "one",
-  meaning: `most ${meaning} a second at any node`,
+  meaning: `highest ${meaning} per second at any node`,
   compute: ({ nodes }: FlowLoad) => Math.max(...nodes.map(of)),
 });
 const ofPath = (tex: string, meaning: string, key: Exclude<keyof FlowLatency, "law">): ModelFunction => ({
@@ -147,7 +150,7 @@ const FUNCTIONS = {
     tex: "\\mathrm{Costs}",
     arguments: ["disk", ...COSTS.map(([, dimension]) => dimension)],
     result: "costs",
-    meaning: "what a message of a size costs at every station",
+    meaning: "CPU, network, and disk cost of a message as a function of its size",
     compute: (disk: DiskLaw | null, ...values: readonly number[]): FlowCosts =>
       ({
         ...Object.fromEntries(COSTS.map(([name], i) => [name, values[i]])),
@@ -159,7 +162,7 @@ const FUNCTIONS = {
     tex: "\\mathrm{Load}",
     arguments: ["delays", "flows", "places", "costs", "rate"],
     result: "load",
-    meaning: "work of every station, by counting the flow's messages (flow-load.ts)",
+    meaning: "load on each resource, from counting the flow's messages (flow-load.ts)",
     compute: (
       delays: Delays,
       flows: readonly Flow[],
@@ -173,7 +176,7 @@ const FUNCTIONS = {
     arguments: ["delays", "flows", "places", "disk", "choice", "costs", "rate", "one"],
     result: "path",
     meaning:
-      "waits at each node by clusters of turns (flow-waits.ts), quorums by order statistics (flow-path.ts), averaged over the clients",
+      "latency components averaged over clients; queueing treats an operation's jobs as a cluster (flow-waits.ts), and quorums use order statistics (flow-path.ts)",
     compute: (
       delays: Delays,
       flows: readonly Flow[],
@@ -185,36 +188,36 @@ const FUNCTIONS = {
       view: number,
     ) => flowLatency(delays, flows, places, disk, order === "stream", rate, costs, view),
   },
-  cpuTime: ofLoad("c", "processor time", ({ cpu }) => cpu),
-  egressTime: ofLoad("x", "egress time", ({ egress }) => egress),
-  mostCpu: most("c_{\\max}", "processor time", ({ cpu }) => cpu),
-  mostEgress: most("x_{\\max}", "egress time", ({ egress }) => egress),
-  mostIngress: most("y_{\\max}", "ingress time", ({ ingress }) => ingress),
+  cpuTime: ofLoad("c", "CPU time", ({ cpu }) => cpu),
+  egressTime: ofLoad("x", "egress link time", ({ egress }) => egress),
+  mostCpu: most("c_{\\max}", "CPU time", ({ cpu }) => cpu),
+  mostEgress: most("x_{\\max}", "egress link time", ({ egress }) => egress),
+  mostIngress: most("y_{\\max}", "ingress link time", ({ ingress }) => ingress),
   mostDisk: {
     tex: "d_{\\max}",
     arguments: ["load", "disk"],
     result: "one",
-    meaning: "most time a second that the bytes of records take at any disk",
+    meaning: "highest fraction of time that any disk spends transferring bytes",
     compute: ({ nodes }: FlowLoad, disk: DiskLaw | null) =>
       Math.max(...nodes.map(({ recordBytes }) => recordBytes * (disk?.perByte ?? 0))),
   },
-  diskBusyOf: ofPath("b_d", "share of time the disk of the node in view is writing", "diskBusy"),
+  diskBusyOf: ofPath("b_d", "fraction of time that the observed node's disk is writing", "diskBusy"),
   lawOf: {
     tex: "\\mathcal{L}",
     arguments: ["path"],
     result: "law",
     meaning:
-      "law of the commit latency: delays and waits added as independent, waits as gamma laws with an atom at 0",
+      "commit latency distribution: a sum of independent delays and waits, each wait a gamma distribution with a point mass at 0",
     compute: (path: FlowLatency) => path.law,
   },
   quantile: COMMIT_FUNCTIONS.quantile,
-  clientPropagationOf: ofPath("D_L", "between client and node", "clientPropagation"),
-  replyEgressOf: ofPath("W_a", "the answer in its port", "replyEgress"),
-  propagationOf: ofPath("D_Q", "of the deciding messages", "propagation"),
+  clientPropagationOf: ofPath("D_L", "mean round-trip time between client and node", "clientPropagation"),
+  replyEgressOf: ofPath("W_a", "time for the reply to leave the NIC", "replyEgress"),
+  propagationOf: ofPath("D_Q", "propagation delay of the messages on the critical path", "propagation"),
   diskOf: ofPath("d", "writes", "disk"),
-  diskWaitOf: ofPath("w_d", "waits for writes", "diskWait"),
-  waitingOf: ofPath("w", "waits for processors and ports", "waiting"),
-  serviceOf: ofPath("t", "on processors and ports", "service"),
+  diskWaitOf: ofPath("w_d", "time spent waiting for earlier disk writes", "diskWait"),
+  waitingOf: ofPath("w", "time spent queueing for CPUs and network links", "waiting"),
+  serviceOf: ofPath("t", "service time on CPUs and network links", "service"),
 } as const satisfies Record<string, ModelFunction>;
 
 const argumentOf = (input: ModelInput): string =>
@@ -225,13 +228,17 @@ const BETWEEN = {
   flow: {
     tex: "\\mathcal{F}",
     type: "flows",
-    meaning: "what happens to an operation, by the node that is asked",
+    meaning: "message flow of an operation, for each node that receives requests",
   },
-  costs: { tex: "\\mathcal{K}", type: "costs", meaning: "costs of messages" },
-  load: { tex: "\\mathcal{W}", type: "load", meaning: "work of every station" },
-  path: { tex: "\\mathcal{P}", type: "path", meaning: "an operation's way" },
-  law: { tex: "\\mathcal{L}", type: "law", meaning: "law of the commit latency" },
-  diskBytes: one("\\rho_b", "utilisation of the busiest disk by the bytes it writes alone"),
+  costs: { tex: "\\mathcal{K}", type: "costs", meaning: "message costs" },
+  load: { tex: "\\mathcal{W}", type: "load", meaning: "load on each resource" },
+  path: {
+    tex: "\\mathcal{P}",
+    type: "path",
+    meaning: "latency components along an operation's critical path",
+  },
+  law: { tex: "\\mathcal{L}", type: "law", meaning: "commit latency distribution" },
+  diskBytes: one("\\rho_b", "utilization of the busiest disk, counting only byte transfer time"),
 } as const;
 
 /**
@@ -267,7 +274,7 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
         tex: "\\mathrm{Flow}",
         arguments: ["delays", "places", ...names.map((name) => argumentOf(own[name]))],
         result: "flows",
-        meaning: "the protocol's messages for one operation",
+        meaning: "messages that the protocol sends for one operation",
         compute: (
           delays: Delays,
           places: readonly ClientPlace[],
@@ -279,7 +286,9 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
           const known = its.map(({ at }) => at);
           for (const { replica } of places)
             if (!known.includes(replica))
-              throw new DomainError(`${id}: clients must ask a node of ${known.join(", ")}, got ${replica}`);
+              throw new DomainError(
+                `${id}: clients must send requests to a node that has a flow (${known.join(", ")}), got ${replica}`,
+              );
           return its;
         },
       },

@@ -104,11 +104,13 @@ export function checkFlow(where: string, nodes: number, flow: Flow): Flow {
     check.node(at);
     const cast = Math.min(among ?? Number.POSITIVE_INFINITY, check.votes.get(name) ?? 0);
     if (needed > cast)
-      throw new DomainError(`${where}: quorum "${name}" needs ${needed} votes, of which ${cast} are cast`);
+      throw new DomainError(
+        `${where}: quorum "${name}" needs ${needed} votes but can receive at most ${cast}`,
+      );
     answers += check.actions(does);
   }
   if (answers !== 1)
-    throw new DomainError(`${where}: a client must be answered once, got ${answers} answers`);
+    throw new DomainError(`${where}: flow must reply to the client exactly once, got ${answers} replies`);
   return flow;
 }
 

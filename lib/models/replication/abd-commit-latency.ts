@@ -53,8 +53,8 @@ export const abdCommitLatency = defineFlowModel({
   title: "Latency of an atomic register (ABD)",
   cites: ["Attiya, Bar-Noy, Dolev 1995, §3", "Lynch, Shvartsman 1997, §3"],
   assumes: [
-    "operations on one key seldom meet: replicas agree, and hold already what a read writes back",
-    "`if needed` then never needs to",
+    "operations on the same key rarely overlap, so replicas agree and already have the value that a read writes back",
+    "with writeBack set to `if needed`, reads never need to write back",
   ],
   ignores: [],
   own: {
@@ -64,15 +64,22 @@ export const abdCommitLatency = defineFlowModel({
       integer: true,
       min: 0,
       default: 0,
-      meaning: "nodes that hold the data, the first ones; 0 is all",
+      meaning: "number of nodes that store the data, starting from node 0; 0 means all",
     },
-    reads: { tex: "\\rho", dimension: "one", min: 0, max: 1, default: 0, meaning: "share of reads" },
+    reads: {
+      tex: "\\rho",
+      dimension: "one",
+      min: 0,
+      max: 1,
+      default: 0,
+      meaning: "fraction of operations that are reads",
+    },
     writeBack: {
       kind: "choice",
       choices: ["always", "if needed", "off"],
       default: "always",
       tex: "b",
-      meaning: "whether a read writes back what it returns",
+      meaning: "whether a read writes back the value that it returns",
     },
   },
   flows: (nodes, { replicas, reads, writeBack }) =>

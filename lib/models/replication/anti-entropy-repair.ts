@@ -66,12 +66,12 @@ function meanIntervals(replicas: number, here: number, answered: number): number
  */
 export const antiEntropyRepair = defineModel({
   id: "antiEntropyRepair",
-  title: "Repair after a partition by anti-entropy",
+  title: "Anti-entropy repair after a partition",
   cites: ["Demers et al. 1987, §1.3", "own derivation"],
   assumes: [
-    "each side agrees within itself when the partition ends, and both have written",
-    "replicas compare at equal intervals with another replica chosen at random; their start times differ",
-    "messages take no time compared with the interval; nothing else repairs",
+    "both sides accepted writes, and each side is internally consistent when the partition heals",
+    "each replica syncs with a random peer at a fixed interval, starting at a random phase",
+    "message delays are negligible compared with the interval, and there is no other repair mechanism",
   ],
   inputs: {
     replicas: { tex: "n", dimension: "one", integer: true, min: 2, max: MOST, meaning: "replicas" },
@@ -81,9 +81,9 @@ export const antiEntropyRepair = defineModel({
       integer: true,
       min: 1,
       max: MOST - 1,
-      meaning: "replicas on one side",
+      meaning: "number of replicas on one side of the partition",
     },
-    interval: { tex: "g", dimension: "time", above: 0, meaning: "time between two comparisons of a replica" },
+    interval: { tex: "g", dimension: "time", above: 0, meaning: "time between a replica's syncs" },
     answered: {
       tex: "e",
       dimension: "one",
@@ -91,23 +91,22 @@ export const antiEntropyRepair = defineModel({
       min: 0,
       max: 1,
       default: 1,
-      meaning:
-        "1 if both send their versions (anti-entropy of the stores), 0 if only the caller does (gossip of CRDTs)",
+      meaning: "1 for push-pull sync (anti-entropy in the stores), or 0 for push only (CRDT gossip)",
     },
-    keys: { tex: "K", dimension: "one", min: 0, default: 0, meaning: "keys in a comparison" },
-    keyBytes: { tex: "b", dimension: "size", min: 0, default: 16, meaning: "bytes for each of them" },
-    header: { tex: "h", dimension: "size", min: 0, default: 64, meaning: "size of a message without that" },
+    keys: { tex: "K", dimension: "one", min: 0, default: 0, meaning: "number of keys compared per sync" },
+    keyBytes: { tex: "b", dimension: "size", min: 0, default: 16, meaning: "bytes sent per key" },
+    header: { tex: "h", dimension: "size", min: 0, default: 64, meaning: "size of a message header" },
   },
   outputs: {
     agreedAfter: {
       tex: "T",
       dimension: "time",
-      meaning: "mean time from the end of the partition until all have everything",
+      meaning: "mean time from the end of the partition until all replicas have all updates",
     },
     traffic: {
       tex: "B",
       dimension: "bandwidth",
-      meaning: "of all comparisons together, where nothing differs",
+      meaning: "total sync traffic when no keys differ",
     },
   },
   functions: {
@@ -115,7 +114,8 @@ export const antiEntropyRepair = defineModel({
       tex: "\\overline{m}",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "mean number of intervals, by the Markov chain of who knows which side's updates",
+      meaning:
+        "mean number of intervals until convergence, from a Markov chain of which replicas have each side's updates",
       compute: meanIntervals,
     },
   },

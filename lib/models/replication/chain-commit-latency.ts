@@ -61,16 +61,23 @@ const LAYOUT = {
     tex: "t",
     min: 0,
     default: 0,
-    meaning: "servers of a chain; 0 is all but the master",
+    meaning: "number of servers per chain; 0 means all nodes except the master",
   },
   chains: {
     ...count,
     tex: "c",
     min: 1,
     default: 1,
-    meaning: "chains, each on the servers from its own number on",
+    meaning: "number of chains; chain i starts at server i",
   },
-  reads: { tex: "\\rho", dimension: "one", min: 0, max: 1, default: 0, meaning: "share of queries" },
+  reads: {
+    tex: "\\rho",
+    dimension: "one",
+    min: 0,
+    max: 1,
+    default: 0,
+    meaning: "fraction of operations that are queries",
+  },
 } as const satisfies Record<string, NumberInput>;
 
 function readLayout(where: string, protocol: string, system: SystemSpec, workload: WorkloadSpec) {
@@ -90,7 +97,7 @@ const COMMON = {
   view: "0",
 } as const;
 const NO_WORK =
-  "servers do no work besides that for messages; the last node is the master, which takes no part";
+  "servers do no work other than handling messages; the last node is the master and is not part of any chain";
 
 /**
  * Predicts the latency of updates and queries in chain replication as the sum of their hops.
@@ -120,7 +127,7 @@ export const craqCommitLatency = defineFlowModel({
   id: "craqCommitLatency",
   title: "Latency of CRAQ",
   cites: ["Terrace, Freedman 2009, §2.3"],
-  assumes: [NO_WORK, "queries seldom meet an update of their object: all are clean"],
+  assumes: [NO_WORK, "queries rarely overlap an update of the same object, so all objects are clean"],
   flows: (nodes, layout) => flowsOf(nodes, layout, true),
   reads: "craq",
   fromSystem: (system, workload) => readLayout("craqCommitLatency", "craq", system, workload),

@@ -41,8 +41,8 @@ export const checkpointInterval = defineModel({
   title: "Checkpoint interval (Young, Daly, exact)",
   cites: ["Young 1974", "Daly 2006, eq. 20 and 37"],
   assumes: [
-    "failures come at exponential times, during checkpoints and restarts too",
-    "a failure costs the work since the last whole checkpoint",
+    "times between failures are exponential, and failures can also occur during checkpoints and restarts",
+    "a failure loses all work since the last completed checkpoint",
   ],
   inputs: {
     checkpoint: { tex: "C", dimension: "time", above: 0, meaning: "time to write a checkpoint" },
@@ -57,26 +57,34 @@ export const checkpointInterval = defineModel({
   },
   between: { ratio: { tex: "c", dimension: "one", meaning: "C/(2M)" } },
   outputs: {
-    young: { tex: "\\tau_Y", dimension: "time", meaning: "work between checkpoints by Young" },
-    daly: { tex: "\\tau_D", dimension: "time", meaning: "the same by Daly" },
-    optimum: { tex: "\\tau^*", dimension: "time", meaning: "the same, exactly" },
-    youngWaste: { tex: "w_Y", dimension: "one", meaning: "share of time lost with Young's" },
-    dalyWaste: { tex: "w_D", dimension: "one", meaning: "share of time lost with Daly's" },
-    leastWaste: { tex: "w^*", dimension: "one", meaning: "share of time lost with the exact one" },
+    young: {
+      tex: "\\tau_Y",
+      dimension: "time",
+      meaning: "work time between checkpoints, by Young's formula",
+    },
+    daly: { tex: "\\tau_D", dimension: "time", meaning: "work time between checkpoints, by Daly's formula" },
+    optimum: { tex: "\\tau^*", dimension: "time", meaning: "optimal work time between checkpoints" },
+    youngWaste: { tex: "w_Y", dimension: "one", meaning: "fraction of time wasted with Young's interval" },
+    dalyWaste: { tex: "w_D", dimension: "one", meaning: "fraction of time wasted with Daly's interval" },
+    leastWaste: {
+      tex: "w^*",
+      dimension: "one",
+      meaning: "fraction of time wasted with the optimal interval",
+    },
   },
   functions: {
     best: {
       tex: "\\tau^*",
       arguments: ["time", "time"],
       result: "time",
-      meaning: "root of −x − ln(1 − x) = C/M, times M, by bisection",
+      meaning: "M times the root of −x − ln(1 − x) = C/M, found by bisection",
       compute: optimalInterval,
     },
     waste: {
       tex: "w",
       arguments: ["time", "time", "time", "time"],
       result: "one",
-      meaning: "1 − τ/T, with T = M e^(R/M) (e^((τ + C)/M) − 1) the mean time that τ of work takes",
+      meaning: "1 − τ/T, where T = M e^(R/M) (e^((τ + C)/M) − 1) is the mean time to complete τ of work",
       compute: (work: number, checkpoint: number, mttf: number, restart: number) =>
         1 - work / (mttf * Math.exp(restart / mttf) * Math.expm1((work + checkpoint) / mttf)),
     },

@@ -24,23 +24,34 @@ function distance(delays: Delays, from: number, quorum: number): number {
  */
 export const consistencyPrice = defineModel({
   id: "consistencyPrice",
-  title: "Latency price of consistency without a partition",
+  title: "Latency cost of consistency without a partition",
   cites: ["Abadi 2012", "DeCandia et al. 2007, §4.5"],
-  assumes: ["delays vary little compared with their differences", "processors, ports and disks cost nothing"],
+  assumes: [
+    "jitter is small compared with the differences between link delays",
+    "CPU, transmission, and disk times are negligible",
+  ],
   inputs: {
     oneWay: FLOW_INPUTS.oneWay,
     clients: FLOW_INPUTS.clients,
-    quorum: quorumInput("replicas whose answers an operation waits for, the nearest among them"),
+    quorum: quorumInput("number of replicas that an operation waits for, including the nearest"),
   },
   outputs: {
     commitLatency: {
       tex: "D_Q",
       dimension: "time",
-      meaning: "round trip from the nearest replica to a quorum",
+      meaning: "round-trip time from the nearest replica to a quorum",
     },
-    nearest: { tex: "D_1", dimension: "time", meaning: "round trip from a client to the nearest replica" },
-    clientLatency: { tex: "T", dimension: "time", meaning: "latency with a quorum, as clients see it" },
-    price: { tex: "\\Delta", dimension: "time", meaning: "what consistency costs" },
+    nearest: {
+      tex: "D_1",
+      dimension: "time",
+      meaning: "round-trip time from a client to its nearest replica",
+    },
+    clientLatency: {
+      tex: "T",
+      dimension: "time",
+      meaning: "latency seen by the client when waiting for a quorum",
+    },
+    price: { tex: "\\Delta", dimension: "time", meaning: "extra latency of waiting for a quorum" },
   },
   functions: {
     size: {
@@ -54,7 +65,7 @@ export const consistencyPrice = defineModel({
       tex: "\\overline{D}",
       arguments: ["delays", "places", "one"],
       result: "time",
-      meaning: "round trip to the q-th nearest replica, averaged over the clients",
+      meaning: "round-trip time to the q-th nearest replica, averaged over clients",
       compute: (delays: Delays, places: readonly ClientPlace[], quorum: number) =>
         places.reduce((sum, { replica, share }) => sum + share * distance(delays, replica, quorum), 0),
     },
@@ -62,7 +73,7 @@ export const consistencyPrice = defineModel({
       tex: "\\overline{R}",
       arguments: ["places"],
       result: "time",
-      meaning: "round trip from client to node, averaged over the clients",
+      meaning: "round-trip time between client and node, averaged over clients",
       compute: (places: readonly ClientPlace[]) =>
         places.reduce((sum, { share, roundTrip }) => sum + share * (roundTrip ?? 0), 0),
     },

@@ -13,7 +13,7 @@ export const CHOOSE = {
   tex: "\\mathrm{C}",
   arguments: ["one", "one"],
   result: "one",
-  meaning: "ways to choose k of n",
+  meaning: "number of ways to choose k of n",
   compute: binomial,
 } satisfies ModelFunction;
 
@@ -32,13 +32,13 @@ export const REPLICAS = {
   min: 1,
   max: 20,
   default: 3,
-  meaning: "copies of everything",
+  meaning: "replication factor",
 } as const satisfies NumberInput;
 export const COPYSETS = {
   tex: "c",
   dimension: "one",
   min: 1,
-  meaning: "different sets of nodes that hold all copies of something",
+  meaning: "number of copysets (distinct sets of nodes that hold all replicas of some data)",
 } as const satisfies NumberInput;
 
 /**
@@ -50,11 +50,11 @@ export const COPYSETS = {
  */
 export const copysetCount = defineModel({
   id: "copysetCount",
-  title: "Copysets of a placement",
+  title: "Number of copysets by placement scheme",
   cites: ["Cidon et al. 2013, §3–§4"],
   assumes: [
-    "copyset replication: S/(R − 1) random orders of the nodes, each cut into sets of R, which seldom have two nodes in common",
-    "random placement holds enough data to use every set that it may",
+    "copyset replication splits S/(R − 1) random permutations of the nodes into sets of R, which rarely share two nodes",
+    "under random placement, there is enough data to use every permitted set",
   ],
   inputs: {
     nodes: NODES,
@@ -63,30 +63,38 @@ export const copysetCount = defineModel({
       tex: "S",
       dimension: "one",
       min: 1,
-      meaning: "other nodes that hold copies of a node's data",
+      meaning: "number of other nodes that hold replicas of a node's data",
     },
     chunks: {
       tex: "B",
       dimension: "one",
       min: 0,
       default: 0,
-      meaning: "pieces of data placed anywhere at random, for `scattered`",
+      meaning: "number of chunks placed at random across all nodes; used only for `scattered`",
     },
   },
-  between: { all: { tex: "M", dimension: "one", meaning: "sets that there are" } },
+  between: { all: { tex: "M", dimension: "one", meaning: "number of possible replica sets" } },
   outputs: {
-    copyset: { tex: "c_{\\mathrm{copyset}}", dimension: "one", meaning: "by copyset replication" },
+    copyset: {
+      tex: "c_{\\mathrm{copyset}}",
+      dimension: "one",
+      meaning: "number of copysets under copyset replication",
+    },
     random: {
       tex: "c_{\\mathrm{random}}",
       dimension: "one",
-      meaning: "by random placement on a node and R − 1 of the S that follow it",
+      meaning: "number of copysets under random placement on a node and R − 1 of the next S nodes",
     },
     scattered: {
       tex: "c_B",
       dimension: "one",
-      meaning: "by random placement of the chunks on all nodes, on average",
+      meaning: "expected number of copysets when the chunks are placed at random across all nodes",
     },
-    fewest: { tex: "N/R", dimension: "one", meaning: "by disjoint sets, the least" },
+    fewest: {
+      tex: "N/R",
+      dimension: "one",
+      meaning: "minimum number of copysets, reached with disjoint sets",
+    },
   },
   functions: {
     choose: CHOOSE,
@@ -94,7 +102,8 @@ export const copysetCount = defineModel({
       tex: "W",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "sets of a node and R − 1 of the S that follow it: N·C(S, R − 1) up to half of the nodes",
+      meaning:
+        "number of sets made of a node and R − 1 of the next S nodes; N·C(S, R − 1) if S is less than half of the nodes",
       compute: windowSets,
     },
   },
@@ -119,8 +128,8 @@ export const copysetLoss = defineModel({
   title: "Data loss when nodes fail together",
   cites: ["Cidon et al. 2013, §2–§3"],
   assumes: [
-    "any nodes are as likely to fail together",
-    "up to N/R copysets are disjoint; more come from random orders of all nodes, each cut into disjoint sets",
+    "every set of F nodes is equally likely to fail",
+    "up to N/R copysets are disjoint; more are formed by splitting random permutations of the nodes into disjoint sets",
   ],
   inputs: {
     nodes: NODES,
@@ -130,22 +139,31 @@ export const copysetLoss = defineModel({
       dimension: "one",
       integer: true,
       min: 0,
-      meaning: "nodes that fail together: 0.5 to 1 % of them do not come back after a power cut",
+      meaning:
+        "number of nodes that fail together; typically 0.5% to 1% of nodes do not recover from a power outage",
     },
     copysets: COPYSETS,
   },
   between: {
-    all: { tex: "M", dimension: "one", meaning: "sets that there are" },
-    lost: { tex: "m", dimension: "one", meaning: "sets among the failed nodes" },
+    all: { tex: "M", dimension: "one", meaning: "number of possible replica sets" },
+    lost: {
+      tex: "m",
+      dimension: "one",
+      meaning: "number of possible replica sets that consist only of failed nodes",
+    },
   },
   outputs: {
-    lossProbability: { tex: "p", dimension: "one", meaning: "chance that anything is lost" },
+    lossProbability: { tex: "p", dimension: "one", meaning: "probability that any data is lost" },
     lostShare: {
       tex: "s",
       dimension: "one",
-      meaning: "share of the data that is lost on average, the same for every placement",
+      meaning: "expected fraction of data lost, which is the same for every placement",
     },
-    lostShareIfAny: { tex: "s/p", dimension: "one", meaning: "the same when there is a loss" },
+    lostShareIfAny: {
+      tex: "s/p",
+      dimension: "one",
+      meaning: "expected fraction of data lost, given that some is lost",
+    },
   },
   functions: {
     choose: CHOOSE,
@@ -154,7 +172,7 @@ export const copysetLoss = defineModel({
       arguments: ["one", "one", "one", "one"],
       result: "one",
       meaning:
-        "chance that the failed nodes hold a whole copyset, by inclusion and exclusion over disjoint sets",
+        "probability that the failed nodes include a whole copyset, by inclusion–exclusion over disjoint sets",
       compute: lossChance,
     },
   },

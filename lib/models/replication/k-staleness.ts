@@ -9,35 +9,55 @@ import { defineModel } from "../../formula/model.ts";
  */
 export const kStaleness = defineModel({
   id: "kStaleness",
-  title: "Versions behind of random quorums",
+  title: "k-staleness of random quorums",
   cites: ["Bailis, Venkataraman, Franklin, Hellerstein, Stoica 2012, §3.1"],
   assumes: [
-    "each quorum is drawn at random, independently of the others",
-    "a write stays on its W replicas: a store that sends it to all is fresher",
+    "each quorum is chosen independently at random",
+    "a write reaches only its W replicas; a store that sends writes to all replicas is fresher",
   ],
   inputs: {
     replicas: { tex: "N", dimension: "one", integer: true, min: 1, max: 1000, meaning: "replicas" },
-    read: { tex: "R", dimension: "one", integer: true, min: 1, meaning: "replicas that a read asks" },
-    write: { tex: "W", dimension: "one", integer: true, min: 1, meaning: "replicas that a write reaches" },
+    read: {
+      tex: "R",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      meaning: "number of replicas that a read contacts",
+    },
+    write: {
+      tex: "W",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      meaning: "number of replicas that a write reaches",
+    },
     versions: {
       tex: "k",
       dimension: "one",
       integer: true,
       min: 1,
       default: 1,
-      meaning: "newest versions that are fresh enough",
+      meaning: "number of most recent versions that count as fresh",
     },
   },
   outputs: {
-    staleRead: { tex: "p_{sk}", dimension: "one", meaning: "chance that a read returns an older one" },
-    freshRead: { tex: "1 - p_{sk}", dimension: "one", meaning: "chance that it returns one of them" },
+    staleRead: {
+      tex: "p_{sk}",
+      dimension: "one",
+      meaning: "probability that a read returns a version older than the last k",
+    },
+    freshRead: {
+      tex: "1 - p_{sk}",
+      dimension: "one",
+      meaning: "probability that a read returns one of the last k versions",
+    },
   },
   functions: {
     apart: {
       tex: "\\binom{N - W}{R} / \\binom{N}{R}",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "chance that two random sets of R and W have no member in common",
+      meaning: "probability that random sets of R and W replicas do not intersect",
       compute(n: number, r: number, w: number) {
         let chance = 1;
         for (let i = 0; i < r; i++) chance *= Math.max(0, n - w - i) / (n - i);

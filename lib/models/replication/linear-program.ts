@@ -29,7 +29,8 @@ export function minimise(
     result,
     variables: found,
   } = solve({ direction: "minimize", objective: "cost", constraints, variables }, { precision: 1e-11 });
-  if (status !== "optimal") throw new DomainError(`linear program: must have a least value, is ${status}`);
+  if (status !== "optimal")
+    throw new DomainError(`linear program: must have an optimal solution, got status "${status}"`);
   const amounts = new Float64Array(columns.length);
   for (const [name, amount] of found) amounts[Number(name)] = amount;
   return { value: result, amounts };

@@ -39,7 +39,9 @@ export function meanTimeToLoss({ failures, repairs }: LossChain): number {
     sum += step;
   }
   if (sum === Number.POSITIVE_INFINITY)
-    throw new DomainError("timeToDataLoss: the mean time is longer than any number that a computer writes");
+    throw new DomainError(
+      "timeToDataLoss: the mean time to data loss is too large to represent as a floating-point number",
+    );
   return sum;
 }
 

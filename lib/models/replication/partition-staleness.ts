@@ -40,46 +40,51 @@ function meanAge(here: number, there: number, length: number): number {
  */
 export const partitionStaleness = defineModel({
   id: "partitionStaleness",
-  title: "Staleness and divergence in a partition",
+  title: "Staleness and divergence during a partition",
   cites: ["Gilbert, Lynch 2002", "own derivation"],
   assumes: [
-    "both sides answer, each from its own replicas",
-    "writes of a key come as a Poisson process on either side",
+    "both sides keep serving requests from their own replicas",
+    "writes to a key arrive as a Poisson process on each side",
     "latencies are short compared with the partition",
   ],
   inputs: {
-    length: { tex: "D", dimension: "time", above: 0, meaning: "how long the partition lasts" },
-    writesHere: { tex: "\\mu", dimension: "rate", min: 0, meaning: "writes of a key on the reader's side" },
+    length: { tex: "D", dimension: "time", above: 0, meaning: "duration of the partition" },
+    writesHere: {
+      tex: "\\mu",
+      dimension: "rate",
+      min: 0,
+      meaning: "write rate of a key on the reader's side",
+    },
     writesThere: {
       tex: "\\lambda",
       dimension: "rate",
       above: 0,
-      meaning: "writes of the key on the other side",
+      meaning: "write rate of the key on the other side",
     },
     repair: {
       tex: "r",
       dimension: "time",
       min: 0,
       default: 0,
-      meaning: "mean time from the end of the partition until the replicas have compared the key",
+      meaning: "mean time from the end of the partition until the replicas have synced the key",
     },
   },
   outputs: {
     staleShare: {
       tex: "p",
       dimension: "one",
-      meaning: "share of the reads that miss a write of the other side",
+      meaning: "fraction of reads that miss a write from the other side",
     },
     staleAge: {
       tex: "a",
       dimension: "time",
-      meaning: "mean time since the first write that a stale read misses",
+      meaning: "mean age of the first write that a stale read misses",
     },
-    divergedKeys: { tex: "d", dimension: "one", meaning: "share of the keys that both sides write" },
+    divergedKeys: { tex: "d", dimension: "one", meaning: "fraction of keys written on both sides" },
     visibleAfter: {
       tex: "v",
       dimension: "time",
-      meaning: "mean time until the other side sees a write of the partition",
+      meaning: "mean time until a write made during the partition is visible on the other side",
     },
   },
   functions: {
@@ -87,7 +92,8 @@ export const partitionStaleness = defineModel({
       tex: "g",
       arguments: ["one"],
       result: "one",
-      meaning: "1 − (1 − exp(−x))/x, the mean chance of an event by a uniform time",
+      meaning:
+        "1 − (1 − exp(−x))/x, the probability that a Poisson event occurs before a uniformly random time",
       compute: meanMissed,
     },
     age: {
@@ -95,7 +101,7 @@ export const partitionStaleness = defineModel({
       arguments: ["rate", "rate", "time"],
       result: "time",
       meaning:
-        "mean time since the first write missed, over the time since the last own write or the beginning",
+        "mean age of the first missed write, averaged over the time since the last local write or the start of the partition",
       compute: meanAge,
     },
   },

@@ -10,25 +10,31 @@ import { defineModel } from "../../formula/model.ts";
  */
 export const partitionUnavailability = defineModel({
   id: "partitionUnavailability",
-  title: "Unavailability of a consistent system in partitions",
+  title: "Unavailability of a consistent system due to partitions",
   cites: ["Gilbert, Lynch 2002, Theorem 1", "Brewer 2012"],
   assumes: [
-    "some side has a quorum, and its clients do not notice",
+    "one side has a quorum, and its clients are unaffected",
     "clients cannot reach the other side",
-    "operations come at the same rate whether there is a partition or not",
+    "the request rate is the same with or without a partition",
   ],
   inputs: {
-    partedShare: { tex: "P", dimension: "one", min: 0, max: 1, meaning: "share of time with a partition" },
+    partedShare: {
+      tex: "P",
+      dimension: "one",
+      min: 0,
+      max: 1,
+      meaning: "fraction of time that the network is partitioned",
+    },
     minorityShare: {
       tex: "m",
       dimension: "one",
       min: 0,
       max: 1,
-      meaning: "share of the operations that come from sides without a quorum",
+      meaning: "fraction of operations that come from sides without a quorum",
     },
   },
   outputs: {
-    unavailability: { tex: "U", dimension: "one", meaning: "share of the operations that are not answered" },
+    unavailability: { tex: "U", dimension: "one", meaning: "fraction of operations that get no reply" },
   },
   equations: ["unavailability = partedShare * minorityShare"],
 });

@@ -35,19 +35,19 @@ function writeAt(asked: number, nodes: number, primary: number, acks: number): F
  */
 export const primaryBackupLatency = defineFlowModel({
   id: "primaryBackupLatency",
-  title: "Latency of primary and backups",
+  title: "Latency of primary-backup replication",
   cites: ["Budhiraja, Marzullo, Schneider, Toueg 1993, §8.2"],
-  assumes: ["one primary; all operations are writes"],
+  assumes: ["there is one primary, and all operations are writes"],
   ignores: ["reads", "overtaken appends"],
   own: {
-    primary: leaderInput("number of the primary"),
+    primary: leaderInput("index of the primary node"),
     acks: {
       tex: "k",
       dimension: "one",
       integer: true,
       min: 0,
       default: 0,
-      meaning: "backups that must hold a write before it is answered: all of them, some, or 0: asynchronous",
+      meaning: "number of backups that must store a write before the reply; 0 means asynchronous replication",
     },
   },
   flows: (nodes, { primary, acks }) =>

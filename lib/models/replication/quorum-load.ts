@@ -17,7 +17,7 @@ export const QUORUMS: StructuredInput<QuorumMasks, QuorumsGiven> = {
   kind: "structured",
   type: "quorums",
   tex: "\\mathcal{S}",
-  meaning: "sets of nodes that reads and writes ask, as `quorums` builds them or as lists",
+  meaning: "read and write quorums, built with `quorums` or given as lists of nodes",
   unit: "sets",
   read: readQuorums,
 };
@@ -32,7 +32,7 @@ function readMix(where: string, given: number | string | ReadMix): ReadMix {
     !mix.every((one) => Array.isArray(one) && one.every(isShare))
   )
     throw new DomainError(
-      `${where} must be a share from 0 to 1, or a list of [share, weight], got ${show(given)}`,
+      `${where} must be a fraction from 0 to 1, or a list of [fraction, weight] pairs, got ${show(given)}`,
     );
   const sum = mix.reduce((total, [, weight]) => total + weight, 0);
   if (Math.abs(sum - 1) > 1e-9) throw new DomainError(`${where}: weights must add up to 1, got ${sum}`);
@@ -43,7 +43,7 @@ const READ_SHARE = {
   kind: "structured",
   type: "mix",
   tex: "f_r",
-  meaning: "share of reads among the operations, or a list of [share, weight] where it changes",
+  meaning: "fraction of operations that are reads, or a list of [fraction, weight] pairs if it varies",
   unit: "share",
   read: readMix,
   default: [[0.5, 1]] as ReadMix,
@@ -124,20 +124,26 @@ export const quorumLoad = defineModel({
   title: "Load and capacity of a quorum system",
   cites: ["Naor, Wool 1998, §3", "Whittaker et al. 2021, §3"],
   assumes: [
-    "nodes are up, and an operation asks the nodes of one set at the same time",
-    "sets are drawn by the strategy that makes the busiest node's load least; the same one in every mix",
-    "latencies do not grow with the load",
+    "all nodes are up, and an operation contacts the nodes of one quorum in parallel",
+    "quorums are chosen by the strategy that minimizes the busiest node's load, and one strategy serves all read/write mixes",
+    "latencies do not grow with load",
   ],
   inputs: {
     quorums: QUORUMS,
     readShare: READ_SHARE,
-    readCapacity: speed("c_r", "reads per second that each node can do; one number is that of all"),
-    writeCapacity: speed("c_w", "writes per second that each node can do; one number is that of all"),
+    readCapacity: speed(
+      "c_r",
+      "reads per second that each node can serve; a single number applies to all nodes",
+    ),
+    writeCapacity: speed(
+      "c_w",
+      "writes per second that each node can serve; a single number applies to all nodes",
+    ),
     latencies: {
       ...perNode("times", "d", "s", {
         dimension: "time",
         min: 0,
-        meaning: "until each node has answered; one number is that of all",
+        meaning: "response time of each node; a single number applies to all nodes",
       }),
       default: [0],
     },
@@ -147,11 +153,15 @@ export const quorumLoad = defineModel({
       min: 0,
       max: 1e6,
       default: 0,
-      meaning: "share by which the mean load may be above the least for a lower latency",
+      meaning: "fraction by which the load may exceed its minimum in exchange for lower latency",
     },
   },
   between: {
-    best: { tex: "\\sigma", type: "strategy", meaning: "how often each set is asked" },
+    best: {
+      tex: "\\sigma",
+      type: "strategy",
+      meaning: "access strategy: the probability of choosing each quorum",
+    },
     fastestNode: { tex: "c_{\\max}", dimension: "rate", meaning: "highest capacity of any node" },
   },
   outputs: {
@@ -159,51 +169,60 @@ export const quorumLoad = defineModel({
       tex: "\\mathcal{L}",
       dimension: "one",
       meaning:
-        "work of the busiest node per operation, in operations of the fastest: of equal nodes, the share that it sees",
+        "busiest node's work per operation, relative to one operation on the fastest node; with equal nodes, the fraction of operations that it handles",
     },
-    capacity: { tex: "1/\\mathcal{L}", dimension: "rate", meaning: "operations per second that saturate it" },
-    smallestQuorum: { tex: "c", dimension: "one", meaning: "nodes in the smallest set" },
+    capacity: {
+      tex: "1/\\mathcal{L}",
+      dimension: "rate",
+      meaning: "operations per second at which the busiest node saturates",
+    },
+    smallestQuorum: { tex: "c", dimension: "one", meaning: "size of the smallest quorum" },
     loadBound: {
       tex: "\\mathcal{L}_{\\min}",
       dimension: "one",
-      meaning: "no strategy has less: max(1/c, c/n) of equal nodes, where reads and writes ask the same sets",
+      meaning:
+        "lower bound on the load of any strategy; max(1/c, c/n) for equal nodes with the same read and write quorums",
     },
-    latency: { tex: "D", dimension: "time", meaning: "least mean latency at that load and the slack" },
+    latency: {
+      tex: "D",
+      dimension: "time",
+      meaning: "lowest mean latency achievable at the optimal load plus the slack",
+    },
   },
   functions: {
     solve: {
       tex: "\\sigma",
       arguments: ["quorums", "mix", "rates", "rates"],
       result: "strategy",
-      meaning: "the least load of the busiest node, by a linear program",
+      meaning: "strategy that minimizes the busiest node's load, by linear programming",
       compute: solved,
     },
     loadAt: {
       tex: "\\mathcal{L}",
       arguments: ["strategy"],
       result: "time",
-      meaning: "load of the busiest node, over the mixes by weight",
+      meaning: "load of the busiest node, as a weighted mean over the read/write mixes",
       compute: ({ load }: Solved) => load,
     },
     capacityAt: {
       tex: "\\mathcal{C}",
       arguments: ["strategy"],
       result: "rate",
-      meaning: "1/load in each mix, by weight",
+      meaning: "weighted mean of 1/load over the read/write mixes",
       compute: ({ capacity }: Solved) => capacity,
     },
     highest: {
       tex: "\\max",
       arguments: ["rates", "rates"],
       result: "rate",
-      meaning: "the highest of the capacities",
+      meaning: "highest read or write capacity of any node",
       compute: (reads: Numbers, writes: Numbers) => Math.max(...reads, ...writes),
     },
     smallest: {
       tex: "c",
       arguments: ["quorums"],
       result: "one",
-      meaning: "nodes in the smallest set",
+      meaning: "size of the smallest quorum",
       compute: ({ reads, writes }: QuorumMasks) => smallest([...reads, ...writes]),
     },
     bound: {
@@ -211,14 +230,14 @@ export const quorumLoad = defineModel({
       arguments: ["strategy"],
       result: "time",
       meaning:
-        "lower bound of the load by the size of the smallest sets (Naor and Wool 1998, proposition 4.1)",
+        "lower bound on the load from the size of the smallest quorums (Naor and Wool 1998, proposition 4.1)",
       compute: boundOf,
     },
     fastest: {
       tex: "D",
       arguments: ["strategy", "times", "one"],
       result: "time",
-      meaning: "least mean latency with the load at most (1 + ε) times its least, by a linear program",
+      meaning: "lowest mean latency with a load of at most (1 + ε) times the minimum, by linear programming",
       compute: (best: Solved, latencies: Numbers, slack: number) => {
         const delays = each("latencies", best.system, latencies);
         if (delays.every((delay) => delay === delays[0])) return delays[0];

@@ -50,7 +50,8 @@ function meeting(masks: readonly number[]): number[] {
     found = minimal(
       found.flatMap((set) => (set & mask ? [set] : membersOf(mask).map((node) => set | (1 << node)))),
     );
-    if (found.length > MOST_SETS) throw new DomainError(`quorums: writes must be at most ${MOST_SETS} sets`);
+    if (found.length > MOST_SETS)
+      throw new DomainError(`quorums: the write quorums derived from reads must number at most ${MOST_SETS}`);
   }
   return found;
 }
@@ -85,7 +86,9 @@ export function readQuorums(where: string, given: QuorumsGiven): QuorumMasks {
     const missed = writes.find((write) => (write & read) === 0);
     if (missed === undefined) continue;
     const [one, other] = [show(membersOf(read)), show(membersOf(missed))];
-    throw new DomainError(`${where}: every read must meet every write, got ${one} and ${other}`);
+    throw new DomainError(
+      `${where}: every read quorum must intersect every write quorum, got ${one} and ${other}`,
+    );
   }
   const all = [...reads, ...writes].reduce((a, b) => a | b, 0);
   return { nodes: 32 - Math.clz32(all), reads: minimal(reads), writes: minimal(writes) };
@@ -110,7 +113,7 @@ function votesReach(votes: readonly number[], threshold: number): number[] {
       for (let node = from; node < votes.length; node++)
         if (votes[node] > 0) add(node + 1, mask | (1 << node), missing - votes[node]);
     if (found.length > 8 * MOST_SETS)
-      throw new DomainError(`quorums: must be at most ${MOST_SETS} sets, got more: take fewer nodes`);
+      throw new DomainError(`quorums: the system must have at most ${MOST_SETS} quorums; use fewer nodes`);
   };
   add(0, 0, threshold);
   return minimal(found);

@@ -23,7 +23,7 @@ const law = (what: string, compute: (of: StalenessLaw, value: number) => number,
   tex: what,
   arguments: ["law", result === "one" ? "time" : "one"],
   result,
-  meaning: "by quadrature of the exact law (staleness-law.ts)",
+  meaning: "computed by quadrature on the exact distribution (staleness-law.ts)",
   compute,
 });
 
@@ -38,32 +38,46 @@ export const quorumStaleness = defineModel({
   title: "Quorum store: latency and staleness",
   cites: ["Bailis, Venkataraman, Franklin, Hellerstein, Stoica 2012, §3 and §4.1"],
   assumes: [
-    "the coordinator is no replica, asks all of them and waits for the first answers",
-    "delays of all messages are independent, those of one kind of one law",
-    "no waiting, no read repair; the newest write is the one that began last",
-    "the chance after a given time is that of a single write; the share at random times is of writes at any rate",
+    "the coordinator is not a replica; it contacts all replicas and waits for the first replies",
+    "all message delays are independent, and messages of the same kind have the same distribution",
+    "there is no queueing or read repair, and the write that started last is the newest",
+    "staleRead considers a single write, while staleShare accounts for overlapping writes at any rate",
   ],
   inputs: {
     replicas: { tex: "N", dimension: "one", integer: true, min: 1, max: 50, default: 3, meaning: "replicas" },
-    read: { tex: "R", dimension: "one", integer: true, min: 1, default: 1, meaning: "answers to a read" },
-    write: { tex: "W", dimension: "one", integer: true, min: 1, default: 1, meaning: "answers to a write" },
-    send: way("W_i", "time until a write has reached a replica and is stored there"),
-    acknowledge: like("A_i", "time of its answer; like the write unless given"),
-    ask: like("R_i", "time until a read's question has reached a replica; like the write unless given"),
-    answer: like("S_i", "time of its answer; like the write unless given"),
+    read: {
+      tex: "R",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      default: 1,
+      meaning: "number of replies that a read waits for",
+    },
+    write: {
+      tex: "W",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      default: 1,
+      meaning: "number of acknowledgments that a write waits for",
+    },
+    send: way("W_i", "time for a write to reach a replica and be stored there"),
+    acknowledge: like("A_i", "delay of a write acknowledgment; defaults to the same as send"),
+    ask: like("R_i", "time for a read request to reach a replica; defaults to the same as send"),
+    answer: like("S_i", "delay of a read reply; defaults to the same as send"),
     after: {
       tex: "t",
       dimension: "time",
       min: 0,
       default: 0,
-      meaning: "from the end of the last write to the beginning of the read",
+      meaning: "time from the end of the last write to the start of the read",
     },
     writeRate: {
       tex: "\\lambda",
       dimension: "rate",
       min: 0,
       default: 0,
-      meaning: "writes of one key, Poisson; for the share of stale reads at random times",
+      meaning: "Poisson write rate of one key; used only for staleShare",
     },
     reads: {
       tex: "\\rho",
@@ -71,31 +85,41 @@ export const quorumStaleness = defineModel({
       min: 0,
       max: 1,
       default: 0.5,
-      meaning: "share of reads, for the latency of all operations",
+      meaning: "fraction of operations that are reads; used only for the overall mean latency",
     },
     probability: PROBABILITY,
   },
-  between: { staleness: { tex: "\\mathcal{L}", type: "law", meaning: "law of reads and writes" } },
+  between: {
+    staleness: { tex: "\\mathcal{L}", type: "law", meaning: "joint distribution of read and write timings" },
+  },
   outputs: {
-    staleRead: { tex: "p_s", dimension: "one", meaning: "chance that a read after that time is stale" },
+    staleRead: {
+      tex: "p_s",
+      dimension: "one",
+      meaning: "probability that a read that starts t after a write is stale",
+    },
     visibleAfter: {
       tex: "t_p",
       dimension: "time",
-      meaning: "time after which a read is fresh with the probability",
+      meaning: "time after a write at which a read is fresh with probability p",
     },
-    staleShare: { tex: "\\bar p_s", dimension: "one", meaning: "share of stale reads at random times" },
-    commitLatency: { tex: "L", dimension: "time", meaning: "mean latency of reads and writes together" },
+    staleShare: {
+      tex: "\\bar p_s",
+      dimension: "one",
+      meaning: "fraction of stale reads among reads at random times",
+    },
+    commitLatency: { tex: "L", dimension: "time", meaning: "mean latency over reads and writes" },
     readLatency: { tex: "L_r", dimension: "time", meaning: "mean latency of a read" },
     writeLatency: { tex: "L_w", dimension: "time", meaning: "mean latency of a write" },
-    readLatencyQuantile: { tex: "L_r^{(p)}", dimension: "time", meaning: "p-quantile of the same" },
-    writeLatencyQuantile: { tex: "L_w^{(p)}", dimension: "time", meaning: "p-quantile of the same" },
+    readLatencyQuantile: { tex: "L_r^{(p)}", dimension: "time", meaning: "p-quantile of the read latency" },
+    writeLatencyQuantile: { tex: "L_w^{(p)}", dimension: "time", meaning: "p-quantile of the write latency" },
   },
   functions: {
     lawOf: {
       tex: "\\mathrm{WARS}",
       arguments: ["one", "one", "one", "distribution", "way", "way", "way"],
       result: "law",
-      meaning: "the four ways of a message, N, R and W together",
+      meaning: "WARS model: the four message delays together with N, R, and W",
       compute: (
         n: number,
         r: number,
@@ -151,10 +175,10 @@ export const quorumStaleness = defineModel({
     const apart = clients.every(({ at }) => Number(/^node (\d+)$/.exec(at)?.[1] ?? -1) >= replicas);
     if (!apart || network.sites.length > 1)
       throw new DomainError(
-        `${where}: clients must be next to nodes of one LAN that hold no data, such as "node ${replicas}"`,
+        `${where}: all nodes must be at one site, and clients must be at nodes that hold no data, such as "node ${replicas}"`,
       );
     if (arrivals.process === "closed")
-      throw new DomainError(`${where}: arrivals must have a rate, got a closed load`);
+      throw new DomainError(`${where}: arrivals must have a rate, got a closed-loop workload`);
     const writeRate = (arrivals.rate * (1 - reads)) / keys;
     return { replicas, read, write, reads, writeRate, send: distributionFrom(network.oneWay[0][0]) };
   },

@@ -26,7 +26,7 @@ const unavailable = (count: Float64Array, up: number): number =>
 const UNAVAILABLE = {
   arguments: ["counts", "one"],
   result: "one",
-  meaning: "Σ over the sets of nodes up that hold no quorum",
+  meaning: "total probability of the sets of live nodes that contain no quorum",
   compute: unavailable,
 };
 const COUNTS = { arguments: ["quorums"], result: "counts" };
@@ -42,7 +42,7 @@ export const quorumSystemAvailability = defineModel({
   id: "quorumSystemAvailability",
   title: "Availability of a quorum system",
   cites: ["Naor, Wool 1998, §2", "Peleg, Wool 1995"],
-  assumes: ["nodes are up or down independently, all as often"],
+  assumes: ["nodes fail independently, and all have the same availability"],
   inputs: {
     quorums: QUORUMS,
     nodeAvailability: {
@@ -50,40 +50,56 @@ export const quorumSystemAvailability = defineModel({
       dimension: "one",
       min: 0,
       max: 1,
-      meaning: "share of time that a node is up",
+      meaning: "fraction of time that a node is up",
     },
   },
   between: {
-    readCounts: { tex: "b_r", type: "counts", meaning: "sets of nodes up without a whole read quorum" },
-    writeCounts: { tex: "b_w", type: "counts", meaning: "sets of nodes up without a whole write quorum" },
+    readCounts: {
+      tex: "b_r",
+      type: "counts",
+      meaning: "number of sets of live nodes that contain no read quorum, by number of nodes down",
+    },
+    writeCounts: {
+      tex: "b_w",
+      type: "counts",
+      meaning: "number of sets of live nodes that contain no write quorum, by number of nodes down",
+    },
   },
   outputs: {
-    readUnavailability: { tex: "F_r", dimension: "one", meaning: "share of time without a read quorum" },
-    writeUnavailability: { tex: "F_w", dimension: "one", meaning: "share of time without a write quorum" },
-    readAvailability: { tex: "1 - F_r", dimension: "one", meaning: "share of time with one" },
-    writeAvailability: { tex: "1 - F_w", dimension: "one", meaning: "share of time with one" },
+    readUnavailability: { tex: "F_r", dimension: "one", meaning: "fraction of time without a read quorum" },
+    writeUnavailability: { tex: "F_w", dimension: "one", meaning: "fraction of time without a write quorum" },
+    readAvailability: {
+      tex: "1 - F_r",
+      dimension: "one",
+      meaning: "fraction of time that a read quorum is up",
+    },
+    writeAvailability: {
+      tex: "1 - F_w",
+      dimension: "one",
+      meaning: "fraction of time that a write quorum is up",
+    },
     readResilience: {
       tex: "f_r",
       dimension: "one",
-      meaning: "number of nodes that may fail, whichever they are, while reads continue",
+      meaning: "largest number of node failures that reads always tolerate",
     },
     writeResilience: {
       tex: "f_w",
       dimension: "one",
-      meaning: "number of nodes that may fail, whichever they are, while writes continue",
+      meaning: "largest number of node failures that writes always tolerate",
     },
   },
   functions: {
     readsBlocked: {
       ...COUNTS,
       tex: "b_r",
-      meaning: "counted over all sets of nodes",
+      meaning: "counts of the sets of live nodes that contain no read quorum, by enumeration",
       compute: ({ nodes, reads }: QuorumMasks) => blocked(nodes, reads),
     },
     writesBlocked: {
       ...COUNTS,
       tex: "b_w",
-      meaning: "counted over all sets of nodes",
+      meaning: "counts of the sets of live nodes that contain no write quorum, by enumeration",
       compute: ({ nodes, writes }: QuorumMasks) => blocked(nodes, writes),
     },
     without: { ...UNAVAILABLE, tex: "F" },
@@ -91,7 +107,7 @@ export const quorumSystemAvailability = defineModel({
       tex: "f",
       arguments: ["counts"],
       result: "one",
-      meaning: "one less than the fewest nodes whose failure leaves no quorum",
+      meaning: "one less than the smallest number of failures that can leave no quorum",
       compute: (count: Float64Array) => count.findIndex((sets) => sets > 0) - 1,
     },
   },

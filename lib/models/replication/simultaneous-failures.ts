@@ -18,25 +18,25 @@ const MTTF = {
   tex: "\\mathit{MTTF}",
   dimension: "time",
   above: 0,
-  meaning: "mean time of a node to its permanent failure",
+  meaning: "mean time until a node fails permanently",
 } as const satisfies NumberInput;
 const RECOVERY_TIME = {
   tex: "1/\\mu",
   dimension: "time",
   above: 0,
-  meaning: "mean time until a failed node's data is whole again, as recoveryTime gives it",
+  meaning: "mean time until a failed node's data is fully replicated again (see the recoveryTime model)",
 } as const satisfies NumberInput;
 const RATES = {
   failureRate: {
     tex: "\\lambda",
     dimension: "rate",
-    meaning: "node failures per second; nodes that are down do not fail",
+    meaning: "node failures per second across the cluster; nodes that are down cannot fail",
   },
   load: { tex: "\\rho", dimension: "one", meaning: "mean number of nodes down" },
 } as const;
 const ASSUMES = [
-  "nodes fail independently of each other",
-  "every failed node is rebuilt at once; both times may follow any law",
+  "nodes fail independently",
+  "rebuilding starts as soon as a node fails; lifetimes and rebuild times can have any distribution",
 ];
 const RATE_EQUATIONS = [
   "failureRate = nodes / (mttf + recoveryTime)",
@@ -75,7 +75,7 @@ function overNodesDown(nodes: number, share: number, first: number, value: (i: n
  */
 export const simultaneousFailures = defineModel({
   id: "simultaneousFailures",
-  title: "Nodes down at the same time",
+  title: "Simultaneous node failures",
   cites: ["Cidon et al. 2015, §2", "Barlow, Proschan 1975"],
   assumes: ASSUMES,
   inputs: {
@@ -88,14 +88,26 @@ export const simultaneousFailures = defineModel({
       integer: true,
       min: 0,
       max: 10_000,
-      meaning: "nodes down at the same time",
+      meaning: "number of nodes down at the same time",
     },
   },
   outputs: {
     ...RATES,
-    probability: { tex: "\\mathrm{Pr}(i)", dimension: "one", meaning: "share of time with exactly i" },
-    atLeast: { tex: "\\mathrm{Pr}(\\ge i)", dimension: "one", meaning: "share of time with i or more" },
-    frequency: { tex: "f_i", dimension: "rate", meaning: "times per second that the number rises to i" },
+    probability: {
+      tex: "\\mathrm{Pr}(i)",
+      dimension: "one",
+      meaning: "fraction of time with exactly i nodes down",
+    },
+    atLeast: {
+      tex: "\\mathrm{Pr}(\\ge i)",
+      dimension: "one",
+      meaning: "fraction of time with at least i nodes down",
+    },
+    frequency: {
+      tex: "f_i",
+      dimension: "rate",
+      meaning: "rate at which the number of nodes down rises to i",
+    },
   },
   functions: {
     exactly: {
@@ -109,7 +121,7 @@ export const simultaneousFailures = defineModel({
       tex: "\\bar F",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "chance that a binomial number reaches i, as an incomplete beta function",
+      meaning: "probability that a binomial variable is at least i, from the incomplete beta function",
       compute: (count: number, nodes: number, load: number) =>
         count === 0 ? 1 : incompleteBeta(count, nodes - count + 1, load / nodes),
     },
@@ -131,12 +143,12 @@ export const simultaneousFailures = defineModel({
  */
 export const independentLoss = defineModel({
   id: "independentLoss",
-  title: "Data loss of a cluster from independent failures",
+  title: "Data loss from independent node failures",
   cites: ["Cidon et al. 2015, §2", "Cidon et al. 2013, §3"],
   assumes: [
     ...ASSUMES,
-    "up to N/R copysets are disjoint; more come from random orders of all nodes, each cut into disjoint sets",
-    "lost data stays lost until one of its nodes is back",
+    "up to N/R copysets are disjoint; more are formed by splitting random permutations of the nodes into disjoint sets",
+    "a loss lasts until one node of the lost copyset is rebuilt",
   ],
   inputs: {
     nodes: NODES,
@@ -150,13 +162,14 @@ export const independentLoss = defineModel({
     lossProbability: {
       tex: "\\mathrm{Pr}_{\\mathrm{loss}}",
       dimension: "one",
-      meaning: "share of time in which the nodes down hold a copyset",
+      meaning: "fraction of time that some copyset is entirely down",
     },
-    lossRate: { tex: "f_{\\mathrm{loss}}", dimension: "rate", meaning: "losses per second" },
+    lossRate: { tex: "f_{\\mathrm{loss}}", dimension: "rate", meaning: "data loss events per second" },
     mttdl: {
       tex: "\\mathit{MTTDL}",
       dimension: "time",
-      meaning: "mean time between losses; 1e300 lifetimes of a node: none begins, because one always lasts",
+      meaning:
+        "mean time between losses; reported as 1e300 × MTTF if no new loss can start because one is always in progress",
     },
   },
   functions: {
@@ -175,7 +188,8 @@ export const independentLoss = defineModel({
       tex: "\\Delta",
       arguments: ["one", "one", "one", "one"],
       result: "one",
-      meaning: "Σ Pr(i) · i · (P(loss | i) − P(loss | i − 1)): nodes down that completed a lost copyset",
+      meaning:
+        "Σ Pr(i) · i · (P(loss | i) − P(loss | i − 1)), the expected number of down nodes whose failure completed a loss",
       compute(load: number, n: number, r: number, c: number) {
         let [last, before] = [-1, 0];
         return overNodesDown(n, load / n, r, (i) => {

@@ -16,18 +16,18 @@ const nodes = {
   dimension: "one",
   integer: true,
   min: 2,
-  meaning: "nodes, the sender among them",
+  meaning: "number of nodes, including the sender",
 } as const satisfies NumberInput;
 const messageTime = {
   tex: "t",
   dimension: "time",
   above: 0,
-  meaning: "time of one message",
+  meaning: "time to send one message",
 } as const satisfies NumberInput;
 const delay = {
   tex: "d",
   dimension: "time",
-  meaning: "until the last follower's copy is out",
+  meaning: "time until the last follower's copy has been sent",
 } as const satisfies Quantity;
 const maxRate = {
   tex: "X_{\\max}",
@@ -43,14 +43,14 @@ const maxRate = {
  */
 export const nicBound = defineModel({
   id: "nicBound",
-  title: "Port of the sender: n - 1 copies in a row",
+  title: "NIC-bound broadcast: n - 1 copies sent sequentially",
   cites: ["Ongaro 2014, ch. 10"],
-  assumes: ["copies leave one after the other through one port", "nothing else uses the port"],
+  assumes: ["copies are sent one after another over a single link", "no other traffic uses the link"],
   ignores: allFeaturesBut("payload size", "egress bandwidth"),
   inputs: {
     nodes,
-    messageSize: { tex: "s", dimension: "size", above: 0, meaning: "bytes of one copy" },
-    bandwidth: { tex: "b", dimension: "bandwidth", above: 0, meaning: "of the sender's port" },
+    messageSize: { tex: "s", dimension: "size", above: 0, meaning: "size of one copy" },
+    bandwidth: { tex: "b", dimension: "bandwidth", above: 0, meaning: "bandwidth of the sender's link" },
   },
   outputs: { delay, maxRate },
   equations: ["delay = (nodes - 1) * messageSize * bitsPerByte / bandwidth", "maxRate = 1 / delay"],
@@ -64,7 +64,7 @@ export const nicBound = defineModel({
  */
 export const cpuBound = defineModel({
   id: "cpuBound",
-  title: "Processor of the sender: n - 1 messages in a row",
+  title: "CPU-bound broadcast: n - 1 messages sent sequentially",
   cites: ["reading (iii) of d = t(n-1)/b"],
   assumes: ["one core handles one message at a time", "nothing else uses the core"],
   ignores: allFeaturesBut("cpu"),
@@ -81,14 +81,20 @@ export const cpuBound = defineModel({
  */
 export const parallelSends = defineModel({
   id: "parallelSends",
-  title: "Parallel senders: n - 1 messages in rounds of b",
+  title: "Parallel broadcast: n - 1 messages, b at a time",
   cites: ["reading (ii) of d = t(n-1)/b"],
   assumes: ["b threads send at the same speed and share nothing"],
   ignores: allFeaturesBut("cpu"),
   inputs: {
     nodes,
     messageTime,
-    senders: { tex: "b", dimension: "one", integer: true, min: 1, meaning: "messages under way at once" },
+    senders: {
+      tex: "b",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      meaning: "number of messages sent in parallel",
+    },
   },
   outputs: { delay },
   equations: ["delay = ceil((nodes - 1) / senders) * messageTime"],
@@ -112,9 +118,9 @@ function treeRounds(nodes: number, fanOut: number): number {
  */
 export const treeFanOut = defineModel({
   id: "treeFanOut",
-  title: "Tree: every holder passes on to b others",
+  title: "Tree broadcast: each node forwards to b others per round",
   cites: ["reading (ii) of d = t(n-1)/b, as a tree"],
-  assumes: ["rounds of equal length", "every node that has the message keeps passing it on"],
+  assumes: ["all rounds take the same time", "every node that has the message forwards it in every round"],
   ignores: allFeaturesBut(),
   inputs: {
     nodes: { ...nodes, min: 1 },
@@ -123,20 +129,20 @@ export const treeFanOut = defineModel({
       dimension: "one",
       integer: true,
       min: 1,
-      meaning: "messages of one holder in one round",
+      meaning: "messages that each node forwards per round",
     },
-    hopTime: { tex: "t", dimension: "time", above: 0, meaning: "length of one round" },
+    hopTime: { tex: "t", dimension: "time", above: 0, meaning: "duration of one round" },
   },
   outputs: {
-    hops: { tex: "h", dimension: "one", meaning: "rounds until all have it" },
-    delay: { tex: "d", dimension: "time", meaning: "until the last node has it" },
+    hops: { tex: "h", dimension: "one", meaning: "number of rounds until all nodes have the message" },
+    delay: { tex: "d", dimension: "time", meaning: "time until the last node has the message" },
   },
   functions: {
     treeRounds: {
       tex: "\\left\\lceil\\log_{b+1} n\\right\\rceil",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "smallest h with (b + 1)^h >= n, counted in whole numbers",
+      meaning: "smallest h with (b + 1)^h >= n, computed in integers",
       compute: treeRounds,
     },
   },

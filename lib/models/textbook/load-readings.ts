@@ -18,20 +18,20 @@ const nodes = {
   integer: true,
   min: 1,
   max: 100_000,
-  meaning: "nodes, all alike",
+  meaning: "number of identical nodes",
 } as const satisfies NumberInput;
 const steady = {
   arrivalRate: {
     tex: "\\lambda",
     dimension: "rate",
     above: 0,
-    meaning: "operations per second, over all nodes",
+    meaning: "total operations per second across all nodes",
   },
-  serviceTime: { tex: "S", dimension: "time", above: 0, meaning: "mean time of an operation on a node" },
+  serviceTime: { tex: "S", dimension: "time", above: 0, meaning: "mean service time of an operation" },
   nodes,
 } as const satisfies Readonly<Record<string, NumberInput>>;
 const outputs = {
-  utilisation: { tex: "\\rho", dimension: "one", meaning: "share of time a node is busy" },
+  utilisation: { tex: "\\rho", dimension: "one", meaning: "fraction of time that a node is busy" },
   waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue" },
   responseTime: { tex: "T", dimension: "time", meaning: "mean time in system" },
 } as const satisfies Readonly<Record<string, Quantity>>;
@@ -47,23 +47,28 @@ export const drainTime = defineModel({
   title: "Time to drain a batch",
   cites: ["reading of d = L/(n t) with t as a node's rate"],
   assumes: [
-    "all operations are there at the start, many for each node: part of one counts as such",
+    "all operations are present at the start, and each node has so many that fractional operations are acceptable",
     "the busiest node has `imbalance` times its fair share",
   ],
   ignores: allFeaturesBut("cpu"),
   inputs: {
-    operations: { tex: "L", dimension: "one", min: 0, meaning: "operations in the batch" },
+    operations: { tex: "L", dimension: "one", min: 0, meaning: "number of operations in the batch" },
     nodes,
-    nodeRate: { tex: "\\mu", dimension: "rate", above: 0, meaning: "operations per second of one node" },
+    nodeRate: {
+      tex: "\\mu",
+      dimension: "rate",
+      above: 0,
+      meaning: "operations per second that one node can process",
+    },
     imbalance: {
       tex: "\\kappa",
       dimension: "one",
       min: 1,
       default: 1,
-      meaning: "busiest node's share over the fair share; 1 is perfect balance",
+      meaning: "busiest node's load divided by the mean load; 1 means perfect balance",
     },
   },
-  outputs: { time: { tex: "d", dimension: "time", meaning: "until the busiest node is done" } },
+  outputs: { time: { tex: "d", dimension: "time", meaning: "time until the busiest node finishes" } },
   equations: ["time = imbalance * operations / (nodes * nodeRate)"],
   requires: ["imbalance <= nodes"],
 });
@@ -78,7 +83,11 @@ export const randomSplit = defineModel({
   id: "randomSplit",
   title: "Random split over n nodes, each M/M/1",
   cites: ["Kleinrock 1975, §3.2"],
-  assumes: ["Poisson arrivals, each to a node at random", "exponential times", "steady state"],
+  assumes: [
+    "arrivals are Poisson, and each goes to a random node",
+    "service times are exponential",
+    "steady state",
+  ],
   ignores: allFeaturesBut("cpu"),
   inputs: steady,
   outputs,
@@ -98,9 +107,9 @@ export const randomSplit = defineModel({
  */
 export const centralQueue = defineModel({
   id: "centralQueue",
-  title: "One queue for n nodes, M/M/n",
+  title: "One shared queue for n nodes, M/M/n",
   cites: ["Kleinrock 1975, §3.5 (Erlang C)"],
-  assumes: ["Poisson arrivals into one queue", "exponential times", "steady state"],
+  assumes: ["Poisson arrivals into one queue", "service times are exponential", "steady state"],
   ignores: allFeaturesBut("cpu", "cores"),
   inputs: steady,
   outputs,
@@ -109,7 +118,8 @@ export const centralQueue = defineModel({
       tex: "C",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "chance that all servers are busy (Erlang C), by the stable recursion for Erlang B",
+      meaning:
+        "probability that all servers are busy (Erlang C), from the numerically stable Erlang B recursion",
       compute: erlangC,
     },
   },

@@ -18,26 +18,32 @@ import { defineModel } from "../../formula/model.ts";
  */
 export const quorumBound = defineModel({
   id: "quorumBound",
-  title: "Quorum: until a majority has answered, equal links",
+  title: "Time until a majority replies, over equal links",
   cites: ["Lamport 2001, §3", "Ongaro 2014, ch. 10"],
   assumes: [
-    "copies leave one after the other through one port",
-    "all links have the same sure round-trip time; answers cost nothing",
-    "the sender counts as one of the quorum",
+    "copies are sent one after another over a single link",
+    "all links have the same constant round-trip time, and replies take no time to transmit",
+    "the sender counts toward the quorum",
   ],
   ignores: allFeaturesBut("payload size", "egress bandwidth", "unequal links"),
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 2, meaning: "nodes, the sender among them" },
-    messageSize: { tex: "s", dimension: "size", above: 0, meaning: "bytes of one copy" },
-    bandwidth: { tex: "b", dimension: "bandwidth", above: 0, meaning: "of the sender's port" },
+    nodes: {
+      tex: "n",
+      dimension: "one",
+      integer: true,
+      min: 2,
+      meaning: "number of nodes, including the sender",
+    },
+    messageSize: { tex: "s", dimension: "size", above: 0, meaning: "size of one copy" },
+    bandwidth: { tex: "b", dimension: "bandwidth", above: 0, meaning: "bandwidth of the sender's link" },
     roundTrip: { tex: "D", dimension: "time", min: 0, meaning: "round-trip time of every link" },
   },
   between: {
     quorum: { tex: "q", dimension: "one", meaning: "majority" },
-    copyTime: { tex: "t", dimension: "time", meaning: "time of one copy at the port" },
+    copyTime: { tex: "t", dimension: "time", meaning: "transmission time of one copy" },
   },
   outputs: {
-    delay: { tex: "d", dimension: "time", meaning: "until the quorum's last answer is in" },
+    delay: { tex: "d", dimension: "time", meaning: "time until the reply that completes the quorum arrives" },
     maxRate: {
       tex: "X_{\\max}",
       dimension: "rate",

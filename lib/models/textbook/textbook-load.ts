@@ -23,8 +23,8 @@ export const textbookLoad = withVerdict(
     title: "Textbook load balancing, as printed",
     cites: ["textbook formula d = L/(n t)"],
     assumes: [
-      "numbers without units: right as a time only where t is operations per second of one node",
-      "perfect balance, no waiting, all operations present at the start",
+      "inputs are plain numbers; the result is a time only if t is one node's operations per second",
+      "load is perfectly balanced, there is no idle time, and all operations are present at the start",
     ],
     inputs: {
       L: { tex: "L", dimension: "one", min: 0, meaning: "operations" },
@@ -33,10 +33,12 @@ export const textbookLoad = withVerdict(
         tex: "t",
         dimension: "one",
         above: 0,
-        meaning: "a time per operation or a node's rate, as a bare number",
+        meaning: "time per operation or rate of one node, as a plain number",
       },
     },
-    outputs: { d: { tex: "d", dimension: "one", meaning: "what the formula calls delay" } },
+    outputs: {
+      d: { tex: "d", dimension: "one", meaning: "result of the formula, which the source calls delay" },
+    },
     equations: ["d = L / (n * t)"],
   }),
   { d: "time", L: "one", n: "one", t: "time" },
