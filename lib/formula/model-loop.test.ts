@@ -4,7 +4,7 @@ import { mm1 } from "../models/queueing/mm1.ts";
 import { defineModel } from "./model.ts";
 
 test("a wrong row is found wherever it stands, and the rows around it are right", () => {
-  // Short rows are done several at a time, and what fills no turn apart: every place in both must be tried.
+  // The loop is unrolled, so try every position in both the unrolled part and the remainder.
   const wrong: readonly [Record<string, number>, string][] = [
     [{ arrivalRate: -1 }, "mm1: arrivalRate must be > 0 1/s, got -1"],
     [{ arrivalRate: Number.NaN }, "mm1: arrivalRate must be > 0 1/s, got NaN"],

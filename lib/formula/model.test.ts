@@ -18,7 +18,7 @@ import {
 
 type Outputs = Readonly<Record<string, Quantity>>;
 
-/** M/M/1 in a form of which single lines can be exchanged. */
+/** An M/M/1 model in which any part of the definition can be replaced. */
 function variant(change: Partial<ModelDefinition<InputTable, Outputs>> = {}) {
   return defineModel<InputTable, Outputs>({
     id: "variant",
@@ -405,22 +405,24 @@ test("LaTeX and symbols come from the same text", () => {
   );
 });
 
-/** Models whose every line is algebra: what mathjs itself can evaluate, with units, as a second opinion. */
+/**
+ * Models with no custom functions or structured inputs, which mathjs can evaluate as an independent check.
+ */
 const ALGEBRAIC = [...modelIndex.values()].filter(
   (model) =>
     Object.keys(model.functions ?? {}).length === 0 &&
     Object.values(model.inputs).every((input) => input.kind === undefined || input.kind === "number"),
 );
 
-/** Some point inside a model's domain. */
+/** Returns a point inside a model's domain. */
 function somePoint(model: AnyModel): Record<string, number> {
   const growing = pointOf(model, 0.1);
   try {
     if (model.evaluate(growing).stable) return growing;
   } catch {
-    return pointOf(model, -0.05); // where a later input must not be above an earlier one
+    return pointOf(model, -0.05); // Some inputs must not exceed earlier ones.
   }
-  // Too much for a server whose steps take so long: the model's own defaults are not.
+  // The point is unstable, so fall back on the model's defaults where it has them.
   const defaults = Object.entries(model.inputs as Record<string, NumberInput>).flatMap(([name, input]) =>
     typeof input.default === "number" ? [[name, input.default]] : [],
   );
@@ -440,7 +442,7 @@ function pointOf(model: AnyModel, step: number): Record<string, number> {
     Object.entries(model.inputs).map(([name, input], i) => {
       const p = input as NumberInput;
       const value = p.integer ? 3 : sizes[p.dimension] * (1 + i * step);
-      // Defaults of optional numbers may mean "choose for me".
+      // Keep the defaults of dimensionless inputs, since they may select a value automatically.
       const highest = p.below === undefined ? (p.max ?? Infinity) : 0.9 * p.below;
       const inside = Math.min(highest, Math.max(p.min ?? 1.5 * (p.above ?? 0), value));
       return [name, p.dimension === "one" && p.default !== undefined ? p.default : inside];
@@ -479,7 +481,7 @@ test("every algebraic model agrees with mathjs calculating in units", () => {
     const answer = model.evaluate(given);
     assert.ok(answer.stable);
     const scope = parser();
-    // Units know that a byte is eight bits.
+    // mathjs converts between bytes and bits by itself.
     scope.set("bitsPerByte", 1);
     for (const [name, value] of Object.entries(given)) {
       const { dimension } = symbols[name];
@@ -488,7 +490,7 @@ test("every algebraic model agrees with mathjs calculating in units", () => {
     for (const line of model.equations) {
       const target = line.split("=")[0].trim();
       const { dimension } = symbols[target];
-      // A choice between cases that holds a literal 0 is beyond mathjs's units.
+      // This fails for a conditional with a literal 0, which mathjs cannot give a unit.
       const result = scope.evaluate(line);
       const number = dimension === "one" ? Number(result) : result.toNumber(units[dimension]);
       if (target in model.outputs) near(number, answer.outputs[target], 1e-9);

@@ -1,4 +1,4 @@
-/** All models at many corners of their domains: what `corners.test.ts` tries a few of. */
+/** The long-running version of `corners.test.ts`, with many more corner cases per model. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../core/random.ts";

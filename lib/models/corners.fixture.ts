@@ -1,7 +1,8 @@
 /**
- * Every model at the corners of its domain: smallest and largest inputs, zero times and rates, one node, loads near 1.
+ * Generates corner cases for every model: extreme inputs, zero times and rates, a single node, and loads near
+ * 1.
  *
- * A model must answer there or refuse in words: "must be finite, got NaN" says that its author forgot the case.
+ * A model must return a valid result or a clear error. "must be finite, got NaN" indicates an unhandled case.
  */
 import { DomainError, UsageError } from "../core/errors.ts";
 import type { NumberParameter } from "../core/parameters.ts";
@@ -15,7 +16,7 @@ const square = (nodes: number, delay: unknown): unknown[][] =>
 const link = (delay: unknown) => ({ out: delay, back: delay });
 const WAYS = ["10 ms", "0 s", "exponential(mean=10 ms)", "lognormal(mean=10 ms, scv=4)"];
 
-/** What structured inputs may be, by their type; the first is ordinary. */
+/** Candidate values for structured inputs, by type. The first is a typical value. */
 const BY_TYPE: Readonly<Record<string, readonly unknown[]>> = {
   distribution: WAYS,
   way: [null, ...WAYS],
@@ -49,7 +50,7 @@ const BY_TYPE: Readonly<Record<string, readonly unknown[]>> = {
   ],
 };
 
-/** The same where the type is a list whose length other inputs share, by name. */
+/** Candidate values by input name, for lists whose length must match other inputs. */
 const BY_NAME: Readonly<Record<string, readonly unknown[]>> = {
   arrivalRates: [[10, 10], [10], [1e-9, 99]],
   serviceTimes: [[0.01, 0.01], [0.01]],
@@ -103,9 +104,9 @@ const OF_MODEL: Readonly<Record<string, Readonly<Record<string, readonly unknown
   },
 };
 
-/** An ordinary value of each dimension. */
+/** A typical value of each dimension. */
 const ORDINARY: Readonly<Record<string, number>> = { rate: 10, time: 0.01, size: 1000, bandwidth: 1e9 };
-/** Times of it that are tried, too. */
+/** Multiples of the typical value that are also tried. */
 const SCALES = [0, 1e-4, 0.1, 10, 1000];
 const NUMBERS = [0, 1e-6, 0.5, 0.999, 1, 2, 5, 100];
 
@@ -129,7 +130,7 @@ function valuesOf(model: AnyModel, name: string, input: ModelInput): readonly un
   );
 }
 
-/** Inputs of a model, some ordinary and some at the edge. */
+/** Returns random inputs for a model, mixing typical and extreme values. */
 export function corner(model: AnyModel, stream: RandomStream): Given {
   const wild = stream.uniform();
   return Object.fromEntries(
@@ -141,10 +142,13 @@ export function corner(model: AnyModel, stream: RandomStream): Given {
 }
 
 const SHARE = /^(mean )?(share|chance|probability|utilisation) /;
-/** What loss adds may be less than nothing, as repetitions race; and measurements may contradict a line through them. */
+/**
+ * Outputs that may be negative: a retransmission can beat a slow first attempt, a fitted line can have
+ * negative coefficients, and a relative error has a sign.
+ */
 const SIGNED = /^(retransmission\.penalty|leaderScaling\.(base|perFollower)|timeToDataLoss\.productError)$/;
 
-/** What is wrong with a model's answer to these inputs; null where it is right, or refuses in words. */
+/** Describes the problem with a model's result, or returns null for a valid result or a clear error. */
 export function wrongAt(model: AnyModel, given: Given): string | null {
   const at = `${model.id} at ${JSON.stringify(given)}`;
   try {

@@ -1,17 +1,19 @@
-/** All models at the corners of their domains: a finite answer that can be, or a refusal that says why. */
+/**
+ * Checks that every model returns a plausible, finite result or a clear error at the corners of its domain.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../core/random.ts";
 import { corner, wrongAt } from "./corners.fixture.ts";
 import { modelIndex, models } from "./index.ts";
 
-/** Models that take a hundred times as long as others. */
+/** Models that are about 100 times slower than the others. */
 const SLOW = /^(chainCommitLatency|craqCommitLatency|electionTime|failureDetectorQuality|timeToDataLoss)$/;
 
 test("every model answers at the corners of its domain, or refuses in words", () => {
   const wrong: string[] = [];
   for (const model of modelIndex.values()) {
-    // By name: a new model leaves the others their corners.
+    // Seed by model ID, so that adding a model does not change the cases of the others.
     const stream = randomStreams(1).stream(model.id);
     for (let i = 0; i < (SLOW.test(model.id) ? 1 : 12); i++) {
       const found = wrongAt(model, corner(model, stream));
@@ -65,7 +67,7 @@ test("edges whose answer is known", () => {
   const near = (ours: number, wanted: number, relative: number): void =>
     assert.ok(Math.abs(ours - wanted) <= relative * Math.abs(wanted), `${ours}, expected ${wanted}`);
   const links = [1, 2].map(() => ({ out: "5 ms", back: "5 ms" }));
-  // A leader that needs no other vote does not wait for its port, however slow that is.
+  // A leader that needs no other vote does not wait for its link, however slow it is.
   const alone = models.leaderCommitLatency({
     links,
     quorum: 1,
@@ -75,7 +77,7 @@ test("edges whose answer is known", () => {
     cpuReceive: 0.001,
   });
   near(alone.commitLatencyP50, 0.001, 0.01);
-  // Cores so many that waits are too short to square.
+  // With this many cores, squaring the wait underflows.
   const idle = models.leaderCommitLatency({ links, arrivalRate: 10, cpuSend: 0.001, cores: 100 });
   near(idle.commitLatency, 0.012, 0.1);
   const batch = { batchMax: 10, pipeline: 1, sharing: "each follower" } as const;
@@ -87,16 +89,16 @@ test("edges whose answer is known", () => {
     }).commitLatency,
     1e-12,
   );
-  // No policy beats one queue for all.
+  // No balancing policy beats a single shared queue.
   const load = { arrivalRate: 500, serviceTime: 0.01 };
   const shortest = models.supermarket({ ...load, servers: 10, choices: 10 }).responseTime;
   assert.ok(shortest >= models.centralQueue({ ...load, nodes: 10 }).responseTime * (1 - 1e-12));
-  // One write at most in a partition: it is missed for a third of it on average.
+  // With at most one write during a partition, a stale read's mean age is a third of the partition.
   near(models.partitionStaleness({ length: 1, writesHere: 0, writesThere: 1e-15 }).staleAge, 1 / 3, 1e-9);
-  // Of 201 acceptors 101 are never down together; if they were, the first repair of them would end it.
+  // 101 of 201 acceptors are practically never down together. If they were, the first repair would end it.
   const many = { uncertaintyWindow: 0.01, timeToFailure: 1e6, timeToRepair: 10, toleratedFaults: 100 };
   near(models.commitBlocking(many).blockedTime, 10 / 101, 0.01);
-  // Transactions that are overwritten at nearly every try, and a service that calls an overloaded one.
+  // Transactions that abort on nearly every attempt, and a service that calls an overloaded one.
   const hot = { validates: "reads", transactionSize: 3, readShare: 0.5, keys: 3 } as const;
   near(models.optimisticControl({ ...hot, arrivalRate: 100, holdTime: 10 }).abortShare, 1, 1e-12);
   const calls = [

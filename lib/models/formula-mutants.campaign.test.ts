@@ -1,10 +1,11 @@
 /**
- * Formula mutants: each model of queueing, balancing and sharding with one small error in one equation must fail at its
- * reference points.
+ * Mutation tests for the queueing, balancing, and sharding models. A model with one small error in one
+ * equation must fail at its reference points.
  *
- * Errors: + and − swapped, * and / swapped, a side of a sum or product dropped, a number off by one, a comparison or the
- * two answers of a choice turned round. A mutant is killed when it does not load (its dimensions are wrong, or something
- * in it has lost its effect), or when it does not give a reference point. What survives is listed with its reason.
+ * The mutations swap + with − or * with /, drop an operand, change a number by one, negate a comparison, or
+ * swap the branches of a conditional. A mutant is killed if it fails to load or misses a reference point. It
+ * fails to load if its dimensions are wrong or an input no longer has any effect. Each survivor is listed
+ * with its reason.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -13,7 +14,10 @@ import type { Arithmetic, Expression } from "../formula/expression.ts";
 import { type AnyModel, defineModel } from "../formula/model.ts";
 import { gives, MODELS, REFERENCE_POINTS } from "./reference-models.fixture.ts";
 
-/** Mutants that are not killed, as `model: equation`, each with why that is no gap. */
+/**
+ * The common tail of the `kraemerLangenbachBelz` keys in `SURVIVORS`, which maps each surviving mutant to the
+ * reason that it is harmless.
+ */
 const KLB =
   "((arrivalScv < 1) ? ((((-2) * (1 - utilisation)) * ((1 - arrivalScv) ^ 2)) / ((3 * utilisation) * spread)) : (((-(1 - utilisation)) * (arrivalScv - 1)) / (arrivalScv + (4 * serviceScv)))))";
 const SURVIVORS: Readonly<Record<string, string>> = {
@@ -31,7 +35,7 @@ const SURVIVORS: Readonly<Record<string, string>> = {
 const replaced = <T>(list: readonly T[], at: number, by: T): T[] =>
   list.map((old, i) => (i === at ? by : old));
 
-/** Equation text of an expression, every bracket written. */
+/** Formats an expression as fully parenthesized equation text. */
 function textOf(e: Expression): string {
   switch (e.kind) {
     case "number":
@@ -60,7 +64,7 @@ const SWAPPED: Readonly<Record<Arithmetic, Arithmetic | null>> = {
 };
 const TURNED = { "<": ">=", ">=": "<", ">": "<=", "<=": ">", "==": "!=", "!=": "==" } as const;
 
-/** The expression itself made wrong. */
+/** Returns the mutations of the root node of an expression. */
 function wrong(e: Expression): Expression[] {
   switch (e.kind) {
     case "number":
@@ -83,7 +87,7 @@ function wrong(e: Expression): Expression[] {
   }
 }
 
-/** Every expression with one error. */
+/** Returns every expression that differs from `e` by one mutation. */
 function mutantsOf(e: Expression): Expression[] {
   const inside = (part: Expression, put: (mutant: Expression) => Expression): Expression[] =>
     mutantsOf(part).map(put);

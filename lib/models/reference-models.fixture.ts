@@ -1,4 +1,4 @@
-/** The models that have reference points, and whether they give them. */
+/** The models that have reference points, and a check of a model against a point. */
 import type { AnyModel } from "../formula/model.ts";
 import { ballsInBins } from "./balancing/balls-in-bins.ts";
 import { dChoicesFluid } from "./balancing/d-choices-fluid.ts";
@@ -108,7 +108,7 @@ export const MODELS: readonly AnyModel[] = [
   resharding,
 ].map((model) => model as unknown as AnyModel);
 
-/** Whether a model gives a reference point. */
+/** Returns true if the model's outputs match the reference point. */
 export function gives(model: AnyModel, { given, gives: expected }: ReferencePoint): boolean {
   try {
     const outputs = model(given);

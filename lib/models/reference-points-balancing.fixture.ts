@@ -1,4 +1,4 @@
-/** Reference points of balancing; what they are is said in `reference-points.fixture.ts`. */
+/** Reference points for the load-balancing models. See `reference-points.fixture.ts`. */
 import { exponential } from "../core/distributions.ts";
 import { seconds } from "../core/units.ts";
 import type { ReferencePoint } from "./reference-points-networks.fixture.ts";
@@ -6,7 +6,9 @@ import type { ReferencePoint } from "./reference-points-networks.fixture.ts";
 const { exp, log, sqrt } = Math;
 const hand = "by hand from the definition";
 
-/** Hedges or retries at ρ' = 0.6, S = 2 with a delay of 5 ln 2: e^(−(1 − ρ')d/S) = 1/2, so ρ = 0.4. */
+/**
+ * Hedging or retries at ρ' = 0.6 and S = 2, with a delay of 5 ln 2. Then e^(−(1 − ρ')d/S) = 1/2, so ρ = 0.4.
+ */
 const FED_BACK = { arrivalRate: 0.2, serviceTime: 2 };
 const DELAY = 5 * log(2);
 
@@ -171,7 +173,8 @@ export const BALANCING_POINTS: Readonly<Record<string, readonly ReferencePoint[]
   ],
   retryRecovery: [
     {
-      // In services: τ = 10, D = 40, ρ = 1/4: W = (40 + 30 + 20)/4 = 22.5, which falls by 1 − 3/4 to 9.
+      // In service times, τ = 10, D = 40, and ρ = 1/4. W = (40 + 30 + 20)/4 = 22.5 drains at 1 − 3/4 down to
+      // 9.
       given: { arrivalRate: 0.125, serviceTime: 2, timeout: 20, stop: 80, retries: 2 },
       gives: { stormUtilisation: 0.75, backlog: 45, recoveryTime: 108 },
       source: hand,
@@ -182,7 +185,8 @@ export const BALANCING_POINTS: Readonly<Record<string, readonly ReferencePoint[]
       source: "W = (100 + 0.1·90)/2 = 54.5 services, which falls by 0.45, by hand",
     },
     {
-      // D = 18 and ρ = 0.38: 9.88 falls by 0.24 to 9.4 at 2τ, then half of the second retries come too: by 0.05 to 9.
+      // With D = 18 and ρ = 0.38, the backlog of 9.88 drains at 0.24 to 9.4 at 2τ. Half of the second retries
+      // then arrive too, and it drains at 0.05 down to 9.
       given: { arrivalRate: 0.38, serviceTime: 1, timeout: 10, stop: 18, retries: 2, budget: 1.5 },
       gives: { stormUtilisation: 0.95, backlog: 9.88, recoveryTime: 10 },
       source: hand,

@@ -1,6 +1,6 @@
-/** Reference points of fork-join, networks and laws of scale; what they are is said in `reference-points.fixture.ts`. */
+/** Reference points for fork-join, queueing networks, and scaling laws. See `reference-points.fixture.ts`. */
 
-/** What a model must give at a point: a value, or a printed one with its half unit. */
+/** An expected output: an exact value, or a published value with its rounding tolerance. */
 export type Expected = number | readonly [value: number, within: number];
 
 export interface ReferencePoint {
@@ -11,7 +11,7 @@ export interface ReferencePoint {
 
 const { log, sqrt } = Math;
 const hand = "by hand from the definition";
-/** Rows n = 8 of queue_forkjoin_nelson_tantawi. */
+/** The rows with n = 8 from the table queue_forkjoin_nelson_tantawi. */
 const FORKED = [
   [0.3, 3.6005],
   [0.6, 5.8238],

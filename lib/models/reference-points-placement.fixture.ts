@@ -1,10 +1,10 @@
-/** Reference points of bins and sharding; what they are is said in `reference-points.fixture.ts`. */
+/** Reference points for the balls-in-bins and sharding models. See `reference-points.fixture.ts`. */
 import type { ReferencePoint } from "./reference-points-networks.fixture.ts";
 
 const { exp, log, sqrt, tanh } = Math;
 const hand = "by hand from the definition";
 
-/** Mean of the fullest of n independent bins with Poisson loads of the given mean: Σ 1 − e^(−n P(X ≥ k)). */
+/** Mean load of the fullest of n independent Poisson bins: Σ 1 − e^(−n P(X ≥ k)). */
 function fullestPoisson(n: number, mean: number): number {
   let [sum, tail, term] = [0, 1, exp(-mean)];
   for (let k = 1; k < 60; k++) {
@@ -14,7 +14,9 @@ function fullestPoisson(n: number, mean: number): number {
   }
   return sum;
 }
-/** Two nodes and two cached keys, c: the root z of −sz² + 2cz + sc = 0, where (z² + sz)/(z² + c) is greatest. */
+/**
+ * For two nodes and c = 2 cached keys, `ROOT` solves −sz² + 2cz + sc = 0 and maximizes (z² + sz)/(z² + c).
+ */
 const SCATTER = 2 * sqrt(log(2));
 const GOLDEN = (Math.sqrt(5) - 1) / 2;
 const ROOT = (2 + sqrt(4 + 2 * SCATTER ** 2)) / SCATTER;
@@ -183,7 +185,7 @@ const SHARDING: Readonly<Record<string, readonly ReferencePoint[]>> = {
     },
     {
       given: { keys: 12, longest: 3, ranges: 4, slots: 3 },
-      // Lengths 1, 2, 3 with chances 13/36, 12/36, 11/36 after the cut: P(≥2) = 11/18, P(≥3) = 5/18.
+      // After truncation at the last key, P(length ≥ 2) = 11/18 and P(length ≥ 3) = 5/18.
       gives: { meanLength: 17 / 9, rangeParts: 5 / 4, hashParts: 1 + 11 / 27 + 10 / 81 },
       source: hand,
     },

@@ -1,8 +1,8 @@
 /**
- * Points at which every model of queueing is known from elsewhere: worked by hand, or printed in a book or table.
+ * Reference points for the queueing models: inputs whose outputs were worked out by hand or published.
  *
- * Nothing here was taken from what a model returned. Together the points of a model fix all of its outputs; the formula
- * mutants are judged by them.
+ * No value here was copied from a model's output. A model's points together cover all of its outputs, and the
+ * mutation tests rely on them.
  */
 import { NETWORK_POINTS, type ReferencePoint } from "./reference-points-networks.fixture.ts";
 
@@ -12,7 +12,7 @@ const { log, exp, sqrt } = Math;
 const hand = "by hand from the definition";
 const erlang3 = "B(3, 3/2) = 9/67 and C(3, 3/2) = 9/38, by hand";
 
-/** A queue with mean wait and its rate: what Little's law adds. */
+/** Derives a queue's other outputs from its mean wait, using Little's law. */
 const queue = (rate: number, service: number, wait: number) => ({
   waitingTime: wait,
   responseTime: wait + service,
@@ -23,7 +23,7 @@ const whole = (rate: number, service: number, wait: number) => ({
   inSystem: rate * (wait + service),
 });
 
-/** GI/M/1 at rate 2/5, S = 2, with σ, at p = 0.95. */
+/** The outputs of GI/M/1 with S = 2 and root σ, at p = 0.95. */
 const renewal = (rate: number, sigma: number, log20: number) => ({
   utilisation: 2 * rate,
   waitProbability: sigma,
@@ -31,7 +31,7 @@ const renewal = (rate: number, sigma: number, log20: number) => ({
   responseTimeQuantile: (2 * log20) / (1 - sigma),
   waitingTimeQuantile: (2 * (log20 + log(sigma))) / (1 - sigma),
 });
-/** σ of E₂/M/1 at ρ = 0.8 from σ² − 4.2σ + 2.56 = 0. */
+/** σ of E₂/M/1 at ρ = 0.8, from σ² − 4.2σ + 2.56 = 0. */
 const SIGMA2 = (4.2 - sqrt(7.4)) / 2;
 
 export const QUEUEING_POINTS: Readonly<Record<string, readonly ReferencePoint[]>> = {

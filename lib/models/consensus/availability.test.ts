@@ -33,7 +33,7 @@ test("clusterAvailability without failover is the binomial with a crew each, and
         const quorum = 1 + (k % nodes);
         const given = { nodes, quorum, mttf: a, mttr: 1 - a };
         const binomial = quorumAvailability({ nodes, quorum, nodeAvailability: a }).unavailability;
-        // The nodes do not care whether there is a leader.
+        // Node failures do not depend on whether there is a leader.
         const answer = clusterAvailability({ ...given, failover: wait });
         near(answer.quorumUnavailability, binomial, 1e-9);
         near(answer.availability + answer.unavailability, 1);
@@ -76,7 +76,7 @@ test("clusterAvailability of a mirrored pair is the published time to data loss 
 test("clusterAvailability agrees with its chain solved densely, and with one crew with the birth-death product", () => {
   const [n, q, mttf, mttr, wait] = [5, 3, 7, 2, 0.3];
   const answer = clusterAvailability({ nodes: n, quorum: q, mttf, mttr, failover: wait });
-  // Another way: power iteration of the uniformised chain over (down, led).
+  // Independent check: power iteration on the uniformized chain of (nodes down, has a leader).
   const names = Array.from({ length: n + 1 }, (_, d) => [`${d}`, ...(d <= n - q ? [`${d} led`] : [])]).flat();
   const at = (name: string): number => names.indexOf(name);
   let share = names.map(() => 1 / names.length);
@@ -177,7 +177,7 @@ test("failover: detect, elect and recover add up; small against MTTF its share i
     ),
     { numRuns: cases(1000), seed: 2 },
   );
-  // The crashed leader is missing: of five, two of the other three followers must answer.
+  // The leader has crashed, so in a cluster of five, two of the other three followers must reply.
   const roundTrip = "uniform(min=0 ms, max=40 ms)";
   near(failover({ nodes: 5, election: 0, roundTrip, mttf: 1 }).recovery, 0.02);
   near(
@@ -185,7 +185,7 @@ test("failover: detect, elect and recover add up; small against MTTF its share i
     quorumLatency({ nodes: 8, quorum: 5, roundTrip }).latency,
   );
   assert.equal(failover({ nodes: 2, quorum: 1, election: 0, roundTrip, mttf: 1 }).recovery, 0);
-  // Ongaro 2014, ch. 9: a median downtime of 287 ms per crash; with a crash a month that is 3.4 s a year.
+  // Ongaro 2014, ch. 9, reports a median downtime of 287 ms per crash. One crash a month gives 3.4 s a year.
   const year = failover({ nodes: 5, election: 0.287, roundTrip: 0, mttf: "30.4375 d" });
   near(year.downPerYear, 12 * 0.287, 1e-6);
   assert.ok(
@@ -199,7 +199,8 @@ test("failover: detect, elect and recover add up; small against MTTF its share i
 });
 
 test("flexiblePaxos: its ends are known, and what replication saves recovery pays", () => {
-  // Howard, Malkhi and Spiegelman 2016, §1: ten acceptors, replication quorums of three need recovery quorums of eight.
+  // Howard, Malkhi, and Spiegelman 2016, §1: with ten acceptors, a replication quorum of three needs a
+  // recovery quorum of eight.
   const ten = { nodes: 10, roundTrip: "uniform(min=0 ms, max=100 ms)", nodeAvailability: 0.99 } as const;
   near(
     flexiblePaxos({ ...ten, replication: 3 }).recoveryLatency,
@@ -209,7 +210,7 @@ test("flexiblePaxos: its ends are known, and what replication saves recovery pay
     () => flexiblePaxos({ ...ten, replication: 3, recovery: 7 }),
     /flexiblePaxos: accepting \+ promising 10 must be > nodes 10/,
   );
-  // Reductions: majorities of an odd group; and every acceptor writes, any recovers (read one, write all).
+  // Special cases: majorities in an odd-sized cluster, and read-one/write-all.
   const odd = flexiblePaxos({ nodes: 5, roundTrip: "exponential(mean=1 ms)", nodeAvailability: 0.9 });
   near(odd.latency, odd.recoveryLatency);
   near(odd.commitAvailability, quorumAvailability({ nodes: 5, nodeAvailability: 0.9 }).availability);
@@ -224,7 +225,7 @@ test("flexiblePaxos: its ends are known, and what replication saves recovery pay
       (nodes, k, a) => {
         const replication = 1 + (k % nodes);
         const answer = flexiblePaxos({ nodes, replication, roundTrip: 1, nodeAvailability: a });
-        // Every set of live nodes, one by one.
+        // Enumerate every set of live nodes.
         let [commit, recover] = [0, 0];
         for (let set = 0; set < 1 << nodes; set++) {
           const up = set.toString(2).replaceAll("0", "").length;

@@ -57,7 +57,7 @@ test("gathering by delay: against enumeration and Simpson's rule, 1,000 random c
       }
       batch += batchMax * Math.max(0, rest);
       near(found.batch, batch, 1e-7);
-      // Operation-seconds spent waiting: everyone in an open message, over the time it is open.
+      // Total waiting time: the number of operations in the open batch, integrated over time.
       const steps = 400;
       let waited = 0;
       for (let i = 0; i <= steps; i++) {
@@ -81,7 +81,7 @@ test("one slot and constant rounds: the exact law of bulk service", () => {
     near(found.wait, busy * 0.005);
   }
   assert.deepEqual(pipeline(100, 0.01, 0), { full: 0, growth: 1, wait: 0 });
-  // More slots, less waiting: 1,000 random pipelines.
+  // More slots never increase the wait.
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 5000 }), fc.integer({ min: 1, max: 20 }), (rate, slots) => {
       const [few, more] = [pipeline(rate, 0.01, slots), pipeline(rate, 0.01, slots + 1)];
@@ -106,7 +106,7 @@ test("the backlog of a limit: against the random walk with Gaussian steps, solve
     [50, 55],
     [200, 210],
   ] as const) {
-    // L' = (L + A − B)⁺ iterated on a fine grid until it settles.
+    // Iterate L' = (L + A − B)⁺ on a fine grid until it converges.
     const deviation = Math.sqrt(arrivals);
     const step = deviation / 40;
     const size = 4000;
@@ -139,8 +139,8 @@ test("the backlog of a limit: against the random walk with Gaussian steps, solve
 });
 
 test("batching pays as published: a message costs a + b·B, 50,000 a second alone, 400,000 in fifties", () => {
-  // The two rows give b = 2.14 µs an operation and a = 17.86 µs a message. A leader of eight followers that spends
-  // 2.14 µs on taking in and nothing on putting out has a = 8 votes: the same line within the table's 10 %.
+  // If a message of B operations costs a + b·B, the two rows give a = 17.86 µs and b = 2.14 µs. A leader with
+  // eight followers that spends 2.14 µs per receive and nothing per send matches this within 10%.
   for (const row of publishedTable("kafka_batching").rows) {
     const published = Number(row.producer_msgs_per_s);
     const found = batchedCommitLatency({

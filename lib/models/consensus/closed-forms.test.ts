@@ -18,7 +18,7 @@ const near = (actual: number, expected: number, relative = 1e-12): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-/** C(n, k) by its product. */
+/** The binomial coefficient C(n, k). */
 function choose(n: number, k: number): number {
   let value = 1;
   for (let i = 1; i <= k; i++) value = (value * (n - k + i)) / i;
@@ -49,7 +49,7 @@ test("paxosLeader gives the published maxima from the published parameters", () 
     assert.equal(Math.round(stated.maxThroughput), row.Rmax_rounds_per_s);
     near(paxosLeader({ nodes }).maxThroughput, stated.maxThroughput);
   }
-  // Reductions: no bytes leaves processing only; pipelines multiply.
+  // Special cases: empty messages cost only processing time, and throughput scales with the pipelines.
   near(paxosLeader({ nodes: 5, messageSize: 0 }).roundTime, 5 * 25e-6 + 2e-6);
   near(paxosLeader({ nodes: 5, pipelines: 3 }).maxThroughput, 3 * paxosLeader({ nodes: 5 }).maxThroughput);
   assert.ok(paxosLeader({ nodes: 10_000 }).maxThroughput > 0);
@@ -73,7 +73,7 @@ test("splitVote gives Ongaro's examples and the binomial sum; more latency split
         const given = { nodes, available, timeoutRange: 2 };
         const answer = splitVote.evaluate({ ...given, latency: 2 * l });
         if (!answer.stable) return;
-        // One server alone needs nobody's vote: the sum, which counts its own timeout, does not apply.
+        // A single server needs no other vote, so the binomial sum does not apply.
         const exact = nodes === 1 ? 0 : binomialTail(available, available - Math.floor(nodes / 2), l);
         near(answer.outputs.splitVote, exact, 1e-9);
         near(answer.outputs.expectedTerms * (1 - answer.outputs.splitVote), 1, 1e-12);
@@ -92,7 +92,7 @@ test("splitVote gives Ongaro's examples and the binomial sum; more latency split
   );
 });
 
-/** M/M/1 with k clients from its balance equations: the throughput. */
+/** Throughput of M/M/1 with k closed-loop clients, from the balance equations. */
 function machineRepair(clients: number, service: number, think: number): number {
   let weight = 1;
   let total = 1;
@@ -144,7 +144,7 @@ test("leaderScaling calibrated on the ends predicts the measured groups between"
 
 test("messagesPerOperation counts what enumeration counts", () => {
   for (let n = 1; n <= 12; n++) {
-    // PBFT message by message: every ordered pair that speaks in a phase.
+    // Count PBFT's messages for every ordered pair of nodes in each phase.
     let pbft = 1 + n;
     for (let from = 0; from < n; from++) {
       for (let to = 0; to < n; to++) {
@@ -180,7 +180,7 @@ test("wanCommit follows the published rules between three and five sites", () =>
   near(at(1).leaderLatency, 0.085);
   const names = ["VA", "CA", "OR", "IR", "JP"];
   const aws = publishedTable("wan_rtt_aws5").rows.map((row) => names.map((name) => Number(row[name]) * 1e-3));
-  // From the definition: the median round trip of the leader, its own vote at 0.
+  // By definition, this is the leader's median round trip, counting its own vote as 0.
   for (let leader = 0; leader < 5; leader++) {
     const sorted = [...aws[leader]].sort((a, b) => a - b);
     near(wanCommit({ roundTrips: aws, client: leader, leader }).leaderLatency, sorted[2]);
@@ -215,7 +215,7 @@ test("quorumAvailability gives the table, the sum, and keeps the digits of many 
     ),
     { numRuns: cases(500), seed: 3 },
   );
-  // One of three missing is harmless: 3u² − 2u³.
+  // Three nodes tolerate one failure, so the unavailability is 3u² − 2u³.
   const u = 2 ** -30;
   near(
     quorumAvailability({ nodes: 3, nodeAvailability: 1 - u }).unavailability,

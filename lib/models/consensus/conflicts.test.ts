@@ -16,7 +16,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-/** Mean of draws and its standard error. */
+/** Returns the mean of `runs` samples and its standard error. */
 function played(runs: number, draw: () => number): { readonly mean: number; readonly error: number } {
   let [sum, squares] = [0, 0];
   for (let i = 0; i < runs; i++) {
@@ -73,7 +73,7 @@ test("duellingProposers: no phase, no collision; geometric rounds; longer back-o
   assert.deepEqual([none.collision, none.expectedRounds], [0, 1]);
   near(none.decisionTime, 1);
   near(none.preemptionTime, 1);
-  // Heard of at once and as long as the phase: nobody disturbs in turn.
+  // A proposer that learns of its preemption only after a whole phase cannot preempt in turn.
   assert.equal(duellingProposers({ backOff: 1, phase: 0.3, notice: 0.3 }).preemption, 0);
   fc.assert(
     fc.property(
@@ -127,13 +127,14 @@ test("fastPath: the published quorums, both ends, and Poisson conflicts counted"
     ),
     { numRuns: cases(1000), seed: 2 },
   );
-  // §4.3.1: with three replicas one other decides, so EPaxos always commits in one round; Fast Paxos needs all three.
+  // §4.3.1: with three replicas, EPaxos needs one reply and always commits in one round. Fast Paxos needs all
+  // three.
   const busyThree = { nodes: 3, roundTrip: 0.1, rate: 1e9, interference: 1 } as const;
   near(fastPath(busyThree).latency, 0.1);
   near(fastPath({ ...busyThree, protocol: "fast-paxos" }).latency, 0.2);
-  // Every round trip the same, always a conflict: two rounds.
+  // With constant round trips and a certain conflict, a command takes two rounds.
   near(fastPath({ nodes: 5, roundTrip: 0.1, rate: 1e9, interference: 1 }).latency, 0.2);
-  // Arrivals one by one: does one that interferes fall into the window?
+  // Simulate arrivals and check whether an interfering one falls within the window.
   const stream = new RandomStream(5, 6, 7, 8);
   const [rate, interference, window] = [40, 0.2, 0.05];
   const { conflict } = fastPath({ nodes: 5, roundTrip, rate, interference, window });

@@ -1,4 +1,6 @@
-/** Disks in step against arrivals played out one by one, and at both ends: sure links, and links of no order at all. */
+/**
+ * Checks lockstep disks against a direct simulation, and in the limits of very low and very high link jitter.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../../cases.fixture.ts";
@@ -31,7 +33,7 @@ function round(links: number, leg: Distribution, rate: number, quorum: number, w
   );
 }
 
-/** Each operation's k-th vote, every disk a group commit of its own. */
+/** Simulates the time of each operation's deciding vote, with a separate group-commit disk per node. */
 function played(links: number, leg: Distribution, rate: number, quorum: number, count: number): number[] {
   const random = new RandomStream(5, 6, 7, 8);
   const gap = exponential(1 / rate);

@@ -23,7 +23,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-/** One term by its rules, event by event: the time of the first timeout, and whether somebody wins. */
+/** Simulates one term. Returns the time of the first timeout and whether a candidate wins. */
 function playTerm(
   stream: RandomStream,
   servers: number,
@@ -54,13 +54,14 @@ function playTerm(
 }
 
 test("splitVoteVariable gives the two rates Ongaro reads off his figure, and his bare-majority rule", () => {
-  // Ch. 9, caption of the contour figure: about 16 % and nearly 40 %.
+  // Ch. 9, caption of the contour figure: about 16% and nearly 40%.
   const request = uniform(0.1, 0.2);
   const rate = (nodes: number, available: number): number =>
     splitVoteVariable({ nodes, available, request, timeoutRange: 1 }).splitVote;
   assert.ok(Math.abs(rate(5, 4) - 0.16) < 0.005, `${rate(5, 4)}`);
   assert.ok(rate(5, 3) > 0.37 && rate(5, 3) < 0.4, `${rate(5, 3)}`);
-  // With a bare majority the mean latency decides: he compares [0.1, 0.2] with 0.15 for nine servers, five up.
+  // With a bare majority, only the mean latency matters. He compares [0.1, 0.2] with 0.15 for five of nine
+  // servers.
   const fixed = splitVote({ nodes: 9, available: 5, latency: 0.15, timeoutRange: 1 }).splitVote;
   assert.ok(Math.abs(rate(9, 5) - fixed) < 0.005, `${rate(9, 5)} and ${fixed}`);
 });
@@ -94,7 +95,8 @@ test("one server elects itself: nothing to split, whatever the latency, by both 
 });
 
 test("a latency without an upper end that is short beside the timeouts has an election time", () => {
-  // Requests later than the last timer have a level so near 1 that their quantile is infinite.
+  // For requests that arrive after the last timer, the probability is so close to 1 that the quantile is
+  // infinite.
   const latency = lognormal({ mean: 2e-4, scv: 0.25 });
   const given = {
     nodes: 3,
@@ -105,14 +107,16 @@ test("a latency without an upper end that is short beside the timeouts has an el
     latency,
   };
   const { electionTime: mean, splitVote: p } = electionTime(given);
-  // To first order in the latency: the first of two timers, half a heartbeat interval, three latencies, split votes.
+  // To first order: the earlier of two timers, less half a heartbeat interval, plus three latencies and split
+  // votes.
   near(mean, 0.15 + 0.05 - 0.0375 + 0.0002 + 0.0004 + p * (0.15 + 0.05), 1e-4);
   near(p, 2 * (0.0002 / 0.15), 0.02);
 });
 
 test("splitVoteVariable: two servers have a closed form, and time may be counted in any unit", () => {
-  // Both of two must vote alike: split unless the first request arrives before the other timer ends.
-  // P(D ≥ gap) for an exponential D of mean m over a gap of density 2(1 − g): by parts.
+  // Both servers must agree, so the vote splits unless the first request arrives before the other timer
+  // expires. Integrating by parts gives P(D ≥ gap) for an exponential D with mean m and a gap with density
+  // 2(1 − g).
   for (const m of [0.02, 0.1, 0.7]) {
     const exact = 2 * (m - m * m * (1 - Math.exp(-1 / m)));
     const given = { nodes: 2, available: 2, timeoutRange: 1, request: exponential(m) };
@@ -208,7 +212,7 @@ test("electionTime: what a candidate writes before it asks delays the request, a
   near(answer.collection, 2 * latency + askWrite + voteWrite);
   const lost = 1 + 1 / 5 + latency + askWrite;
   near(answer.electionTime, 1.2 + (expectedTerms - 1) * lost + answer.collection, 1e-9);
-  // Without heartbeats the first term's law is known: P(M ≤ t) of four uniform timers, votes 0.13 later.
+  // Without heartbeats, the first term is the minimum of four uniform timers, and votes arrive 0.13 later.
   const law = electionTimeLaw({ ...group, latency: deterministic(latency), askWrite, voteWrite });
   const sure = electionTimeLaw({ ...group, latency: deterministic(1e-9) });
   for (const t of [0.1, 0.3, 0.6]) near(sure.cdf(1 + t), 1 - (1 - t) ** 4, 2e-3);
@@ -217,7 +221,8 @@ test("electionTime: what a candidate writes before it asks delays the request, a
 });
 
 test("electionTime meets AvailSim's means and tails over a WAN (Ongaro 2014, ch. 9)", () => {
-  // 30 to 40 ms one way, timeouts 300 to 600 ms, fresh timers, no disk: the text's 475 and 650 ms, 1.5 and 3 s.
+  // One-way delays of 30 to 40 ms, timeouts of 300 to 600 ms, simultaneous timers, and no disk. The text
+  // reports means of 475 and 650 ms and tails of 1.5 and 3 s.
   const wan = {
     nodes: 5,
     timeoutMin: 0.3,
@@ -281,7 +286,7 @@ test("electionTimeLaw agrees with elections played term by term, quantile by qua
     Math.abs(answer.electionTime - mean) < (4 * spread) / Math.sqrt(runs),
     `${answer.electionTime} ${mean}`,
   );
-  // The mean of the law is the area above it.
+  // The mean is the area above the CDF.
   let area = 0;
   for (let t = 0; t < 6; t += 1e-3) area += (1 - law.cdf(t + 5e-4)) * 1e-3;
   near(area, answer.electionTime, 2e-3);
@@ -328,19 +333,19 @@ test("electionTime at the edges: narrow ranges are slow or unstable, bad timeout
     () => electionTime({ ...group, timeoutMax: 0.3, heartbeatInterval: 0.2 }),
     /heartbeatInterval 0.2 must be <= timeoutMin 0.15/,
   );
-  // A single server waits for itself only.
+  // A single server waits only for its own timeout.
   const alone = electionTime({ nodes: 1, available: 1, timeoutMin: 1, timeoutMax: 2, latency: 0 });
   near(alone.electionTime, 1.5);
   near(alone.electionQuantile, 1.99, 5e-3);
 });
 
 test("timeouts that differ by many orders of magnitude cost no more than others, and are refused where no grid holds them", () => {
-  // Nothing of the law lies between a microsecond and a millisecond: as good as the same.
+  // Minimum timeouts of 1 µs and 1 ms are both negligible here, so the results agree.
   const [fine, coarse] = [1e-3, 1e-6].map((timeoutMin) =>
     electionTime({ nodes: 3, available: 2, timeoutMin, timeoutMax: 1, latency: 0.1 }),
   );
   near(coarse.electionQuantile, fine.electionQuantile, 0.002);
-  // A round trip of a day between timeouts of a microsecond: it once asked for 10^12 points.
+  // A latency of a day with a minimum timeout of 1 µs would need 10^12 points on a fine grid.
   const slow = electionTime({ nodes: 1, available: 1, timeoutMin: 1e-6, timeoutMax: 1, latency: 1e5 });
   near(slow.electionQuantile, 1e5 + 1, 1e-6);
   assert.throws(
@@ -354,7 +359,7 @@ test("timeouts that differ by many orders of magnitude cost no more than others,
 
 test("elections where some messages take for ever: no grid follows the longest of them", () => {
   const group = { nodes: 5, available: 4, timeoutMin: 0.15, timeoutMax: 0.3, heartbeatInterval: 0.075 };
-  // Means and 99 % quantiles of 10^6 elections by the rules, timers and votes drawn one by one in a program of its own.
+  // Means and 99th percentiles of 10^6 elections, simulated by an independent program.
   for (const [shape, mean, slowest] of [
     [1.5, 0.15279, 0.3339],
     [2.5, 0.14917, 0.2846],

@@ -37,9 +37,10 @@ test("commands that meet no other take the round trip to the fast quorum, in eve
 });
 
 test("with three replicas of which one is named none is slow, and a command waits for the commit of the other it comes after", () => {
-  // Replica 0 goes by the answer of 1, the other's leader, which comes after all that was asked for up to d later; it knows
-  // of the commit 3d after that request: later than its own 2d by s + d for s from −d to d. Replica 1 goes by the answer
-  // of 2, which hears of what was asked for at the same time at the same moment: so s from −d to 0 alone.
+  // Let the other command be submitted s after this one. Replica 0 uses the reply of replica 1, the other's
+  // leader, so it depends on commands with s up to d. It learns of their commit at s + 3d, which is s + d
+  // after its own commit, for s from −d to d. Replica 1 uses the reply of replica 2, which is equally far
+  // from both, so there s ranges only from −d to 0.
   const [delay, rate] = [0.05, 0.02];
   const given = {
     oneWay: equal(3, delay),
@@ -51,17 +52,18 @@ test("with three replicas of which one is named none is slow, and a command wait
   const lateness = (rate * (2 * delay ** 2 + delay ** 2 / 2)) / 2;
   close(commitLatency - 2 * delay, lateness, 0.01 * lateness);
   assert.equal(fastPathShare, 1);
-  // Where the first to answer decides it must know of no more than the leader did: 1 knows of its own from 2d on, of what was
-  // asked for up to d before or after the request; 2, whom 1 hears first, of what was asked for before.
+  // If the first reply decides, it must report no dependency unknown to the leader. Replica 1 reports one for
+  // s from −d to d. Replica 2, whose reply reaches replica 1 first, reports one for s from −d to 0.
   const { fastPathShare: first } = models.epaxosWanCommit({ ...given, fastVotes: "first" });
   const slow = 1 - (Math.exp(-2 * rate * delay) + Math.exp(-rate * delay)) / 2;
   close(1 - first, slow, 1e-4 * slow);
 });
 
 test("with five replicas the one whose two peers hear of the other at different times is slow", () => {
-  // Replica 0 asks 1 and 2, and 2 leads the other: from the same time to d later 2 has heard of it and 1 has not. Then 0 asks
-  // again: 2d more, and knows of the other's commit by then. Replica 2 asks 3 and 4, which hear of anything at the same
-  // time; it comes after what 0 was asked for up to d before, which is slow and known 5d after that request.
+  // Replica 0 contacts 1 and 2, and 2 leads the other command. For s from 0 to d, 2 has seen it and 1 has
+  // not. Replica 0 then needs a second round of 2d, by which time it knows of the other commit. Replica 2
+  // contacts 3 and 4, which always agree. It depends on commands that 0 received up to d earlier, which are
+  // slow and become known 5d after their request.
   const [delay, rate] = [0.05, 0.02];
   const fastVotes = "named" as const;
   const given = { oneWay: equal(5, delay), clients: beside(0, 2), arrivalRate: 2 * rate, fastVotes };
@@ -74,11 +76,12 @@ test("with five replicas the one whose two peers hear of the other at different 
 });
 
 test("a third command counts where it makes the other one later than the pair is, and there alone", () => {
-  // As before, at 0.2 commands a delay. How many others make a command later than x after 2d, by their moments:
+  // The same setup, at 0.2 commands per one-way delay. Count the commands that push the latency past 2d + x.
   const [delay, rate] = [0.05, 4];
   const late = (from: number, to: number): number => rate * Math.max(0, to - from);
   const ofZero = (x: number): number => late(x - delay, 0) + (x < 2 * delay ? late(0, delay) : 0);
-  // Replica 2 comes after what 0 was asked for up to 3d before, too, where one of its own had made that slow: λd of them.
+  // Replica 2 also depends on commands that 0 received up to 3d earlier, if one of its own (λd of them) made
+  // those slow.
   const ofTwo = (x: number): number =>
     late(Math.max(-delay, x - 3 * delay), 0) + rate * delay * late(x - 3 * delay, -delay);
   const lateness = (of: (x: number) => number): number => {
@@ -99,7 +102,7 @@ test("the law adds up what it says: moments of others, and of third ones where t
   const rates = [1, 0.5, 2, 1.5, 1];
   const meeting = { share: 1, chance: 1, next: 0.6 };
   const { law } = lawAmong(pairs, 3, rates, [meeting]);
-  // By the definition, on a grid of its own.
+  // Compute the definition directly, on an independent grid.
   const [step, end] = [1e-3, 0.75];
   const moments = Array.from({ length: Math.round((2 * end) / step) }, (_, i) => -end + (i + 0.31) * step);
   const slowBy = (leader: number): { committed: number; count: number }[] => {
@@ -137,8 +140,9 @@ test("the law adds up what it says: moments of others, and of third ones where t
 });
 
 test("a slow command asks again once a majority has answered, not the whole fast quorum", () => {
-  // Seven in a row, 10 ms apart: 0 asks 1 to 4. Of a command that 2 leads 5 ms later 2 has heard and 1 has not; so with the
-  // answer of 3, after 60 ms, the four of a majority are asked again, 60 ms more.
+  // Seven replicas in a line, 10 ms apart, and 0 contacts 1 to 4. Replica 2 leads a command 5 ms later, which
+  // 1 has not seen. The reply of 3 completes a majority after 60 ms, and the second round takes another 60
+  // ms.
   const row = Array.from({ length: 7 }, (_, i) =>
     Array.from({ length: 7 }, (__, j) => 0.01 * Math.abs(i - j)),
   );
@@ -146,12 +150,12 @@ test("a slow command asks again once a majority has answered, not the whole fast
   const slow = pairs.outcome(0, 2, 0.005);
   assert.deepEqual({ ...slow, committed: 0 }, { fast: false, committed: 0, waits: true });
   close(slow.committed, 0.12, 1e-12);
-  // Earlier than 1 hears of this one it has heard of the other: all say the same.
+  // Replica 1 sees the other command first, so all replies agree.
   assert.equal(pairs.outcome(0, 2, -0.001).fast, true);
   close(pairs.outcome(0, 2, -0.001).committed, 0.08, 1e-12);
   assert.equal(pairs.outcome(0, 2, -0.021).waits, true);
   assert.equal(pairs.outcome(0, 2, 0.021).waits, false);
-  // What the leader knows it tells, whoever else has not heard of it: here 2's own word takes a second to 1.
+  // The leader passes on the dependencies that it knows, even though messages from 2 to 1 take a second here.
   const detour = row.map((delays, i) => delays.map((delay, j) => (i === 2 && j === 1 ? 1 : delay)));
   assert.equal(new EPaxosPairs(detour, 5).outcome(0, 2, -0.021).fast, true);
 });
@@ -162,7 +166,7 @@ test("what is looked at is all there is: nothing is later, and who waits long ha
   for (let seed = 0; seed < 60; seed++) {
     random.restart(seed);
     const replicas = 3 + random.integer(5);
-    // One way may take far longer than the other.
+    // Delays may be very asymmetric.
     const delays = equal(replicas, 1).map((row) => row.map((one) => one * 0.2 * random.uniform() ** 3));
     const pairs = new EPaxosPairs(delays, epaxosFastQuorum(replicas));
     const whoever = delays.map((_, i) => i);
@@ -190,16 +194,17 @@ test("a read meets writes alone, and an operation those of its own key", () => {
     return commitLatency - aloneLatency;
   };
   const one = late({ arrivalRate: 0.002 });
-  // Ten keys: a tenth of the others. Half reads: a write meets all, a read the half that write.
+  // Ten keys give a tenth of the conflicts. With half reads, a write conflicts with all operations, and a
+  // read with half.
   close(late({ arrivalRate: 0.02, keys: [{ share: 1, keys: 10 }] }), one, 0.002 * one);
   close(late({ arrivalRate: 0.002, reads: 0.5 }), 0.75 * one, 0.002 * one);
-  // A fifth on one key, the rest on so many that it meets none.
+  // A fifth of the operations use one key. The rest use so many keys that they never conflict.
   const hot = [
     { share: 0.2, keys: 1 },
     { share: 0.8, keys: 1e9 },
   ];
   close(late({ arrivalRate: 0.01, keys: hot }), 0.2 * one, 0.002 * one);
-  // More commands are later, and reads less so.
+  // A higher rate adds delay, and reads reduce it.
   assert.ok(late({}) > late({ reads: 0.5 }) && late({ reads: 0.5 }) > late({ arrivalRate: 1 }) / 2);
 });
 

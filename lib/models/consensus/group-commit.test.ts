@@ -26,17 +26,17 @@ test("constant writes: busy for a/(a + e^−a) of the time, half a write of wait
 
 test("exponential writes: against the Markov chain of the disk, solved numerically", () => {
   for (const a of [0.2, 1, 4]) {
-    // States: idle, and busy with k = 0, 1, … waiting. In units of a write; from k ≥ 1 a write's end starts the next.
+    // The states are idle, and busy with k = 0, 1, … records waiting. Time is measured in mean writes.
     const size = 400;
     const busy = new Float64Array(size);
-    // Balance of state k ≥ 1: p_k (a + 1) = a p_{k−1}; state 0 takes what ends with someone waiting.
+    // Balance for k ≥ 1: p_k (a + 1) = a p_{k−1}. A write that ends with records waiting leads to state 0.
     busy[0] = 1;
     for (let k = 1; k < size; k++) busy[k] = (a / (a + 1)) * busy[k - 1];
     const sum = busy.reduce((x, y) => x + y, 0);
     const idle = busy[0] / a;
     const found = groupCommit({ fsync: exponential(1), perByte: 0 }, a, 0);
     near(found.busy, sum / (sum + idle), 1e-3);
-    // Whoever finds a write under way waits for what is left of it: one mean write, without memory.
+    // An arrival during a write waits for the rest of it, which by memorylessness is one mean write.
     near(meanDelay(found.delay), 1 + (sum / (sum + idle)) * 1, 1e-3);
   }
 });
@@ -99,7 +99,7 @@ test("votes: every order statistic and every decider, against going through all 
       const found = kthVotes(voters);
       const mean = new Array<number>(voters.length).fill(0);
       const decider = voters.map(() => new Array<number>(voters.length).fill(0));
-      // What brings the votes to a number, where voters bring several.
+      // The deciding vote for each quorum size, with weighted voters.
       const total = given.reduce((sum, { brings }) => sum + brings, 0);
       const needed = Array.from({ length: total }, (_, i) => completing(voters, i + 1));
       const reached = needed.map(() => 0);

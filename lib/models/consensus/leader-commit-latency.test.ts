@@ -23,7 +23,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
   );
 const links = (...rtts: number[]) => rtts.map((rtt) => ({ out: rtt / 2, back: rtt / 2 }));
 const micros = (max: number) => fc.integer({ min: 0, max }).map((n) => n * 1e-6);
-/** So seldom that no two operations meet. */
+/** A rate so low that operations never overlap. */
 const SELDOM = 1e-9;
 const PARTS = [
   "clientPropagation",
@@ -44,7 +44,7 @@ test("five nodes at 10, 20, 30, 40 ms commit at the second round trip, plus stat
   near(plain.commitLatency, 0.02);
   near(plain.propagation, 0.01);
   near(plain.quorumWait, 0.01);
-  // 1 MB over 1 Gbit/s: the deciding copy is the second and leaves 16 ms after the request.
+  // 1 MB over 1 Gbit/s: the deciding append is the second one, and it leaves 16 ms after the request.
   const large = leaderCommitLatency({
     links: links(0.01, 0.02, 0.03, 0.04),
     arrivalRate: SELDOM,
@@ -54,7 +54,7 @@ test("five nodes at 10, 20, 30, 40 ms commit at the second round trip, plus stat
   near(large.commitLatency, 0.036, 1e-7);
   near(large.egressTransmission, 0.008, 1e-7);
   near(large.egressWait, 0.008, 1e-6);
-  // Request in, two sends, follower in and out, vote in, answer out.
+  // Receive the request, send two appends, receive and vote at the follower, receive the vote, and reply.
   const busy = leaderCommitLatency({
     links: links(0.01, 0.02, 0.03, 0.04),
     arrivalRate: SELDOM,
@@ -87,7 +87,8 @@ test("an isolated operation is exact: random systems with constant times, by han
         arrivalRate: SELDOM,
         payload: 1000,
         egressPerByte: c.transmission / 1000,
-        // With a disk the oracle takes messages in at no cost: the model leaves out the own record's turn behind votes.
+        // With a disk, the oracle receives for free, because the model does not queue the leader's own vote
+        // behind other votes.
         cpuReceive: c.fsync === null ? c.cpuReceive : 0,
         cpuSend: c.cpuSend,
         storage: c.fsync === null ? null : { fsync: deterministic(c.fsync).spec, bandwidth: null },
@@ -102,7 +103,7 @@ test("an isolated operation is exact: random systems with constant times, by han
 test("reduces to M/D/1 where one station is all there is", () => {
   for (const rho of [0.1, 0.5, 0.8, 0.95]) {
     const queue = md1({ arrivalRate: rho * 1000, serviceTime: 0.001 });
-    // Alone: the processor takes in the request and answers.
+    // With no followers, the CPU only receives the request and replies.
     const cpu = leaderCommitLatency({
       links: [],
       arrivalRate: rho * 1000,
@@ -110,7 +111,7 @@ test("reduces to M/D/1 where one station is all there is", () => {
       cpuSend: 0.0004,
     });
     near(cpu.commitLatency, queue.responseTime);
-    // One follower: the port sends one copy, then a round trip.
+    // With one follower, the link sends one append, followed by a round trip.
     const port = leaderCommitLatency({
       links: links(0.05),
       arrivalRate: rho * 1000,
@@ -138,7 +139,7 @@ test("each way to wait is its queue's closed form where the port is all there is
       }).commitLatency -
       0.05 -
       serviceTime;
-    // Whatever the payload, M/M/1 and M/D/1 take it as exponential and as constant.
+    // M/M/1 treats the payload as exponential and M/D/1 as constant, whatever its actual variance.
     for (const scv of [0, 0.5, 3]) {
       const general = mg1({ arrivalRate, serviceTime, serviceScv: scv }).waitingTime;
       near(waited("mm1", scv), mm1({ arrivalRate, serviceTime }).waitingTime);
@@ -146,8 +147,8 @@ test("each way to wait is its queue's closed form where the port is all there is
       near(waited("mg1", scv), general);
       near(waited("gg1", scv), general);
     }
-    // Two moments of the arrivals are an approximation: held against the exact time at the port behind Erlang arrivals.
-    // (Of the wait alone it is a quarter too much at a load of 0.2, where the wait is a tenth of the service.)
+    // G/G/1 is a two-moment approximation, so compare it with the exact response time for Erlang arrivals.
+    // The wait alone is 25% too high at a load of 0.2, but there it is only a tenth of the service time.
     const exact = giM1({ interarrival: erlang(2, 1 / arrivalRate), serviceTime }).responseTime;
     near(waited("gg1", 1, 0.5) + serviceTime, exact, 0.05);
   }
@@ -224,7 +225,7 @@ test("parts add up, waits grow with load, and all is finite: random systems", ()
         links: rtts.map((rtt) => ({ out: leg(rtt), back: leg(rtt) })),
         storage: fsync === null ? null : { fsync: exponential(fsync).spec, bandwidth: null },
       };
-      // A rate at which the busiest station is used to the given share.
+      // Find the rate at which the bottleneck reaches a given utilization.
       const idle = leaderCommitLatency({ ...given, arrivalRate: SELDOM });
       const busiest = Math.max(idle.leaderUtilisation, idle.followerUtilisation) / SELDOM;
       const at = (share: number) => leaderCommitLatency({ ...given, arrivalRate: share / busiest });
@@ -317,7 +318,7 @@ test("agrees with an independent simulation of the stations", () => {
 });
 
 test("links that keep order hold messages back: exact for a Poisson stream", () => {
-  // P(D ≤ x) for uniform(0, 2a) at rate λ: F(x)·exp(−λ∫(1 − F)); mean by Simpson's rule.
+  // For uniform(0, 2a) at rate λ, P(D ≤ x) = F(x)·exp(−λ∫(1 − F)). The mean comes from Simpson's rule.
   const [a, rate] = [0.005, 300];
   const law = (x: number): number => (x / (2 * a)) * Math.exp((-rate * (2 * a - x) ** 2) / (4 * a));
   const steps = 2000;
@@ -328,7 +329,7 @@ test("links that keep order hold messages back: exact for a Poisson stream", () 
   }
   const one = { links: [{ out: uniform(0, 2 * a), back: 0 }], arrivalRate: rate };
   near(leaderCommitLatency({ ...one, order: "stream" }).commitLatency, 2 * a - below, 1e-3);
-  // One follower decides alone: with answers in order, the leader holds back what the link does not.
+  // With one follower and in-order replies, the leader adds the same blocking that an ordered link would.
   near(leaderCommitLatency({ ...one, order: "datagram" }).commitLatency, 2 * a - below, 1e-3);
   near(leaderCommitLatency({ ...one, order: "datagram", answers: "chosen" }).commitLatency, a, 1e-3);
 });
@@ -412,7 +413,7 @@ test("reads a system: quorum 0 is a majority, links in the order of nodes, clien
   assert.equal(inputs.quorum, 3);
   near(inputs.clientRoundTrip as number, 0.075);
   assert.equal(inputs.remoteShare, 0.5);
-  // Node 2 leads in W: copies go to nodes 0, 1 (F), 3 (W), 4 (T); two votes are needed: W's, then one of F's.
+  // Node 2 leads from W and sends to nodes 0 and 1 (F), 3 (W), and 4 (T). It needs W's vote and one from F.
   near(leaderCommitLatency(inputs).commitLatency, 0.09 + (8 * 1000 + 8 * 64) / 1e9, 1e-4);
   assert.throws(() => leaderCommitLatency.fromSystem?.({ ...system, protocol: "paxos" }, load), {
     message: 'leaderCommitLatency: protocol must be one of flexible-paxos, multi-paxos, raft, got "paxos"',

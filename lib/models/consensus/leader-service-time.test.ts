@@ -32,7 +32,7 @@ test("the port's limit is the published one, and so are the parts of the well-po
       cpuSend: 25e-6,
     });
     near(found.egressTime * 1e6, Number(row["nic_us=(n-1)s/b"]), 5e-3);
-    // The table counts the sends to followers; the answer to the client is one more.
+    // The table counts only the sends to followers, so subtract the reply to the client.
     near((found.cpuTime - 25e-6) * 1e6, Number(row["cpu_us=(n-1)t"]), 1e-9);
   }
 });
@@ -64,7 +64,7 @@ test("is the rate at which the full model loses its steady state: random leaders
       const links = new Array(followers).fill({ out: 0.001, back: 0.001 });
       const over = leaderCommitLatency.evaluate({ ...costs, links, arrivalRate: maxThroughput * (1 + 1e-9) });
       assert.equal(over.stable, false);
-      // Linear in the rate, so one point below tells the whole line.
+      // Utilization is linear in the rate, so one lower point is enough to check.
       const idle = leaderCommitLatency.evaluate({ ...costs, links, arrivalRate: maxThroughput * 1e-6 });
       assert.ok(idle.stable);
       if (idle.stable) near(idle.outputs.leaderUtilisation, 1e-6);

@@ -12,7 +12,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
   assert.ok(Math.abs(actual - expected) <= relative * expected, `got ${actual}, expected ${expected}`);
 
 const beside = (replica: number, share = 1) => ({ replica, share, roundTrip: null });
-/** So few operations that none meets another. */
+/** A rate so low that operations never overlap. */
 const SELDOM = 1e-9;
 
 test("nothing costs anything: the round trip to the last of the nearest, as wanCommit reads it off the matrix", () => {
@@ -33,7 +33,7 @@ test("nothing costs anything: the round trip to the last of the nearest, as wanC
     });
     near(commitLatency, models.wanCommit({ roundTrips, client, leader: 0 }).leaderlessLatency);
   }
-  // Clients of all five: their mean, and the way to the replica besides for those that stand elsewhere.
+  // With clients at all five replicas, latency is the mean. Remote clients add their round trip.
   const clients = [0, 1, 2, 3, 4].map((replica) => beside(replica, 0.2));
   const { commitLatency, clientLatency } = models.leaderlessCommitLatency({
     oneWay,
@@ -46,7 +46,8 @@ test("nothing costs anything: the round trip to the last of the nearest, as wanC
 });
 
 test("an isolated operation by hand: every message counted once, in its order", () => {
-  // Five replicas 10 ms apart; 10 us in, 20 us out. A leader names the two next by number, to whom its first two copies go.
+  // Five replicas with 10 ms round trips. Receiving takes 10 µs, and sending takes 20 µs. The leader's named
+  // quorum is the next two replicas by ID.
   const given = {
     oneWay: equal(5, 0.005),
     fastQuorum: 3,
@@ -56,12 +57,13 @@ test("an isolated operation by hand: every message counted once, in its order", 
     fastVotes: "named" as const,
   };
   const at = (replica: number) => models.leaderlessCommitLatency({ ...given, clients: [beside(replica)] });
-  // In, copies up to the second of the quorum, there in and out, answer in, four commits, the client's answer.
+  // Receive, send to both quorum members, receive and reply there, receive that reply, send four commits,
+  // reply.
   const others = 10 + 10 + 20 + 10 + 4 * 20 + 20;
   near(at(0).commitLatency, 0.01 + (others + 2 * 20) * 1e-6);
   near(at(4).commitLatency, 0.01 + (others + 2 * 20) * 1e-6);
   near(at(0).service, (others + 2 * 20) * 1e-6, 1e-6);
-  // Of two disk writes of its own and one of the quorum's.
+  // Two disk writes at the leader, and one at the quorum.
   const stored = models.leaderlessCommitLatency({
     ...given,
     clients: [beside(0)],
@@ -69,7 +71,7 @@ test("an isolated operation by hand: every message counted once, in its order", 
   });
   near(stored.disk, 0.006);
   near(stored.commitLatency, at(0).commitLatency + 0.006);
-  // Where the first to answer decide, the client's answer leaves before the commits, and before the second write.
+  // If the first replies decide, the client's reply precedes the commit messages and the second write.
   const first = { ...given, clients: [beside(0)], fastVotes: "first" as const };
   near(models.leaderlessCommitLatency(first).commitLatency, 0.01 + (others - 4 * 20 + 2 * 20) * 1e-6);
   near(models.leaderlessCommitLatency({ ...first, storage: disk.fsync(ms(2)) }).disk, 0.004);
@@ -78,15 +80,15 @@ test("an isolated operation by hand: every message counted once, in its order", 
 test("loads: what a replica leads and what it answers to, and no more than it can do", () => {
   const given = { oneWay: equal(3, 0.005), fastQuorum: 2, cpuReceive: us(10), cpuSend: us(10) };
   const clients = [beside(0, 0.5), beside(1, 0.3), beside(2, 0.2)];
-  // Own: 1 in, 4 out, 2 in, 1 out; another's: 2 in, 1 out.
+  // As leader: receive 1, send 4, receive 2, send 1. For another leader's command: receive 2, send 1.
   const { busiestCpu } = models.leaderlessCommitLatency({ ...given, clients, arrivalRate: 1000 });
   near(busiestCpu, 1000 * (0.5 * 80e-6 + 0.5 * 30e-6));
   const answer = models.leaderlessCommitLatency.evaluate({ ...given, clients, arrivalRate: 20_000 });
   assert.ok(!answer.stable && answer.reason.includes("busiestCpu"));
-  // A study measures replica 0: here the busiest, and the idlest when it leads least.
+  // The observed node is replica 0, which has the lowest load when it leads nothing.
   const last = models.leaderlessCommitLatency({ ...given, clients: [beside(2)], arrivalRate: 1000 });
   near(last.cpuUtilisation, 1000 * 30e-6);
-  // The bytes alone are more than a disk writes: votes on all, and the commits of its own.
+  // The disk saturates on bytes alone. It stores every command, plus the commits of those it leads.
   const slow = { ...given, clients, arrivalRate: 1000, payload: 1000, headerBytes: 100 };
   const bytes = 1000 * (1000 + 112 + 0.5 * 112);
   const onDisk = (bandwidth: number) =>
@@ -94,7 +96,7 @@ test("loads: what a replica leads and what it answers to, and no more than it ca
   assert.ok(onDisk(8 * bytes * 1.01).stable);
   const full = onDisk(8 * bytes * 0.99);
   assert.ok(!full.stable && full.reason.includes("diskBytes"));
-  // Just at what is possible, however the sums round.
+  // Evaluating exactly at capacity must not throw, however the sums round.
   for (const rate of [1 / 55e-6, 1 / 55e-6 - 1e-9, 1 / 55e-6 + 1e-9])
     models.leaderlessCommitLatency.evaluate({ ...given, clients, arrivalRate: rate });
 });

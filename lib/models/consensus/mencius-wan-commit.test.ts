@@ -26,8 +26,9 @@ test("one that proposes alone waits for the farthest, as where processors are re
 });
 
 test("two that propose seldom: half of what comes within a delay before or after is waited for", () => {
-  // What the other proposes at u, in an earlier slot half of the time, is known at u + 3d: later than 2d by u + d. So the
-  // mean is 2d + ∫ (λ/2)(u + d) du from −d to d = 2d + λd², but for λ²d³ and less.
+  // The other's proposal at time u has an earlier slot half of the time. Its outcome is known at u + 3d,
+  // which is u + d after 2d. The mean is 2d + ∫ (λ/2)(u + d) du from −d to d = 2d + λd², up to terms of order
+  // λ²d³.
   const [delay, rate] = [0.05, 0.02];
   const given = { oneWay: equal(3, delay), clients: beside(0, 1), arrivalRate: 2 * rate };
   close(
@@ -40,18 +41,19 @@ test("two that propose seldom: half of what comes within a delay before or after
 test("two that propose all the time take turns: half a round trip more; who proposes seldom is always before the other", () => {
   const even = { oneWay: equal(3, 0.05), clients: beside(0, 1), arrivalRate: 40_000 };
   close(models.menciusWanCommit(even).commitLatency, 0.15, 0.003);
-  // The slot of one that proposes seldom lies before all that the other proposes until it hears of it.
+  // The infrequent proposer's slot precedes everything that the other proposes before learning of it.
   const uneven = [
     { replica: 0, share: 1 - 1e-6, roundTrip: null },
     { replica: 1, share: 1e-6, roundTrip: null },
   ];
   const driving = models.menciusWanCommit({ ...even, clients: uneven });
-  // So ∫ λ(u + d) du from −d to d, λ = 0.04/s; its own 0.2 s, once in a million, is no more than rounding.
+  // The extra wait is ∫ λ(u + d) du from −d to d, with λ = 0.04/s. The rare proposer's own 0.2 s is
+  // negligible.
   close(driving.commitLatency, 0.1 + 2 * 0.04 * 0.05 ** 2, 1e-6);
 });
 
 test("of two that propose seldom the last who proposed is not waited for, nor who comes after in turn", () => {
-  // Server 2 is far. If 0 was last, 1 takes the next slot, and 2's turn comes after it: told of long ago, as is 0's.
+  // Server 2 is far away. If 0 proposed last, 1 takes the next slot and does not depend on any slot of 2.
   const far = [
     [0, 0.01, 0.2],
     [0.01, 0, 0.2],
@@ -62,13 +64,14 @@ test("of two that propose seldom the last who proposed is not waited for, nor wh
     clients: beside(0, 1),
     arrivalRate: 1e-4,
   });
-  // By 0 after 0, by 1 after 1 and by 0 after 1 it is: 2 stands between. By 1 after 0 the majority's answer is enough.
+  // In the other three orders (0 after 0, 1 after 1, and 0 after 1), a slot of 2 lies in between.
   close(commitLatency, (3 * 0.4 + 0.02) / 4, 1e-4);
 });
 
 test("who is far behind is told at once: all that the others propose or tell from now on is beyond its slot", () => {
-  // Servers 0 and 1 are neighbours, as are 2, 3 and 4; 0 proposes all the time. Of what 2 has not heard yet all is in later
-  // slots, and is on its way already: with a quorum of neighbours it waits for these, not for 100 ms there and back.
+  // Servers 0 and 1 are close together, as are 2, 3, and 4, and 0 proposes constantly. The proposals already
+  // in flight to 2 are all in later slots. So 2 waits only for a nearby quorum, not for the remote round
+  // trip.
   const near = (i: number): boolean => i < 2;
   const delays = Array.from({ length: 5 }, (_, i) =>
     Array.from({ length: 5 }, (__, j) => deterministic(near(i) === near(j) ? 0.001 : 0.1)),

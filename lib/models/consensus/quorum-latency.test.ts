@@ -41,7 +41,7 @@ test("followers that are alike give the same through the product form", () => {
     fc.property(group, ({ nodes, quorum }) => {
       const law = exponential(0.01);
       const equal = quorumLatency({ nodes, quorum, roundTrip: law });
-      // Equal laws in objects of their own take the other path.
+      // Equal distributions in separate objects take the non-identical code path.
       const roundTrips = Array.from({ length: nodes - 1 }, () => exponential(0.01));
       const unequal = quorumLatencyUnequal({ quorum, roundTrips });
       near(unequal.latency, equal.latency);
@@ -55,7 +55,7 @@ test("unequal exponentials: the first of them, and the two nearest of four", () 
   const rates = [100, 50, 20, 10];
   const roundTrips = rates.map((rate) => exponential(1 / rate));
   near(quorumLatencyUnequal({ roundTrips, quorum: 2 }).latency, 1 / 180);
-  // E of the second: the first at rate Λ, then the rest without the one that was first.
+  // The second reply: the first arrives at the total rate, and the next at the rate of the remaining three.
   const all = rates.reduce((a, b) => a + b, 0);
   const second = 1 / all + rates.reduce((sum, r) => sum + r / all / (all - r), 0);
   near(quorumLatencyUnequal({ roundTrips }).latency, second);
@@ -66,21 +66,22 @@ test("constants, jumps and heavy tails", () => {
   const roundTrips = ["40 ms", "10 ms", "30 ms", "20 ms"];
   near(quorumLatencyUnequal({ roundTrips }).latency, 0.02, 1e-9);
   near(quorumLatencyUnequal({ roundTrips }).latencyQuantile, 0.02, 1e-9);
-  // Two values: a binomial count of slow followers.
+  // With two possible values, the number of slow followers is binomial.
   const roundTrip = mixture([
     { weight: 0.8, of: deterministic("1 ms") },
     { weight: 0.2, of: deterministic("11 ms") },
   ]);
   const slow = 6 * 0.2 ** 2 * 0.8 ** 2 + 4 * 0.2 ** 3 * 0.8 + 0.2 ** 4;
   near(quorumLatency({ nodes: 5, quorum: 4, roundTrip }).latency, 0.001 + 0.01 * slow, 1e-9);
-  // The smallest of m Paretos is Pareto of m times the shape.
+  // The minimum of m Pareto variables is Pareto with m times the shape.
   const heavy = pareto({ minimum: 0.01, shape: 1.5 });
   near(quorumLatency({ nodes: 2, quorum: 2, roundTrip: heavy }).latency, heavy.mean, 1e-9);
   near(quorumLatency({ nodes: 5, quorum: 2, roundTrip: heavy }).latency, (0.01 * 6) / 5);
 });
 
 test("what a panel could miss: rare atoms, narrow laws, corners within a mixture", () => {
-  // 0.01 … 0.02 evenly, but rarely a fixed time: the faster and the slower of two, case by case.
+  // Uniform on 0.01 to 0.02, with a rare fixed delay. The minimum and maximum of two are computed case by
+  // case.
   const late = [0.05, 0.0437];
   for (const p of [0.3, 0.01, 1 / 1350, 5.6e-6]) {
     const delays = late.map((value) =>
@@ -94,7 +95,7 @@ test("what a panel could miss: rare atoms, narrow laws, corners within a mixture
     near(mean[0], q * q * (0.01 + 0.01 / 3) + p * q * 0.03 + p * p * 0.0437, 1e-11);
     near(mean[1], q * q * (0.01 + 0.02 / 3) + p * q * (0.05 + 0.0437) + p * p * 0.05, 1e-11);
   }
-  // A microsecond of jitter on a tenth of a second, beside links that never vary.
+  // One microsecond of jitter on a 100 ms link, alongside constant links.
   const jittered = shifted(exponential(1e-6), 0.1);
   near(quorumLatencyUnequal({ roundTrips: [jittered, 0.2, 0.3], quorum: 2 }).latency, 0.100001, 1e-11);
   near(quorumLatencyUnequal({ roundTrips: [jittered, 0.2, 0.3], quorum: 3 }).latency, 0.2, 1e-11);
@@ -117,7 +118,7 @@ test("the quantile inverts the law; more nodes needed never means earlier; large
       ({ nodes, quorum }, probability) => {
         const roundTrip = exponential(1);
         const here = quorumLatency({ nodes, quorum, roundTrip, probability });
-        // Enumerated: at least quorum − 1 of nodes − 1 are in by then.
+        // Sum the probability that at least quorum − 1 of nodes − 1 have replied by then.
         const inside = -Math.expm1(-here.latencyQuantile);
         let below = 0;
         for (let k = quorum - 1; k < nodes; k++) {

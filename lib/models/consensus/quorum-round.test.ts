@@ -1,4 +1,4 @@
-/** One replication round of the leader's model: links that keep order, and bursts. */
+/** Tests one replication round of the leader model with in-order links and with bursty arrivals. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lognormal } from "../../core/distributions.ts";

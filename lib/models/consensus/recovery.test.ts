@@ -31,7 +31,7 @@ test("catchUp agrees with sending round by round what came meanwhile (Ongaro 201
       (missed, load, bandwidth, snapshot) => {
         const writes = load * bandwidth;
         const answer = catchUp({ missed, writes, bandwidth, snapshot });
-        // Each round sends what was missing when it began, in bytes; the rounds shrink by the load.
+        // Each round sends the bytes that were missing when it began, so rounds shrink by a factor of `load`.
         const rounds = (bytes: number): number => {
           let [left, time] = [bytes, 0];
           for (let round = 0; round < 600 && left > 0; round++) {
@@ -44,7 +44,7 @@ test("catchUp agrees with sending round by round what came meanwhile (Ongaro 201
         near(answer.byLog, rounds(missed));
         const first = (8 * snapshot) / bandwidth;
         near(answer.bySnapshot, first + rounds((writes * first) / 8));
-        // At the crossover both take as long.
+        // At the crossover, both methods take the same time.
         const even = catchUp({ missed: answer.crossover, writes, bandwidth, snapshot });
         near(even.byLog, even.bySnapshot);
         assert.ok(catchUp({ missed: 2 * missed, writes, bandwidth, snapshot }).byLog >= answer.byLog);
@@ -55,13 +55,14 @@ test("catchUp agrees with sending round by round what came meanwhile (Ongaro 201
 });
 
 test("catchUp: idle group, slow appliers, edges; a gigabit port carries what the thesis says", () => {
-  // Ongaro 2014, ch. 10: gigabit Ethernet limits a group of three to about 60,000 kB written a second, two followers.
+  // Ongaro 2014, ch. 10: gigabit Ethernet limits a three-node cluster to about 60,000 1 KiB writes per
+  // second.
   const { maxThroughput } = leaderServiceTime({ followers: 2, payload: 1024, egressPerByte: 8e-9 });
   assert.ok(Math.abs(maxThroughput - 60_000) < 3000);
   const free = { missed: 1024 * maxThroughput * 60, writes: 0, bandwidth: 1e9, snapshot: 0 };
   near(catchUp(free).byLog, 30, 1e-6);
   assert.equal(catchUp(free).bySnapshot, 0);
-  // An applier twice as slow as the link sets the speed, and doubles the crossover's worth of a snapshot.
+  // Applying at half the link speed doubles the time and halves the crossover.
   const slow = catchUp({ ...free, snapshot: 1e9, applyLog: 5e8 });
   near(slow.byLog, 60, 1e-6);
   near(slow.crossover, 5e8);
@@ -102,7 +103,7 @@ test("retransmission has its geometric closed forms while answers beat the time-
     ),
     { numRuns: cases(1000), seed: 2 },
   );
-  // RFC 6298, §2.1 and §5.5: 1 s at first, doubled: one loss costs 1 s, two 3 s.
+  // RFC 6298, §2.1 and §5.5: the timeout starts at 1 s and doubles. One loss costs 1 s, and two cost 3 s.
   const tcp = { roundTrip: 0.1, loss: 0.1, timeout: 1, backOff: 2 };
   near(retransmission({ ...tcp, probability: 0.9 }).latencyQuantile, 1.1);
   near(retransmission({ ...tcp, probability: 0.98 }).latencyQuantile, 3.1);

@@ -1,9 +1,9 @@
-/** Nodes at some distances and clients beside them, for tests of formulas between regions. */
+/** Delay matrices and client groups for tests of the cross-region models. */
 
-/** One-way delays between nodes that are all equally far from one another. */
+/** Returns a matrix with the same one-way delay between every pair of nodes. */
 export const equal = (nodes: number, delay: number): number[][] =>
   Array.from({ length: nodes }, (_, i) => Array.from({ length: nodes }, (__, j) => (i === j ? 0 : delay)));
 
-/** Clients beside some nodes, as many at each. */
+/** Returns equal-sized client groups, each colocated with one of `replicas`. */
 export const beside = (...replicas: number[]) =>
   replicas.map((replica) => ({ replica, share: 1 / replicas.length, roundTrip: null }));

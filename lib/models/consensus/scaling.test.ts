@@ -22,7 +22,7 @@ test("relay counts the messages that a round sends, node by node", () => {
     fc.property(fc.integer({ min: 2, max: 60 }), fc.nat(58), (nodes, k) => {
       const groups = 1 + (k % (nodes - 1));
       const answer = relay({ nodes, groups, roundTrip: 1 });
-      // One round: node 0 leads, the others stand in groups in turn, one of each relays.
+      // One round: node 0 leads, followers are assigned to groups round-robin, and each group has one relay.
       const handled = new Array<number>(nodes).fill(0);
       const send = (from: number, to: number): void => {
         handled[from]++;
@@ -48,7 +48,7 @@ test("relay counts the messages that a round sends, node by node", () => {
 });
 
 test("relay: published loads of 25 nodes, Multi-Paxos as a group each, latency played out", () => {
-  // Charapko et al. 2021, table of message loads at 25 nodes: 3 groups load the leader with 8, a follower with 3.75.
+  // Charapko et al. 2021, message loads at 25 nodes with 3 groups: 8 at the leader and 3.75 at a follower.
   const three = relay({ nodes: 25, groups: 3, roundTrip: "1 ms" });
   assert.deepEqual([three.leaderMessages, three.followerMessages, three.directMessages], [8, 3.75, 50]);
   near(three.latency, 0.002);
@@ -88,13 +88,13 @@ test("relay: published loads of 25 nodes, Multi-Paxos as a group each, latency p
   // One group of two: the sum of two exponentials.
   near(relay({ nodes: 3, groups: 1, roundTrip: exponential(1) }).latencyAll, 2, 1e-5);
   assert.ok(relay({ nodes: 10_000, groups: 100, roundTrip: uniform(0, 1) }).latency < 2);
-  // 3,000 relays alone and 3,000 with another follower: half have answered when t + t² = 3/2.
+  // With 3,000 groups of one and 3,000 groups of two, half of the followers have replied when t + t² = 3/2.
   near(relay({ nodes: 9001, groups: 6000, roundTrip: uniform(0, 1) }).latency, (Math.sqrt(7) - 1) / 2, 1e-3);
   assert.throws(() => relay({ nodes: 5, groups: 5, roundTrip: 1 }), /relay: groups 5 must be <= nodes - 1 4/);
 });
 
 test("compartmentalized: published counts, 3.5 by counting, the slowest role sets the rate", () => {
-  // Whittaker et al. 2021, §3: 3f + 4 messages at the leader, 2 once proxy leaders do the rest.
+  // Whittaker et al. 2021, §3: the leader handles 3f + 4 messages, or 2 with proxy leaders.
   const ample = compartmentalized({ proxyLeaders: 100, replicas: 100, columns: 10 });
   assert.deepEqual([ample.directMessages, ample.leaderMessages], [7, 2]);
   near(ample.speedUp, 3.5);
@@ -107,7 +107,7 @@ test("compartmentalized: published counts, 3.5 by counting, the slowest role set
       fc.integer({ min: 1, max: 6 }),
       (proxyLeaders, rows, columns, replicas) => {
         const answer = compartmentalized({ proxyLeaders, rows, columns, replicas });
-        // Commands dealt out in turn, message by message: lcm of all counts makes every role's share whole.
+        // Assign commands round-robin. A common multiple of the counts loads each role's machines evenly.
         const commands = proxyLeaders * columns * replicas;
         const [proxies, acceptors, machines] = [proxyLeaders, rows * columns, replicas].map((n) =>
           new Array<number>(n).fill(0),
@@ -146,7 +146,7 @@ test("compartmentalized: published counts, 3.5 by counting, the slowest role set
   );
 });
 
-/** Mean of the k-th of n − 1 exponentials of mean 1, by its sum. */
+/** Mean of the k-th smallest of `others` exponentials with mean 1. */
 const exponentialKth = (others: number, k: number): number =>
   Array.from({ length: k }, (_, i) => 1 / (others - i)).reduce((a, b) => a + b, 0);
 
@@ -160,7 +160,7 @@ test("multiLeader: balanced loads counted message by message, latencies as order
         const majority = Math.floor(nodes / 2) + 1;
         const faults = Math.floor((nodes - 1) / 2);
         const fast = Math.max(majority, faults + Math.floor((faults + 1) / 2));
-        // One operation led by each replica in turn, what every replica handles.
+        // Let each replica lead one operation, and count the messages that every replica handles.
         const handled = new Array<number>(nodes).fill(0);
         const mencius = new Array<number>(nodes).fill(0);
         for (let lead = 0; lead < nodes; lead++) {
@@ -189,7 +189,7 @@ test("multiLeader: balanced loads counted message by message, latencies as order
     ),
     { numRuns: cases(1000), seed: 3 },
   );
-  // Moraru et al. 2013, §7.2, three sites: Mencius waits for the farthest, EPaxos for the nearest of two.
+  // Moraru et al. 2013, §7.2, three sites: Mencius waits for the farther peer, and EPaxos for the nearer.
   const three = multiLeader({ nodes: 3, roundTrip: uniform(0, 0.156) });
   near(three.menciusLatency, 0.104);
   near(three.epaxosLatency, 0.052);

@@ -13,7 +13,7 @@ const DELAYS = [
   [0.06, 0.05, 0],
 ];
 
-/** Of equal ones half. */
+/** Probability that `server`'s clock is lower, counting ties as half. */
 function standsLower(clocks: SlotClocks, server: number, than: number, later: number): number {
   const { lower, higher } = clocks.compare(server, than, later);
   return (1 + lower - higher) / 2;
@@ -33,12 +33,12 @@ test("who proposes often stands lower before the other's moment, and higher afte
 
 test("clocks of all but one that proposes often stand as far behind as its news is on the way", () => {
   const clocks = new SlotClocks(DELAYS, [20_000, 1, 1]);
-  // News of server 0 is at server 2 after 60 ms, at server 1 after 20 ms.
+  // Proposals from server 0 reach server 2 after 60 ms and server 1 after 20 ms.
   assert.ok(standsLower(clocks, 2, 1, 0.035) > 0.999);
   assert.ok(standsLower(clocks, 2, 1, 0.045) < 0.001);
 });
 
-/** Numbers of proposals up to each of two moments, the same in both as far as both have news of them. */
+/** Samples one Poisson process and returns its counts at two times. */
 function drawn(random: RandomStream, rate: number, first: number, second: number): [number, number] {
   let [a, b] = [0, 0];
   for (let time = random.exponential() / rate; time < Math.max(first, second); ) {
@@ -50,7 +50,7 @@ function drawn(random: RandomStream, rate: number, first: number, second: number
 }
 
 test("the chance to stand lower is that of so many proposals drawn at random", () => {
-  // Light enough that nobody's place is behind: what is drawn is the definition.
+  // The rates are low enough that all offsets are 0, so the simulation follows the definition exactly.
   const rates = [8, 5, 12];
   const clocks = new SlotClocks(DELAYS, rates);
   const random = new RandomStream(1, 2, 3, 4);
@@ -73,7 +73,7 @@ test("the chance to stand lower is that of so many proposals drawn at random", (
       }
       lower += its < theirs ? 1 : its === theirs ? 0.5 : 0;
     }
-    // Four standard deviations of the draws.
+    // Allow four standard errors.
     close(standsLower(clocks, server, than, later), lower / draws, 4 * Math.sqrt(0.25 / draws));
   }
 });
@@ -89,7 +89,7 @@ test("the last slot heard of is somebody's: of those who propose seldom by their
     1,
     1e-9,
   );
-  // Of its own proposals it knows at once.
+  // A server sees its own proposals immediately.
   assert.ok(often[0] > 0.5);
   close(often[1], often[3], 1e-9);
 });

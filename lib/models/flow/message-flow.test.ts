@@ -1,4 +1,4 @@
-/** Flows against what is counted by hand, what simulations send, and laws that are known otherwise. */
+/** Checks flow models against hand calculations, simulated message counts, and known distributions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
@@ -26,10 +26,10 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
   assert.ok(Math.abs(actual - expected) <= relative * expected, `got ${actual}, expected ${expected}`);
 
 const beside = (replica: number, share = 1) => ({ replica, share, roundTrip: null });
-/** So few operations that none meets another. */
+/** A rate so low that operations never overlap. */
 const SELDOM = 1e-9;
 
-/** Nodes 10 ms apart; 10 us in, 20 us out. */
+/** Nodes with 10 ms round trips. Receiving takes 10 µs, and sending takes 20 µs. */
 const group = (n: number) => ({
   oneWay: equal(n, 0.005),
   arrivalRate: SELDOM,
@@ -41,12 +41,12 @@ const microseconds = (...steps: readonly number[]): number =>
 
 test("Zab by hand: at the leader one round, at a follower two, and its commit after those before it", () => {
   const at = (replica: number) => models.zabCommitLatency({ ...group(5), clients: [beside(replica)] });
-  // In, two proposals, there in and out, the ack in, the answer before the commits.
+  // Receive, send two proposals, receive and ack at the follower, receive the ack, reply before the commits.
   near(at(0).commitLatency, 0.01 + microseconds(10, 40, 10, 20, 10, 20));
-  // In and on, then the same; the commit is the third of four; there in, and the answer.
+  // Receive and forward, then as above. The commit is the third of four sent. Then receive it and reply.
   near(at(3).commitLatency, 0.02 + microseconds(10, 20, 10, 40, 10, 20, 10, 60, 10, 20));
   near(at(3).propagation, 0.02);
-  // Of two writes the slower half of a majority: the leader's own goes on beside the messages.
+  // Only one write is on the critical path, because the leader writes while its messages are in flight.
   const stored = models.zabCommitLatency({
     ...group(5),
     clients: [beside(0)],
@@ -61,16 +61,17 @@ test("PigPaxos by hand: the first group of a majority, by whichever relay", () =
     clients: [beside(0)],
     groups: 2,
   });
-  // In, to the first relay, in and on, in and back, in and on, in, the answer. The other group is a send behind.
+  // The leader, relay, follower, relay, and leader each receive and send once. The other group is one send
+  // behind.
   near(commitLatency, 0.02 + microseconds(10, 20, 10, 20, 10, 20, 10, 20, 10, 20));
   near(propagation, 0.02);
-  // Every follower a group of its own is Multi-Paxos.
+  // With one follower per group, PigPaxos is Multi-Paxos.
   const links = Array.from({ length: 4 }, () => ({ out: 0.005, back: 0.005 }));
   const { arrivalRate, cpuReceive, cpuSend } = group(5);
   const plain = models.leaderCommitLatency({ links, arrivalRate, cpuReceive, cpuSend });
   const alone = models.pigPaxosCommitLatency({ ...group(5), clients: [beside(0)], groups: 4 });
   near(alone.commitLatency, plain.commitLatency);
-  // A group of two by the near or the far one: 10 + 20 ms or 20 + 20 ms there, with 10 ms between the two.
+  // One group of two: 10 + 20 ms through the near relay, or 30 + 20 ms through the far one.
   const oneWay = [
     [0, "5 ms", "15 ms"],
     ["5 ms", 0, "10 ms"],
@@ -87,18 +88,19 @@ test("PigPaxos by hand: the first group of a majority, by whichever relay", () =
 });
 
 test("PigPaxos by hand: a group a region, and relays that do not wait for the slowest", () => {
-  // Two regions 40 ms apart, nodes in turn; 1 ms within. The leader's own region has one more node.
+  // Two regions with round trips of 40 ms between them and 1 ms within. The leader's region has one follower.
   const placed = [0, 1, 0, 1, 1];
   const oneWay = placed.map((a) => placed.map((b) => (a === b ? "0.5 ms" : "20 ms")));
   const given = { oneWay, clients: [beside(0)], arrivalRate: SELDOM, regions: placed };
   near(models.pigPaxosCommitLatency(given).commitLatency, 0.041);
-  // One of the other region is enough: its relay, without the two slower ones.
+  // One vote from the other region is enough, so its relay does not wait for the two other members.
   near(models.pigPaxosCommitLatency({ ...given, relaySlack: 2 }).commitLatency, 0.04);
 });
 
 test("Mencius by hand: a majority is told before the last answer, which waits for that", () => {
   const { commitLatency } = models.menciusCommitLatency({ ...group(3), clients: [beside(0)] });
-  // In, one suggestion, in and out, the first answer in, two tellings; the second answer in after them; the reply.
+  // Receive, send one proposal, receive and reply at the peer, receive that reply, send two decisions,
+  // receive the second reply, reply to the client.
   near(commitLatency, 0.01 + microseconds(10, 20, 10, 20, 10, 40, 10, 20));
 });
 
@@ -106,10 +108,10 @@ test("Fast Paxos by hand: a fast quorum's votes, and everybody told before the a
   const given = { ...group(5), fastQuorum: 4 };
   const own = models.fastPaxosCommitLatency({ ...given, clients: [beside(0)] });
   near(own.commitLatency, 0.01 + microseconds(10, 60, 10, 20, 10, 80, 20));
-  // Elsewhere votes go to the coordinator first.
+  // With another proposer, acceptors send their votes to the coordinator first.
   const other = models.fastPaxosCommitLatency({ ...given, clients: [beside(3)] });
   near(other.commitLatency, 0.01 + microseconds(10, 60, 10, 40, 10, 20));
-  // A coordinator half way between tells the proposer as soon as it could count itself.
+  // A coordinator midway between the nodes notifies the proposer exactly when its own quorum completes.
   const line = [
     [0, 1, 1],
     [1, 0, 2],
@@ -119,7 +121,7 @@ test("Fast Paxos by hand: a fast quorum's votes, and everybody told before the a
   near(models.fastPaxosCommitLatency(given3).commitLatency, 4);
 });
 
-/** Messages of an operation, by the flow that a model has for a system. */
+/** Counts the messages per operation in the flow that a model builds for a system. */
 function messagesOf(model: AnyModel, system: SystemSpec, load: WorkloadSpec): number {
   const given = model.fromSystem?.(system, load) as Record<string, unknown>;
   const own = Object.entries(model.inputs).filter(([name]) => !Object.hasOwn(FLOW_INPUTS, name));
@@ -149,7 +151,7 @@ test("messages an operation: as many as the simulation sends", () => {
   ];
   for (const [id, system, at] of cases) {
     const load = workload.poisson(100, { clients: [at], keys: 1_000_000 });
-    // Beginnings and beats are in both runs alike.
+    // Startup messages and heartbeats are the same in both runs, so they cancel.
     const sentIn = (operations: number): number =>
       simulateRun(protocolNamed(system.protocol), { ...system, cpu: FREE_CPU }, load, { seed: 1, operations })
         .messages.sent;
@@ -178,7 +180,7 @@ test("gaps filled with atoms of no weight; votes in step are each other's at eve
   assert.ok(filled.values.length > 200);
   near(meanDelay(filled), 1.5);
   near(meanDelay({ ...filled, values: filled.parts.propagation }), 1.5);
-  // One that is 1 or 2 and one that is always 1.4: the first of both is 1 or 1.4, the last 1.4 or 2.
+  // One delay is 1 or 2, and the other is always 1.4. The minimum is 1 or 1.4, and the maximum is 1.4 or 2.
   const sure = { ...two, values: Float64Array.of(1.4), weights: Float64Array.of(1) };
   const voters = [
     { offset: 0, delay: two },

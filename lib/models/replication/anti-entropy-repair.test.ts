@@ -11,7 +11,7 @@ test("of two replicas the first turn is enough, or both: a third and two thirds 
   assert.ok(Math.abs(agreedAfter(2, 1, 0) - 2 / 3) < 1e-8);
 });
 
-/** The same played out: turns at random moments, others drawn. */
+/** Simulates anti-entropy with random phases and random peers, and returns the time to convergence. */
 function played(replicas: number, here: number, answered: boolean, random: RandomStream): number {
   const knows = Array.from({ length: replicas }, (_, node) => new Set([node < here ? "a" : "b"]));
   const turns = knows.map((_, node) => ({ node, at: random.uniform() })).sort((a, b) => a.at - b.at);

@@ -1,4 +1,6 @@
-/** Time to data loss, copysets, recovery and checkpoints, against hand-worked cases, enumeration and other chains. */
+/**
+ * Checks the data-loss, copyset, recovery, and checkpoint models against hand calculations and enumeration.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random.ts";
@@ -12,7 +14,7 @@ const near = (ours: number, wanted: number, relative: number, what = ""): void =
 test("mean time to loss: by hand, by linear equations on random groups, and the products of the field", () => {
   // Two copies: 1/(2λ) + (1 + μ/(2λ))/λ = (3λ + μ)/(2λ²), Trivedi 2002, example 8.33.
   near(models.timeToDataLoss({ fragments: 2, mttf: 1 / 3, mttr: 1 / 5 }).mttdl, 14 / 18, 1e-14);
-  // Elimination subtracts: on larger groups it is the one that loses digits.
+  // Keep the groups small, because Gaussian elimination loses precision on larger ones.
   const stream = randomStreams(1).stream("groups");
   for (let run = 0; run < 200; run++) {
     const fragments = 1 + stream.integer(5);
@@ -39,7 +41,7 @@ test("mean time to loss: by hand, by linear equations on random groups, and the 
 test("loss within a time: all copies gone without repair, two states in closed form, and digits of rare losses", () => {
   for (const time of [1e-4, 0.1, 1, 30])
     near(lossWithin(lossChain(4, 1, 1, 1e200, 0), time), (-Math.expm1(-time)) ** 4, 1e-12, `t ${time}:`);
-  // Two copies: density of the passage by partial fractions of s² + (3λ + μ)s + 2λ².
+  // For two copies, the first-passage density follows from partial fractions of s² + (3λ + μ)s + 2λ².
   const [failure, repair] = [1, 20];
   const root = Math.sqrt((3 * failure + repair) ** 2 - 8 * failure ** 2);
   const [fast, slow] = [(3 * failure + repair + root) / 2, (3 * failure + repair - root) / 2];
@@ -47,7 +49,7 @@ test("loss within a time: all copies gone without repair, two states in closed f
     const alive = (fast * Math.exp(-slow * time) - slow * Math.exp(-fast * time)) / (fast - slow);
     near(lossWithin(lossChain(2, 1, 1 / failure, 1 / repair, 0), time), 1 - alive, 1e-11, `t ${time}:`);
   }
-  // Rare: at the rate 1/MTTDL, long after the first repair and long before the loss.
+  // For times far above the MTTR and far below the MTTDL, losses occur at rate 1/MTTDL.
   const rare = models.timeToDataLoss({ fragments: 4, mttf: 1e7, mttr: 1, time: 1e9, groups: 1 });
   near(rare.lossProbability, 1e9 / rare.mttdl, 1e-7);
   near(
@@ -63,7 +65,7 @@ test("loss within a time: all copies gone without repair, two states in closed f
   );
 });
 
-/** All sets of so many of the first nodes. */
+/** Returns all subsets of the given size of nodes 0 to `nodes` − 1. */
 function subsets(nodes: number, size: number): number[][] {
   if (size === 0) return [[]];
   return Array.from({ length: nodes }, (_, last) =>
@@ -82,7 +84,7 @@ test("copysets: counted one by one, and lost one by one", () => {
       }
     near(models.copysetCount({ nodes, scatterWidth: window }).random, sets.size, 1e-12);
   }
-  // Three disjoint sets of nine nodes: the chance that the failed nodes hold one, over all ways to fail.
+  // Nine nodes in three disjoint sets. Enumerate every set of failed nodes.
   const disjoint = [0, 3, 6].map((first) => [first, first + 1, first + 2]);
   for (let failedNodes = 0; failedNodes <= 9; failedNodes++) {
     const fails = subsets(9, failedNodes);
@@ -99,7 +101,7 @@ test("copysets: counted one by one, and lost one by one", () => {
   assert.throws(() => models.copysetLoss({ ...given, copysets: 85 }), /copysets/);
 });
 
-/** All ways to cut nodes into sets of a size that divides their number. */
+/** Returns all partitions of `nodes` into sets of the given size. */
 function cuts(nodes: readonly number[], size: number): number[][][] {
   if (nodes.length === 0) return [[]];
   const [first, ...rest] = nodes;
@@ -113,7 +115,7 @@ function cuts(nodes: readonly number[], size: number): number[][][] {
 }
 
 test("three disjoint sets of nine nodes: six failures hold one of them with the chance 57/84", () => {
-  // Of the 84 ways in which three nodes stay up, 27 have one of each set.
+  // Of the 84 ways for three nodes to survive, 27 have one node in each set.
   const given = { nodes: 9, failedNodes: 6, copysets: 3 };
   near(models.copysetLoss(given).lossProbability, 57 / 84, 1e-12);
 });
@@ -150,9 +152,9 @@ test("nodes that are down for long: binomial, by the chain of single nodes, for 
     const times = { mttf, recoveryTime };
     const disjoint = models.independentLoss({ nodes: 12, replicas: 3, copysets: 4, ...times });
     near(disjoint.lossProbability, -Math.expm1(4 * Math.log1p(-(down ** 3))), 1e-9);
-    // A loss begins where the last node of one set fails while no other set is lost.
+    // A loss starts when the last node of one set fails while no other set is lost.
     near(disjoint.lossRate, ((4 * 3 * down ** 3) / recoveryTime) * (1 - down ** 3) ** 3, 1e-9);
-    // With all sets in use any three nodes down are a loss.
+    // If every set is a copyset, any three failures lose data.
     const all = models.independentLoss({ nodes: 6, replicas: 3, copysets: 20, ...times });
     const three = models.simultaneousFailures({ nodes: 6, failures: 3, ...times });
     near(all.lossProbability, three.atLeast, 1e-9);
@@ -172,7 +174,7 @@ test("nodes down at once: the queue of infinitely many servers, and the loss rat
   near(ours.atLeast, queue.exceedProbability, 1e-6);
   near(ours.probability, (8 * Math.exp(-2)) / 6, 1e-6);
   assert.equal(models.simultaneousFailures({ ...given, failures: 0 }).atLeast, 1);
-  // Disjoint sets of three, each the birth-death chain with parallel repair.
+  // Each disjoint set of three is a birth-death chain with parallel repair.
   const cluster = models.independentLoss({ nodes: 3000, mttf: 1e7, recoveryTime: 1, copysets: 1000 });
   const one = models.timeToDataLoss({ fragments: 3, mttf: 1e7, mttr: 1, groups: 1000 });
   near(cluster.mttdl, one.mttdlOfAll, 1e-6);

@@ -1,4 +1,4 @@
-/** What partitions and quorums cost: limits known otherwise, and an integral over the reads of a partition. */
+/** Checks the partition and consistency-cost models against known limits and numerical integration. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../../core/random.ts";
@@ -23,7 +23,10 @@ test("a side that only reads: half the partition old where the other side never 
   assert.equal(visibleAfter, 32);
 });
 
-/** Shares and ages by Simpson's rule over the time t of the read and the time w since its side last wrote. */
+/**
+ * Computes the stale fraction and age by Simpson's rule, over the read time and the time since the last local
+ * write.
+ */
 function integrated(length: number, here: number, there: number): readonly [share: number, age: number] {
   const simpson = (to: number, of: (x: number) => number): number => {
     const steps = 400;
@@ -58,7 +61,7 @@ test("staleness at random rates: as integrated over reads and writes", () => {
 test("finite where writes are rare", () => {
   const { staleShare, staleAge } = models.partitionStaleness({ length: 1, writesHere: 0, writesThere: 1e-6 });
   near(staleShare, 5e-7, 1e-5);
-  // One write at most, at a uniform time before the read: a third of the partition.
+  // With at most one write, at a uniform time before the read, the mean age is a third of the partition.
   near(staleAge, 1 / 3, 1e-3);
 });
 

@@ -1,4 +1,4 @@
-/** Quorum systems: loads certified by both programs, published capacities, sets counted by hand. */
+/** Checks quorum-system load, latency, and availability against hand calculations and known results. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random.ts";
@@ -11,7 +11,8 @@ const near = (ours: number, wanted: number, message = ""): void =>
   assert.ok(Math.abs(ours - wanted) <= 1e-9 * Math.max(1, Math.abs(wanted)), `${message} ${ours}, ${wanted}`);
 
 test("linear programs: a textbook's, by its dual, and what has no least value", () => {
-  // Chvátal, Linear Programming (1983), p. 13: 5x + 4y + 3z, optimum 13; its dual has the same at (1, 0, 1).
+  // Chvátal, Linear Programming (1983), p. 13: the maximum of 5x + 4y + 3z is 13. The dual attains it at (1,
+  // 0, 1).
   const columns = [
     [2, 3, 1],
     [4, 1, 2],
@@ -45,11 +46,11 @@ test("random systems: the strategy's own load is the optimum of the prices, so t
         "shares",
       );
     near(loadOf(problem, shares, share), load, `run ${run}`);
-    // Any other strategy has at least this load: all sets alike, for one.
+    // No other strategy has a lower load. Check the uniform one.
     const even = (length: number): Float64Array => new Float64Array(length).fill(1 / length);
     const plain = { reads: even(system.reads.length), writes: even(system.writes.length) };
     assert.ok(loadOf(problem, plain, share) >= load - 1e-10);
-    // With any load allowed, the fastest sets.
+    // With no load limit, the strategy picks the fastest quorums.
     const delays = time();
     const fastest = (masks: readonly number[]): number =>
       Math.min(...masks.map((mask) => Math.max(...delays.map((d, i) => ((mask >> i) & 1) * d))));
@@ -70,7 +71,8 @@ test("random systems: the strategy's own load is the optimum of the prices, so t
 });
 
 test("reads and writes of a grid by hand; a mix of loads has one strategy for both", () => {
-  // Rows of two and columns of three nodes: half reads at 1/3, half writes at 1/2.
+  // Three rows of two nodes. Reads load a node with probability 1/3 and writes with 1/2, at half of the
+  // operations each.
   near(models.quorumLoad({ quorums: quorums.grid(3, 2) }).load, 1 / 6 + 1 / 4);
   const rowa = quorums.readOneWriteAll(4);
   const mix = models.quorumLoad({
@@ -82,7 +84,8 @@ test("reads and writes of a grid by hand; a mix of loads has one strategy for bo
   });
   near(mix.load, (1 / 4 + 1) / 2);
   near(mix.capacity, (4 + 1) / 2);
-  // Reads ask node 0 with the chance x, else node 1: the mean load (max(x, 1 − x) + 1)/2 may grow from 3/4 by a tenth.
+  // Reads use node 0 with probability x, and otherwise node 1. The mean load, (max(x, 1 − x) + 1)/2, may
+  // exceed 3/4 by 10%.
   const lopsided = { quorums: { reads: [[0], [1]] }, latencies: [1, 3], slack: 0.1 };
   const halves: readonly (readonly [number, number])[] = [
     [1, 0.5],
@@ -90,7 +93,7 @@ test("reads and writes of a grid by hand; a mix of loads has one strategy for bo
   ];
   near(models.quorumLoad({ ...lopsided, readShare: halves }).load, 0.75);
   near(models.quorumLoad({ ...lopsided, readShare: halves }).latency, (0.65 * 1 + 0.35 * 3 + 3) / 2);
-  // Slow node 2 is left out when the load may double.
+  // With 50% slack in the load, the slow node 2 is never used.
   const slow = { quorums: quorums.majority(3), latencies: [1, 1, 7] };
   near(models.quorumLoad(slow).latency, 5);
   near(models.quorumLoad({ ...slow, slack: 0.5 }).latency, 1);

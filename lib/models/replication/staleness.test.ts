@@ -12,7 +12,9 @@ interface Drawn {
   readonly write: number;
 }
 
-/** The same by drawing lots, as the paper did: shares and means of many writes, each with one read after it. */
+/**
+ * Estimates staleness and latency by Monte Carlo, as the PBS paper does. Each write is followed by one read.
+ */
 function drawn(n: number, r: number, w: number, ways: readonly Distribution[], after: number): Drawn {
   const random = new RandomStream(1, 2, 3, 4);
   const [send, acknowledge, ask, answer] = ways;
@@ -68,7 +70,7 @@ test("quorums that meet are never stale; after the time of visibility a read is 
   const { visibleAfter } = quorumStaleness(base);
   const { staleRead } = quorumStaleness({ ...base, after: visibleAfter });
   assert.ok(Math.abs(staleRead - 0.01) < 1e-6, `${staleRead}`);
-  // Where writes are rare, ten times as many make ten times as many reads stale.
+  // For rare writes, the stale fraction is proportional to the write rate.
   const [rare, more] = ["0.1/s", "1/s"].map(
     (writeRate) => quorumStaleness({ ...base, writeRate }).staleShare,
   );

@@ -31,12 +31,12 @@ test("the verdict on the printed delay is worked out from the dimensions", () =>
   assert.match(printed.text, /right side is in s\^2\/bit, d must be in s/);
   assert.equal(textbookDelay.readAs({ t: "bit" }).holds, true);
   assert.equal(textbookDelay.readAs({ b: "one" }).holds, true);
-  // A size in bytes over bit/s misses the factor 8.
+  // A size in bytes divided by bit/s lacks the factor of 8.
   assert.deepEqual(
     [textbookDelay.readAs({ t: "size" }).holds, textbookDelay.readAs({ t: "size" }).unit],
     [false, "s*B/bit"],
   );
-  // n − 1 needs a plain number.
+  // n − 1 requires a dimensionless n.
   assert.deepEqual(
     [textbookDelay.readAs({ n: "time" }).holds, textbookDelay.readAs({ n: "time" }).unit],
     [false, null],
@@ -91,7 +91,7 @@ test("waiting for a majority shortens the port's delay, not its saturation", () 
         const port = { nodes, messageSize, bandwidth };
         const [all, some] = [nicBound(port), quorumBound({ ...port, roundTrip })];
         near(some.maxRate, all.maxRate);
-        // Copies leave one after the other; the majority is complete when more than half of the nodes have theirs.
+        // Copies are sent sequentially until more than half of the nodes have one.
         const copy = (8 * messageSize) / bandwidth;
         let sent = 0;
         while (2 * (sent + 1) <= nodes) sent++;
@@ -101,7 +101,7 @@ test("waiting for a majority shortens the port's delay, not its saturation", () 
     ),
     { numRuns: cases(300), seed: 4 },
   );
-  // Two nodes: the only follower is the quorum.
+  // With two nodes, the only follower completes the quorum.
   const two = { nodes: 2, messageSize: 1000, bandwidth: 8e6 };
   near(quorumBound({ ...two, roundTrip: 0 }).delay, nicBound(two).delay);
   assert.throws(
