@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { mm1 } from "../models/queueing/mm1.ts";
 import { defineModel } from "./model.ts";
 
-test("a wrong row is found wherever it stands, and the rows around it are right", () => {
+test("an invalid row is reported at any position in the grid", () => {
   // The loop is unrolled, so try every position in both the unrolled part and the remainder.
   const wrong: readonly [Record<string, number>, string][] = [
     [{ arrivalRate: -1 }, "mm1: arrivalRate must be > 0 1/s, got -1"],
@@ -32,7 +32,7 @@ test("a wrong row is found wherever it stands, and the rows around it are right"
   }
 });
 
-test("what is the same in every row is taken out of the loop and changes no bit", () => {
+test("hoisting loop invariants leaves results bit-identical", () => {
   const one = (tex: string) => ({ tex, dimension: "one", meaning: tex }) as const;
   const model = defineModel({
     id: "scalars",
@@ -57,7 +57,7 @@ test("what is the same in every row is taken out of the loop and changes no bit"
   }
 });
 
-test("an infinity that the outputs would not show is refused", () => {
+test("an infinite input is rejected even if the outputs are finite", () => {
   const model = defineModel({
     id: "inverse",
     title: "inverse",

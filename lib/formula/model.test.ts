@@ -49,13 +49,13 @@ const near = (actual: number, expected: number, relative = 1e-12): void =>
     `got ${actual}, expected ${expected}`,
   );
 
-test("the number comes from the text", () => {
+test("a model evaluates its equations", () => {
   near(variant()(AT).waitingTime, 0.004);
   near(mm1({ arrivalRate: 800, serviceTime: ms(1) }).responseTime, 0.005);
   near(mm1({ arrivalRate: "800 1/s", serviceTime: "1 ms" }).responseTime, 0.005);
 });
 
-test("an exchanged operator changes the number or does not load", () => {
+test("swapping an operator changes the result or fails to load", () => {
   const lines = [...variant().equations];
   const right = variant()(AT).waitingTime;
   let killed = 0;
@@ -81,7 +81,7 @@ test("an exchanged operator changes the number or does not load", () => {
   assert.equal(killed, 12);
 });
 
-test("a formula whose dimensions are wrong does not load", () => {
+test("a model with inconsistent dimensions fails to load", () => {
   const cases: [string, RegExp | string][] = [
     [
       "waitingTime = serviceTime + arrivalRate",
@@ -101,7 +101,7 @@ test("a formula whose dimensions are wrong does not load", () => {
     ],
     [
       "waitingTime = exp(serviceTime) * serviceTime * utilisation",
-      'variant: equation "waitingTime = exp(serviceTime) * serviceTime * utilisation" takes exp of time',
+      'variant: equation "waitingTime = exp(serviceTime) * serviceTime * utilisation" takes exp of time, but the argument must be dimensionless',
     ],
     [
       "waitingTime = max(serviceTime, arrivalRate) * utilisation",
@@ -121,7 +121,7 @@ test("a formula whose dimensions are wrong does not load", () => {
     ],
     [
       "waitingTime = utilisation ? serviceTime : 0",
-      'variant: equation "waitingTime = utilisation ? serviceTime : 0" takes a number for a condition',
+      'variant: equation "waitingTime = utilisation ? serviceTime : 0" uses a number as a condition',
     ],
   ];
   for (const [text, message] of cases) {
@@ -132,7 +132,7 @@ test("a formula whose dimensions are wrong does not load", () => {
   }
 });
 
-test("bytes and bits are apart: forgetting the factor 8 does not load", () => {
+test("omitting the conversion between bytes and bits fails to load", () => {
   const port = (equation: string) =>
     defineModel({
       id: "port",
@@ -154,7 +154,7 @@ test("bytes and bits are apart: forgetting the factor 8 does not load", () => {
   });
 });
 
-test("what an equation may not hold is refused by name", () => {
+test("unsupported syntax is rejected with an error that names it", () => {
   const refused = (text: string, message: RegExp): void => {
     assert.throws(() => variant({ equations: [variant().equations[0], text] }), message, text);
   };
@@ -163,19 +163,19 @@ test("what an equation may not hold is refused by name", () => {
     /unknown symbol "lamda" \(known: arrivalRate, serviceTime, utilisation/,
   );
   refused("waitingTime = erlang(utilisation) * serviceTime", /unknown function "erlang"/);
-  refused("waitingTime = 2 serviceTime", /has a product without a sign .*write \*/);
-  refused("waitingTime = [serviceTime]", /holds a ArrayNode/);
+  refused("waitingTime = 2 serviceTime", /has an implicit product .*write \*/);
+  refused("waitingTime = [serviceTime]", /contains a ArrayNode/);
   refused("waitingTime = serviceTime mod 2", /uses the operator mod/);
   refused("waitingTime = serviceTime!", /uses the operator !/);
-  refused('waitingTime = "x"', /holds "x"; constants must be finite numbers/);
-  refused("waitingTime = serviceTime.constructor", /holds a AccessorNode/);
-  refused("waitingTime = (", /cannot be read/);
+  refused('waitingTime = "x"', /contains "x"; constants must be finite numbers/);
+  refused("waitingTime = serviceTime.constructor", /contains a AccessorNode/);
+  refused("waitingTime = (", /cannot be parsed/);
   refused("waitingTime", /must have the form "symbol = expression"/);
   refused("delay = serviceTime", /unknown symbol "delay" \(known: utilisation, waitingTime/);
-  refused("waitingTime = sqrt(serviceTime, serviceTime)", /gives sqrt 2 arguments/);
+  refused("waitingTime = sqrt(serviceTime, serviceTime)", /calls sqrt with 2 arguments instead of 1/);
 });
 
-test("idle, missing and twice defined symbols are refused", () => {
+test("unused, undefined, and redefined symbols are rejected", () => {
   const line = variant().equations;
   assert.throws(
     () => variant({ equations: [line[0]], stable: [] }),
@@ -244,7 +244,7 @@ test("bad input gives the exact message", () => {
   for (const [given, name, message] of cases) assert.throws(call(given), { name, message });
 });
 
-test("unstable is an answer", () => {
+test("evaluate reports instability as a result", () => {
   assert.deepEqual(mm1.evaluate({ arrivalRate: 1200, serviceTime: "1 ms" }), {
     stable: false,
     reason: "unstable: utilisation 1.200 must be < 1",
@@ -252,7 +252,7 @@ test("unstable is an answer", () => {
   });
 });
 
-test("a relation that does not hold names both sides", () => {
+test("a failed precondition reports both sides", () => {
   const model = variant({ requires: ["serviceTime * arrivalRate < 0.5"] });
   assert.throws(() => model(AT), { message: "variant: serviceTime * arrivalRate 0.8 must be < 0.5" });
   const between = variant({ requires: ["serviceTime <= utilisation * serviceTime"] });
@@ -262,7 +262,7 @@ test("a relation that does not hold names both sides", () => {
   });
 });
 
-test("NaN and infinities do not leave a model", () => {
+test("a model never returns NaN or infinity", () => {
   const model = variant({
     equations: [
       "utilisation = arrivalRate * serviceTime",
@@ -300,7 +300,7 @@ test("NaN and infinities do not leave a model", () => {
   );
 });
 
-test("a grid gives what single points give, row by row", () => {
+test("each row of a grid equals the single-point result", () => {
   const rates = Array.from({ length: 50 }, (_, i) => 10 + 19 * i);
   const table = mm1.table({ arrivalRate: rates, serviceTime: "1 ms" });
   assert.equal(table.length, 50);
@@ -317,7 +317,7 @@ test("a grid gives what single points give, row by row", () => {
   near(both.columns.responseTime[1], 0.002 / 0.6);
 });
 
-test("a grid names the row that is wrong, or skips unstable rows on demand", () => {
+test("a grid names the invalid row, or skips unstable rows on request", () => {
   assert.throws(() => mm1.table({ arrivalRate: [1, 2, 30, 4], serviceTime: 0.1 }), {
     message: "mm1: unstable, utilisation 3.000 must be < 1 (row 2)",
   });
@@ -345,7 +345,7 @@ test("a grid names the row that is wrong, or skips unstable rows on demand", () 
   near(kept.columns.utilisation[2], 0.4);
 });
 
-test("derivatives are right: against differences on random points, and in closed form", () => {
+test("derivatives match closed forms and finite differences", () => {
   const slope = mm1.derivative("responseTime", "arrivalRate");
   assert.equal(slope.kind, "symbolic");
   near(slope.at({ arrivalRate: 800, serviceTime: ms(1) }), 1e-6 / 0.2 ** 2);
@@ -375,7 +375,7 @@ test("derivatives are right: against differences on random points, and in closed
   );
 });
 
-test("elasticities: responseTime of M/M/1 moves by ρ/(1 − ρ) per cent per cent of load", () => {
+test("the elasticity of M/M/1 response time with respect to arrival rate is ρ/(1 − ρ)", () => {
   const { responseTime } = mm1.sensitivity({ arrivalRate: 800, serviceTime: ms(1) });
   near(responseTime.arrivalRate ?? 0, 4, 1e-9);
   near(responseTime.serviceTime ?? 0, 5, 1e-9);
@@ -385,7 +385,7 @@ test("elasticities: responseTime of M/M/1 moves by ρ/(1 − ρ) per cent per ce
   );
 });
 
-test("LaTeX and symbols come from the same text", () => {
+test("LaTeX, symbols, and source are derived from the definition", () => {
   assert.equal(variant().latex("waitingTime").replace(/\s+/g, ""), "W_q=\\frac{\\rho}{1-\\rho}\\cdotS");
   assert.match(variant().latex(), /^\\begin\{aligned\}\n\\rho &= \\lambda\\cdot S \\\\\nW_q &= /);
   assert.throws(() => variant().latex("delay"), /unknown symbol "delay"/);
@@ -490,7 +490,7 @@ test("every algebraic model agrees with mathjs calculating in units", () => {
     for (const line of model.equations) {
       const target = line.split("=")[0].trim();
       const { dimension } = symbols[target];
-      // This fails for a conditional with a literal 0, which mathjs cannot give a unit.
+      // mathjs cannot give a unit to a literal 0 in a conditional, so these models must not use one.
       const result = scope.evaluate(line);
       const number = dimension === "one" ? Number(result) : result.toNumber(units[dimension]);
       if (target in model.outputs) near(number, answer.outputs[target], 1e-9);

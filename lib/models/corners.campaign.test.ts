@@ -7,7 +7,7 @@ import { modelIndex } from "./index.ts";
 
 const SLOW = /^(chainCommitLatency|electionTime|failureDetectorQuality|quorumStaleness|timeToDataLoss)$/;
 
-test("every model answers at a thousand corners of its domain, or refuses in words", () => {
+test("at 1,000 corner cases, every model returns a valid result or a clear error", () => {
   const stream = new RandomStream(5, 6, 7, 8);
   const wrong = new Map<string, string>();
   for (const model of modelIndex.values())

@@ -141,7 +141,9 @@ export function corner(model: AnyModel, stream: RandomStream): Given {
   );
 }
 
-const SHARE = /^(mean )?(share|chance|probability|utilisation) /;
+/** Matches the descriptions of outputs that cannot exceed 1. */
+const SHARE =
+  /^((mean|expected) )?(share|fraction|chance|probability|utili[sz]ation) |^(highest )?(CPU|\w+ link) utilization /;
 /**
  * Outputs that may be negative: a retransmission can beat a slow first attempt, a fitted line can have
  * negative coefficients, and a relative error has a sign.
@@ -162,7 +164,7 @@ export function wrongAt(model: AnyModel, given: Given): string | null {
       if (value < -1e-12 && !SIGNED.test(`${model.id}.${name}`)) return `${at}: ${name} is ${value}`;
     }
     const falls = outputs["commitLatencyP99"] < outputs["commitLatencyP50"] * (1 - 1e-9);
-    return falls ? `${at}: quantiles fall` : null;
+    return falls ? `${at}: p99 is below the median` : null;
   } catch (error) {
     const isRefusal = error instanceof DomainError || error instanceof UsageError;
     if (isRefusal && !/NaN|Infinity|undefined/.test(error.message)) return null;

@@ -10,7 +10,7 @@ import { modelIndex, models } from "./index.ts";
 /** Models that are about 100 times slower than the others. */
 const SLOW = /^(chainCommitLatency|craqCommitLatency|electionTime|failureDetectorQuality|timeToDataLoss)$/;
 
-test("every model answers at the corners of its domain, or refuses in words", () => {
+test("at its corner cases, every model returns a valid result or a clear error", () => {
   const wrong: string[] = [];
   for (const model of modelIndex.values()) {
     // Seed by model ID, so that adding a model does not change the cases of the others.
@@ -23,7 +23,7 @@ test("every model answers at the corners of its domain, or refuses in words", ()
   assert.deepEqual(wrong, []);
 });
 
-test("what cannot be is refused in the user's words", () => {
+test("impossible inputs are rejected with errors that name them", () => {
   const refused = (call: () => unknown, message: string): void =>
     assert.throws(call, { name: "DomainError", message });
   refused(
@@ -63,7 +63,7 @@ test("what cannot be is refused in the user's words", () => {
   );
 });
 
-test("edges whose answer is known", () => {
+test("edge cases with known results", () => {
   const near = (ours: number, wanted: number, relative: number): void =>
     assert.ok(Math.abs(ours - wanted) <= relative * Math.abs(wanted), `${ours}, expected ${wanted}`);
   const links = [1, 2].map(() => ({ out: "5 ms", back: "5 ms" }));

@@ -22,14 +22,15 @@ const KLB =
   "((arrivalScv < 1) ? ((((-2) * (1 - utilisation)) * ((1 - arrivalScv) ^ 2)) / ((3 * utilisation) * spread)) : (((-(1 - utilisation)) * (arrivalScv - 1)) / (arrivalScv + (4 * serviceScv)))))";
 const SURVIVORS: Readonly<Record<string, string>> = {
   "ballsInBins: emptyShare = ((bins > 0) ? exp((balls * log1p(((-1) / bins)))) : 0)":
-    "with one bin the logarithm is −∞ and e to it is 0 all the same: the choice guards against a derivative there",
+    "with one bin, exp(−∞) is 0 anyway; the conditional only protects the derivative",
   [`kraemerLangenbachBelz: exponent = ((spread == 0) ? 1 : ${KLB}`]:
-    "without any spread the wait is 0 times e to the exponent, whatever that is",
-  [`kraemerLangenbachBelz: exponent = ((spread == 0) ? (-1) : ${KLB}`]: "as before",
+    "with no variability, the wait is 0 regardless of the exponent",
+  [`kraemerLangenbachBelz: exponent = ((spread == 0) ? (-1) : ${KLB}`]:
+    "with no variability, the wait is 0 regardless of the exponent",
   [`kraemerLangenbachBelz: exponent = ((spread == (-1)) ? 0 : ${KLB}`]:
-    "without any spread the exponent becomes −∞, and the wait 0 times 0: the choice guards against a derivative there",
+    "with no variability, the exponent is −∞ and the wait is still 0; the conditional only protects the derivative",
   "mg1: third = ((thirdMomentRatio > 1) ? thirdMomentRatio : ((1 + serviceScv) * (1 + (2 * serviceScv))))":
-    "a ratio given is at least (1 + C²)² >= 1, and at 1 the gamma law's is 1 too",
+    "a given ratio is at least (1 + C²)² >= 1, and if it is 1, the gamma distribution's ratio is also 1",
 };
 
 const replaced = <T>(list: readonly T[], at: number, by: T): T[] =>
@@ -131,7 +132,7 @@ function killed(model: AnyModel, equations: readonly string[]): boolean {
   return !REFERENCE_POINTS[model.id].every((point) => gives(mutant, point));
 }
 
-test("one small error in an equation is seen: at least 95 % of mutants die, and each that lives has its reason", (context) => {
+test("at least 95% of equation mutants are killed, and each survivor has a listed reason", (context) => {
   let total = 0;
   const lives: string[] = [];
   for (const model of MODELS) {
@@ -149,7 +150,7 @@ test("one small error in an equation is seen: at least 95 % of mutants die, and 
     lives.sort((a, b) => (a < b ? -1 : 1)),
     Object.keys(SURVIVORS).sort((a, b) => (a < b ? -1 : 1)),
   );
-  const dead = `${total - lives.length} of ${total} die`;
+  const dead = `${total - lives.length} of ${total} killed`;
   assert.ok(lives.length <= 0.05 * total, dead);
   context.diagnostic(dead);
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { gives, MODELS, REFERENCE_POINTS } from "./reference-models.fixture.ts";
 
-test("every model gives its reference points, which cover all of its outputs", () => {
+test("every model matches its reference points, which cover all of its outputs", () => {
   assert.deepEqual(
     MODELS.map(({ id }) => id).sort((a, b) => (a < b ? -1 : 1)),
     Object.keys(REFERENCE_POINTS).sort((a, b) => (a < b ? -1 : 1)),

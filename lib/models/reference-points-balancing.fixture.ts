@@ -17,7 +17,7 @@ export const BALANCING_POINTS: Readonly<Record<string, readonly ReferencePoint[]
     {
       given: { arrivalRate: 1.9, serviceTime: 1, servers: 2 },
       gives: { responseTime: [10.49, 0.01] },
-      source: "two servers as a chain of their lengths",
+      source: "Markov chain of the two queue lengths",
     },
     {
       given: { arrivalRate: 3, serviceTime: 2, servers: 10, choices: 1, level: 3, probability: 0.9 },
@@ -67,7 +67,7 @@ export const BALANCING_POINTS: Readonly<Record<string, readonly ReferencePoint[]
       given: { arrivalRate: 40, serviceTime: 2, servers: 100, dispatchers: 20, probability: 0.9 },
       gives: { responseTimeQuantile: [(2 * log(10)) / 0.6, 1e-9] },
       source:
-        "a service, and with the chance C = ρ(1 − a) = 0.4 a wait of rate 1 − C: exponential of rate 1 − C, by hand",
+        "one service plus, with probability C = ρ(1 − a) = 0.4, a wait of rate 1 − C, which is exponential with rate 1 − C; by hand",
     },
     {
       given: { arrivalRate: 40, serviceTime: 2, servers: 100, dispatchers: 20 },
@@ -143,7 +143,7 @@ export const BALANCING_POINTS: Readonly<Record<string, readonly ReferencePoint[]
     {
       given: { ...FED_BACK, hedgeDelay: DELAY, probability: 0.1 },
       gives: { responseTimeQuantile: -5 * log(0.9), plainResponseTimeQuantile: (-10 / 3) * log(0.9) },
-      source: "below the delay nobody hedges, by hand",
+      source: "no request is hedged before the delay, by hand",
     },
   ],
   retryAmplification: [

@@ -30,7 +30,7 @@ export const NETWORK_POINTS: Readonly<Record<string, readonly ReferencePoint[]>>
     {
       given: { arrivalRate: 0.25, serviceTime: 2, servers: 2, probability: 0.25 },
       gives: { responseTimeQuantile: (-log(0.5) * 4 * 5.75) / 6 },
-      source: "below the median as far down as the mean, by hand",
+      source: "below the median, quantiles scale with the mean, by hand",
     },
     {
       given: { arrivalRate: 0.4, serviceTime: 2, servers: 2 },

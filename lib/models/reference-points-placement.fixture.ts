@@ -33,7 +33,7 @@ const BINS: Readonly<Record<string, readonly ReferencePoint[]>> = {
         maxOverMean: 3 / 2,
         manyBallsMaximum: 1.5 + sqrt(3 * log(2)),
       },
-      source: "all eight ways, by hand",
+      source: "all eight outcomes, by hand",
     },
     {
       given: { balls: 5, bins: 1 },
@@ -65,17 +65,17 @@ const SHARDING: Readonly<Record<string, readonly ReferencePoint[]>> = {
     {
       given: { nodes: 2, points: 1, probability: 0.9 },
       gives: { loadDeviation: sqrt(1 / 3), maxOverMean: 1.5, quantileOverMean: 1.8 },
-      source: "one point each: the share is uniform, by hand",
+      source: "with one point each, a node's fraction of the ring is uniform, by hand",
     },
     {
       given: { nodes: 2, points: 1, keysPerNode: 1 },
       gives: { loadDeviation: sqrt(2 / 3) },
-      source: "binomial keys on a uniform share, by hand",
+      source: "binomial keys on a uniform fraction of the ring, by hand",
     },
     {
       given: { nodes: 2, points: 2, keysPerNode: 4 },
       gives: { loadDeviation: sqrt(0.3) },
-      source: "binomial keys on a share with the law Beta(2, 2), by hand",
+      source: "binomial keys on a Beta(2, 2) fraction of the ring, by hand",
     },
     {
       given: { nodes: 1000, points: 1 },
@@ -87,12 +87,12 @@ const SHARDING: Readonly<Record<string, readonly ReferencePoint[]>> = {
     {
       given: { nodes: 3, points: 2 },
       gives: { heirs: 1.4, heirShare: 0.7 },
-      source: "C(3, 2)/C(5, 2) of the ways leave a node untouched, by hand",
+      source: "C(3, 2)/C(5, 2) of the arrangements leave a node untouched, by hand",
     },
     {
       given: { nodes: 10, points: 1 },
       gives: { heirs: 1, heirShare: 1 / 9 },
-      source: "one point has one neighbour",
+      source: "one point has one neighbor",
     },
   ],
   keysMoved: [
@@ -104,19 +104,19 @@ const SHARDING: Readonly<Record<string, readonly ReferencePoint[]>> = {
     {
       given: { nodesBefore: 4, nodesAfter: 6 },
       gives: { consistentShare: 1 / 3, moduloShare: 2 / 3 },
-      source: "of twelve residues four stay, by hand",
+      source: "four of twelve residues stay in place, by hand",
     },
     {
       given: { nodesBefore: 6, nodesAfter: 4 },
       gives: { consistentShare: 1 / 3, moduloShare: 2 / 3 },
-      source: "the same back",
+      source: "the previous point in reverse",
     },
   ],
   boundedLoad: [
     {
       given: { keys: 1000, nodes: 2, factor: 1.5 },
       gives: { capacity: 750, maxOverMean: 1.5, fullShare: 0.25, nodesPassed: 1 / 16 },
-      source: "either of two arcs is even between nothing and the whole ring, by hand",
+      source: "each of the two arcs is uniform between 0 and the whole ring, by hand",
     },
   ],
   hotShard: [
@@ -158,7 +158,7 @@ const SHARDING: Readonly<Record<string, readonly ReferencePoint[]>> = {
         worstKeys: 2 + ROOT ** 2,
         worstImbalance: (ROOT ** 2 + SCATTER * ROOT) / (ROOT ** 2 + 2),
       },
-      source: "the greatest of (y + √(2n ln n · y))/(y + c), by hand",
+      source: "the maximum of (y + √(2n ln n · y))/(y + c), by hand",
     },
   ],
   lruHitShare: [
@@ -174,7 +174,7 @@ const SHARDING: Readonly<Record<string, readonly ReferencePoint[]>> = {
     {
       given: { keys: 4, exponent: 0, entries: 2, reads: 0.8 },
       gives: { stay: -4 * log(3 / 8), hitShare: 1 / 2, perfectShare: 2 / 5 },
-      source: "even keys, by hand",
+      source: "uniform keys, by hand",
     },
   ],
   scanFanOut: [

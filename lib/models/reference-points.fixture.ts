@@ -342,7 +342,7 @@ export const QUEUEING_POINTS: Readonly<Record<string, readonly ReferencePoint[]>
     {
       given: { arrivalRate: 0.125, serviceTime: 2, time: 400, start: 3 },
       gives: { inSystem: 1 / 3 },
-      source: "the steady state, 50 relaxation times on",
+      source: "the steady state, after 50 relaxation times",
     },
     {
       given: { arrivalRate: 405, serviceTime: 0.002, time: 0 },

@@ -17,7 +17,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
   );
 const HOUR = 3600;
 
-test("clusterAvailability without failover is the binomial with a crew each, and the table", () => {
+test("clusterAvailability with unlimited repairs matches the binomial formula and the published table", () => {
   for (const row of publishedTable("quorum_availability").rows) {
     const [nodes, quorum, a] = [Number(row.N), Number(row.q), Number(row.node_availability)];
     const answer = clusterAvailability({ nodes, quorum, mttf: a, mttr: 1 - a, failover: 0 });
@@ -46,7 +46,7 @@ test("clusterAvailability without failover is the binomial with a crew each, and
   );
 });
 
-test("clusterAvailability of nodes that are almost never up is next to nothing, and never negative", () => {
+test("clusterAvailability is tiny but never negative if nodes are almost always down", () => {
   for (const [mttf, mttr] of [
     [0.8, 401],
     [1e-6, 1e6],
@@ -58,7 +58,7 @@ test("clusterAvailability of nodes that are almost never up is next to nothing, 
   }
 });
 
-test("clusterAvailability of a mirrored pair is the published time to data loss of RAID", () => {
+test("clusterAvailability of a mirrored pair matches the published RAID time to data loss", () => {
   // Patterson, Gibson and Katz 1988, §7: 100 mirrored pairs of 30,000 h disks repaired in 1 h lose data every 4.5e6 h.
   const row = publishedTable("raid_mttdl").rows.find(({ level }) => level === 1);
   assert.ok(row);
@@ -73,7 +73,7 @@ test("clusterAvailability of a mirrored pair is the published time to data loss 
   near(1 / (Number(row.D) * pair.quorumLossRate * HOUR), Number(row.published_h), 1e-3);
 });
 
-test("clusterAvailability agrees with its chain solved densely, and with one crew with the birth-death product", () => {
+test("clusterAvailability matches power iteration, and the birth-death product for one repair crew", () => {
   const [n, q, mttf, mttr, wait] = [5, 3, 7, 2, 0.3];
   const answer = clusterAvailability({ nodes: n, quorum: q, mttf, mttr, failover: wait });
   // Independent check: power iteration on the uniformized chain of (nodes down, has a leader).
@@ -113,7 +113,7 @@ test("clusterAvailability agrees with its chain solved densely, and with one cre
   near(single.unavailability, lost / total, 1e-12);
 });
 
-test("clusterAvailability: played crashes, repairs and elections", () => {
+test("clusterAvailability matches a simulation of crashes, repairs, and elections", () => {
   const given = { nodes: 3, mttf: 50, mttr: 5, failover: 0.5 };
   const { unavailability } = clusterAvailability(given);
   const stream = new RandomStream(1, 2, 3, 4);
@@ -144,7 +144,7 @@ test("clusterAvailability: played crashes, repairs and elections", () => {
   );
 });
 
-test("clusterAvailability keeps the digits of many nines and refuses what cannot be", () => {
+test("clusterAvailability stays accurate at many nines and rejects an impossible quorum", () => {
   const many = clusterAvailability({ nodes: 150, mttf: "1000 d", mttr: "1 h", failover: "1 s" });
   assert.ok(many.quorumUnavailability > 0 && many.quorumUnavailability < 1e-200);
   near(many.unavailability, 1 / (1000 * 86_400), 1e-3);
@@ -159,7 +159,7 @@ test("clusterAvailability keeps the digits of many nines and refuses what cannot
   );
 });
 
-test("failover: detect, elect and recover add up; small against MTTF its share is rate times length", () => {
+test("failover downtime is the sum of its phases, and unavailability is rate times duration", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 3, max: 15 }),
@@ -198,7 +198,7 @@ test("failover: detect, elect and recover add up; small against MTTF its share i
   );
 });
 
-test("flexiblePaxos: its ends are known, and what replication saves recovery pays", () => {
+test("flexiblePaxos matches its limiting cases and trades replication latency for recovery latency", () => {
   // Howard, Malkhi, and Spiegelman 2016, §1: with ten acceptors, a replication quorum of three needs a
   // recovery quorum of eight.
   const ten = { nodes: 10, roundTrip: "uniform(min=0 ms, max=100 ms)", nodeAvailability: 0.99 } as const;

@@ -16,7 +16,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
   );
 const LAN = new Array(4).fill({ out: 0.005, back: 0.005 });
 
-test("without batching it is the full model", () => {
+test("without batching, the model equals leaderCommitLatency", () => {
   for (const arrivalRate of [1, 500, 5000]) {
     const leader = {
       links: LAN,
@@ -33,7 +33,7 @@ test("without batching it is the full model", () => {
   }
 });
 
-test("gathering by delay: against enumeration and Simpson's rule, 1,000 random cases", () => {
+test("timer-based batching matches enumeration and Simpson's rule in 1,000 random cases", () => {
   const cases = fc.record({
     rate: fc.integer({ min: 1, max: 2000 }),
     delay: fc.integer({ min: 1, max: 20 }).map((n) => n * 1e-3),
@@ -73,7 +73,7 @@ test("gathering by delay: against enumeration and Simpson's rule, 1,000 random c
   );
 });
 
-test("one slot and constant rounds: the exact law of bulk service", () => {
+test("one slot with constant rounds matches the exact bulk-service result", () => {
   for (const load of [0.01, 0.5, 1, 8, 60]) {
     const found = pipeline(load / 0.01, 0.01, 1);
     const busy = load / (load + Math.exp(-load));
@@ -92,7 +92,7 @@ test("one slot and constant rounds: the exact law of bulk service", () => {
   );
 });
 
-test("one slot, batches without limit: half a round more than the round, at high load", () => {
+test("at high load, one slot with unlimited batches takes one and a half rounds", () => {
   const leader = { links: LAN, arrivalRate: 2000, order: "stream" as const };
   const found = batchedCommitLatency({ leader, batchMax: 1000, pipeline: 1 });
   near(found.commitLatency, 0.015, 1e-6);
@@ -100,7 +100,7 @@ test("one slot, batches without limit: half a round more than the round, at high
   near(found.commitLatencyP99, 0.01995, 5e-3);
 });
 
-test("the backlog of a limit: against the random walk with Gaussian steps, solved on a grid", () => {
+test("backlog matches a Gaussian random walk solved on a grid", () => {
   for (const [arrivals, limit] of [
     [50, 60],
     [50, 55],
@@ -138,7 +138,7 @@ test("the backlog of a limit: against the random walk with Gaussian steps, solve
   assert.equal(backlog(10, 10), 0);
 });
 
-test("batching pays as published: a message costs a + b·B, 50,000 a second alone, 400,000 in fifties", () => {
+test("batching reproduces the published gain from 50,000/s unbatched to 400,000/s in batches of 50", () => {
   // If a message of B operations costs a + b·B, the two rows give a = 17.86 µs and b = 2.14 µs. A leader with
   // eight followers that spends 2.14 µs per receive and nothing per send matches this within 10%.
   for (const row of publishedTable("kafka_batching").rows) {
@@ -157,7 +157,7 @@ test("batching pays as published: a message costs a + b·B, 50,000 a second alon
   }
 });
 
-test("a pipeline that cannot keep up is unstable, and says so", () => {
+test("a pipeline that cannot keep up is reported as unstable", () => {
   const leader = { links: LAN, arrivalRate: 2000 };
   assert.throws(() => batchedCommitLatency({ leader, batchMax: 10, pipeline: 1 }), {
     name: "DomainError",
@@ -176,7 +176,7 @@ test("a pipeline that cannot keep up is unstable, and says so", () => {
   );
 });
 
-test("finite close to what the pipeline takes, and with a thousand slots", () => {
+test("latency is finite near the pipeline's capacity and with 1,000 slots", () => {
   const near1 = batchedCommitLatency({ leader: { links: LAN, arrivalRate: 999 }, batchMax: 10, pipeline: 1 });
   assert.ok(Number.isFinite(near1.commitLatency) && near1.commitLatency > 0.02);
   const wide = batchedCommitLatency({
@@ -187,7 +187,7 @@ test("finite close to what the pipeline takes, and with a thousand slots", () =>
   near(wide.commitLatency, 0.01, 1e-6);
 });
 
-test("reads a system", () => {
+test("fromSystem reads the batching settings", () => {
   const system = {
     protocol: "raft",
     settings: { batchMax: 100, batchDelay: 0.002, pipeline: 4, headerBytes: 64 },

@@ -56,7 +56,7 @@ test("paxosLeader gives the published maxima from the published parameters", () 
   assert.throws(() => paxosLeader({ nodes: 0 }), /paxosLeader: nodes must be an integer >= 1, got 0/);
 });
 
-test("splitVote gives Ongaro's examples and the binomial sum; more latency splits more", () => {
+test("splitVote matches Ongaro's examples and the binomial sum, and grows with latency", () => {
   for (const row of publishedTable("raft_split_vote_fixed_latency").rows) {
     const given = { nodes: Number(row.n), available: Number(row.available_s), timeoutRange: 1 };
     const answer = splitVote({ ...given, latency: Number(row.l_over_range) });
@@ -103,7 +103,7 @@ function machineRepair(clients: number, service: number, think: number): number 
   return (1 - 1 / total) / service;
 }
 
-test("closedLoop is the finite-source chain, keeps its bounds and Little's law", () => {
+test("closedLoop matches the finite-source queue, its bounds, and Little's law", () => {
   const time = fc.double({ min: 0.01, max: 20, noNaN: true });
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 60 }), time, time, (clients, serviceTime, thinkTime) => {
@@ -121,7 +121,7 @@ test("closedLoop is the finite-source chain, keeps its bounds and Little's law",
   assert.throws(() => closedLoop({ clients: 1.5, serviceTime: 1 }), /closedLoop: clients must be an integer/);
 });
 
-test("leaderScaling calibrated on the ends predicts the measured groups between", () => {
+test("leaderScaling fitted to the smallest and largest clusters predicts the sizes in between", () => {
   const zookeeper = publishedTable("zookeeper_throughput").rows.map((r) => [
     Number(r.servers),
     Number(r.writes100_ops_s),
@@ -139,10 +139,10 @@ test("leaderScaling calibrated on the ends predicts the measured groups between"
   const same = { firstNodes: 3, firstThroughput: 10, secondNodes: 3, secondThroughput: 9 };
   assert.throws(() => leaderScaling({ nodes: 5, ...same }), /firstNodes 3 must be != secondNodes 3/);
   const rising = { firstNodes: 3, firstThroughput: 10, secondNodes: 5, secondThroughput: 100 };
-  assert.throws(() => leaderScaling({ nodes: 99, ...rising }), /fitted time per operation is > 0 s, got 99/);
+  assert.throws(() => leaderScaling({ nodes: 99, ...rising }), /fitted time per operation > 0 s, got 99/);
 });
 
-test("messagesPerOperation counts what enumeration counts", () => {
+test("messagesPerOperation matches enumeration", () => {
   for (let n = 1; n <= 12; n++) {
     // Count PBFT's messages for every ordered pair of nodes in each phase.
     let pbft = 1 + n;
@@ -160,7 +160,7 @@ test("messagesPerOperation counts what enumeration counts", () => {
   assert.throws(() => messagesPerOperation({ protocol: "rafft" as "raft", nodes: 3 }), /did you mean raft/);
 });
 
-test("wanCommit follows the published rules between three and five sites", () => {
+test("wanCommit matches the published rules for three and five sites", () => {
   // California, Virginia, Ireland (Moraru et al. 2013, Fig. 4).
   const roundTrips = [
     ["0 ms", "85 ms", "156 ms"],
@@ -192,7 +192,7 @@ test("wanCommit follows the published rules between three and five sites", () =>
   );
 });
 
-test("quorumAvailability gives the table, the sum, and keeps the digits of many nines", () => {
+test("quorumAvailability matches the table and the binomial sum, and stays accurate at many nines", () => {
   for (const row of publishedTable("quorum_availability").rows) {
     const answer = quorumAvailability({
       nodes: Number(row.N),

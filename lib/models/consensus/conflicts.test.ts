@@ -28,7 +28,7 @@ function played(runs: number, draw: () => number): { readonly mean: number; read
   return { mean, error: Math.sqrt((squares / runs - mean * mean) / runs) };
 }
 
-test("duellingProposers agrees with duels played out, restarting and pre-empting", () => {
+test("duellingProposers matches simulated duels with restart and with preemption", () => {
   for (const [backOff, phase, notice] of few([
     [1, 0.7, 0.3],
     [1, 0.2, 0],
@@ -68,7 +68,7 @@ test("duellingProposers agrees with duels played out, restarting and pre-empting
   }
 });
 
-test("duellingProposers: no phase, no collision; geometric rounds; longer back-offs collide less", () => {
+test("duellingProposers has geometric rounds, fewer collisions with longer backoffs, and none if phase is 0", () => {
   const none = duellingProposers({ backOff: 3, phase: 0 });
   assert.deepEqual([none.collision, none.expectedRounds], [0, 1]);
   near(none.decisionTime, 1);
@@ -96,7 +96,7 @@ test("duellingProposers: no phase, no collision; geometric rounds; longer back-o
   assert.equal(!never.stable && never.reason, "unstable: phase / backOff 1.000 must be < 1");
 });
 
-test("fastPath: the published quorums, both ends, and Poisson conflicts counted", () => {
+test("fastPath matches the published quorums, its limiting cases, and simulated Poisson conflicts", () => {
   // Moraru et al. 2013, §4.3 and §7: 2 of 3, 3 of 5, 5 of 7. Lamport 2006, §2.2: 3 of 4, 6 of 7.
   const size = (nodes: number, protocol: "epaxos" | "fast-paxos") =>
     fastPath({ nodes, protocol, roundTrip: 1, rate: 0, interference: 0 }).fastQuorum;
@@ -151,7 +151,7 @@ test("fastPath: the published quorums, both ends, and Poisson conflicts counted"
   );
 });
 
-test("keyConflict: the shares of the published table, and sums by hand", () => {
+test("keyConflict matches the published table and direct sums", () => {
   for (const row of publishedTable("zipf_hot_keys").rows) {
     const answer = keyConflict({ keys: Number(row.N), exponent: Number(row.s) });
     assert.ok(Math.abs(answer.topShare - Number(row.top1_share)) <= 1e-4);

@@ -70,7 +70,7 @@ function p99Of({ times, weights }: Round): number {
   return times[times.length - 1];
 }
 
-test("mean and p99 of the deciding vote, arrivals played out: within 1.5 % while links are surer than a write", () => {
+test("the deciding vote's mean and p99 are within 1.5% of simulation when jitter is small relative to a write", () => {
   for (const scv of few([0.25, 0.01]))
     for (const rate of few([2, 0.2]))
       for (const [links, quorum] of [
@@ -87,7 +87,7 @@ test("mean and p99 of the deciding vote, arrivals played out: within 1.5 % while
       }
 });
 
-test("a vote's own law is that of group commit: only votes together are not independent", () => {
+test("a single vote's mean wait equals that of group commit", () => {
   const out = cutDelay(lognormal({ mean: 0.7, scv: 0.5 }), "propagation");
   for (const rate of [0.2, 1, 5]) {
     const { busy, wait } = groupCommit({ fsync: deterministic(WRITE), perByte: 0 }, rate, 0);
@@ -99,7 +99,7 @@ test("a vote's own law is that of group commit: only votes together are not inde
   }
 });
 
-test("links of next to no spread: all wait alike, as with sure links", () => {
+test("links with almost no jitter behave like constant links", () => {
   for (const rate of [0.1, 1, 4]) {
     const sure = round(4, deterministic(0.3), rate, 3);
     const nearly = round(4, lognormal({ mean: 0.3, scv: 1e-8 }), rate, 3);
@@ -109,7 +109,7 @@ test("links of next to no spread: all wait alike, as with sure links", () => {
   }
 });
 
-test("writes that take nothing or next to nothing, on links of wide spread: finite, and the links alone decide", () => {
+test("with negligible write times and high jitter, latency is finite and depends only on the links", () => {
   const leg = lognormal({ mean: 10, scv: 1 });
   const average = (write: number): number => {
     const { times, weights } = round(4, leg, 1, 3, write);

@@ -53,7 +53,7 @@ function playTerm(
   return { first: timers[order[0]], won: Math.max(...counts) >= quorum };
 }
 
-test("splitVoteVariable gives the two rates Ongaro reads off his figure, and his bare-majority rule", () => {
+test("splitVoteVariable matches the two rates in Ongaro's figure and his bare-majority rule", () => {
   // Ch. 9, caption of the contour figure: about 16% and nearly 40%.
   const request = uniform(0.1, 0.2);
   const rate = (nodes: number, available: number): number =>
@@ -66,7 +66,7 @@ test("splitVoteVariable gives the two rates Ongaro reads off his figure, and his
   assert.ok(Math.abs(rate(9, 5) - fixed) < 0.005, `${rate(9, 5)} and ${fixed}`);
 });
 
-test("splitVoteVariable with a constant latency is the fixed formula, at random inputs", () => {
+test("splitVoteVariable with a constant latency equals splitVote", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 7 }),
@@ -86,7 +86,7 @@ test("splitVoteVariable with a constant latency is the fixed formula, at random 
   );
 });
 
-test("one server elects itself: nothing to split, whatever the latency, by both formulas", () => {
+test("a single server never splits the vote in either model", () => {
   for (const latency of [0, 0.3, 5]) {
     const alone = { nodes: 1, available: 1, timeoutRange: 1 };
     assert.equal(splitVote({ ...alone, latency }).splitVote, 0);
@@ -94,7 +94,7 @@ test("one server elects itself: nothing to split, whatever the latency, by both 
   }
 });
 
-test("a latency without an upper end that is short beside the timeouts has an election time", () => {
+test("electionTime handles an unbounded latency that is short relative to the timeouts", () => {
   // For requests that arrive after the last timer, the probability is so close to 1 that the quantile is
   // infinite.
   const latency = lognormal({ mean: 2e-4, scv: 0.25 });
@@ -113,7 +113,7 @@ test("a latency without an upper end that is short beside the timeouts has an el
   near(p, 2 * (0.0002 / 0.15), 0.02);
 });
 
-test("splitVoteVariable: two servers have a closed form, and time may be counted in any unit", () => {
+test("splitVoteVariable matches the closed form for two servers and is scale-invariant", () => {
   // Both servers must agree, so the vote splits unless the first request arrives before the other timer
   // expires. Integrating by parts gives P(D ≥ gap) for an exponential D with mean m and a gap with density
   // 2(1 − g).
@@ -130,7 +130,7 @@ test("splitVoteVariable: two servers have a closed form, and time may be counted
   near(splitVoteVariable({ nodes: 5, available: 5, timeoutRange: 1, request: 0 }).expectedTerms, 1, 1e-14);
 });
 
-test("splitVoteVariable agrees with playing the rules, overtaking included", () => {
+test("splitVoteVariable matches simulated terms, including reordered requests", () => {
   const laws = [uniform(0.1, 0.2), exponential(0.1), lognormal({ p50: 0.1, p99: 0.3 })];
   const runs = cases(40_000);
   for (const [nodes, available] of [
@@ -150,13 +150,13 @@ test("splitVoteVariable agrees with playing the rules, overtaking included", () 
       const error = Math.sqrt((p * (1 - p)) / runs);
       assert.ok(
         Math.abs(split / runs - p) < 4 * error,
-        `${nodes}/${available} ${request.describe()}: played ${split / runs}, integrated ${p}`,
+        `${nodes}/${available} ${request.describe()}: simulated ${split / runs}, integrated ${p}`,
       );
     }
   }
 });
 
-test("splitVoteVariable at the edges: certain split is unstable, too many rivals are refused", () => {
+test("splitVoteVariable reports a certain split as unstable and rejects too many candidates", () => {
   const never = splitVoteVariable.evaluate({ nodes: 3, available: 3, timeoutRange: 1, request: 5 });
   assert.equal(!never.stable && never.reason, "unstable: splitVote 1.000 must be < 1");
   assert.throws(
@@ -171,7 +171,7 @@ test("splitVoteVariable at the edges: certain split is unstable, too many rivals
   );
 });
 
-test("electionTime is Ongaro's formula where latency is fixed and timers start together", () => {
+test("electionTime equals Ongaro's formula for fixed latency and simultaneous timers", () => {
   fc.assert(
     fc.property(
       fc.constantFrom([3, 2], [3, 3], [5, 3], [5, 4], [7, 4], [7, 5]),
@@ -198,7 +198,7 @@ test("electionTime is Ongaro's formula where latency is fixed and timers start t
   );
 });
 
-test("electionTime: what a candidate writes before it asks delays the request, and so splits votes", () => {
+test("a candidate's disk write delays its requests and causes more split votes", () => {
   const group = { nodes: 5, available: 4, timeoutMin: 1, timeoutMax: 2, timers: "together" } as const;
   const [latency, askWrite, voteWrite] = [0.03, 0.05, 0.02];
   const { splitVote: p, expectedTerms } = splitVote({
@@ -220,7 +220,7 @@ test("electionTime: what a candidate writes before it asks delays the request, a
   assert.ok(law.cdf(1.129) < 5e-3 && law.cdf(1.2) > 0.2);
 });
 
-test("electionTime meets AvailSim's means and tails over a WAN (Ongaro 2014, ch. 9)", () => {
+test("electionTime matches AvailSim's means and tails over a WAN (Ongaro 2014, ch. 9)", () => {
   // One-way delays of 30 to 40 ms, timeouts of 300 to 600 ms, simultaneous timers, and no disk. The text
   // reports means of 475 and 650 ms and tails of 1.5 and 3 s.
   const wan = {
@@ -239,7 +239,7 @@ test("electionTime meets AvailSim's means and tails over a WAN (Ongaro 2014, ch.
   near(two.electionQuantile, 3, 0.07);
 });
 
-test("electionTimeLaw agrees with elections played term by term, quantile by quantile", () => {
+test("electionTimeLaw matches the quantiles of simulated elections", () => {
   const [nodes, available, least, range, beat] = [5, 4, 0.15, 0.05, 0.075];
   const latency = uniform(0.004, 0.012);
   const inputs = {
@@ -292,7 +292,7 @@ test("electionTimeLaw agrees with elections played term by term, quantile by qua
   near(area, answer.electionTime, 2e-3);
 });
 
-test("electionTime on the measured LAN: medians of the wide ranges within 15 %, two of four eligible", () => {
+test("electionTimeLaw is within 15% of the LAN measurements for long timeouts, with two of four eligible", () => {
   // One-way latencies under 1 ms and a broadcast time of about 15 ms, most of it the voter's disk (ch. 9).
   for (const row of publishedTable("raft_lan_election_scale_cdf").rows) {
     const [least, most] = String(row.timeout_ms)
@@ -319,7 +319,7 @@ test("electionTime on the measured LAN: medians of the wide ranges within 15 %, 
   }
 });
 
-test("electionTime at the edges: narrow ranges are slow or unstable, bad timeouts are refused", () => {
+test("narrow timeout ranges are slow or unstable, and invalid timeouts are rejected", () => {
   const group = { nodes: 3, available: 2, timeoutMin: 0.15, latency: 0.001 };
   const hard = electionTime({ ...group, timeoutMax: 0.152 });
   assert.ok(Number.isFinite(hard.electionTime) && hard.electionQuantile > hard.electionTime);
@@ -339,7 +339,7 @@ test("electionTime at the edges: narrow ranges are slow or unstable, bad timeout
   near(alone.electionQuantile, 1.99, 5e-3);
 });
 
-test("timeouts that differ by many orders of magnitude cost no more than others, and are refused where no grid holds them", () => {
+test("electionTime handles times that differ by orders of magnitude, and rejects them if no grid fits", () => {
   // Minimum timeouts of 1 µs and 1 ms are both negligible here, so the results agree.
   const [fine, coarse] = [1e-3, 1e-6].map((timeoutMin) =>
     electionTime({ nodes: 3, available: 2, timeoutMin, timeoutMax: 1, latency: 0.1 }),
@@ -352,12 +352,12 @@ test("timeouts that differ by many orders of magnitude cost no more than others,
     () => electionTime({ nodes: 3, available: 2, timeoutMin: 1e-12, timeoutMax: 1, latency: 0 }),
     {
       name: "DomainError",
-      message: /^electionTime: timeoutMin must be >= \S+ s with a range of 1\.0 s, got 1e-12$/,
+      message: /^electionTime: timeoutMin must be >= \S+ s for a timeout range of 1\.0 s, got 1e-12$/,
     },
   );
 });
 
-test("elections where some messages take for ever: no grid follows the longest of them", () => {
+test("electionTime stays accurate with heavy-tailed latencies", () => {
   const group = { nodes: 5, available: 4, timeoutMin: 0.15, timeoutMax: 0.3, heartbeatInterval: 0.075 };
   // Means and 99th percentiles of 10^6 elections, simulated by an independent program.
   for (const [shape, mean, slowest] of [

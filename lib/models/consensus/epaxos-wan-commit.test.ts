@@ -21,7 +21,7 @@ const FIVE = [
   [0.06, 0.05, 0.075, 0.1, 0],
 ];
 
-test("commands that meet no other take the round trip to the fast quorum, in every region", () => {
+test("commands with no conflict take one round trip to the fast quorum in every region", () => {
   const roundTrips = FIVE.map((row) => row.map((delay) => 2 * delay));
   for (const replica of [0, 1, 2, 3, 4]) {
     const { leaderlessLatency } = models.wanCommit({ roundTrips, client: replica, leader: 0 });
@@ -36,7 +36,7 @@ test("commands that meet no other take the round trip to the fast quorum, in eve
   }
 });
 
-test("with three replicas of which one is named none is slow, and a command waits for the commit of the other it comes after", () => {
+test("with three replicas and a named quorum, commands are always fast but wait for their dependencies", () => {
   // Let the other command be submitted s after this one. Replica 0 uses the reply of replica 1, the other's
   // leader, so it depends on commands with s up to d. It learns of their commit at s + 3d, which is s + d
   // after its own commit, for s from −d to d. Replica 1 uses the reply of replica 2, which is equally far
@@ -59,7 +59,7 @@ test("with three replicas of which one is named none is slow, and a command wait
   close(1 - first, slow, 1e-4 * slow);
 });
 
-test("with five replicas the one whose two peers hear of the other at different times is slow", () => {
+test("with five replicas, a command is slow if its two peers disagree about the other command", () => {
   // Replica 0 contacts 1 and 2, and 2 leads the other command. For s from 0 to d, 2 has seen it and 1 has
   // not. Replica 0 then needs a second round of 2d, by which time it knows of the other commit. Replica 2
   // contacts 3 and 4, which always agree. It depends on commands that 0 received up to d earlier, which are
@@ -75,7 +75,7 @@ test("with five replicas the one whose two peers hear of the other at different 
   close(commitLatency - 2 * delay, lateness, 0.02 * lateness);
 });
 
-test("a third command counts where it makes the other one later than the pair is, and there alone", () => {
+test("a third command counts only if it adds more delay than the pair alone", () => {
   // The same setup, at 0.2 commands per one-way delay. Count the commands that push the latency past 2d + x.
   const [delay, rate] = [0.05, 4];
   const late = (from: number, to: number): number => rate * Math.max(0, to - from);
@@ -97,7 +97,7 @@ test("a third command counts where it makes the other one later than the pair is
   close(commitLatency - 2 * delay, expected, 0.01 * expected);
 });
 
-test("the law adds up what it says: moments of others, and of third ones where those make it later than the pair is", () => {
+test("lawAmong matches a direct sum over second and third commands", () => {
   const pairs = new EPaxosPairs(FIVE, 3);
   const rates = [1, 0.5, 2, 1.5, 1];
   const meeting = { share: 1, chance: 1, next: 0.6 };
@@ -139,7 +139,7 @@ test("the law adds up what it says: moments of others, and of third ones where t
   close(meanDelay(law) - pairs.alone(3), lateness, 0.01 * lateness);
 });
 
-test("a slow command asks again once a majority has answered, not the whole fast quorum", () => {
+test("the slow path starts once a majority has replied, not the whole fast quorum", () => {
   // Seven replicas in a line, 10 ms apart, and 0 contacts 1 to 4. Replica 2 leads a command 5 ms later, which
   // 1 has not seen. The reply of 3 completes a majority after 60 ms, and the second round takes another 60
   // ms.
@@ -160,7 +160,7 @@ test("a slow command asks again once a majority has answered, not the whole fast
   assert.equal(new EPaxosPairs(detour, 5).outcome(0, 2, -0.021).fast, true);
 });
 
-test("what is looked at is all there is: nothing is later, and who waits long has asked long before", () => {
+test("the examined time window covers every conflict and every latency", () => {
   const random = new RandomStream(1, 2, 3, 4);
   let latest = 0;
   for (let seed = 0; seed < 60; seed++) {
@@ -179,7 +179,11 @@ test("what is looked at is all there is: nothing is later, and who waits long ha
             (look + 0.5) * pairs.tick + pairs.at(other, leader, -look - 1).committed + delays[other][leader];
           const latency = waits ? Math.max(committed, told) : committed;
           latest = Math.max(latest, latency / pairs.reach);
-          if (look === -pairs.looks) assert.ok(told < 0, "it is known when this one is asked for");
+          if (look === -pairs.looks)
+            assert.ok(
+              told < 0,
+              "the earliest command in the window is known to be committed before this one starts",
+            );
           if (look === pairs.looks - 1) assert.equal(waits, false);
         }
       }
@@ -187,7 +191,7 @@ test("what is looked at is all there is: nothing is later, and who waits long ha
   assert.ok(latest > 0.5 && latest < 1, `${latest}`);
 });
 
-test("a read meets writes alone, and an operation those of its own key", () => {
+test("reads conflict only with writes, and operations conflict only on the same key", () => {
   const given = { oneWay: FIVE, clients: beside(0, 1, 2, 3, 4), arrivalRate: 2 };
   const late = (more: Partial<Parameters<typeof models.epaxosWanCommit>[0]>): number => {
     const { commitLatency, aloneLatency } = models.epaxosWanCommit({ ...given, ...more });
@@ -208,7 +212,7 @@ test("a read meets writes alone, and an operation those of its own key", () => {
   assert.ok(late({}) > late({ reads: 0.5 }) && late({ reads: 0.5 }) > late({ arrivalRate: 1 }) / 2);
 });
 
-test("keys of a popularity become groups: as many keys, all of the operations, the same chance that two meet", () => {
+test("key groups preserve the number of keys, the total fraction, and the conflict probability", () => {
   const meet = (groups: readonly { share: number; keys: number }[]): number =>
     groups.reduce((sum, { share, keys }) => sum + share ** 2 / keys, 0);
   for (const keys of [1, 7, 16, 100, 1e6]) {
@@ -233,11 +237,11 @@ test("keys of a popularity become groups: as many keys, all of the operations, t
   assert.deepEqual(keyGroupsOf("test", 5), [{ share: 1, keys: 5 }]);
   assert.throws(
     () => keyGroupsOf("test", 5, popularity.scan(popularity.uniform(9), { longest: 2 })),
-    /^DomainError: test: popularity must be uniform, zipf or hot, got "scan"$/,
+    /^DomainError: test: popularity must be uniform, zipf, or hot, got "scan"$/,
   );
 });
 
-test("clients of two places beside one replica are as many beside it", () => {
+test("two client groups at the same replica are equivalent to one", () => {
   const given = { oneWay: FIVE, arrivalRate: 2 };
   const at = (replica: number, share: number) => ({ replica, share, roundTrip: null });
   const once = models.epaxosWanCommit({ ...given, clients: [at(0, 0.6), at(3, 0.4)] });
@@ -246,11 +250,11 @@ test("clients of two places beside one replica are as many beside it", () => {
   close(twice.fastPathShare, once.fastPathShare, 1e-12);
 });
 
-test("clients of a replica that is not there and shares that do not add up are refused", () => {
+test("unknown replicas, fractions that do not sum to 1, and invalid fast quorums are rejected", () => {
   const given = { oneWay: equal(3, 0.01), clients: beside(3), arrivalRate: 1 };
   assert.throws(
     () => models.epaxosWanCommit(given),
-    /epaxosWanCommit: clients must ask a node of 0 to 2, got 3/,
+    /epaxosWanCommit: clients must send requests to a node from 0 to 2, got 3/,
   );
   assert.throws(
     () => models.epaxosWanCommit({ ...given, clients: beside(0), keys: [{ share: 0.5, keys: 1 }] }),
@@ -262,6 +266,6 @@ test("clients of a replica that is not there and shares that do not add up are r
   );
   assert.throws(
     () => models.epaxosWanCommit({ ...given, oneWay: FIVE, fastQuorum: 2 }),
-    /epaxosWanCommit: fastQuorum must be 0 or >= 3 of 5 replicas, got 2/,
+    /epaxosWanCommit: fastQuorum must be 0 or >= 3 for 5 replicas, got 2/,
   );
 });

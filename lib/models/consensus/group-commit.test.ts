@@ -14,7 +14,7 @@ const near = (actual: number, expected: number, relative = 1e-12, absolute = 0):
   );
 const total = ({ weights }: Atoms): number => weights.reduce((a, b) => a + b, 0);
 
-test("constant writes: busy for a/(a + e^−a) of the time, half a write of wait then", () => {
+test("with constant writes, the disk is busy a/(a + e^−a) of the time, and arrivals then wait half a write", () => {
   for (const a of [0.01, 0.5, 1, 5, 50]) {
     const found = groupCommit({ fsync: deterministic(0.002), perByte: 0 }, a / 0.002, 100);
     const busy = a / (a + Math.exp(-a));
@@ -24,7 +24,7 @@ test("constant writes: busy for a/(a + e^−a) of the time, half a write of wait
   }
 });
 
-test("exponential writes: against the Markov chain of the disk, solved numerically", () => {
+test("with exponential writes, group commit matches the disk's Markov chain", () => {
   for (const a of [0.2, 1, 4]) {
     // The states are idle, and busy with k = 0, 1, … records waiting. Time is measured in mean writes.
     const size = 400;
@@ -41,14 +41,14 @@ test("exponential writes: against the Markov chain of the disk, solved numerical
   }
 });
 
-test("a disk bandwidth adds the bytes of the batch", () => {
+test("limited disk bandwidth adds the transfer time of the batch", () => {
   const found = groupCommit({ fsync: deterministic(0.001), perByte: 1e-8 }, 5000, 1000);
   const write = 0.001 + found.batch * 1e-5;
   near(found.batch, 5000 * write + Math.exp(-5000 * write), 1e-9);
   assert.ok(meanDelay(found.delay) > write);
 });
 
-test("cut delays keep total and mean: random laws, and sums of them", () => {
+test("discretized delays and their sums preserve total probability and mean", () => {
   const laws = fc.oneof(
     fc.double({ min: 1e-6, max: 1, noNaN: true }).map((mean) => exponential(mean)),
     fc
@@ -72,7 +72,7 @@ test("cut delays keep total and mean: random laws, and sums of them", () => {
   );
 });
 
-test("votes: every order statistic and every decider, against going through all outcomes", () => {
+test("order statistics and deciding voters match enumeration of all outcomes", () => {
   const atom = fc.record({ value: fc.integer({ min: 0, max: 20 }), weight: fc.integer({ min: 1, max: 5 }) });
   const voter = fc.record({
     offset: fc.integer({ min: 0, max: 5 }),
@@ -139,13 +139,13 @@ test("votes: every order statistic and every decider, against going through all 
   );
 });
 
-test("order statistics of cut delays are right to a thousandth of the spread, waiting for all included", () => {
+test("order statistics of discretized delays, including the maximum, are accurate to 0.1% of the spread", () => {
   const law = cutDelay(exponential(1), "propagation");
   const votes = kthVotes(Array.from({ length: 6 }, () => ({ offset: 0, delay: law })));
   let exact = 0;
   for (const [k, vote] of votes.entries()) {
     exact += 1 / (6 - k);
-    assert.ok(Math.abs(vote.mean - exact) < 1.2e-3, `vote ${k + 1}: ${vote.mean} against ${exact}`);
+    assert.ok(Math.abs(vote.mean - exact) < 1.2e-3, `vote ${k + 1}: got ${vote.mean}, expected ${exact}`);
   }
   const sure = addDelays(constantDelay(0.25, "disk"), constantDelay(0.5, "propagation"));
   assert.deepEqual([...sure.values], [0.75]);

@@ -39,7 +39,7 @@ const PARTS = [
   "batchWait",
 ] as const;
 
-test("five nodes at 10, 20, 30, 40 ms commit at the second round trip, plus stated costs", () => {
+test("with followers at 10, 20, 30, and 40 ms, latency is the second round trip plus the given costs", () => {
   const plain = leaderCommitLatency({ links: links(0.01, 0.02, 0.03, 0.04), arrivalRate: SELDOM });
   near(plain.commitLatency, 0.02);
   near(plain.propagation, 0.01);
@@ -68,7 +68,7 @@ test("five nodes at 10, 20, 30, 40 ms commit at the second round trip, plus stat
   near(busy.clientLatency, busy.commitLatency + 0.1);
 });
 
-test("an isolated operation is exact: random systems with constant times, by hand-made events", () => {
+test("an isolated operation matches the oracle exactly for random constant costs", () => {
   const costs = fc.record({
     rtts: fc.array(micros(100_000), { minLength: 1, maxLength: 8 }),
     quorum: fc.integer({ min: 0, max: 9 }),
@@ -100,7 +100,7 @@ test("an isolated operation is exact: random systems with constant times, by han
   );
 });
 
-test("reduces to M/D/1 where one station is all there is", () => {
+test("the model reduces to M/D/1 when only one resource has a cost", () => {
   for (const rho of [0.1, 0.5, 0.8, 0.95]) {
     const queue = md1({ arrivalRate: rho * 1000, serviceTime: 0.001 });
     // With no followers, the CPU only receives the request and replies.
@@ -123,7 +123,7 @@ test("reduces to M/D/1 where one station is all there is", () => {
   }
 });
 
-test("each way to wait is its queue's closed form where the port is all there is", () => {
+test("each queueing model matches its closed form when only the link has a cost", () => {
   const serviceTime = 0.001;
   for (const rho of [0.2, 0.5, 0.8, 0.95]) {
     const arrivalRate = rho / serviceTime;
@@ -154,7 +154,7 @@ test("each way to wait is its queue's closed form where the port is all there is
   }
 });
 
-test("reduces to the order statistic of exponential links at light load", () => {
+test("at light load, the model reduces to an order statistic of exponential links", () => {
   for (const [nodes, quorum] of [
     [3, 2],
     [5, 3],
@@ -175,7 +175,7 @@ test("reduces to the order statistic of exponential links at light load", () => 
   }
 });
 
-test("the port's limit is the published one, row by row", () => {
+test("the link saturates at the published rate for every row of the table", () => {
   for (const row of publishedTable("leader_nic_bound").rows) {
     const nodes = Number(row.n);
     const at = (arrivalRate: number) =>
@@ -214,7 +214,7 @@ const anywhere = fc.record({
   clientRoundTrip: micros(200_000),
 });
 
-test("parts add up, waits grow with load, and all is finite: random systems", () => {
+test("components add up, waits grow with load, and outputs are finite for random systems", () => {
   fc.assert(
     fc.property(anywhere, (x) => {
       const { rtts, jitter, load, fsync, ...rest } = x;
@@ -237,14 +237,14 @@ test("parts add up, waits grow with load, and all is finite: random systems", ()
       for (const [name, value] of Object.entries(now))
         assert.ok(Number.isFinite(value) && value >= -1e-12, name);
       assert.ok(now.commitLatency <= now.clientLatency + 1e-12);
-      assert.ok(now.cpuWait >= idle.cpuWait - 1e-9, "waiting for processors");
+      assert.ok(now.cpuWait >= idle.cpuWait - 1e-9, "CPU wait must not fall with load");
       assert.ok(now.leaderUtilisation <= 1);
     }),
     { seed: 12, numRuns: cases(200) },
   );
 });
 
-test("agrees with an independent simulation of the stations", () => {
+test("the model agrees with an independent simulation", () => {
   const lan = links(...new Array<number>(4).fill(0.0005));
   const cases = [
     {
@@ -317,7 +317,7 @@ test("agrees with an independent simulation of the stations", () => {
   }
 });
 
-test("links that keep order hold messages back: exact for a Poisson stream", () => {
+test("head-of-line blocking on in-order links is exact for Poisson arrivals", () => {
   // For uniform(0, 2a) at rate λ, P(D ≤ x) = F(x)·exp(−λ∫(1 − F)). The mean comes from Simpson's rule.
   const [a, rate] = [0.005, 300];
   const law = (x: number): number => (x / (2 * a)) * Math.exp((-rate * (2 * a - x) ** 2) / (4 * a));
@@ -334,7 +334,7 @@ test("links that keep order hold messages back: exact for a Poisson stream", () 
   near(leaderCommitLatency({ ...one, order: "datagram", answers: "chosen" }).commitLatency, a, 1e-3);
 });
 
-test("stays finite at the edges of its domain", () => {
+test("outputs stay finite at the edges of the domain", () => {
   const edge = leaderCommitLatency({
     links: links(0.01, 0.02),
     arrivalRate: (1 - 1e-6) * 500,
@@ -350,7 +350,7 @@ test("stays finite at the edges of its domain", () => {
   assert.throws(
     () => leaderCommitLatency({ links: links(...new Array<number>(101).fill(1)), arrivalRate: 1 }),
     {
-      message: "leaderCommitLatency: links must be at most 100 links, got 101",
+      message: "leaderCommitLatency: links must have at most 100 links, got 101",
     },
   );
 });
@@ -360,7 +360,7 @@ test("bad input gives the exact message", () => {
   const cases: [unknown, string][] = [
     [
       { arrivalRate: 1 },
-      "leaderCommitLatency: links is missing (one-way delays from the leader to each follower and back, in the order in which copies are sent; must be given)",
+      "leaderCommitLatency: links is missing (one-way delays from the leader to each follower and back, in the order in which the leader sends; must be given)",
     ],
     [{ links: 3, arrivalRate: 1 }, "leaderCommitLatency: links must be a list of links, got 3"],
     [{ links: [{ out: 1 }], arrivalRate: 1 }, ""],
@@ -394,7 +394,7 @@ test("bad input gives the exact message", () => {
   }
 });
 
-test("reads a system: quorum 0 is a majority, links in the order of nodes, clients by share", () => {
+test("fromSystem resolves quorum 0 to a majority, orders links by node, and weights clients", () => {
   const rtt = [
     [0.0006, 0.09, 0.23],
     [0.09, 0.0006, 0.15],
@@ -420,6 +420,6 @@ test("reads a system: quorum 0 is a majority, links in the order of nodes, clien
   });
   assert.throws(
     () => leaderCommitLatency.fromSystem?.(system, workload.closed(3, { think: 0 })),
-    /leaderCommitLatency: arrivals must be open \(poisson, deterministic, on-off\), got "closed"/,
+    /leaderCommitLatency: arrivals must be open-loop \(poisson, deterministic, on-off\), got "closed"/,
   );
 });

@@ -14,7 +14,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected}`,
   );
 
-test("the port's limit is the published one, and so are the parts of the well-posed table", () => {
+test("link and CPU limits match the published tables", () => {
   for (const row of publishedTable("leader_nic_bound").rows) {
     const found = leaderServiceTime({
       followers: Number(row.n) - 1,
@@ -37,7 +37,7 @@ test("the port's limit is the published one, and so are the parts of the well-po
   }
 });
 
-test("reduces to one processor and to one port", () => {
+test("the model reduces to a single CPU or a single link", () => {
   const cpu = leaderServiceTime({ followers: 4, cpuReceive: 1e-5 });
   near(cpu.serviceTime, 5e-5);
   assert.equal(cpu.egressTime, 0);
@@ -45,7 +45,7 @@ test("reduces to one processor and to one port", () => {
   near(port.maxThroughput, 1000);
 });
 
-test("is the rate at which the full model loses its steady state: random leaders", () => {
+test("maxThroughput is the rate at which the full model becomes unstable", () => {
   const micros = fc.integer({ min: 1, max: 1000 }).map((n) => n * 1e-6);
   const leaders = fc.record({
     followers: fc.integer({ min: 1, max: 3 }),
@@ -73,7 +73,7 @@ test("is the rate at which the full model loses its steady state: random leaders
   );
 });
 
-test("reads a system, stays finite at 10,000 nodes, and refuses a leader that costs nothing", () => {
+test("the model reads a system, stays finite at 10,000 nodes, and rejects zero costs", () => {
   const system = {
     protocol: "multi-paxos",
     settings: { headerBytes: 24 },

@@ -15,7 +15,7 @@ const beside = (replica: number, share = 1) => ({ replica, share, roundTrip: nul
 /** A rate so low that operations never overlap. */
 const SELDOM = 1e-9;
 
-test("nothing costs anything: the round trip to the last of the nearest, as wanCommit reads it off the matrix", () => {
+test("with no processing costs, latency is the fast-quorum round trip that wanCommit gives", () => {
   const roundTrips = [
     [0, 30, 80, 90, 140],
     [30, 0, 60, 110, 120],
@@ -45,7 +45,7 @@ test("nothing costs anything: the round trip to the last of the nearest, as wanC
   near(clientLatency - commitLatency, 0.2 * 0.01);
 });
 
-test("an isolated operation by hand: every message counted once, in its order", () => {
+test("an isolated operation matches a hand calculation of every message", () => {
   // Five replicas with 10 ms round trips. Receiving takes 10 µs, and sending takes 20 µs. The leader's named
   // quorum is the next two replicas by ID.
   const given = {
@@ -77,7 +77,7 @@ test("an isolated operation by hand: every message counted once, in its order", 
   near(models.leaderlessCommitLatency({ ...first, storage: disk.fsync(ms(2)) }).disk, 0.004);
 });
 
-test("loads: what a replica leads and what it answers to, and no more than it can do", () => {
+test("load counts both the commands that a replica leads and those it votes on, and overload is unstable", () => {
   const given = { oneWay: equal(3, 0.005), fastQuorum: 2, cpuReceive: us(10), cpuSend: us(10) };
   const clients = [beside(0, 0.5), beside(1, 0.3), beside(2, 0.2)];
   // As leader: receive 1, send 4, receive 2, send 1. For another leader's command: receive 2, send 1.
@@ -101,7 +101,7 @@ test("loads: what a replica leads and what it answers to, and no more than it ca
     models.leaderlessCommitLatency.evaluate({ ...given, clients, arrivalRate: rate });
 });
 
-test("reads a system: clients beside nodes, at sites, and who their replica is; bad input gets a clear error", () => {
+test("fromSystem maps clients to replicas, and bad input gets a clear error", () => {
   const net = network.star({ rtts: [ms(10), ms(30)] });
   const load = workload.poisson(10, {
     clients: [
@@ -122,16 +122,22 @@ test("reads a system: clients beside nodes, at sites, and who their replica is; 
   });
   const given = { oneWay: equal(3, 1), clients: [beside(0)], fastQuorum: 2, arrivalRate: 1 };
   for (const [wrong, message] of [
-    [{ oneWay: [] }, /leaderlessCommitLatency: oneWay must be delays between 2 nodes or more, got \[\]/],
+    [
+      { oneWay: [] },
+      /leaderlessCommitLatency: oneWay must be a matrix of delays between at least 2 nodes, got \[\]/,
+    ],
     [{ oneWay: [[0, 1], [1]] }, /leaderlessCommitLatency: oneWay\[1\] must have 2 delays, got \[1\]/],
     [
       { clients: [beside(0, 0.5)] },
       /leaderlessCommitLatency: clients must have shares that add up to 1, got 0.5/,
     ],
-    [{ clients: [beside(3)] }, /leaderlessCommitLatency: clients must ask a node of 0, 1, 2, got 3/],
+    [
+      { clients: [beside(3)] },
+      /leaderlessCommitLatency: clients must send requests to a node that has a flow \(0, 1, 2\), got 3/,
+    ],
     [
       { oneWay: [[0]] },
-      /leaderlessCommitLatency: oneWay must be delays between 2 nodes or more, got \[\[0\]\]/,
+      /leaderlessCommitLatency: oneWay must be a matrix of delays between at least 2 nodes, got \[\[0\]\]/,
     ],
     [{ fastQuorum: 1 }, /leaderlessCommitLatency: fastQuorum must be .*>= 2, got 1/],
     [

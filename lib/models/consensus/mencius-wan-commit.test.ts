@@ -15,7 +15,7 @@ const REGIONS = [
   [0.06, 0.05, 0],
 ];
 
-test("one that proposes alone waits for the farthest, as where processors are reckoned, too", () => {
+test("a lone proposer waits for its farthest peer, as in menciusCommitLatency", () => {
   for (const replica of [0, 1, 2]) {
     const given = { oneWay: REGIONS, clients: beside(replica), arrivalRate: 3 };
     const { commitLatency, aloneLatency, commitLatencyP50 } = models.menciusWanCommit(given);
@@ -25,7 +25,7 @@ test("one that proposes alone waits for the farthest, as where processors are re
   }
 });
 
-test("two that propose seldom: half of what comes within a delay before or after is waited for", () => {
+test("with two infrequent proposers, half of the proposals within one delay cause a wait", () => {
   // The other's proposal at time u has an earlier slot half of the time. Its outcome is known at u + 3d,
   // which is u + d after 2d. The mean is 2d + ∫ (λ/2)(u + d) du from −d to d = 2d + λd², up to terms of order
   // λ²d³.
@@ -38,7 +38,7 @@ test("two that propose seldom: half of what comes within a delay before or after
   );
 });
 
-test("two that propose all the time take turns: half a round trip more; who proposes seldom is always before the other", () => {
+test("two constant proposers add half a round trip, and an infrequent proposer always has the earlier slot", () => {
   const even = { oneWay: equal(3, 0.05), clients: beside(0, 1), arrivalRate: 40_000 };
   close(models.menciusWanCommit(even).commitLatency, 0.15, 0.003);
   // The infrequent proposer's slot precedes everything that the other proposes before learning of it.
@@ -52,7 +52,7 @@ test("two that propose all the time take turns: half a round trip more; who prop
   close(driving.commitLatency, 0.1 + 2 * 0.04 * 0.05 ** 2, 1e-6);
 });
 
-test("of two that propose seldom the last who proposed is not waited for, nor who comes after in turn", () => {
+test("an infrequent proposer does not wait for the previous proposer or for servers later in the rotation", () => {
   // Server 2 is far away. If 0 proposed last, 1 takes the next slot and does not depend on any slot of 2.
   const far = [
     [0, 0.01, 0.2],
@@ -68,7 +68,7 @@ test("of two that propose seldom the last who proposed is not waited for, nor wh
   close(commitLatency, (3 * 0.4 + 0.02) / 4, 1e-4);
 });
 
-test("who is far behind is told at once: all that the others propose or tell from now on is beyond its slot", () => {
+test("a server that lags far behind learns at once that the others are past its slot", () => {
   // Servers 0 and 1 are close together, as are 2, 3, and 4, and 0 proposes constantly. The proposals already
   // in flight to 2 are all in later slots. So 2 waits only for a nearby quorum, not for the remote round
   // trip.
@@ -82,9 +82,9 @@ test("who is far behind is told at once: all that the others propose or tell fro
   assert.equal(far.farthest(2), 0.2);
 });
 
-test("clients of a server that is not there are refused", () => {
+test("clients of a nonexistent server are rejected", () => {
   assert.throws(
     () => models.menciusWanCommit({ oneWay: REGIONS, clients: beside(3), arrivalRate: 1 }),
-    /menciusWanCommit: clients must ask a node of 0 to 2, got 3/,
+    /menciusWanCommit: clients must send requests to a node from 0 to 2, got 3/,
   );
 });

@@ -23,7 +23,7 @@ const group = fc
   .tuple(fc.integer({ min: 2, max: 25 }), fc.nat(23))
   .map(([nodes, k]) => ({ nodes, quorum: 2 + (k % (nodes - 1)) }));
 
-test("uniform and exponential round trips have their closed forms", () => {
+test("uniform and exponential round trips match their closed forms", () => {
   fc.assert(
     fc.property(group, fc.double({ min: 1e-4, max: 10, noNaN: true }), ({ nodes, quorum }, scale) => {
       const flat = quorumLatency({ nodes, quorum, roundTrip: uniform(0, scale) }).latency;
@@ -36,7 +36,7 @@ test("uniform and exponential round trips have their closed forms", () => {
   );
 });
 
-test("followers that are alike give the same through the product form", () => {
+test("quorumLatencyUnequal equals quorumLatency for identical followers", () => {
   fc.assert(
     fc.property(group, ({ nodes, quorum }) => {
       const law = exponential(0.01);
@@ -51,7 +51,7 @@ test("followers that are alike give the same through the product form", () => {
   );
 });
 
-test("unequal exponentials: the first of them, and the two nearest of four", () => {
+test("the first and second of four unequal exponentials match their closed forms", () => {
   const rates = [100, 50, 20, 10];
   const roundTrips = rates.map((rate) => exponential(1 / rate));
   near(quorumLatencyUnequal({ roundTrips, quorum: 2 }).latency, 1 / 180);
@@ -62,7 +62,7 @@ test("unequal exponentials: the first of them, and the two nearest of four", () 
   near(quorumLatencyUnequal({ roundTrips, quorum: 2, probability: 0.9 }).latencyQuantile, Math.log(10) / 180);
 });
 
-test("constants, jumps and heavy tails", () => {
+test("constant, discontinuous, and heavy-tailed distributions give exact results", () => {
   const roundTrips = ["40 ms", "10 ms", "30 ms", "20 ms"];
   near(quorumLatencyUnequal({ roundTrips }).latency, 0.02, 1e-9);
   near(quorumLatencyUnequal({ roundTrips }).latencyQuantile, 0.02, 1e-9);
@@ -79,7 +79,7 @@ test("constants, jumps and heavy tails", () => {
   near(quorumLatency({ nodes: 5, quorum: 2, roundTrip: heavy }).latency, (0.01 * 6) / 5);
 });
 
-test("what a panel could miss: rare atoms, narrow laws, corners within a mixture", () => {
+test("quadrature does not miss rare point masses, narrow distributions, or kinks in a mixture", () => {
   // Uniform on 0.01 to 0.02, with a rare fixed delay. The minimum and maximum of two are computed case by
   // case.
   const late = [0.05, 0.0437];
@@ -110,7 +110,7 @@ test("the published round trips give the published quorum delay", () => {
   }
 });
 
-test("the quantile inverts the law; more nodes needed never means earlier; large groups stay finite", () => {
+test("the quantile inverts the CDF, larger quorums are never faster, and large clusters stay finite", () => {
   fc.assert(
     fc.property(
       group,
@@ -138,7 +138,7 @@ test("the quantile inverts the law; more nodes needed never means earlier; large
   assert.equal(quorumLatency({ nodes: 5, quorum: 1, roundTrip: 1 }).latency, 0);
 });
 
-test("bad input is refused by name", () => {
+test("errors name the invalid input", () => {
   assert.throws(
     () => quorumLatency({ nodes: 3, quorum: 4, roundTrip: 1 }),
     /quorumLatency: quorum 4 must be <= nodes 3/,

@@ -11,7 +11,7 @@ const near = (actual: number, expected: number, relative: number): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-test("in order both ways: as messages played out one by one", () => {
+test("in-order links in both directions match a message-by-message simulation", () => {
   const draw = new RandomStream(1, 2, 3, 4);
   for (const [rate, scv] of [
     [20, 0.16],
@@ -37,7 +37,7 @@ test("in order both ways: as messages played out one by one", () => {
   }
 });
 
-test("bursts above capacity leave a number, also where receiving costs nothing", () => {
+test("bursts above capacity give a finite latency, even if receiving is free", () => {
   const links = [{ out: 0.005, back: 0.005 }];
   const burst = { links, arrivalRate: 2000, arrivalScv: 9, arrivalPeak: 4, waiting: "gg1" as const };
   const { commitLatency, cpuUtilisation } = leaderCommitLatency({ ...burst, cpuSend: 1e-4 });

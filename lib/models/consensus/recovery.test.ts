@@ -21,7 +21,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-test("catchUp agrees with sending round by round what came meanwhile (Ongaro 2014, §4.2.1)", () => {
+test("catchUp matches catching up in rounds (Ongaro 2014, §4.2.1)", () => {
   fc.assert(
     fc.property(
       fc.double({ min: 1, max: 1e12, noNaN: true }),
@@ -54,7 +54,7 @@ test("catchUp agrees with sending round by round what came meanwhile (Ongaro 201
   );
 });
 
-test("catchUp: idle group, slow appliers, edges; a gigabit port carries what the thesis says", () => {
+test("catchUp handles an idle cluster, slow apply speeds, and saturation", () => {
   // Ongaro 2014, ch. 10: gigabit Ethernet limits a three-node cluster to about 60,000 1 KiB writes per
   // second.
   const { maxThroughput } = leaderServiceTime({ followers: 2, payload: 1024, egressPerByte: 8e-9 });
@@ -74,16 +74,16 @@ test("catchUp: idle group, slow appliers, edges; a gigabit port carries what the
   assert.equal(!stuck.stable && stuck.reason, "unstable: headroom 1.000 must be < 1");
 });
 
-test("retransmission refuses time-outs that leave hundreds of attempts under way: it would take minutes", () => {
+test("retransmission rejects timeouts that leave hundreds of attempts in flight", () => {
   assert.ok(retransmission({ roundTrip: 1, loss: 0.1, timeout: 0.005 }).latency > 1);
   assert.throws(() => retransmission({ roundTrip: 1, loss: 0.1, timeout: 0.003 }), {
     name: "DomainError",
     message:
-      "retransmission: timeout must leave at most 300 attempts under way in a round trip of 1 s, got 0.003 s",
+      "retransmission: timeout must be long enough that at most 300 attempts are in flight during a round trip of 1 s, got 0.003 s",
   });
 });
 
-test("retransmission has its geometric closed forms while answers beat the time-out", () => {
+test("retransmission matches the geometric closed forms when replies beat the timeout", () => {
   fc.assert(
     fc.property(
       fc.double({ min: 0, max: 0.4, noNaN: true }),
@@ -109,7 +109,7 @@ test("retransmission has its geometric closed forms while answers beat the time-
   near(retransmission({ ...tcp, probability: 0.98 }).latencyQuantile, 3.1);
 });
 
-test("retransmission without loss and with patience is the quorum's round trip", () => {
+test("retransmission with no loss and a long timeout equals quorumLatency", () => {
   for (const roundTrip of [uniform(0.01, 0.05), exponential(0.02)]) {
     const answer = retransmission({
       roundTrip,
@@ -129,7 +129,7 @@ test("retransmission without loss and with patience is the quorum's round trip",
   }
 });
 
-test("retransmission agrees with requests played out, also where answers come after the time-out", () => {
+test("retransmission matches simulation, even when replies arrive after the timeout", () => {
   const cases: readonly (readonly [Distribution, number, number, number])[] = [
     [exponential(0.02), 0.1, 0.03, 2],
     [lognormal({ p50: 0.01, p99: 0.04 }), 0.3, 0.008, 1],
@@ -171,7 +171,7 @@ test("retransmission agrees with requests played out, also where answers come af
   }
 });
 
-test("retransmission at the edges: infinite means are unstable, five-nines quantiles finite", () => {
+test("retransmission reports an infinite mean as unstable and keeps five-nines quantiles finite", () => {
   const never = retransmission.evaluate({ roundTrip: 1, loss: 0.5, timeout: 1, backOff: 4 });
   assert.equal(!never.stable && never.reason, "unstable: loss * (2 - loss) * backOff 3.000 must be < 0.98");
   const hard = retransmission({ roundTrip: 0.01, loss: 0.5, timeout: 1, backOff: 1.3, probability: 0.99999 });

@@ -15,7 +15,7 @@ const system = (quorum: number): SystemSpec => ({
   disk: disk.fsync(ms(2)),
 });
 
-test("it takes the round trip that completes the quorum, not the mean and not the longest", () => {
+test("the model uses the round trip that completes the quorum, not the mean or the longest", () => {
   const load = workload.poisson(10, { clients: "site 1" });
   for (const [quorum, rtt] of [
     [2, 10],
@@ -31,7 +31,7 @@ test("it takes the round trip that completes the quorum, not the mean and not th
   }
 });
 
-test("a group of one waits for its own disk alone; another protocol is refused", () => {
+test("a quorum of one needs no round trip, and other protocols are rejected", () => {
   const load = workload.poisson(10);
   assert.equal(rttPlusFsync.fromSystem?.(system(1), load).roundTrip, 0);
   assert.throws(() => rttPlusFsync.fromSystem?.({ ...system(3), protocol: "paxos" }, load), {

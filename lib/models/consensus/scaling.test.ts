@@ -16,7 +16,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-test("relay counts the messages that a round sends, node by node", () => {
+test("relay matches a per-node count of the messages in one round", () => {
   const stream = new RandomStream(2, 7, 1, 8);
   fc.assert(
     fc.property(fc.integer({ min: 2, max: 60 }), fc.nat(58), (nodes, k) => {
@@ -47,7 +47,7 @@ test("relay counts the messages that a round sends, node by node", () => {
   );
 });
 
-test("relay: published loads of 25 nodes, Multi-Paxos as a group each, latency played out", () => {
+test("relay matches the published loads, Multi-Paxos for singleton groups, and simulated latency", () => {
   // Charapko et al. 2021, message loads at 25 nodes with 3 groups: 8 at the leader and 3.75 at a follower.
   const three = relay({ nodes: 25, groups: 3, roundTrip: "1 ms" });
   assert.deepEqual([three.leaderMessages, three.followerMessages, three.directMessages], [8, 3.75, 50]);
@@ -93,7 +93,7 @@ test("relay: published loads of 25 nodes, Multi-Paxos as a group each, latency p
   assert.throws(() => relay({ nodes: 5, groups: 5, roundTrip: 1 }), /relay: groups 5 must be <= nodes - 1 4/);
 });
 
-test("compartmentalized: published counts, 3.5 by counting, the slowest role sets the rate", () => {
+test("compartmentalized matches the published counts, and the slowest role limits throughput", () => {
   // Whittaker et al. 2021, §3: the leader handles 3f + 4 messages, or 2 with proxy leaders.
   const ample = compartmentalized({ proxyLeaders: 100, replicas: 100, columns: 10 });
   assert.deepEqual([ample.directMessages, ample.leaderMessages], [7, 2]);
@@ -150,7 +150,7 @@ test("compartmentalized: published counts, 3.5 by counting, the slowest role set
 const exponentialKth = (others: number, k: number): number =>
   Array.from({ length: k }, (_, i) => 1 / (others - i)).reduce((a, b) => a + b, 0);
 
-test("multiLeader: balanced loads counted message by message, latencies as order statistics", () => {
+test("multiLeader matches direct message counts and order statistics", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 25 }),

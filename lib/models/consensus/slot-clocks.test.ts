@@ -19,19 +19,19 @@ function standsLower(clocks: SlotClocks, server: number, than: number, later: nu
   return (1 + lower - higher) / 2;
 }
 
-test("who proposes seldom stands lower as often as not, whoever is asked at any time", () => {
+test("with infrequent proposals, either clock is equally likely to be lower at any time", () => {
   const clocks = new SlotClocks(DELAYS, [1e-6, 1e-6, 1e-6]);
   for (const later of [-0.05, 0, 0.05]) close(standsLower(clocks, 2, 0, later), 0.5, 1e-6);
 });
 
-test("who proposes often stands lower before the other's moment, and higher after it", () => {
+test("with frequent proposals, the clock that is read earlier is lower", () => {
   const clocks = new SlotClocks(equal(3, 0.05), [20_000, 20_000, 20_000]);
   assert.ok(standsLower(clocks, 1, 0, -0.02) > 0.999);
   close(standsLower(clocks, 1, 0, 0), 0.5, 0.02);
   assert.ok(standsLower(clocks, 1, 0, 0.02) < 0.001);
 });
 
-test("clocks of all but one that proposes often stand as far behind as its news is on the way", () => {
+test("with one frequent proposer, each other clock lags by its delay from that proposer", () => {
   const clocks = new SlotClocks(DELAYS, [20_000, 1, 1]);
   // Proposals from server 0 reach server 2 after 60 ms and server 1 after 20 ms.
   assert.ok(standsLower(clocks, 2, 1, 0.035) > 0.999);
@@ -49,7 +49,7 @@ function drawn(random: RandomStream, rate: number, first: number, second: number
   return [a, b];
 }
 
-test("the chance to stand lower is that of so many proposals drawn at random", () => {
+test("the probability of a lower clock matches simulated proposals", () => {
   // The rates are low enough that all offsets are 0, so the simulation follows the definition exactly.
   const rates = [8, 5, 12];
   const clocks = new SlotClocks(DELAYS, rates);
@@ -78,7 +78,7 @@ test("the chance to stand lower is that of so many proposals drawn at random", (
   }
 });
 
-test("the last slot heard of is somebody's: of those who propose seldom by their rates, of equals equally often", () => {
+test("the last slot's owner is proportional to rate for rare proposals, and symmetric among equal peers", () => {
   const seldom = new SlotClocks(DELAYS, [3e-6, 1e-6, 0]).lastHeard(2);
   close(seldom[0], 0.75, 1e-5);
   close(seldom[1], 0.25, 1e-5);

@@ -39,7 +39,7 @@ const group = (n: number) => ({
 const microseconds = (...steps: readonly number[]): number =>
   steps.reduce((sum, step) => sum + step, 0) / 1e6;
 
-test("Zab by hand: at the leader one round, at a follower two, and its commit after those before it", () => {
+test("Zab takes one round trip at the leader and two at a follower, matching a hand calculation", () => {
   const at = (replica: number) => models.zabCommitLatency({ ...group(5), clients: [beside(replica)] });
   // Receive, send two proposals, receive and ack at the follower, receive the ack, reply before the commits.
   near(at(0).commitLatency, 0.01 + microseconds(10, 40, 10, 20, 10, 20));
@@ -55,7 +55,7 @@ test("Zab by hand: at the leader one round, at a follower two, and its commit af
   near(stored.commitLatency, at(0).commitLatency + 0.002);
 });
 
-test("PigPaxos by hand: the first group of a majority, by whichever relay", () => {
+test("PigPaxos commits with the first group that completes a majority, whichever relay is chosen", () => {
   const { commitLatency, propagation } = models.pigPaxosCommitLatency({
     ...group(5),
     clients: [beside(0)],
@@ -87,7 +87,7 @@ test("PigPaxos by hand: the first group of a majority, by whichever relay", () =
   near(far.commitLatency, (0.03 + 0.05) / 2);
 });
 
-test("PigPaxos by hand: a group a region, and relays that do not wait for the slowest", () => {
+test("PigPaxos supports one group per region and relays that skip the slowest members", () => {
   // Two regions with round trips of 40 ms between them and 1 ms within. The leader's region has one follower.
   const placed = [0, 1, 0, 1, 1];
   const oneWay = placed.map((a) => placed.map((b) => (a === b ? "0.5 ms" : "20 ms")));
@@ -97,14 +97,14 @@ test("PigPaxos by hand: a group a region, and relays that do not wait for the sl
   near(models.pigPaxosCommitLatency({ ...given, relaySlack: 2 }).commitLatency, 0.04);
 });
 
-test("Mencius by hand: a majority is told before the last answer, which waits for that", () => {
+test("Mencius broadcasts the decision before it processes the last reply", () => {
   const { commitLatency } = models.menciusCommitLatency({ ...group(3), clients: [beside(0)] });
   // Receive, send one proposal, receive and reply at the peer, receive that reply, send two decisions,
   // receive the second reply, reply to the client.
   near(commitLatency, 0.01 + microseconds(10, 20, 10, 20, 10, 40, 10, 20));
 });
 
-test("Fast Paxos by hand: a fast quorum's votes, and everybody told before the answer at the coordinator", () => {
+test("Fast Paxos waits for a fast quorum, and the coordinator broadcasts before it replies", () => {
   const given = { ...group(5), fastQuorum: 4 };
   const own = models.fastPaxosCommitLatency({ ...given, clients: [beside(0)] });
   near(own.commitLatency, 0.01 + microseconds(10, 60, 10, 20, 10, 80, 20));
@@ -135,7 +135,7 @@ function messagesOf(model: AnyModel, system: SystemSpec, load: WorkloadSpec): nu
   return links.flat().reduce((sum, { rate }) => sum + rate, 0);
 }
 
-test("messages an operation: as many as the simulation sends", () => {
+test("flows have as many messages per operation as the simulation sends", () => {
   const net = networks.lan({ nodes: 5, rtt: ms(1) });
   const quiet = { heartbeatInterval: 1000, electionTimeoutMin: 10_000 };
   const silent = { skipDelay: 1000, suspectAfter: 10_000 };
@@ -159,7 +159,7 @@ test("messages an operation: as many as the simulation sends", () => {
   }
 });
 
-test("overtaken by later messages: the closed form for exponential delays", () => {
+test("overtaken matches the closed form for exponential delays", () => {
   const delay = cutDelay(exponential(1), "propagation");
   for (const rate of [0.1, 1, 10]) {
     // P(D > x) = e^−x · exp(−λ(x − 1 + e^−x)), integrated by Simpson's rule.
@@ -172,7 +172,7 @@ test("overtaken by later messages: the closed form for exponential delays", () =
   assert.equal(overtaken(delay, 0), delay);
 });
 
-test("gaps filled with atoms of no weight; votes in step are each other's at every level", () => {
+test("withoutGaps keeps the mean, and kthInStep compares votes at equal quantiles", () => {
   const zero = new Float64Array(2);
   const parts = { propagation: Float64Array.of(1, 2), disk: zero, diskWait: zero, slotWait: zero };
   const two = { values: Float64Array.of(1, 2), weights: Float64Array.of(0.5, 0.5), parts };
@@ -200,7 +200,7 @@ test("bad input gets a clear error", () => {
     ],
     [
       () => models.pigPaxosCommitLatency({ ...given, groups: 2, leader: 1 }),
-      /pigPaxosCommitLatency: clients must ask a node of 1, got 0/,
+      /pigPaxosCommitLatency: clients must send requests to a node that has a flow \(1\), got 0/,
     ],
     [
       () => models.zabCommitLatency({ ...given, leader: 5 }),
@@ -222,7 +222,7 @@ test("bad input gets a clear error", () => {
     assert.throws(call, message);
 });
 
-test("a flow of one's own: chain replication, written down in six lines", () => {
+test("a custom flow models chain replication, and invalid flows are rejected", () => {
   const along = (at: number, nodes: number): Action[] => [
     { persist: OPERATION },
     at < nodes - 1 ? { send: OPERATION, to: at + 1, does: along(at + 1, nodes) } : { answer: true },
@@ -231,7 +231,7 @@ test("a flow of one's own: chain replication, written down in six lines", () => 
     id: "chain",
     title: "Chain replication",
     cites: ["van Renesse and Schneider, OSDI 2004, §3"],
-    assumes: ["the head is asked, and the tail answers"],
+    assumes: ["the head receives requests, and the tail replies"],
     ignores: [],
     own: {},
     flows: (nodes) => [{ at: 0, does: along(0, nodes), quorums: [] }],
@@ -253,11 +253,14 @@ test("a flow of one's own: chain replication, written down in six lines", () => 
       { at: 0, does: [{ send: HEADER, to: 3, does: [answer] }], quorums: [] },
       "chain: node must be 0 to 2, got 3",
     ],
-    [{ at: 0, does: [], quorums: [] }, "chain: a client must be answered once, got 0 answers"],
-    [{ at: 0, does: [answer, answer], quorums: [] }, "chain: a client must be answered once, got 2 answers"],
+    [{ at: 0, does: [], quorums: [] }, "chain: flow must reply to the client exactly once, got 0 replies"],
+    [
+      { at: 0, does: [answer, answer], quorums: [] },
+      "chain: flow must reply to the client exactly once, got 2 replies",
+    ],
     [
       { at: 0, does: [vote], quorums: all(2, [answer]) },
-      'chain: quorum "all" needs 2 votes, of which 1 are cast',
+      'chain: quorum "all" needs 2 votes but can receive at most 1',
     ],
     [
       { at: 0, does: [{ vote: "al" }], quorums: all(1, [answer]) },

@@ -6,7 +6,7 @@ import { models } from "../index.ts";
 const agreedAfter = (replicas: number, here: number, answered: number): number =>
   models.antiEntropyRepair({ replicas, here, interval: 1, answered }).agreedAfter;
 
-test("of two replicas the first turn is enough, or both: a third and two thirds of the interval", () => {
+test("two replicas converge in a third of the interval with push-pull, and two thirds with push", () => {
   assert.ok(Math.abs(agreedAfter(2, 1, 1) - 1 / 3) < 1e-8);
   assert.ok(Math.abs(agreedAfter(2, 1, 0) - 2 / 3) < 1e-8);
 });
@@ -24,7 +24,7 @@ function played(replicas: number, here: number, answered: boolean, random: Rando
     }
 }
 
-test("the chain gives what comes out when it is played, and does not care which side is which", () => {
+test("the Markov chain matches simulation and is symmetric in the two sides", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (const [replicas, here, answered] of [
     [3, 1, 0],
@@ -35,7 +35,7 @@ test("the chain gives what comes out when it is played, and does not care which 
     const mean = times.reduce((a, b) => a + b, 0) / times.length;
     const error = Math.sqrt(times.reduce((sum, time) => sum + (time - mean) ** 2, 0)) / times.length;
     const formula = agreedAfter(replicas, here, answered);
-    assert.ok(Math.abs(mean - formula) < 4 * error, `played ${mean} ± ${error}, formula ${formula}`);
+    assert.ok(Math.abs(mean - formula) < 4 * error, `simulated ${mean} ± ${error}, model ${formula}`);
     assert.ok(Math.abs(formula - agreedAfter(replicas, replicas - here, answered)) < 1e-8);
   }
 });

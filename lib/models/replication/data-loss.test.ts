@@ -11,7 +11,7 @@ import { lossChain, lossWithin } from "./loss-chain.ts";
 const near = (ours: number, wanted: number, relative: number, what = ""): void =>
   assert.ok(Math.abs(ours - wanted) <= relative * Math.abs(wanted), `${what} ${ours} is not ${wanted}`);
 
-test("mean time to loss: by hand, by linear equations on random groups, and the products of the field", () => {
+test("MTTDL matches a hand calculation, a linear solve on random groups, and the textbook products", () => {
   // Two copies: 1/(2λ) + (1 + μ/(2λ))/λ = (3λ + μ)/(2λ²), Trivedi 2002, example 8.33.
   near(models.timeToDataLoss({ fragments: 2, mttf: 1 / 3, mttr: 1 / 5 }).mttdl, 14 / 18, 1e-14);
   // Keep the groups small, because Gaussian elimination loses precision on larger ones.
@@ -38,7 +38,7 @@ test("mean time to loss: by hand, by linear equations on random groups, and the 
   assert.ok(Math.abs(models.timeToDataLoss(three).productError) < 1e-5);
 });
 
-test("loss within a time: all copies gone without repair, two states in closed form, and digits of rare losses", () => {
+test("loss probability matches closed forms and stays accurate for rare losses", () => {
   for (const time of [1e-4, 0.1, 1, 30])
     near(lossWithin(lossChain(4, 1, 1, 1e200, 0), time), (-Math.expm1(-time)) ** 4, 1e-12, `t ${time}:`);
   // For two copies, the first-passage density follows from partial fractions of s² + (3λ + μ)s + 2λ².
@@ -73,7 +73,7 @@ function subsets(nodes: number, size: number): number[][] {
   ).flat();
 }
 
-test("copysets: counted one by one, and lost one by one", () => {
+test("copyset counts and loss probabilities match enumeration", () => {
   const nodes = 11;
   for (const window of [2, 4, 6, 7, 8, 10]) {
     const sets = new Set<string>();
@@ -114,13 +114,13 @@ function cuts(nodes: readonly number[], size: number): number[][][] {
   });
 }
 
-test("three disjoint sets of nine nodes: six failures hold one of them with the chance 57/84", () => {
+test("with three disjoint copysets on nine nodes, six failures lose data with probability 57/84", () => {
   // Of the 84 ways for three nodes to survive, 27 have one node in each set.
   const given = { nodes: 9, failedNodes: 6, copysets: 3 };
   near(models.copysetLoss(given).lossProbability, 57 / 84, 1e-12);
 });
 
-test("copysets of two orders: the chance of a loss over all pairs of orders that share no set", () => {
+test("the loss probability for two permutations matches enumeration of all pairs that share no set", () => {
   for (const [nodes, replicas] of [
     [6, 2],
     [6, 3],
@@ -139,7 +139,7 @@ test("copysets of two orders: the chance of a loss over all pairs of orders that
   }
 });
 
-test("nodes that are down for long: binomial, by the chain of single nodes, for any number of copysets", () => {
+test("independentLoss matches the binomial formulas even when nodes are down most of the time", () => {
   // Each node is up for an hour and down for ten.
   const slow = { nodes: 3, replicas: 3, mttf: "1 h", recoveryTime: "10 h", copysets: 1 };
   near(models.independentLoss(slow).lossProbability, (10 / 11) ** 3, 1e-12);
@@ -167,7 +167,7 @@ test("nodes that are down for long: binomial, by the chain of single nodes, for 
   near(models.independentLoss(many).lossProbability, 1, 1e-8);
 });
 
-test("nodes down at once: the queue of infinitely many servers, and the loss rate of the chain of each copyset", () => {
+test("simultaneous failures match M/M/∞, and the loss rate matches each copyset's Markov chain", () => {
   const given = { nodes: 4e7 / 4, mttf: 1e7 / 0.4, recoveryTime: 5, failures: 3 };
   const ours = models.simultaneousFailures(given);
   const queue = models.mmInf({ arrivalRate: 0.4, serviceTime: 5, level: 2 });
@@ -181,13 +181,13 @@ test("nodes down at once: the queue of infinitely many servers, and the loss rat
   near(cluster.lossProbability, cluster.lossRate / 3, 1e-3);
 });
 
-test("recovery: a hand-worked cluster, and a code that reads ten blocks for one", () => {
+test("recoveryTime matches a hand calculation for replication and for a code that reads ten blocks", () => {
   const given = { nodeData: 1e12, scatterWidth: 100, bandwidth: 8e8, detection: 60 };
   assert.equal(models.recoveryTime(given).recoveryTime, 160);
   assert.equal(models.recoveryTime({ ...given, blocksRead: 10 }).recoveryTime, 1060);
 });
 
-test("checkpoints: no interval of a fine grid wastes less than the exact one", () => {
+test("no checkpoint interval on a fine grid wastes less time than the optimum", () => {
   for (const [checkpoint, mttf] of [
     [1e-9, 1],
     [0.01, 1],

@@ -10,7 +10,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected}`,
   );
 
-test("a side that only reads: half the partition old where the other side never stops writing", () => {
+test("if one side only reads and the other writes constantly, the mean stale age is half the partition", () => {
   const { staleShare, staleAge, divergedKeys, visibleAfter } = models.partitionStaleness({
     length: 60,
     writesHere: 0,
@@ -43,7 +43,7 @@ function integrated(length: number, here: number, there: number): readonly [shar
   return [share, over((w) => w - (1 - Math.exp(-there * w)) / there) / share];
 }
 
-test("staleness at random rates: as integrated over reads and writes", () => {
+test("staleness matches numerical integration for random rates", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 20; i++) {
     const [length, here, there] = [1 + 20 * random.uniform(), random.uniform(), 0.01 + random.uniform()];
@@ -58,14 +58,14 @@ test("staleness at random rates: as integrated over reads and writes", () => {
   }
 });
 
-test("finite where writes are rare", () => {
+test("staleness stays accurate when writes are rare", () => {
   const { staleShare, staleAge } = models.partitionStaleness({ length: 1, writesHere: 0, writesThere: 1e-6 });
   near(staleShare, 5e-7, 1e-5);
   // With at most one write, at a uniform time before the read, the mean age is a third of the partition.
   near(staleAge, 1 / 3, 1e-3);
 });
 
-test("the price of consistency: the way to a quorum, and nothing where one replica is enough", () => {
+test("consistency costs one round trip to a quorum, and nothing for a quorum of one", () => {
   const oneWay = [
     [0, "5 ms", "40 ms"],
     ["5 ms", 0, "40 ms"],
@@ -80,7 +80,7 @@ test("the price of consistency: the way to a quorum, and nothing where one repli
   assert.throws(() => at(0, 4), /consistencyPrice: quorum 4 must be <= size\(oneWay\) 3/);
 });
 
-test("unavailability: nothing without a partition or without anybody on the smaller side", () => {
+test("unavailability is zero with no partition or with no clients on the minority side", () => {
   const of = (partedShare: number, minorityShare: number): number =>
     models.partitionUnavailability({ partedShare, minorityShare }).unavailability;
   assert.deepEqual([of(0, 0.5), of(0.5, 0), of(0.5, 0.5), of(1, 1)], [0, 0, 0.25, 1]);

@@ -10,7 +10,7 @@ import { leastLatency, leastLoad, loadOf } from "./quorum-strategy.ts";
 const near = (ours: number, wanted: number, message = ""): void =>
   assert.ok(Math.abs(ours - wanted) <= 1e-9 * Math.max(1, Math.abs(wanted)), `${message} ${ours}, ${wanted}`);
 
-test("linear programs: a textbook's, by its dual, and what has no least value", () => {
+test("minimise solves the dual of a textbook problem and rejects an infeasible one", () => {
   // Chvátal, Linear Programming (1983), p. 13: the maximum of 5x + 4y + 3z is 13. The dual attains it at (1,
   // 0, 1).
   const columns = [
@@ -24,10 +24,10 @@ test("linear programs: a textbook's, by its dual, and what has no least value", 
     [...amounts].map((amount) => Number(amount.toFixed(9))),
     [1, 0, 1],
   );
-  assert.throws(() => minimise([1], [[-1]], [1]), /must have a least value, is infeasible/);
+  assert.throws(() => minimise([1], [[-1]], [1]), /must have an optimal solution, got status "infeasible"/);
 });
 
-test("random systems: the strategy's own load is the optimum of the prices, so that neither can be better", () => {
+test("for random systems, the strategy achieves the reported load and respects the lower bound", () => {
   const stream = randomStreams(3).stream("systems");
   for (let run = 0; run < 150; run++) {
     const nodes = 3 + stream.integer(5);
@@ -70,7 +70,7 @@ test("random systems: the strategy's own load is the optimum of the prices, so t
   }
 });
 
-test("reads and writes of a grid by hand; a mix of loads has one strategy for both", () => {
+test("grid loads match a hand calculation, and one strategy serves all read/write mixes", () => {
   // Three rows of two nodes. Reads load a node with probability 1/3 and writes with 1/2, at half of the
   // operations each.
   near(models.quorumLoad({ quorums: quorums.grid(3, 2) }).load, 1 / 6 + 1 / 4);
@@ -99,7 +99,7 @@ test("reads and writes of a grid by hand; a mix of loads has one strategy for bo
   near(models.quorumLoad({ ...slow, slack: 0.5 }).latency, 1);
 });
 
-test("sets: dual, weighted, tree and plane; what is no quorum system is refused with its place", () => {
+test("derived, weighted, tree, and plane quorums are correct, and invalid systems are rejected", () => {
   const { writes } = readQuorums("q", {
     reads: [
       [0, 1],
@@ -130,7 +130,10 @@ test("sets: dual, weighted, tree and plane; what is no quorum system is refused 
   }
   const refused = (given: Parameters<typeof readQuorums>[1], message: string): void =>
     assert.throws(() => models.quorumLoad({ quorums: given }), { message });
-  refused([[0, 1], [2]], "quorumLoad: quorums: every read must meet every write, got [0,1] and [2]");
+  refused(
+    [[0, 1], [2]],
+    "quorumLoad: quorums: every read quorum must intersect every write quorum, got [0,1] and [2]",
+  );
   refused(
     { reads: [[0], [-1]] },
     "quorumLoad: quorums.reads[1] must be a list of nodes, integers from 0 to 29, got [-1]",
@@ -138,7 +141,7 @@ test("sets: dual, weighted, tree and plane; what is no quorum system is refused 
   assert.throws(() => quorums.weighted([1, 1, 1], 1, 2), /read must be an integer from 2 to 3, got 1/);
 });
 
-test("availability: majorities are binomial, a grid by enumeration, resilience by the smallest blocking set", () => {
+test("availability and resilience match closed forms for majorities and grids", () => {
   for (const nodeAvailability of [0, 0.9, 0.999, 1]) {
     const { readUnavailability } = models.quorumSystemAvailability({
       quorums: quorums.majority(5),

@@ -40,7 +40,7 @@ function drawn(n: number, r: number, w: number, ways: readonly Distribution[], a
   return { stale: stale / draws, read: read / draws, write: write / draws };
 }
 
-test("staleness and latency are those that drawing lots gives, for laws of any kind", () => {
+test("staleness and latency match Monte Carlo for a range of distributions", () => {
   const heavy = mixture([
     { weight: 0.6, of: exponential(0.005) },
     { weight: 0.4, of: pareto({ minimum: 0.001, shape: 2.5 }) },
@@ -63,7 +63,7 @@ test("staleness and latency are those that drawing lots gives, for laws of any k
   }
 });
 
-test("quorums that meet are never stale; after the time of visibility a read is fresh as often as asked", () => {
+test("intersecting quorums are never stale, and reads after visibleAfter are fresh with the given probability", () => {
   const base = { replicas: 3, send: exponential(0.005), probability: 0.99 } as const;
   assert.equal(quorumStaleness({ ...base, read: 2, write: 2 }).staleRead, 0);
   assert.equal(quorumStaleness({ ...base, read: 3, write: 1, writeRate: "100/s" }).staleShare, 0);
@@ -77,7 +77,7 @@ test("quorums that meet are never stale; after the time of visibility a read is 
   assert.ok(Math.abs(more / rare / 10 - 1) < 0.02, `${rare} ${more}`);
 });
 
-test("versions behind: the paper's numbers, and none where quorums meet", () => {
+test("kStaleness matches the paper and is zero for intersecting quorums", () => {
   const fresh = (read: number, write: number, versions: number): string =>
     kStaleness({ replicas: 3, read, write, versions }).freshRead.toFixed(4);
   // Bailis et al. 2012, §3.1.

@@ -25,7 +25,7 @@ test("the printed formulas give the printed numbers", () => {
   assert.match(textbookDelay.latex("d"), /\\frac/);
 });
 
-test("the verdict on the printed delay is worked out from the dimensions", () => {
+test("the verdict on the textbook delay is derived from its dimensions", () => {
   const printed = textbookDelay.dimensionalVerdict;
   assert.deepEqual([printed.holds, printed.unit, printed.wanted], [false, "s^2/bit", "s"]);
   assert.match(printed.text, /right side is in s\^2\/bit, d must be in s/);
@@ -45,7 +45,7 @@ test("the verdict on the printed delay is worked out from the dimensions", () =>
   assert.throws(() => dimensionalVerdict("x", "d = a", { a: "time" }), /x: dimension of d is missing/);
 });
 
-test("the verdict on the printed load depends on what t is", () => {
+test("the verdict on the textbook load depends on the dimension of t", () => {
   assert.deepEqual(
     [textbookLoad.dimensionalVerdict.holds, textbookLoad.dimensionalVerdict.unit],
     [false, "1/s"],
@@ -53,7 +53,7 @@ test("the verdict on the printed load depends on what t is", () => {
   assert.equal(textbookLoad.readAs({ t: "rate" }).holds, true);
 });
 
-test("port and processor bounds are those of the worked table", () => {
+test("the NIC and CPU bounds match the worked table", () => {
   for (const row of publishedTable("seed_formula_wellposed").rows) {
     const nodes = Number(row.n);
     const nic = nicBound({
@@ -68,7 +68,7 @@ test("port and processor bounds are those of the worked table", () => {
   }
 });
 
-test("the port bound meets Ongaro's 60,000 a second at three servers", () => {
+test("the NIC bound matches Ongaro's 60,000/s for three servers", () => {
   for (const row of publishedTable("leader_nic_bound").rows) {
     const { maxRate } = nicBound({
       nodes: Number(row.n),
@@ -80,7 +80,7 @@ test("the port bound meets Ongaro's 60,000 a second at three servers", () => {
   }
 });
 
-test("waiting for a majority shortens the port's delay, not its saturation", () => {
+test("waiting for a majority shortens the delay but does not raise maximum throughput", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 500 }),
@@ -110,7 +110,7 @@ test("waiting for a majority shortens the port's delay, not its saturation", () 
   );
 });
 
-test("readings agree with the printed formula where they should", () => {
+test("each interpretation agrees with the printed formula where it applies", () => {
   const count = fc.integer({ min: 2, max: 500 });
   const positive = fc.double({ min: 1e-6, max: 1e3, noNaN: true });
   fc.assert(
@@ -126,7 +126,7 @@ test("readings agree with the printed formula where they should", () => {
   );
 });
 
-test("a tree reaches all in the rounds that counting gives, exact powers included", () => {
+test("treeFanOut gives the minimum number of rounds, including at exact powers", () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 5000 }), fc.integer({ min: 1, max: 12 }), (nodes, fanOut) => {
       const { hops } = treeFanOut({ nodes, fanOut, hopTime: 1 });
@@ -137,7 +137,7 @@ test("a tree reaches all in the rounds that counting gives, exact powers include
   assert.equal(treeFanOut({ nodes: 125, fanOut: 4, hopTime: 1 }).hops, 3);
 });
 
-test("one node: both steady-state readings are M/M/1; more nodes: the common queue is never worse, the floor is S", () => {
+test("both steady-state models equal M/M/1 on one node, and a shared queue is never slower", () => {
   const one = { arrivalRate: 700, serviceTime: 0.001 };
   near(randomSplit({ ...one, nodes: 1 }).responseTime, mm1(one).responseTime);
   near(centralQueue({ ...one, nodes: 1 }).responseTime, mm1(one).responseTime);
@@ -155,7 +155,7 @@ test("one node: both steady-state readings are M/M/1; more nodes: the common que
   );
 });
 
-test("at the edge they stay finite, past it they say so", () => {
+test("steady-state models are finite near saturation and unstable beyond it", () => {
   const edge = { arrivalRate: 1e4 * (1 - 1e-6), serviceTime: 1, nodes: 10_000 };
   near(randomSplit(edge).responseTime, 1e6, 1e-6);
   assert.ok(Number.isFinite(centralQueue(edge).responseTime));
@@ -163,7 +163,7 @@ test("at the edge they stay finite, past it they say so", () => {
   assert.equal(!over.stable && over.reason, "unstable: utilisation 1.200 must be < 1");
 });
 
-test("bad input is refused by name", () => {
+test("errors name the invalid input", () => {
   assert.throws(() => textbookDelay({ t: 1, n: 0, b: 1 }), /textbookDelay: n must be an integer >= 1, got 0/);
   assert.throws(() => textbookLoad({ L: 1, n: 1, t: 0 }), /textbookLoad: t must be > 0, got 0/);
   assert.throws(
