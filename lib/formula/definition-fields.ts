@@ -18,11 +18,11 @@ const FIELDS = [
   "fromSystem",
   "reads",
 ];
-const WORDS = ["tex", "meaning", "source"];
+const DESCRIPTION_FIELDS = ["tex", "meaning", "source"];
 const INPUT_FIELDS: Readonly<Record<string, readonly string[]>> = {
-  number: [...WORDS, "kind", "dimension", "default", "integer", "min", "above", "max", "below"],
-  choice: [...WORDS, "kind", "choices", "default"],
-  structured: [...WORDS, "kind", "type", "unit", "read", "default"],
+  number: [...DESCRIPTION_FIELDS, "kind", "dimension", "default", "integer", "min", "above", "max", "below"],
+  choice: [...DESCRIPTION_FIELDS, "kind", "choices", "default"],
+  structured: [...DESCRIPTION_FIELDS, "kind", "type", "unit", "read", "default"],
 };
 
 // Outputs and intermediate values accept input fields too, so that a model can reuse another model's input.
@@ -32,7 +32,7 @@ const INPUT_FIELDS: Readonly<Record<string, readonly string[]>> = {
  *
  * @throws UsageError naming the first unknown field
  */
-export function refuseStrayFields(definition: AnyDefinition): void {
+export function rejectUnknownFields(definition: AnyDefinition): void {
   const { id, inputs, outputs, between = {}, functions = {} } = definition;
   refuseUnknown(id, "field", Object.keys(definition), FIELDS);
   for (const [name, input] of Object.entries(inputs)) {

@@ -29,7 +29,7 @@ export interface Signature {
 }
 
 /** The symbols and functions that are in scope for an expression. */
-export interface Surroundings {
+export interface Scope {
   /** Prefix for error messages, naming the model and the equation. */
   readonly where: string;
   readonly symbols: ReadonlyMap<string, Kind>;
@@ -49,23 +49,23 @@ function fits(actual: Kind, wanted: Kind): boolean {
   return sameDimension(actual, wanted);
 }
 
-function fail(at: Surroundings, what: string): never {
+function fail(at: Scope, what: string): never {
   throw new DomainError(`${at.where} ${what}`);
 }
 
 /** Returns the dimension of a kind. Throws for structured values, which cannot be used in arithmetic. */
-function quantity(at: Surroundings, kind: Kind): DimensionVector {
+function quantity(at: Scope, kind: Kind): DimensionVector {
   if (kind === ZERO) return DIMENSIONLESS;
   if (typeof kind === "string") fail(at, `uses a ${kind} value in arithmetic`);
   return kind;
 }
 
 /** Checks that two operands have the same dimension, and returns it. */
-function alike(at: Surroundings, left: Kind, right: Kind, says: string): Kind {
+function unify(at: Scope, left: Kind, right: Kind, verb: string): Kind {
   if (left !== ZERO) quantity(at, left);
   if (right !== ZERO) quantity(at, right);
   if (left === ZERO) return right;
-  if (!fits(right, left)) fail(at, `${says} ${nameOf(left)} and ${nameOf(right)}`);
+  if (!fits(right, left)) fail(at, `${verb} ${nameOf(left)} and ${nameOf(right)}`);
   return left;
 }
 
@@ -74,7 +74,7 @@ function alike(at: Surroundings, left: Kind, right: Kind, says: string): Kind {
  *
  * @throws DomainError such as `mm1: equation "a = b + c" adds time and rate`
  */
-export function kindOf(e: Expression, at: Surroundings): Kind {
+export function kindOf(e: Expression, at: Scope): Kind {
   switch (e.kind) {
     case "number":
       return e.value === 0 ? ZERO : DIMENSIONLESS;
@@ -93,31 +93,31 @@ export function kindOf(e: Expression, at: Surroundings): Kind {
     case "arithmetic":
       return arithmeticKind(e, at);
     case "compare":
-      alike(at, kindOf(e.left, at), kindOf(e.right, at), "compares");
+      unify(at, kindOf(e.left, at), kindOf(e.right, at), "compares");
       return "truth";
     case "logic":
-      for (const side of [e.left, e.right]) needTruth(side, at);
+      for (const side of [e.left, e.right]) requireBoolean(side, at);
       return "truth";
     case "not":
-      needTruth(e.of, at);
+      requireBoolean(e.of, at);
       return "truth";
     case "choose":
-      needTruth(e.when, at);
-      return alike(at, kindOf(e.yes, at), kindOf(e.no, at), "chooses between");
+      requireBoolean(e.when, at);
+      return unify(at, kindOf(e.yes, at), kindOf(e.no, at), "chooses between");
     case "call":
       return Object.hasOwn(BUILT_IN, e.name) ? builtInKind(e, at) : callKind(e, at);
   }
 }
 
-function needTruth(e: Expression, at: Surroundings): void {
+function requireBoolean(e: Expression, at: Scope): void {
   const kind = kindOf(e, at);
   if (kind !== "truth") fail(at, `uses a ${nameOf(kind)} as a condition`);
 }
 
-function arithmeticKind(e: Extract<Expression, { kind: "arithmetic" }>, at: Surroundings): Kind {
+function arithmeticKind(e: Extract<Expression, { kind: "arithmetic" }>, at: Scope): Kind {
   const left = kindOf(e.left, at);
   const right = kindOf(e.right, at);
-  if (e.op === "+" || e.op === "-") return alike(at, left, right, VERBS[e.op]);
+  if (e.op === "+" || e.op === "-") return unify(at, left, right, VERBS[e.op]);
   const base = quantity(at, left);
   const other = quantity(at, right);
   if (e.op === "*") return timesPower(base, other, 1);
@@ -130,14 +130,14 @@ function arithmeticKind(e: Extract<Expression, { kind: "arithmetic" }>, at: Surr
   return timesPower(DIMENSIONLESS, base, power);
 }
 
-function builtInKind(e: Extract<Expression, { kind: "call" }>, at: Surroundings): Kind {
+function builtInKind(e: Extract<Expression, { kind: "call" }>, at: Scope): Kind {
   const count = BUILT_IN[e.name];
   const kinds = e.args.map((arg) => kindOf(arg, at));
   if (count < 0 ? kinds.length < 2 : kinds.length !== count) {
     fail(at, `calls ${e.name} with ${kinds.length} arguments instead of ${count < 0 ? "at least 2" : count}`);
   }
   if (e.name === "min" || e.name === "max")
-    return kinds.reduce((a, b) => alike(at, a, b, `takes the ${e.name} of`));
+    return kinds.reduce((a, b) => unify(at, a, b, `takes the ${e.name} of`));
   const kind = quantity(at, kinds[0]);
   if (e.name === "sqrt") return timesPower(DIMENSIONLESS, kind, 0.5);
   if (e.name === "abs") return kind;
@@ -146,7 +146,7 @@ function builtInKind(e: Extract<Expression, { kind: "call" }>, at: Surroundings)
   return DIMENSIONLESS;
 }
 
-function callKind(e: Extract<Expression, { kind: "call" }>, at: Surroundings): Kind {
+function callKind(e: Extract<Expression, { kind: "call" }>, at: Scope): Kind {
   const signature = at.functions.get(e.name);
   if (signature === undefined) {
     throw unknownName(at.where, "function", e.name, [...Object.keys(BUILT_IN), ...at.functions.keys()]);
@@ -167,7 +167,7 @@ function callKind(e: Extract<Expression, { kind: "call" }>, at: Surroundings): K
 }
 
 /** Checks that an expression has the declared kind of the symbol it is assigned to. */
-export function checkAssignment(e: Expression, target: string, wanted: Kind, at: Surroundings): void {
+export function checkAssignment(e: Expression, target: string, wanted: Kind, at: Scope): void {
   const kind = kindOf(e, at);
   if (!fits(kind, wanted)) fail(at, `gives ${nameOf(kind)}, but ${target} is a ${nameOf(wanted)}`);
 }

@@ -134,7 +134,7 @@ export function differentiate(
 /**
  * Simplifies a derivative for display, which is much slower than differentiating. Returns null on failure.
  */
-export function tidied(slope: Slope): Slope | null {
+export function simplified(slope: Slope): Slope | null {
   const { tree } = slope;
   if (tree.type === "ConstantNode") return slope;
   // Keep decimals as they are. Exact fractions would be typeset as nested fractions.

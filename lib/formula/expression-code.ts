@@ -5,7 +5,7 @@
 import { BUILT_IN, CONSTANTS, callsOf, type Expression } from "./expression.ts";
 
 /** Largest exponent that is expanded into multiplications. Larger ones use `Math.pow`. */
-const LARGEST_WRITTEN_POWER = 4;
+const MAX_EXPANDED_POWER = 4;
 
 /** Returns JavaScript source for an expression. Symbols and declared functions keep their names. */
 export function codeOf(e: Expression): string {
@@ -40,7 +40,7 @@ function powerCode(base: Expression, power: Expression): string {
   const code = codeOf(base);
   if (power.kind === "number") {
     if (power.value === 0.5) return `Math.sqrt(${code})`;
-    const whole = Number.isInteger(power.value) && power.value >= 2 && power.value <= LARGEST_WRITTEN_POWER;
+    const whole = Number.isInteger(power.value) && power.value >= 2 && power.value <= MAX_EXPANDED_POWER;
     // The JIT evaluates a repeated subexpression once, but it would repeat a call to a model function.
     if (whole && callsOf(base).size === 0) {
       return `(${new Array<string>(power.value).fill(code).join(" * ")})`;

@@ -3,15 +3,15 @@ import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts"
 import { buildWherePossible } from "./model-code.ts";
 import { type GridFunction, gridSource } from "./model-loop.ts";
 import {
-  answerOf,
   comma,
+  evaluateValues,
   type Given,
-  missing,
+  missingInputError,
   readInput,
   type Values,
   type Workings,
 } from "./model-point.ts";
-import { isNumberInput, pickNames } from "./model-program.ts";
+import { checkKnownNames, isNumberInput } from "./model-program.ts";
 import type { AnyModel, ModelTable } from "./model-types.ts";
 
 function isColumn(value: unknown): value is ArrayLike<number> {
@@ -38,7 +38,7 @@ export function tableOf(workings: () => Workings): AnyModel["table"] {
     const { id } = w.definition;
     refuseUnknown(id, "option of table", Object.keys(options), ["outputs", "unstable"]);
     const wanted = options.outputs ?? w.program.outputs;
-    pickNames(id, "output", wanted, w.program.outputs);
+    checkKnownNames(id, "output", wanted, w.program.outputs);
     const { values, columns, length } = readGrid(w, given);
     const skip = options.unstable === "skip";
     const key = `${[...columns].join(" ")}|${wanted.join(" ")}|${skip}`;
@@ -54,7 +54,7 @@ export function tableOf(workings: () => Workings): AnyModel["table"] {
     const stopped = grid(length, rows, values, out);
     if (stopped < 0)
       throw rowError(w, values, columns, length + stopped) ?? unexplained(id, length + stopped);
-    if (Number.isNaN(stopped)) refuseNotFinite(w, values, columns, length, skip);
+    if (Number.isNaN(stopped)) rejectNonFiniteRow(w, values, columns, length, skip);
     const kept = rows === null ? length : rows[length];
     const entries = wanted.map((name, i) => [name, out[i].subarray(0, kept)] as const);
     const table: ModelTable<string> = {
@@ -78,7 +78,7 @@ function readGrid(
     const input = inputs[name];
     const value = Object.hasOwn(given, name) ? given[name] : undefined;
     if (value === undefined) {
-      if (input.default === undefined) throw missing(id, name, input);
+      if (input.default === undefined) throw missingInputError(id, name, input);
       return input.default;
     }
     if (!isNumberInput(input) || !isColumn(value)) return readInput(id, name, value, input);
@@ -155,7 +155,7 @@ function rowError(
     for (const [i, name] of w.names.entries()) {
       if (columns.has(name)) readInput(id, name, point[i], inputs[name]);
     }
-    const answer = answerOf(w, point);
+    const answer = evaluateValues(w, point);
     return answer.stable ? null : new DomainError(`${id}: ${comma(answer.reason)} (row ${row})`);
   } catch (error) {
     if (error instanceof DomainError) return new DomainError(`${error.message} (row ${row})`);
@@ -168,7 +168,7 @@ function unexplained(id: string, row: number): DomainError {
 }
 
 /** Throws for the first row that is not finite. There may be none, if the sum of finite values overflowed. */
-function refuseNotFinite(
+function rejectNonFiniteRow(
   w: Workings,
   values: readonly unknown[],
   columns: ReadonlySet<string>,

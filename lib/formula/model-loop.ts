@@ -42,7 +42,7 @@ function mayBeInfinite(p: NumberInput): boolean {
 }
 
 /** Hoists the largest loop-invariant subexpressions into named constants. */
-class Scalars {
+class InvariantHoister {
   readonly lines: string[] = [];
   readonly varying: Set<string>;
 
@@ -58,7 +58,7 @@ class Scalars {
    * Returns `e` with its invariant parts hoisted. Calls to model functions stay, after the conditions that
    * guard them.
    */
-  without(e: Expression): Expression {
+  hoist(e: Expression): Expression {
     const parts = partsOf(e);
     if (parts.length === 0) return e;
     if (!this.varies(symbolsOf(e)) && callsOf(e).size === 0) {
@@ -72,16 +72,16 @@ class Scalars {
         return e;
       case "negate":
       case "not":
-        return { ...e, of: this.without(e.of) };
+        return { ...e, of: this.hoist(e.of) };
       case "choose":
-        return { ...e, when: this.without(e.when), yes: this.without(e.yes), no: this.without(e.no) };
+        return { ...e, when: this.hoist(e.when), yes: this.hoist(e.yes), no: this.hoist(e.no) };
       case "call":
-        return { ...e, args: e.args.map((part) => this.without(part)) };
+        return { ...e, args: e.args.map((part) => this.hoist(part)) };
       // Leave the exponent in place, because `powerCode` specializes on literal exponents.
       case "arithmetic":
-        return { ...e, left: this.without(e.left), right: e.op === "^" ? e.right : this.without(e.right) };
+        return { ...e, left: this.hoist(e.left), right: e.op === "^" ? e.right : this.hoist(e.right) };
       default:
-        return { ...e, left: this.without(e.left), right: this.without(e.right) };
+        return { ...e, left: this.hoist(e.left), right: this.hoist(e.right) };
     }
   }
 }
@@ -104,13 +104,13 @@ function gridParts(
   needed: ReadonlySet<string>,
   skip: boolean,
 ): GridParts {
-  const scalars = new Scalars(columns);
+  const scalars = new InvariantHoister(columns);
   const before = scalars.lines;
   const inside: ((stop: string) => string)[] = [];
   let conditionInside = false;
   let operations = 0;
   const row = (expression: Expression, line: (code: string, stop: string) => string): void => {
-    const own = scalars.without(expression);
+    const own = scalars.hoist(expression);
     // A function call makes a row too expensive to be worth unrolling.
     operations += callsOf(own).size > 0 ? Number.POSITIVE_INFINITY : operationsIn(own);
     const code = codeOf(own);
@@ -129,10 +129,10 @@ function gridParts(
       continue;
     }
     const { expression } = statement.condition;
-    const passOver = skip && statement.does === "stabilise";
-    if (varies || conditionInside || passOver) {
+    const skipsRow = skip && statement.does === "stabilise";
+    if (varies || conditionInside || skipsRow) {
       conditionInside = true;
-      row(expression, (code, stop) => `if (!${code}) ${passOver ? "continue" : stop};`);
+      row(expression, (code, stop) => `if (!${code}) ${skipsRow ? "continue" : stop};`);
     } else before.push(`if (!${codeOf(expression)}) return -$n;`);
   }
   return { before, inside: (stop) => inside.map((line) => line(stop)), operations };
@@ -146,7 +146,7 @@ const block = (head: string, lines: readonly string[]): string[] => [
 
 /** Rows with fewer operations than this are dominated by loop overhead, so their loop is unrolled. */
 const SHORT_ROW = 24;
-const ROWS_A_TURN = 8;
+const UNROLL_FACTOR = 8;
 
 /**
  * Returns the source of a model's `GridFunction`.
@@ -188,8 +188,8 @@ export function gridSource(
     ...(skip ? [`$rows[$k] = ${at};`, "$k++;"] : []),
   ];
   // Skipping uses `continue`, which would also skip the other rows of an unrolled iteration.
-  const turn = skip || operations >= SHORT_ROW ? 1 : ROWS_A_TURN;
-  const turns = Array.from({ length: turn }, (_, j) => block("", row(j === 0 ? "$i" : `$i + ${j}`)));
+  const unroll = skip || operations >= SHORT_ROW ? 1 : UNROLL_FACTOR;
+  const unrolledRows = Array.from({ length: unroll }, (_, j) => block("", row(j === 0 ? "$i" : `$i + ${j}`)));
   const lines = [
     ...heads,
     ...outputs.map((_, i) => `const $out${i} = $out[${i}];`),
@@ -197,8 +197,8 @@ export function gridSource(
     ...(skip ? ["let $k = 0;"] : []),
     "let $finite = 0;",
     "let $i = 0;",
-    ...(turn === 1 ? [] : block(`for (const $odd = $n % ${turn}; $i < $odd; $i++) `, row("$i"))),
-    ...block(`for (; $i < $n; $i += ${turn}) `, turns.flat()),
+    ...(unroll === 1 ? [] : block(`for (const $odd = $n % ${unroll}; $i < $odd; $i++) `, row("$i"))),
+    ...block(`for (; $i < $n; $i += ${unroll}) `, unrolledRows.flat()),
     ...(skip ? ["$rows[$n] = $k;"] : []),
     "return $finite;",
   ];

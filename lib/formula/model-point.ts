@@ -38,7 +38,7 @@ export function readInput(id: string, name: string, given: unknown, input: Model
   return readParameter(id, name, given, input as Exclude<ModelInput, { kind: "structured" }>);
 }
 
-export function missing(id: string, name: string, input: ModelInput): UsageError {
+export function missingInputError(id: string, name: string, input: ModelInput): UsageError {
   const rule = isNumberInput(input) ? domainText(input) : "given";
   return new UsageError(`${id}: ${name} is missing (${input.meaning}; must be ${rule})`);
 }
@@ -52,19 +52,19 @@ export function readAll(w: Workings, given: Given): Values {
     const input = inputs[name];
     const value = Object.hasOwn(given, name) ? given[name] : undefined;
     if (value !== undefined) return readInput(id, name, value, input);
-    if (input.default === undefined) throw missing(id, name, input);
+    if (input.default === undefined) throw missingInputError(id, name, input);
     return input.default;
   });
 }
 
 export function evaluate(w: Workings, given: Given): ModelAnswer<Readonly<Record<string, Quantity>>> {
-  return answerOf(w, readAll(w, given));
+  return evaluateValues(w, readAll(w, given));
 }
 
-export function answerOf(w: Workings, values: Values): ModelAnswer<Readonly<Record<string, Quantity>>> {
+export function evaluateValues(w: Workings, values: Values): ModelAnswer<Readonly<Record<string, Quantity>>> {
   // A model function may reenter this model, so read the shared buffer before doing anything else.
   const code = w.point(w.out, ...values);
-  if (code !== 0) return refusal(w, code - 1, w.out[0], w.out[1]);
+  if (code !== 0) return failedCondition(w, code - 1, w.out[0], w.out[1]);
   const outputs: Record<string, number> = {};
   for (const [i, name] of w.program.outputs.entries()) {
     const value = w.out[i];
@@ -83,7 +83,7 @@ function notFinite(w: Workings, name: string, value: number, values: Values): Do
  * Handles a failed condition. Throws for a `requires` condition, and returns an unstable result for a
  * `stable` one.
  */
-export function refusal(
+export function failedCondition(
   w: Workings,
   index: number,
   left: number,

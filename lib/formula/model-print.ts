@@ -5,7 +5,7 @@ import { type DimensionText, readDimension, unitText } from "./dimension.ts";
 import { latexOf, type Notation } from "./equation.ts";
 import { BUILT_IN } from "./expression.ts";
 import type { Workings } from "./model-point.ts";
-import { type AnyDefinition, isNumberInput, pickNames } from "./model-program.ts";
+import { type AnyDefinition, checkKnownNames, isNumberInput } from "./model-program.ts";
 import type { Quantity, SymbolRow } from "./model-types.ts";
 
 /** Returns the LaTeX notation for a model's symbols and functions. */
@@ -27,7 +27,7 @@ export function latex(w: Workings, symbol?: string): string {
   const line = (target: string, mark: string): string => {
     const equation = w.program.equations.get(target);
     if (equation === undefined) {
-      pickNames(w.definition.id, "symbol", [target], [...w.program.equations.keys()]);
+      checkKnownNames(w.definition.id, "symbol", [target], [...w.program.equations.keys()]);
       return "";
     }
     const right = w.prepared?.latex[target] ?? latexOf(equation.tree(), w.notation);

@@ -98,19 +98,19 @@ export function programOf(definition: AnyDefinition): Program {
   const check = ({ text, expression }: Condition): void => {
     kindOf(expression, { where: `${id}: condition ${JSON.stringify(text)}`, symbols: known, functions });
   };
-  let waiting: Guard[] = [
+  let pendingGuards: Guard[] = [
     ...guards(id, "require", definition.requires),
     ...guards(id, "stabilise", definition.stable),
   ];
-  const settle = (): void => {
-    waiting = waiting.filter((guard) => {
+  const placeReadyGuards = (): void => {
+    pendingGuards = pendingGuards.filter((guard) => {
       if (![...guard.reads].every((name) => known.has(name))) return true;
       check(guard.condition);
       statements.push(guard);
       return false;
     });
   };
-  settle();
+  placeReadyGuards();
   for (const text of definition.equations) {
     const equation = readEquation(id, text);
     const at = { where: `${id}: equation ${JSON.stringify(text)}`, symbols: known, functions };
@@ -121,9 +121,9 @@ export function programOf(definition: AnyDefinition): Program {
     known.set(equation.target, wanted);
     equations.set(equation.target, equation);
     statements.push({ does: "assign", equation, reads: symbolsOf(equation.expression) });
-    settle();
+    placeReadyGuards();
   }
-  for (const guard of waiting) check(guard.condition);
+  for (const guard of pendingGuards) check(guard.condition);
   const program: Program = {
     id,
     inputs,
@@ -161,14 +161,14 @@ export function neededFor(program: Program, outputs: readonly string[]): Set<str
 }
 
 /** Throws a UsageError that suggests the closest match if any of `names` is not in `known`. */
-export function pickNames(
+export function checkKnownNames(
   where: string,
-  what: string,
+  noun: string,
   names: readonly string[],
   known: readonly string[],
 ): void {
   for (const name of names) {
-    if (!known.includes(name)) throw unknownName(where, what, String(name), known);
+    if (!known.includes(name)) throw unknownName(where, noun, String(name), known);
   }
 }
 

@@ -2,10 +2,18 @@
 
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { readParameter } from "../core/parameters.ts";
-import { differentiate, latexOf, tidied } from "./equation.ts";
+import { differentiate, latexOf, simplified } from "./equation.ts";
 import { build, type SlopeFunction, slopeSource } from "./model-code.ts";
-import { answerOf, comma, type Given, readAll, refusal, type Values, type Workings } from "./model-point.ts";
-import { isNumberInput, pickNames } from "./model-program.ts";
+import {
+  comma,
+  evaluateValues,
+  failedCondition,
+  type Given,
+  readAll,
+  type Values,
+  type Workings,
+} from "./model-point.ts";
+import { checkKnownNames, isNumberInput } from "./model-program.ts";
 import type { Derivative, InputTable, NumberInput } from "./model-types.ts";
 
 /** Cube root of machine epsilon. This step balances truncation and rounding error in a central difference. */
@@ -31,7 +39,7 @@ function slopeFormula(w: Workings, output: string, input: string, simplify: bool
   const equation = program.equations.get(output);
   if (equation === undefined) throw new UsageError(`${program.id}: ${output} has no equation`);
   const plain = differentiate(equation.tree(), input, program.equations);
-  const symbolic = plain !== null && simplify ? tidied(plain) : plain;
+  const symbolic = plain !== null && simplify ? simplified(plain) : plain;
   if (symbolic === null) return null;
   return {
     text: symbolic.tree.toString(),
@@ -49,8 +57,8 @@ export function derivativeOf(
   simplify = true,
 ): Derivative<InputTable> {
   const { id, inputs } = w.definition;
-  pickNames(id, "output", [output], w.program.outputs);
-  pickNames(id, "parameter", [input], w.names);
+  checkKnownNames(id, "output", [output], w.program.outputs);
+  checkKnownNames(id, "parameter", [input], w.names);
   const parameter = inputs[input];
   if (!isNumberInput(parameter) || parameter.integer) {
     throw new DomainError(
@@ -76,7 +84,7 @@ export function derivativeOf(
       const out = new Float64Array(2);
       const code = formula.compiled(out, formula.which, ...values);
       if (code !== 0) {
-        const { reason } = refusal(w, code - 1, out[0], out[1]);
+        const { reason } = failedCondition(w, code - 1, out[0], out[1]);
         throw new DomainError(`${id}: ${comma(reason)}`);
       }
       // At the edge of the domain, the expression may be 0/0 even though the derivative exists.
@@ -94,7 +102,7 @@ function slope(w: Workings, values: Values, output: string, input: string, param
   const at = (shifted: number): { readonly x: number; readonly y: number } | null => {
     try {
       readParameter(id, input, shifted, parameter);
-      const answer = answerOf(
+      const answer = evaluateValues(
         w,
         values.map((v, i) => (i === index ? shifted : v)),
       );
@@ -104,7 +112,7 @@ function slope(w: Workings, values: Values, output: string, input: string, param
       throw error;
     }
   };
-  const here = answerOf(w, values);
+  const here = evaluateValues(w, values);
   if (!here.stable) throw new DomainError(`${id}: ${comma(here.reason)}`);
   const middle = { x, y: here.outputs[output] };
   const right = at(x + h) ?? middle;
@@ -122,7 +130,7 @@ export function sensitivityOf(
   given: Given,
 ): Readonly<Record<string, Readonly<Record<string, number | null>>>> {
   const values = readAll(w, given);
-  const answer = answerOf(w, values);
+  const answer = evaluateValues(w, values);
   if (!answer.stable) throw new DomainError(`${w.definition.id}: ${comma(answer.reason)}`);
   const continuous = w.names.filter((name) => {
     const input = w.definition.inputs[name];

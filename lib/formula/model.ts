@@ -7,7 +7,7 @@
  */
 
 import { DomainError, show } from "../core/errors.ts";
-import { refuseStrayFields } from "./definition-fields.ts";
+import { rejectUnknownFields } from "./definition-fields.ts";
 import { pointSource } from "./model-code.ts";
 import { tableOf } from "./model-grid.ts";
 import { comma, evaluate, type Given, type Workings } from "./model-point.ts";
@@ -36,7 +36,7 @@ export function defineModel<const I extends InputTable, O extends Readonly<Recor
   if (!/^[A-Za-z][A-Za-z0-9]*$/.test(own.id))
     throw new DomainError(`model: id must be letters and digits, got ${show(own.id)}`);
   const prepared = preparedFor(own);
-  if (prepared === null) refuseStrayFields(own);
+  if (prepared === null) rejectUnknownFields(own);
   // A precompiled model is already validated, so defer building it until first use.
   let made: Workings | null = prepared === null ? workingsOf(own, null) : null;
   const workings = (): Workings => {

@@ -4,7 +4,7 @@
  * The generated module replaces `prepared-formulas.ts`. Its entries are matched by their source text, so a
  * model that has changed since is compiled like a new one.
  */
-import { differentiate, latexOf, tidied } from "./equation.ts";
+import { differentiate, latexOf, simplified } from "./equation.ts";
 import type { Expression } from "./expression.ts";
 import { codeOf } from "./expression-code.ts";
 import { pointSource, slopeSource } from "./model-code.ts";
@@ -74,7 +74,7 @@ function slopesOf(w: Workings): { slopes: Record<string, PreparedSlope>; express
   const slopes: Record<string, PreparedSlope> = {};
   const expressions = new Map<string, Expression>();
   // Deduplicate, because many derivatives are 0 or equal to each other.
-  const placeOf = (expression: Expression): number => {
+  const indexOfExpression = (expression: Expression): number => {
     const code = codeOf(expression);
     if (!expressions.has(code)) expressions.set(code, expression);
     return [...expressions.keys()].indexOf(code);
@@ -89,7 +89,7 @@ function slopesOf(w: Workings): { slopes: Record<string, PreparedSlope>; express
     for (const input of continuous) {
       const plain = differentiate(tree, input, program.equations);
       if (plain === null) continue;
-      const tidy = tidied(plain);
+      const tidy = simplified(plain);
       if (tidy === null)
         throw new Error(
           `pack: ${program.id}: cannot simplify the derivative of ${output} with respect to ${input}`,
@@ -97,8 +97,8 @@ function slopesOf(w: Workings): { slopes: Record<string, PreparedSlope>; express
       slopes[`${output} ${input}`] = {
         text: tidy.tree.toString(),
         latex: latexOf(tidy.tree, notation),
-        tidy: placeOf(tidy.expression),
-        plain: placeOf(plain.expression),
+        tidy: indexOfExpression(tidy.expression),
+        plain: indexOfExpression(plain.expression),
       };
     }
   }

@@ -29,7 +29,7 @@ export interface Atoms {
  * @param body number of equal-width bins
  * @param tail number of times that the outermost bin at each end is halved
  */
-function cutsOf(body: number, tail: number): readonly number[] {
+function binBoundaries(body: number, tail: number): readonly number[] {
   const width = 1 / body;
   const cuts: number[] = [];
   for (let i = tail; i >= 1; i--) cuts.push(width / 2 ** i);
@@ -38,8 +38,8 @@ function cutsOf(body: number, tail: number): readonly number[] {
   return cuts;
 }
 
-const FINE = cutsOf(80, 8);
-const COARSE = cutsOf(8, 3);
+const FINE = binBoundaries(80, 8);
+const COARSE = binBoundaries(8, 3);
 let cuts = FINE;
 
 /**
@@ -141,7 +141,7 @@ export function residualDelay(interval: Atoms, mean: number, part: DelayPart): A
 export function addDelays(a: Atoms, b: Atoms): Atoms {
   const [n, m] = [a.values.length, b.values.length];
   if (n === 1 && m > 1) return addDelays(b, a);
-  const cut = new Cutter(n > 1 && m > 1);
+  const builder = new AtomsBuilder(n > 1 && m > 1);
   const next = new Int32Array(n);
   const sums = Float64Array.from(a.values, (value) => value + b.values[0]);
   // The rows' first sums are ascending, so they already form a min-heap.
@@ -149,21 +149,21 @@ export function addDelays(a: Atoms, b: Atoms): Atoms {
   for (let size = n; size > 0; ) {
     const i = heap[0];
     const j = next[i];
-    cut.takeSum(sums[i], a, i, b, j);
+    builder.takeSum(sums[i], a, i, b, j);
     if (j + 1 < m) {
       next[i] = j + 1;
       sums[i] = a.values[i] + b.values[j + 1];
-      sink(heap, sums, size, i);
+      siftDown(heap, sums, size, i);
     } else {
       size--;
-      if (size > 0) sink(heap, sums, size, heap[size]);
+      if (size > 0) siftDown(heap, sums, size, heap[size]);
     }
   }
-  return cut.done();
+  return builder.done();
 }
 
 /** Puts `row` at the top of the min-heap and sifts it down. */
-function sink(heap: Int32Array, sums: Float64Array, size: number, row: number): void {
+function siftDown(heap: Int32Array, sums: Float64Array, size: number, row: number): void {
   const key = sums[row];
   let at = 0;
   for (let down = 1; down < size; down = 2 * at + 1) {
@@ -177,27 +177,27 @@ function sink(heap: Int32Array, sums: Float64Array, size: number, row: number): 
 
 /** Rebins a delay so that it has at most one atom per bin. */
 export function condense(delay: Atoms): Atoms {
-  const cut = new Cutter(true);
-  for (let i = 0; i < delay.values.length; i++) cut.take(delay, i, delay.weights[i]);
-  return cut.done();
+  const builder = new AtomsBuilder(true);
+  for (let i = 0; i < delay.values.length; i++) builder.take(delay, i, delay.weights[i]);
+  return builder.done();
 }
 
 /** Returns the mixture that is `a` with probability 1 − p and `b` with probability p. */
 export function mixDelays(a: Atoms, b: Atoms, p: number): Atoms {
   if (p <= 0) return a;
   if (p >= 1) return b;
-  const cut = new Cutter(false);
+  const builder = new AtomsBuilder(false);
   let [i, j] = [0, 0];
   while (i < a.values.length || j < b.values.length) {
     const first = j === b.values.length || (i < a.values.length && a.values[i] <= b.values[j]);
-    if (first) cut.take(a, i, a.weights[i++] * (1 - p));
-    else cut.take(b, j, b.weights[j++] * p);
+    if (first) builder.take(a, i, a.weights[i++] * (1 - p));
+    else builder.take(b, j, b.weights[j++] * p);
   }
-  return cut.done();
+  return builder.done();
 }
 
 /** Builds a distribution from atoms added in ascending order. Merging atoms preserves all means. */
-class Cutter {
+class AtomsBuilder {
   private readonly values: number[] = [];
   private readonly weights: number[] = [];
   private readonly parts: { readonly [P in DelayPart]: number[] } = {
@@ -276,13 +276,13 @@ class Cutter {
 }
 
 /** `withoutGaps` leaves no gap wider than the range of values divided by this number. */
-const FILLED = 256;
+const GAP_FILL_STEPS = 256;
 
 /** Pads the gaps in a distribution with zero-weight atoms, so that later steps can move probability there. */
 export function withoutGaps(delay: Atoms): Atoms {
   const { values, weights, parts } = delay;
   const last = values.length - 1;
-  const step = (values[last] - values[0]) / FILLED;
+  const step = (values[last] - values[0]) / GAP_FILL_STEPS;
   if (step === 0) return delay;
   const from: number[] = [];
   const filled: number[] = [];
@@ -312,7 +312,7 @@ export function withoutGaps(delay: Atoms): Atoms {
 /**
  * Returns the quantile function of a delay. Each call resumes the scan, so probabilities must not decrease.
  */
-function walk({ values, weights }: Atoms): (level: number) => number {
+function quantileCursor({ values, weights }: Atoms): (level: number) => number {
   let [at, below] = [0, 0];
   return (level) => {
     while (at < values.length - 1 && below + weights[at] < level) below += weights[at++];
@@ -322,7 +322,7 @@ function walk({ values, weights }: Atoms): (level: number) => number {
 
 /** Shifts each quantile of `delay` by the difference between the same quantiles of `to` and `from`. */
 export function shiftLevels(delay: Atoms, from: Atoms, to: Atoms): Atoms {
-  const [before, after] = [walk(from), walk(to)];
+  const [before, after] = [quantileCursor(from), quantileCursor(to)];
   let below = 0;
   const moved = Array.from(delay.values, (value, i) => {
     const level = below + delay.weights[i] / 2;

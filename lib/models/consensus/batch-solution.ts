@@ -33,14 +33,14 @@ interface Limits {
   readonly kind: PipelineKind;
 }
 
-const MAX_ROUNDS = 60;
-const SETTLED = 1e-7;
+const MAX_ITERATIONS = 60;
+const TOLERANCE = 1e-7;
 
 function meanOf(delay: unknown): number {
   return typeof delay === "number" ? delay : (delay as Distribution).mean;
 }
 
-function spreadOf(delay: unknown): number {
+function varianceOf(delay: unknown): number {
   return typeof delay === "number" ? 0 : (delay as Distribution).variance;
 }
 
@@ -53,13 +53,13 @@ function roundTrips(leader: LeaderGiven): number[] {
  * Returns true if all followers reply in lockstep, so that their pipelines fill and drain together. This
  * requires equal, constant round trips and no disk.
  */
-function inStep(leader: LeaderGiven): boolean {
+function repliesInLockstep(leader: LeaderGiven): boolean {
   const trips = roundTrips(leader);
-  const sure = leader.links.every(({ out, back }) => [out, back].every((leg) => spreadOf(leg) === 0));
-  return (leader.storage ?? null) === null && sure && trips.every((trip) => trip === trips[0]);
+  const constant = leader.links.every(({ out, back }) => [out, back].every((leg) => varianceOf(leg) === 0));
+  return (leader.storage ?? null) === null && constant && trips.every((trip) => trip === trips[0]);
 }
 
-function inner(
+function evaluateAtBatch(
   leader: LeaderGiven,
   gathered: Gathered,
   batch: number,
@@ -89,7 +89,7 @@ function throughPipeline(
   const rate = Number(leader.arrivalRate) / gathered.batch;
   const most = limits.batchMax / gathered.batch;
   const shared = outputs.commitLatency - outputs.batchWait;
-  if (limits.kind === "shared" || (limits.pipeline === 1 && inStep(leader))) {
+  if (limits.kind === "shared" || (limits.pipeline === 1 && repliesInLockstep(leader))) {
     const found = pipeline(rate, shared, limits.pipeline);
     const arrivals = (rate * shared) / limits.pipeline;
     const left = backlog(arrivals, most) / rate;
@@ -141,8 +141,8 @@ export function settleBatches(
   let { batch } = gathered;
   let extra: object = {};
   let load = 0;
-  for (let i = 0; i < MAX_ROUNDS; i++) {
-    const answer = inner(leader, gathered, batch, extra);
+  for (let i = 0; i < MAX_ITERATIONS; i++) {
+    const answer = evaluateAtBatch(leader, gathered, batch, extra);
     if (!answer.stable) {
       // Queued operations form larger batches, which may bring the CPU back under capacity.
       if (slots === 0 || batch >= batchMax) {
@@ -167,13 +167,13 @@ export function settleBatches(
     const next = throughPipeline(leader, gathered, limits, outputs);
     if (next.load >= 1) return { ...settled, pipelineUtilisation: next.load };
     const done =
-      i > 0 && Math.abs(next.batch - batch) <= SETTLED * batch && Math.abs(next.load - load) <= SETTLED;
+      i > 0 && Math.abs(next.batch - batch) <= TOLERANCE * batch && Math.abs(next.load - load) <= TOLERANCE;
     load = next.load;
     extra = next.extra;
     if (done) return { ...settled, pipelineUtilisation: load };
     batch += 0.7 * (next.batch - batch);
   }
   throw new DomainError(
-    `batchedCommitLatency: batch must converge within ${MAX_ROUNDS} iterations, got ${show(batch)} in the last one`,
+    `batchedCommitLatency: batch must converge within ${MAX_ITERATIONS} iterations, got ${show(batch)} in the last one`,
   );
 }

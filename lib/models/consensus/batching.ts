@@ -24,15 +24,15 @@ export interface Gathered {
   readonly gapScv: number;
 }
 
-const ONE_BY_ONE: Gathered = { batch: 1, batchScv: 0, wait: 0, longest: 0, gapScv: 1 };
+const NO_BATCHING: Gathered = { batch: 1, batchScv: 0, wait: 0, longest: 0, gapScv: 1 };
 
 /** Largest Poisson mean m for which terms are summed directly. Beyond it, e^−m is close to underflow. */
-const MOST_SUMMED = 700;
+const MAX_DIRECT_MEAN = 700;
 
 /** Returns P(N ≥ j) for a Poisson variable N, for j = 0 to `count`. */
 function poissonAtLeast(mean: number, count: number): Float64Array {
   const chance = new Float64Array(count + 1);
-  if (mean > MOST_SUMMED) return chance.map((_, j) => (j === 0 ? 1 : incompleteGammaP(j, mean)));
+  if (mean > MAX_DIRECT_MEAN) return chance.map((_, j) => (j === 0 ? 1 : incompleteGammaP(j, mean)));
   let below = 0;
   let term = Math.exp(-mean);
   for (let j = 0; j <= count; j++) {
@@ -49,7 +49,7 @@ function poissonAtLeast(mean: number, count: number): Float64Array {
  * arrived.
  */
 export function gather(rate: number, delay: number, batchMax: number): Gathered {
-  if (delay === 0 || batchMax === 1) return ONE_BY_ONE;
+  if (delay === 0 || batchMax === 1) return NO_BATCHING;
   const mean = rate * delay;
   // Larger Poisson counts have negligible probability, so a higher limit changes nothing.
   const most = Math.min(batchMax, Math.ceil(mean + 40 + 12 * Math.sqrt(mean)));
@@ -93,7 +93,7 @@ export interface Pipeline {
  * Returns E[(R − τ)⁺] and E[((R − τ)⁺)²], where R is the round time and τ is the time until `arrivals`
  * Poisson arrivals have occurred (0 if `arrivals` is 0).
  */
-function leftOver(rate: number, round: number, arrivals: number): readonly [number, number] {
+function remainingRoundMoments(rate: number, round: number, arrivals: number): readonly [number, number] {
   if (arrivals === 0) return [round, round * round];
   const load = rate * round;
   const atLeast = (k: number): number => incompleteGammaP(k, load);
@@ -117,7 +117,7 @@ export function pipeline(rate: number, round: number, slots: number): Pipeline {
   if (slots === 0 || rate * round === 0) return { full: 0, growth: 1, wait: 0 };
   const load = rate * round;
   const cycle = round + Math.exp(-load) / rate;
-  const [left, leftSquare] = leftOver(rate, round, slots - 1);
+  const [left, leftSquare] = remainingRoundMoments(rate, round, slots - 1);
   const waiting = rate * left;
   // In each cycle, the operations that wait share one message. The others are sent individually.
   const messages = rate * cycle - waiting + 1 - Math.exp(-waiting);

@@ -27,38 +27,44 @@ function chainOf(n: number, q: number, mttf: number, mttr: number, crews: number
   const instant = !Number.isFinite(1 / failover);
   // State k, for k ≤ n − q, has k nodes down and a leader. State spare + 1 + k has k down and no leader.
   const states = spare + 1 + n + 1;
-  const open = (down: number): number => spare + 1 + down;
+  const leaderlessState = (down: number): number => spare + 1 + down;
   const rates = Array.from({ length: states }, () => new Float64Array(states));
   const busy = (down: number): number => (crews > 0 ? Math.min(down, crews) : down);
   for (let down = 0; down <= n; down++) {
-    if (down < n) rates[open(down)][open(down + 1)] += (n - down) / mttf;
-    if (down > 0) rates[open(down)][open(down - 1)] += busy(down) / mttr;
+    if (down < n) rates[leaderlessState(down)][leaderlessState(down + 1)] += (n - down) / mttf;
+    if (down > 0) rates[leaderlessState(down)][leaderlessState(down - 1)] += busy(down) / mttr;
     if (down > spare) continue;
-    if (!instant) rates[open(down)][down] += 1 / failover;
-    rates[down][open(down + 1)] += 1 / mttf;
+    if (!instant) rates[leaderlessState(down)][down] += 1 / failover;
+    rates[down][leaderlessState(down + 1)] += 1 / mttf;
     // If a follower crashes with no spare left, the leader loses its quorum and steps down.
-    if (n > 1) rates[down][down < spare ? down + 1 : open(down + 1)] += (n - down - 1) / mttf;
+    if (n > 1) rates[down][down < spare ? down + 1 : leaderlessState(down + 1)] += (n - down - 1) / mttf;
     if (down > 0) rates[down][down - 1] += busy(down) / mttr;
   }
   // With instant elections, a transition to a leaderless state with a quorum goes to the state with a leader.
-  if (instant) for (const row of rates) lead(row, spare, open);
-  const kept = instant ? rates.map((row, i) => (i > spare && i <= open(spare) ? row.fill(0) : row)) : rates;
+  if (instant) for (const row of rates) redirectToLedStates(row, spare, leaderlessState);
+  const kept = instant
+    ? rates.map((row, i) => (i > spare && i <= leaderlessState(spare) ? row.fill(0) : row))
+    : rates;
   const share = steadyState(kept);
   let [leaderless, quorumLost] = [0, 0];
   for (let down = n; down >= 0; down--) {
-    leaderless += share[open(down)];
-    if (down > spare) quorumLost += share[open(down)];
+    leaderless += share[leaderlessState(down)];
+    if (down > spare) quorumLost += share[leaderlessState(down)];
   }
-  const edge = share[spare] + share[open(spare)];
+  const edge = share[spare] + share[leaderlessState(spare)];
   let led = 0;
   for (let down = 0; down < spare; down++) led += share[down];
   return { leaderless, quorumLost, lossRate: (edge * q) / mttf, failoverRate: led / mttf };
 }
 
-function lead(row: Float64Array, spare: number, open: (down: number) => number): void {
+function redirectToLedStates(
+  row: Float64Array,
+  spare: number,
+  leaderlessState: (down: number) => number,
+): void {
   for (let down = 0; down <= spare; down++) {
-    row[down] += row[open(down)];
-    row[open(down)] = 0;
+    row[down] += row[leaderlessState(down)];
+    row[leaderlessState(down)] = 0;
   }
 }
 

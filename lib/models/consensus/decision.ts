@@ -51,7 +51,7 @@ function eventsOf(voters: readonly Voter[]): Event[] {
 }
 
 /** The polynomial is recomputed from scratch after this many updates, to limit rounding error. */
-const AFRESH = 256;
+const RECOMPUTE_INTERVAL = 256;
 
 /**
  * The distribution of the number of votes received so far. It is stored as the coefficients of the product of
@@ -59,9 +59,9 @@ const AFRESH = 256;
  *
  * A voter is excluded by dividing out its factor, starting from the end that is numerically stable.
  */
-class Heard {
+class VoteCount {
   private readonly weights: readonly number[];
-  private readonly inside: Float64Array;
+  private readonly arrived: Float64Array;
   private readonly all: Float64Array;
   private readonly rest: Float64Array;
   private updates = 0;
@@ -69,7 +69,7 @@ class Heard {
   constructor(weights: readonly number[]) {
     const total = weights.reduce((sum, weight) => sum + weight, 0);
     this.weights = weights;
-    this.inside = new Float64Array(weights.length);
+    this.arrived = new Float64Array(weights.length);
     this.all = new Float64Array(total + 1);
     this.all[0] = 1;
     this.rest = new Float64Array(total + 1);
@@ -78,7 +78,7 @@ class Heard {
   /** Returns an array whose entry r is the probability that r votes from the other voters have arrived. */
   without(voter: number): Float64Array {
     const { all, rest } = this;
-    const p = this.inside[voter];
+    const p = this.arrived[voter];
     const w = this.weights[voter];
     const top = all.length - 1;
     if (p <= 0.5) {
@@ -93,15 +93,15 @@ class Heard {
 
   /** Adds `by` to the probability that a vote has arrived. The last call must have been `without(voter)`. */
   raise(voter: number, by: number): void {
-    const { inside, weights } = this;
-    inside[voter] = Math.min(1, inside[voter] + by);
-    if (++this.updates % AFRESH > 0) {
-      multiply(this.rest, inside[voter], weights[voter], this.all);
+    const { arrived, weights } = this;
+    arrived[voter] = Math.min(1, arrived[voter] + by);
+    if (++this.updates % RECOMPUTE_INTERVAL > 0) {
+      multiply(this.rest, arrived[voter], weights[voter], this.all);
       return;
     }
     let product = new Float64Array(this.all.length);
     product[0] = 1;
-    for (const [v, p] of inside.entries()) {
+    for (const [v, p] of arrived.entries()) {
       const next = new Float64Array(product.length);
       multiply(product, p, weights[v], next);
       product = next;
@@ -136,7 +136,7 @@ function emptyTally(voters: number, events: readonly Event[]): Tally {
 }
 
 /** Records that the given event is the deciding vote with probability `p`. */
-function note(
+function recordDecision(
   tally: Tally,
   at: number,
   { time, voter, atom }: Event,
@@ -159,30 +159,30 @@ function note(
 export function kthVotes(voters: readonly Voter[]): readonly KthVote[] {
   const n = voters.length;
   const events = eventsOf(voters);
-  const heard = new Heard(voters.map(() => 1));
+  const voteCount = new VoteCount(voters.map(() => 1));
   const votes = Array.from({ length: n }, () => emptyTally(n, events));
   for (const [at, event] of events.entries()) {
     const { voter } = event;
-    const chances = heard.without(voter);
+    const chances = voteCount.without(voter);
     const weight = voters[voter].delay.weights[event.atom];
     for (let k = 0; k < n; k++) {
       const p = weight * chances[k];
-      if (p > 0) note(votes[k], at, event, voters[voter], p);
+      if (p > 0) recordDecision(votes[k], at, event, voters[voter], p);
     }
-    heard.raise(voter, weight);
+    voteCount.raise(voter, weight);
   }
   return votes;
 }
 
 /** Returns the mean arrival time of the k-th vote, for every k. */
 export function kthTimes(voters: readonly Voter[]): readonly number[] {
-  const heard = new Heard(voters.map(() => 1));
+  const voteCount = new VoteCount(voters.map(() => 1));
   const times = new Float64Array(voters.length);
   for (const { time, voter, atom } of eventsOf(voters)) {
-    const chances = heard.without(voter);
+    const chances = voteCount.without(voter);
     const weight = voters[voter].delay.weights[atom];
     for (let k = 0; k < times.length; k++) times[k] += weight * chances[k] * time;
-    heard.raise(voter, weight);
+    voteCount.raise(voter, weight);
   }
   return [...times];
 }
@@ -192,19 +192,19 @@ export function kthTimes(voters: readonly Voter[]): readonly number[] {
  *
  * @param needed the quorum size, at most the total weight of all voters
  */
-export function completing(voters: readonly Voter[], needed: number): KthVote {
+export function decidingVote(voters: readonly Voter[], needed: number): KthVote {
   const events = eventsOf(voters);
   const weights = voters.map(({ weight = 1 }) => weight);
-  const heard = new Heard(weights);
+  const voteCount = new VoteCount(weights);
   const decided = emptyTally(voters.length, events);
   for (const [at, event] of events.entries()) {
     const { voter } = event;
-    const chances = heard.without(voter);
+    const chances = voteCount.without(voter);
     let lacking = 0;
     for (let r = Math.max(0, needed - weights[voter]); r < needed; r++) lacking += chances[r];
     const weight = voters[voter].delay.weights[event.atom];
-    if (weight * lacking > 0) note(decided, at, event, voters[voter], weight * lacking);
-    heard.raise(voter, weight);
+    if (weight * lacking > 0) recordDecision(decided, at, event, voters[voter], weight * lacking);
+    voteCount.raise(voter, weight);
   }
   return decided;
 }
@@ -229,6 +229,7 @@ export function kthInStep(voters: readonly Voter[], k: number): KthVote {
     level = next;
   }
   const decided = emptyTally(n, events);
-  for (const [i, event] of events.entries()) note(decided, i, event, voters[event.voter], chances[i]);
+  for (const [i, event] of events.entries())
+    recordDecision(decided, i, event, voters[event.voter], chances[i]);
   return decided;
 }

@@ -12,7 +12,7 @@
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import { incompleteBeta } from "../../core/special.ts";
-import { latestFirst, type Term, TermLaw } from "./election-split.ts";
+import { firstTimeoutBound, type Term, TermLaw } from "./election-split.ts";
 import { gaussLegendre, pieces } from "./gauss-legendre.ts";
 
 /** The parameters of an election. Times are in seconds. */
@@ -51,10 +51,10 @@ interface Lattice {
 const TERM_POINTS = 3000;
 const RANGE_POINTS = 200;
 /** Tail probability of long elections that the grid omits. */
-const REST = 1e-7;
+const OMITTED_TAIL = 1e-7;
 /** Limits on multiplications and grid points. The grid gets coarser if failed terms are many or long. */
-const MOST_PRODUCTS = 1e8;
-const MOST_POINTS = 2e7;
+const MAX_PRODUCTS = 1e8;
+const MAX_POINTS = 2e7;
 
 /** Returns quadrature nodes and weights on (0, 1), denser toward both ends. */
 export function levels(): { readonly at: number; readonly weight: number }[] {
@@ -72,7 +72,7 @@ export function levels(): { readonly at: number; readonly weight: number }[] {
  * Returns the distribution of the time to collect a quorum of votes. This is the (q − 1)-th fastest of s − 1
  * round trips, each a request followed by a vote.
  */
-export function collecting(
+export function voteCollectionTimes(
   term: Term,
   vote: Distribution,
 ): { readonly time: number; readonly weight: number }[] {
@@ -109,7 +109,7 @@ function outcomes(
   step: number,
 ): { readonly won: Lattice; readonly lost: Lattice } {
   const { low } = term.timers;
-  const high = latestFirst(term.timers, eligible);
+  const high = firstTimeoutBound(term.timers, eligible);
   const law = new TermLaw(term);
   const cells = Math.max(1, Math.ceil((high - low) / step));
   const knots = Math.min(48, cells);
@@ -152,7 +152,7 @@ function spread(from: Float64Array, to: Float64Array, total: number, shift: numb
 }
 
 /** Adds the convolution of `starts` and `term` to `into`. Both arrays begin at time 0. */
-function addProduct(into: Float64Array, starts: Float64Array, term: Lattice): void {
+function addConvolution(into: Float64Array, starts: Float64Array, term: Lattice): void {
   const { offset, masses } = term;
   for (let x = 0; x < starts.length; x++) {
     const start = starts[x];
@@ -163,8 +163,8 @@ function addProduct(into: Float64Array, starts: Float64Array, term: Lattice): vo
 }
 
 /** Returns the number of failed terms after the first that the grid must cover. */
-const termsOf = ([, later]: readonly [number, number]): number =>
-  later > 0 ? Math.max(0, Math.ceil(Math.log(REST) / Math.log(later))) : 0;
+const failedTermsToCover = ([, later]: readonly [number, number]): number =>
+  later > 0 ? Math.max(0, Math.ceil(Math.log(OMITTED_TAIL) / Math.log(later))) : 0;
 
 /**
  * Returns the grid step.
@@ -174,8 +174,8 @@ const termsOf = ([, later]: readonly [number, number]): number =>
 function stepOf({ later, timeoutMin, restart }: Election, splits: readonly [number, number]): number {
   const range = later.timers.high - later.timers.low;
   const fine = Math.min(timeoutMin / 2, Math.max(range / RANGE_POINTS, (timeoutMin + range) / TERM_POINTS));
-  const all = (termsOf(splits) + 2) * (timeoutMin + range + restart);
-  const step = Math.max(fine, Math.sqrt((range * all) / MOST_PRODUCTS), all / MOST_POINTS);
+  const all = (failedTermsToCover(splits) + 2) * (timeoutMin + range + restart);
+  const step = Math.max(fine, Math.sqrt((range * all) / MAX_PRODUCTS), all / MAX_POINTS);
   if (step <= timeoutMin + restart) return step;
   throw new DomainError(
     `electionTime: timeoutMin must be >= ${(step - restart).toPrecision(2)} s for a timeout range of ${range.toPrecision(2)} s, got ${timeoutMin}`,
@@ -187,16 +187,16 @@ function winners(election: Election, splits: readonly [number, number], step: nu
   const { first, later, eligible, timeoutMin, restart } = election;
   const one = outcomes(first, splits[0], eligible, timeoutMin, restart, step);
   const next = outcomes(later, splits[1], eligible, timeoutMin, restart, step);
-  const terms = termsOf(splits);
+  const terms = failedTermsToCover(splits);
   const end = (term: Lattice): number => term.offset + term.masses.length;
   const length = Math.max(end(one.won), end(one.lost)) + terms * end(next.lost) + end(next.won) + 1;
   const starts = new Float64Array(length);
   for (const [i, mass] of one.lost.masses.entries()) starts[one.lost.offset + i] += mass;
   // Convolving in place is safe: a term lasts at least one step, so each entry is final when it is read.
-  addProduct(starts, starts, next.lost);
+  addConvolution(starts, starts, next.lost);
   const won = new Float64Array(length);
   for (const [i, mass] of one.won.masses.entries()) won[one.won.offset + i] += mass;
-  addProduct(won, starts, next.won);
+  addConvolution(won, starts, next.won);
   return won;
 }
 
@@ -209,7 +209,7 @@ export function electionLaw(election: Election, splits: readonly [number, number
   const { first, heartbeatInterval, vote } = election;
   const step = stepOf(election, splits);
   const won = winners(election, splits, step);
-  const votes = collecting(first, vote);
+  const votes = voteCollectionTimes(first, vote);
   // Prefix sums of mass and of mass × time, which give E[(t − X)⁺] in constant time.
   const mass = new Float64Array(won.length + 1);
   const moment = new Float64Array(won.length + 1);

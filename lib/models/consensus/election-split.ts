@@ -37,17 +37,19 @@ export function timersTogether(range: number): Timers {
 }
 
 /** Tail probability of a delay that is ignored. */
-const FAR = 1e-9;
+const IGNORED_TAIL = 1e-9;
 const reach = (delay: Distribution): number =>
-  Number.isFinite(delay.maximum) ? delay.maximum : delay.quantile(1 - FAR);
+  Number.isFinite(delay.maximum) ? delay.maximum : delay.quantile(1 - IGNORED_TAIL);
 
 /** A looser cutoff for heartbeat delays, whose tail may extend orders of magnitude beyond the timeouts. */
-const LATE = 1e-5;
+const IGNORED_HEARTBEAT_TAIL = 1e-5;
 
 /** Returns the time at which the heartbeat delay distribution is truncated. */
 function lastHeartbeat(range: number, heartbeat: Distribution): number {
   const all = reach(heartbeat);
-  return all <= 3 * range ? all : Math.min(all, Math.max(3 * range, heartbeat.quantile(1 - LATE)));
+  return all <= 3 * range
+    ? all
+    : Math.min(all, Math.max(3 * range, heartbeat.quantile(1 - IGNORED_HEARTBEAT_TAIL)));
 }
 
 /** Returns E[(y − H)⁺] as a function of y, for a delay H, approximated from 84 of its quantiles. */
@@ -108,15 +110,15 @@ export function timersFromHeartbeat(range: number, heartbeat: Distribution): Tim
 }
 
 /** A probability too small to affect any result. */
-const NONE = 1e-20;
+const NEGLIGIBLE = 1e-20;
 
 /** Returns a time by which the first of `several` timers has expired, except with negligible probability. */
-export function latestFirst({ low, high, survival }: Timers, several: number): number {
+export function firstTimeoutBound({ low, high, survival }: Timers, several: number): number {
   if (several === 1) return high;
   let [before, after] = [low, high];
   for (let i = 0; i < 50; i++) {
     const middle = (before + after) / 2;
-    if (survival(middle) ** several > NONE) before = middle;
+    if (survival(middle) ** several > NEGLIGIBLE) before = middle;
     else after = middle;
   }
   return after;
@@ -137,20 +139,20 @@ export interface Term {
  * current number. Later candidates get fewer nodes because they matter less and cost more.
  */
 const NODES = [
-  { stand: [12, 10, 8], vote: [12, 12, 8] },
-  { stand: [8, 6, 5, 4], vote: [8, 6, 5, 4] },
-  { stand: [6, 4, 4, 3, 2], vote: [6, 5, 4, 3, 3] },
+  { start: [12, 10, 8], vote: [12, 12, 8] },
+  { start: [8, 6, 5, 4], vote: [8, 6, 5, 4] },
+  { start: [6, 4, 4, 3, 2], vote: [6, 5, 4, 3, 3] },
 ] as const;
 /**
  * Limit on the number of competing candidates, s − q + 1. At this limit, the integrals take about a second.
  */
-export const MOST_CANDIDATES = 5;
+export const MAX_CANDIDATES = 5;
 
 /** The outcome probabilities of one term, as a function of the time of its first timeout. */
 export class TermLaw {
   private readonly term: Term;
   /** Largest number of candidates with which a majority is still possible. */
-  private readonly most: number;
+  private readonly maxCandidates: number;
   private readonly times: number[] = [];
   /** Bounds of the request delay, where its survival function has kinks. */
   private readonly kinks: readonly number[];
@@ -158,12 +160,12 @@ export class TermLaw {
   private readonly middle: number;
   /** Extra integration breakpoints for an unbounded delay, whose quantile function is steep at both ends. */
   private readonly levels: readonly number[];
-  private readonly nodes: { readonly stand: readonly number[]; readonly vote: readonly number[] };
+  private readonly nodes: { readonly start: readonly number[]; readonly vote: readonly number[] };
 
   constructor(term: Term) {
     this.term = term;
-    this.most = term.servers - term.quorum + 1;
-    this.nodes = NODES[Math.max(0, this.most - NODES[0].stand.length)];
+    this.maxCandidates = term.servers - term.quorum + 1;
+    this.nodes = NODES[Math.max(0, this.maxCandidates - NODES[0].start.length)];
     const { minimum, maximum } = term.request;
     this.reach = reach(term.request);
     this.middle = term.request.quantile(0.9);
@@ -181,7 +183,7 @@ export class TermLaw {
   winDensity(t: number): number {
     const { servers, timers } = this.term;
     this.times[0] = t;
-    return servers * timers.density(t) * this.from(1);
+    return servers * timers.density(t) * this.winProbability(1);
   }
 
   /**
@@ -190,18 +192,18 @@ export class TermLaw {
    */
   split(): number {
     const { low, knots } = this.term.timers;
-    const high = latestFirst(this.term.timers, this.term.servers);
+    const high = firstTimeoutBound(this.term.timers, this.term.servers);
     const late = [...this.kinks, this.reach].flatMap((delay) => [high - delay, high - 2 * delay]);
     const over = (density: (t: number) => number): number =>
-      integratePieces(density, low, high, [...knots, ...late], this.nodes.stand[0]);
+      integratePieces(density, low, high, [...knots, ...late], this.nodes.start[0]);
     const share = over((t) => this.winDensity(t)) / over((t) => this.firstDensity(t));
     return Math.min(1, Math.max(0, 1 - share));
   }
 
   /** Returns the probability of a win given k candidates so far, with or without further candidates. */
-  private from(k: number): number {
+  private winProbability(k: number): number {
     let sum = this.elected(k);
-    if (k === this.most) return sum;
+    if (k === this.maxCandidates) return sum;
     const { servers, timers, request } = this.term;
     const { times } = this;
     const end = Math.min(timers.high, times[0] + this.reach);
@@ -212,9 +214,9 @@ export class TermLaw {
       for (let j = 0; j < k; j++) weight *= request.survival(t - times[j]);
       if (weight <= 0) return 0;
       times[k] = t;
-      return weight * this.from(k + 1);
+      return weight * this.winProbability(k + 1);
     };
-    sum += integratePieces(next, times[k - 1], end, cuts, this.nodes.stand[k]);
+    sum += integratePieces(next, times[k - 1], end, cuts, this.nodes.start[k]);
     return sum;
   }
 

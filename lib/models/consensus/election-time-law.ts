@@ -14,10 +14,10 @@ export function termOf(
   servers: number,
   range: number,
   latency: Distribution,
-  ask: number,
+  requestWrite: number,
 ): Term {
   const timers = start === "together" ? timersTogether(range) : timersFromHeartbeat(range, latency);
-  const request = ask > 0 ? shifted(latency, ask) : latency;
+  const request = requestWrite > 0 ? shifted(latency, requestWrite) : latency;
   return { servers, quorum: Math.floor(nodes / 2) + 1, timers, request };
 }
 

@@ -10,10 +10,10 @@
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
-import { collecting, type ElectionLaw, electionLaw } from "./election-law.ts";
+import { type ElectionLaw, electionLaw, voteCollectionTimes } from "./election-law.ts";
 import { type Term, TermLaw } from "./election-split.ts";
 import { firstTimeout, termOf, votesOf } from "./election-time-law.ts";
-import { delayInput, ENOUGH, RIVALS, SERVERS } from "./split-vote-variable.ts";
+import { delayInput, ELECTION_REQUIREMENTS, RIVALS, SERVERS } from "./split-vote-variable.ts";
 
 const timed = (tex: string, meaning: string) =>
   ({ tex, dimension: "time", min: 0, default: 0, meaning }) as const satisfies NumberInput;
@@ -170,7 +170,7 @@ export const electionTime = defineModel({
       result: "time",
       meaning: "mean time to the (q − 1)-th of s − 1 votes requested at the same time",
       compute: (term: Term, vote: Distribution) =>
-        collecting(term, vote).reduce((sum, { time, weight }) => sum + time * weight, 0),
+        voteCollectionTimes(term, vote).reduce((sum, { time, weight }) => sum + time * weight, 0),
     },
     lawOf: {
       tex: "\\mathrm{renewal}",
@@ -215,7 +215,7 @@ export const electionTime = defineModel({
     "electionQuantile = quantile(law, probability)",
   ],
   requires: [
-    ...ENOUGH,
+    ...ELECTION_REQUIREMENTS,
     "timeoutMin < timeoutMax",
     "heartbeatInterval <= timeoutMin",
     "eligible <= available",

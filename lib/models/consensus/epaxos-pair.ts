@@ -50,8 +50,8 @@ export class EPaxosPairs {
   private readonly peers: number;
   /** Length of a time step, in seconds. `windowTicks` steps are examined on each side of a request. */
   readonly tick: number;
-  readonly looks = REACH * TICKS;
-  private readonly kept: readonly (readonly (readonly PairOutcome[])[])[];
+  readonly windowTicks = REACH * TICKS;
+  private readonly outcomes: readonly (readonly (readonly PairOutcome[])[])[];
 
   /**
    * @param delays one-way delays between replicas, in seconds
@@ -72,10 +72,13 @@ export class EPaxosPairs {
         .filter((other) => other !== leader)
         .sort((a, b) => this.round(leader, a) - this.round(leader, b) || away(leader, a) - away(leader, b)),
     );
-    const looks = Array.from({ length: 2 * this.looks }, (_, i) => (i - this.looks + 0.5) * this.tick);
-    this.kept = delays.map((_, leader) =>
+    const offsets = Array.from(
+      { length: 2 * this.windowTicks },
+      (_, i) => (i - this.windowTicks + 0.5) * this.tick,
+    );
+    this.outcomes = delays.map((_, leader) =>
       delays.map((__, other) =>
-        leader === other ? [] : looks.map((after) => this.outcome(leader, other, after)),
+        leader === other ? [] : offsets.map((after) => this.outcome(leader, other, after)),
       ),
     );
   }
@@ -91,7 +94,7 @@ export class EPaxosPairs {
 
   /** Seconds examined on each side of a request. No conflicting command takes longer than this. */
   get reach(): number {
-    return this.tick * this.looks;
+    return this.tick * this.windowTicks;
   }
 
   /** Returns the one-way delay between two replicas, in seconds. */
@@ -128,8 +131,8 @@ export class EPaxosPairs {
   }
 
   /** Returns the precomputed outcome at the midpoint of a time step. Negative steps precede the request. */
-  at(leader: number, other: number, look: number): PairOutcome {
-    return this.kept[leader][other][look + this.looks];
+  at(leader: number, other: number, offset: number): PairOutcome {
+    return this.outcomes[leader][other][offset + this.windowTicks];
   }
 
   /** Returns each slow-path latency of `leader`, with the expected number of commands that would cause it. */
@@ -137,8 +140,8 @@ export class EPaxosPairs {
     const counts = new Map<number, number>();
     for (const [other, rate] of rates.entries()) {
       if (other === leader) continue;
-      for (let look = -this.looks; look < this.looks; look++) {
-        const { fast, committed } = this.at(leader, other, look);
+      for (let offset = -this.windowTicks; offset < this.windowTicks; offset++) {
+        const { fast, committed } = this.at(leader, other, offset);
         if (!fast) counts.set(committed, (counts.get(committed) ?? 0) + rate * this.tick);
       }
     }

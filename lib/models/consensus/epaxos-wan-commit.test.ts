@@ -173,18 +173,18 @@ test("the examined time window covers every conflict and every latency", () => {
     for (const leader of whoever)
       for (const other of whoever) {
         if (leader === other) continue;
-        for (let look = -pairs.looks; look < pairs.looks; look++) {
+        for (let look = -pairs.windowTicks; look < pairs.windowTicks; look++) {
           const { waits, committed } = pairs.at(leader, other, look);
           const told =
             (look + 0.5) * pairs.tick + pairs.at(other, leader, -look - 1).committed + delays[other][leader];
           const latency = waits ? Math.max(committed, told) : committed;
           latest = Math.max(latest, latency / pairs.reach);
-          if (look === -pairs.looks)
+          if (look === -pairs.windowTicks)
             assert.ok(
               told < 0,
               "the earliest command in the window is known to be committed before this one starts",
             );
-          if (look === pairs.looks - 1) assert.equal(waits, false);
+          if (look === pairs.windowTicks - 1) assert.equal(waits, false);
         }
       }
   }

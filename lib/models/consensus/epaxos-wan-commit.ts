@@ -11,7 +11,7 @@ import { type ClientPlace, type Delays, FLOW_INPUTS, readFlowInputs } from "../f
 import { type Atoms, meanDelay } from "./atoms.ts";
 import { COMMIT_FUNCTIONS } from "./commit-functions.ts";
 import { EPaxosPairs, FAST_VOTES } from "./epaxos-pair.ts";
-import { lawAmong, type Meeting, type ReplicaLaw } from "./epaxos-wan-law.ts";
+import { type ConflictClass, lawAmong, type ReplicaLaw } from "./epaxos-wan-law.ts";
 import { epaxosFastQuorum } from "./fast-path.ts";
 import { type KeyGroup, keyGroups, keyGroupsOf } from "./key-groups.ts";
 import { lawOverAll, sharesOf, TO_CLIENTS } from "./wan-places.ts";
@@ -28,7 +28,7 @@ interface Latencies {
 /**
  * Returns the conflict probabilities of reads and writes in each key group. Reads conflict only with writes.
  */
-const meetingsOf = (groups: readonly KeyGroup[], reads: number): Meeting[] =>
+const conflictClassesOf = (groups: readonly KeyGroup[], reads: number): ConflictClass[] =>
   groups.flatMap(({ share, keys }) => {
     const chance = share / keys;
     const writes = 1 - reads;
@@ -60,7 +60,7 @@ function latenciesOf(
     fastVotes === "named",
   );
   const rates = shares.map((share) => share * rate);
-  const meetings = meetingsOf(groups, reads);
+  const meetings = conflictClassesOf(groups, reads);
   const own = shares.map((share, replica) =>
     share === 0 ? null : lawAmong(pairs, replica, rates, meetings),
   );

@@ -19,7 +19,7 @@ const STEPS = 960;
  * A fraction `share` of the operations. `chance` is the probability that another command interferes with one
  * of them, and `next` is the probability that a third interferes with that command.
  */
-export interface Meeting {
+export interface ConflictClass {
   readonly share: number;
   readonly chance: number;
   readonly next: number;
@@ -42,13 +42,13 @@ function addBefore(counts: Float64Array, step: number, count: number): void {
 }
 
 /** Replaces each entry with the sum of itself and all later entries. */
-function fromEach(counts: Float64Array): Float64Array {
+function suffixSums(counts: Float64Array): Float64Array {
   for (let x = counts.length - 2; x >= 0; x--) counts[x] += counts[x + 1];
   return counts;
 }
 
 function latenessOf(pairs: EPaxosPairs, leader: number, rates: readonly number[]): Lateness {
-  const { tick, looks, reach } = pairs;
+  const { tick, windowTicks, reach } = pairs;
   const alone = pairs.alone(leader);
   const stepOf = (latency: number): number =>
     Math.min(STEPS, Math.max(0, Math.round(((latency - alone) / reach) * STEPS)));
@@ -59,23 +59,23 @@ function latenessOf(pairs: EPaxosPairs, leader: number, rates: readonly number[]
     if (other === leader || rate === 0) continue;
     const count = rate * tick;
     const slowly = pairs.slowOf(other, rates);
-    for (let look = -looks; look < looks; look++) {
-      const { fast, waits, committed } = pairs.at(leader, other, look);
+    for (let offset = -windowTicks; offset < windowTicks; offset++) {
+      const { fast, waits, committed } = pairs.at(leader, other, offset);
       if (!fast) slow += count;
-      const told = (look + 0.5) * tick + pairs.delay(other, leader);
-      const known = waits ? told + pairs.at(other, leader, -look - 1).committed : 0;
+      const announced = (offset + 0.5) * tick + pairs.delay(other, leader);
+      const known = waits ? announced + pairs.at(other, leader, -offset - 1).committed : 0;
       const step = stepOf(Math.max(committed, known));
       addBefore(byOther, step, count);
       if (!waits) continue;
       for (const third of slowly) {
-        const later = stepOf(told + third.committed);
+        const later = stepOf(announced + third.committed);
         if (later <= step) continue;
         addBefore(byThird, later, count * third.count);
         addBefore(byThird, step, -count * third.count);
       }
     }
   }
-  return { byOther: fromEach(byOther), byThird: fromEach(byThird), slow };
+  return { byOther: suffixSums(byOther), byThird: suffixSums(byThird), slow };
 }
 
 /** The latency distribution and fast-path fraction of the commands that one replica leads. */
@@ -94,7 +94,7 @@ export function lawAmong(
   pairs: EPaxosPairs,
   leader: number,
   rates: readonly number[],
-  meetings: readonly Meeting[],
+  conflictClasses: readonly ConflictClass[],
 ): ReplicaLaw {
   const { byOther, byThird, slow } = latenessOf(pairs, leader, rates);
   const [values, weights]: [number[], number[]] = [[], []];
@@ -103,7 +103,7 @@ export function lawAmong(
     let below = 1;
     if (x < STEPS) {
       below = 0;
-      for (const { share, chance, next } of meetings)
+      for (const { share, chance, next } of conflictClasses)
         below += share * Math.exp(-chance * (byOther[x] + next * byThird[x]));
     }
     if (below > before) {
@@ -112,6 +112,6 @@ export function lawAmong(
     }
     before = Math.max(before, below);
   }
-  const fast = meetings.reduce((sum, { share, chance }) => sum + share * Math.exp(-chance * slow), 0);
+  const fast = conflictClasses.reduce((sum, { share, chance }) => sum + share * Math.exp(-chance * slow), 0);
   return { law: atomsOf(Float64Array.from(values), Float64Array.from(weights), "propagation"), fast };
 }

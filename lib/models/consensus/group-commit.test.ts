@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { deterministic, exponential, lognormal, uniform } from "../../core/distributions.ts";
 import { type Atoms, addDelays, constantDelay, cutDelay, meanDelay } from "./atoms.ts";
-import { completing, kthTimes, kthVotes } from "./decision.ts";
+import { decidingVote, kthTimes, kthVotes } from "./decision.ts";
 import { groupCommit } from "./group-commit.ts";
 
 const near = (actual: number, expected: number, relative = 1e-12, absolute = 0): void =>
@@ -101,7 +101,7 @@ test("order statistics and deciding voters match enumeration of all outcomes", (
       const decider = voters.map(() => new Array<number>(voters.length).fill(0));
       // The deciding vote for each quorum size, with weighted voters.
       const total = given.reduce((sum, { brings }) => sum + brings, 0);
-      const needed = Array.from({ length: total }, (_, i) => completing(voters, i + 1));
+      const needed = Array.from({ length: total }, (_, i) => decidingVote(voters, i + 1));
       const reached = needed.map(() => 0);
       const outcomes = (i: number, weight: number, times: readonly number[]): void => {
         if (i < voters.length) {

@@ -32,7 +32,7 @@ export interface GroupCommit {
 }
 
 /** Returns the Laplace transform E[e^(−λS)] of a discrete distribution. */
-function transform(law: Atoms, rate: number): number {
+function laplaceTransform(law: Atoms, rate: number): number {
   let sum = 0;
   for (let i = 0; i < law.values.length; i++) sum += law.weights[i] * Math.exp(-rate * law.values[i]);
   return sum;
@@ -57,7 +57,7 @@ export function groupCommit(disk: DiskLaw, rate: number, bytes: number): GroupCo
   let batch = 1;
   for (let i = 0; i < 200 && each > 0; i++) {
     const time = disk.fsync.mean + each * batch;
-    const next = Math.max(1, rate * time + transform(fsync, rate) * Math.exp(-rate * each * batch));
+    const next = Math.max(1, rate * time + laplaceTransform(fsync, rate) * Math.exp(-rate * each * batch));
     if (Math.abs(next - batch) <= 1e-12 * batch) break;
     batch = next;
   }
@@ -66,7 +66,7 @@ export function groupCommit(disk: DiskLaw, rate: number, bytes: number): GroupCo
   const none = constantDelay(0, "diskWait");
   if (mean === 0) return { delay: write, wait: none, write, busy: 0, batch: 1, companions: 0 };
   const secondMoment = disk.fsync.variance + mean * mean;
-  const idle = transform(write, rate);
+  const idle = laplaceTransform(write, rate);
   const busy = (rate * mean) / (rate * mean + idle);
   const left = residualDelay(write, secondMoment / (2 * mean), "diskWait");
   return {

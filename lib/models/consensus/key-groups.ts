@@ -12,9 +12,9 @@ export interface KeyGroup {
 }
 
 /** Tolerance for the sum of the fractions, which users type as rounded decimals. */
-const NEARLY = 1e-6;
+const SHARE_SUM_TOLERANCE = 1e-6;
 /** Under Zipf, each of this many top keys is its own group. Each later group ends at 1.5 times its start. */
-const SINGLE = 16;
+const UNGROUPED_KEYS = 16;
 
 export const keyGroups: StructuredInput<readonly KeyGroup[], readonly KeyGroup[]> = {
   kind: "structured",
@@ -36,7 +36,7 @@ export const keyGroups: StructuredInput<readonly KeyGroup[], readonly KeyGroup[]
       };
     });
     const sum = groups.reduce((all, { share }) => all + share, 0);
-    if (Math.abs(sum - 1) > NEARLY)
+    if (Math.abs(sum - 1) > SHARE_SUM_TOLERANCE)
       throw new DomainError(`${where} must have shares that add up to 1, got ${sum}`);
     return groups;
   },
@@ -66,7 +66,7 @@ export function keyGroupsOf(where: string, keys: number, popularity?: Popularity
   const total = harmonicNumber(popularity.keys, exponent);
   const groups: KeyGroup[] = [];
   for (let [first, before] = [0, 0]; first < popularity.keys; ) {
-    const end = Math.min(popularity.keys, first < SINGLE ? first + 1 : first + (first >> 1));
+    const end = Math.min(popularity.keys, first < UNGROUPED_KEYS ? first + 1 : first + (first >> 1));
     const upTo = harmonicNumber(end, exponent);
     groups.push({ share: (upTo - before) / total, keys: end - first });
     [first, before] = [end, upTo];

@@ -76,7 +76,7 @@ function uniforms(seed: number): () => number {
 }
 
 /** A binary min-heap of events, ordered by time. */
-class Agenda {
+class EventQueue {
   private readonly heap: Event[] = [];
   push(event: Event): void {
     const { heap } = this;
@@ -109,7 +109,7 @@ export function simulateLeader(
   c: OracleCosts & { readonly rate: number; readonly operations: number; readonly seed?: number },
 ): number {
   const random = uniforms(c.seed ?? 20_261);
-  const agenda = new Agenda();
+  const agenda = new EventQueue();
   const arrived = new Float64Array(c.operations);
   const votes = new Int32Array(c.operations);
   const disks = c.rtts.map(() => new GroupDisk(c.fsync ?? 0));

@@ -31,7 +31,7 @@ function ledBy(
     { persist: copy },
     { send: answer, to: leader, does: [{ vote: "answers" }] },
   ];
-  const told = sendAll(others, answer, () => []);
+  const commitMessages = sendAll(others, answer, () => []);
   return {
     at: leader,
     does: [{ persist: copy }, ...sendAll(others, copy, () => accept)],
@@ -42,8 +42,8 @@ function ledBy(
         needed: fastQuorum - 1,
         ...(named ? { among: fastQuorum - 1 } : {}),
         does: named
-          ? [{ persist: answer }, ...told, { answer: true }]
-          : [{ answer: true }, { persist: answer }, ...told],
+          ? [{ persist: answer }, ...commitMessages, { answer: true }]
+          : [{ answer: true }, { persist: answer }, ...commitMessages],
       },
     ],
   };

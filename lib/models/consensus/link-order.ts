@@ -2,7 +2,7 @@
 import type { Atoms } from "./atoms.ts";
 
 /** One kind of message on a link: its rate per second, and the probability of being first in a burst. */
-export interface Bunches {
+export interface BurstStream {
   readonly rate: number;
   readonly alone: number;
 }
@@ -21,7 +21,7 @@ export interface Bunches {
  * @param kinds all traffic on the link
  * @param alone p for this message
  */
-export function inOrderAmong(delay: Atoms, kinds: readonly Bunches[], alone: number): Atoms {
+export function inOrderAmong(delay: Atoms, kinds: readonly BurstStream[], alone: number): Atoms {
   const { values, weights } = delay;
   const count = values.length;
   if (count === 1 || kinds.every(({ rate }) => rate === 0)) return delay;

@@ -20,7 +20,7 @@ import { MenciusWan } from "./mencius-wan-law.ts";
 import { lawOverAll, sharesOf, TO_CLIENTS } from "./wan-places.ts";
 
 /** Lower bound, in seconds, on the default `skipDelay`, which is otherwise the longest round trip. */
-const LEAST_SKIP_DELAY = 0.05;
+const MIN_SKIP_DELAY = 0.05;
 
 function lawOf(
   delays: Delays,
@@ -35,7 +35,7 @@ function lawOf(
     delays,
     shares.map((share) => share * rate),
     quorum || majority(delays.length),
-    skipDelay || Math.max(LEAST_SKIP_DELAY, 2 * longest),
+    skipDelay || Math.max(MIN_SKIP_DELAY, 2 * longest),
   );
   return lawOverAll(shares, (server) => wan.lawOf(server));
 }

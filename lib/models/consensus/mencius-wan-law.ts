@@ -20,19 +20,19 @@ import { type Atoms, atomsOf } from "./atoms.ts";
 import { SlotClocks } from "./slot-clocks.ts";
 
 /** Number of instants at which two servers' clocks are compared over one round trip. */
-const LOOKS = 60;
+const CLOCK_SAMPLES = 60;
 /** Grid sizes for `knownPastSlot`: the number of time steps, and of ages of the peer's last report. */
-const TOLD = 25;
+const REPORT_STEPS = 25;
 const AGES = 20;
-const HALVINGS = 40;
+const BISECTION_STEPS = 40;
 /** Number of grid steps between 0 and the maximum latency. */
 const STEPS = 500;
 
 /** The probabilities that one clock is behind or ahead of another, sampled at evenly spaced times. */
-interface Standing {
+interface ClockComparison {
   readonly from: number;
   readonly step: number;
-  readonly looks: readonly { readonly lower: number; readonly higher: number }[];
+  readonly samples: readonly { readonly lower: number; readonly higher: number }[];
 }
 
 type Matrix = readonly (readonly number[])[];
@@ -40,7 +40,8 @@ type Matrix = readonly (readonly number[])[];
 /**
  * Returns how many turns `to` precedes `from` in the rotation, from 1 to n. A server precedes itself by n.
  */
-const back = (from: number, to: number, servers: number): number => ((from - to + servers - 1) % servers) + 1;
+const turnsBefore = (from: number, to: number, servers: number): number =>
+  ((from - to + servers - 1) % servers) + 1;
 
 /** Returns the elementary symmetric polynomials: entry k is the sum of all products of k of the numbers. */
 function products(numbers: readonly number[]): number[] {
@@ -96,12 +97,12 @@ export class MenciusWan {
     const ends = proposers.map(
       (other) => this.delays[server][other] + this.quorumAt[other] + this.delays[other][server],
     );
-    const standing = new Map(others.map((other) => [other, this.standing(server, other)]));
-    const standingOf = (other: number): Standing => standing.get(other) as Standing;
-    const settled = proposers.map((other) => this.lastBefore(server, other, standingOf(other)));
+    const comparisons = new Map(others.map((other) => [other, this.compareClocks(server, other)]));
+    const comparisonOf = (other: number): ClockComparison => comparisons.get(other) as ClockComparison;
+    const settled = proposers.map((other) => this.lastBefore(server, other, comparisonOf(other)));
     const last = this.clocks.lastHeard(server);
-    const told = others.map((other) =>
-      last.map((_, by) => this.toldBy(server, other, by, standingOf(other))),
+    const knownPast = others.map((other) =>
+      last.map((_, by) => this.knownPastSlot(server, other, by, comparisonOf(other))),
     );
     const end = Math.max(...trips, ...ends);
     const step = end / STEPS;
@@ -110,7 +111,7 @@ export class MenciusWan {
       let chance = 0;
       for (const [by, share] of last.entries())
         chance += others.reduce(
-          (product, _, o) => (at >= trips[o] || product === 0 ? product : product * told[o][by](at)),
+          (product, _, o) => (at >= trips[o] || product === 0 ? product : product * knownPast[o][by](at)),
           share,
         );
       return settled.reduce(
@@ -136,13 +137,13 @@ export class MenciusWan {
    * Compares `other`'s clock with `server`'s clock at time 0. The comparison runs from the last state of
    * `other` that `server` has seen until `server`'s proposal reaches `other`.
    */
-  private standing(server: number, other: number): Standing {
+  private compareClocks(server: number, other: number): ClockComparison {
     const from = -this.delays[other][server];
-    const step = (this.delays[server][other] - from) / LOOKS;
-    const looks = Array.from({ length: step > 0 ? LOOKS : 0 }, (_, i) =>
+    const step = (this.delays[server][other] - from) / CLOCK_SAMPLES;
+    const samples = Array.from({ length: step > 0 ? CLOCK_SAMPLES : 0 }, (_, i) =>
       this.clocks.compare(other, server, from + (i + 0.5) * step),
     );
-    return { from, step, looks };
+    return { from, step, samples };
   }
 
   /**
@@ -154,22 +155,22 @@ export class MenciusWan {
   private lastBefore(
     server: number,
     other: number,
-    { from, step, looks }: Standing,
+    { from, step, samples }: ClockComparison,
   ): (time: number) => number {
     const rate = this.rates[other];
     const to = this.delays[server][other];
     const stay = Math.exp(-rate * step);
     // For each instant, the probability that the next proposal is in an earlier slot and is made before
     // `server`'s proposal arrives. Equal clocks count half.
-    const earlier = new Float64Array(looks.length + 1);
-    for (let i = looks.length - 1; i >= 0; i--) {
-      const { lower, higher } = looks[i];
+    const earlier = new Float64Array(samples.length + 1);
+    for (let i = samples.length - 1; i >= 0; i--) {
+      const { lower, higher } = samples[i];
       earlier[i] = earlier[i + 1] * stay + ((1 - stay) * (1 + lower - higher)) / 2;
     }
     return (time) => {
       if (time >= to) return 1;
       if (time < from) return Math.exp(-rate * (from - time)) * (1 - earlier[0]);
-      const i = Math.min(LOOKS - 1, Math.floor((time - from) / step));
+      const i = Math.min(CLOCK_SAMPLES - 1, Math.floor((time - from) / step));
       const share = (time - from) / step - i;
       return 1 - earlier[i] * (1 - share) - earlier[i + 1] * share;
     };
@@ -184,31 +185,31 @@ export class MenciusWan {
    *
    * @param by the owner of the last slot that `server` knows of
    */
-  private toldBy(
+  private knownPastSlot(
     server: number,
     other: number,
     by: number,
-    { from, step, looks }: Standing,
+    { from, step, samples }: ClockComparison,
   ): (time: number) => number {
     const { rates, total, delays } = this;
     const servers = rates.length;
-    const room = back(server, other, servers) - back(server, by, servers);
+    const room = turnsBefore(server, other, servers) - turnsBefore(server, by, servers);
     if (by === other) return () => 1;
     // The servers that can have proposed before `by` without moving the sequence past `other`'s turn.
     const shares = rates.flatMap((rate, one) => {
-      const way = back(by, one, servers);
+      const way = turnsBefore(by, one, servers);
       return way < room || (way === room && one === other) ? [rate / total] : [];
     });
     const chains = room < 0 ? [0] : products(shares);
     const longest = this.farthest(server);
     const ages = this.agesOf(server, other);
-    const chances = Array.from({ length: TOLD + 1 }, (_, at) => {
+    const chances = Array.from({ length: REPORT_STEPS + 1 }, (_, at) => {
       let chance = 0;
       for (const age of ages) {
-        const then = (at / TOLD) * longest - delays[other][server] - age;
+        const then = (at / REPORT_STEPS) * longest - delays[other][server] - age;
         // Probability that `other` is already ahead because of proposals that `server` has not seen.
-        const look = Math.floor((then - from) / step);
-        const higher = look >= 0 && look < looks.length ? looks[look].higher : 0;
+        const sample = Math.floor((then - from) / step);
+        const higher = sample >= 0 && sample < samples.length ? samples[sample].higher : 0;
         // Expected number of proposals that `server` had seen but `other` had not.
         const unheard = rates.reduce((sum, rate, one) => {
           const known = one === server ? 0 : delays[one][server];
@@ -225,8 +226,8 @@ export class MenciusWan {
       return Math.min(1, chance);
     });
     return (time) => {
-      const place = Math.min(1, time / longest) * TOLD;
-      const at = Math.min(TOLD - 1, Math.floor(place));
+      const place = Math.min(1, time / longest) * REPORT_STEPS;
+      const at = Math.min(REPORT_STEPS - 1, Math.floor(place));
       return chances[at] + (chances[at + 1] - chances[at]) * (place - at);
     };
   }
@@ -240,7 +241,7 @@ export class MenciusWan {
     return Array.from({ length: AGES }, (_, i) => {
       const older = 1 - (i + 0.5) / AGES;
       let [low, high] = [0, this.skipDelay];
-      for (let halving = 0; halving < HALVINGS; halving++) {
+      for (let halving = 0; halving < BISECTION_STEPS; halving++) {
         const age = (low + high) / 2;
         if (Math.exp(-rate * age) * (1 - age / this.skipDelay) > older) low = age;
         else high = age;

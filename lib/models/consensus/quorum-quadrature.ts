@@ -95,15 +95,15 @@ export function laterThan(delays: readonly Distribution[], k: number, t: number)
  * component. Quadrature would miss a jump or kink that lies between an interval's outermost node and its
  * edge.
  */
-function landmarks(delay: Distribution): number[] {
+function breakpoints(delay: Distribution): number[] {
   const { spec } = delay;
   switch (spec.distribution) {
     case "mixture":
-      return spec.parts.flatMap((part) => landmarks(distributionFrom(part.of)));
+      return spec.parts.flatMap((part) => breakpoints(distributionFrom(part.of)));
     case "shifted":
-      return landmarks(distributionFrom(spec.of)).map((t) => t + spec.by);
+      return breakpoints(distributionFrom(spec.of)).map((t) => t + spec.by);
     case "scaled":
-      return landmarks(distributionFrom(spec.of)).map((t) => t * spec.factor);
+      return breakpoints(distributionFrom(spec.of)).map((t) => t * spec.factor);
     case "deterministic":
       return [delay.minimum];
     default:
@@ -119,7 +119,7 @@ export function kthMean(delays: readonly Distribution[], k: number): number {
   const kinds = [...new Set(delays)];
   const first = Math.min(...kinds.map((delay) => delay.minimum));
   const end = Math.max(...kinds.map((delay) => delay.maximum));
-  const knots = kinds.flatMap(landmarks).sort((a, b) => a - b);
+  const knots = kinds.flatMap(breakpoints).sort((a, b) => a - b);
   const tolerance = 1e-13 * Math.max(...kinds.map((delay) => delay.quantile(0.999)));
   let mean = first;
   let at = first;

@@ -106,7 +106,7 @@ type AtDisk = (out: Atoms) => Atoms;
  * In-order links add head-of-line blocking. Messages that were blocked together, or made durable by the same
  * write, return as one burst.
  */
-function wayOf(link: Link, ordered: boolean, rate: number, batch: number, atDisk: AtDisk): Atoms {
+function voteDelay(link: Link, ordered: boolean, rate: number, batch: number, atDisk: AtDisk): Atoms {
   const [out, back] = [cutDelay(link.out, "propagation"), cutDelay(link.back, "propagation")];
   if (!ordered) return addDelays(atDisk(out), back);
   const alone = Math.min(notHeldBack(out, rate), 1 / batch);
@@ -125,13 +125,19 @@ function slotLaw({ chance, longest }: SlotWait): Atoms {
 }
 
 /** Returns the delay of each follower's vote. Identical links share one result. */
-function waysOf(links: Links, ordered: boolean, costs: RoundCosts, batch: number, atDisk: AtDisk): Atoms[] {
+function voteDelays(
+  links: Links,
+  ordered: boolean,
+  costs: RoundCosts,
+  batch: number,
+  atDisk: AtDisk,
+): Atoms[] {
   const known = new Map<string, Atoms>();
   return links.map((link, i) => {
     const slot = costs.slotWaits[i] ?? { chance: 0, longest: 0 };
     const key = JSON.stringify([link.out.spec, link.back.spec, slot]);
     const way =
-      known.get(key) ?? addDelays(wayOf(link, ordered, costs.messageRate, batch, atDisk), slotLaw(slot));
+      known.get(key) ?? addDelays(voteDelay(link, ordered, costs.messageRate, batch, atDisk), slotLaw(slot));
     known.set(key, way);
     return way;
   });
@@ -184,7 +190,7 @@ function votesOf(
   own: Atoms | null,
 ): Votes {
   const { quorum, send, transmission, overhead } = costs;
-  const followers: Voter[] = waysOf(links, ordered, costs, batch, atDisk).map((delay, i) => ({
+  const followers: Voter[] = voteDelays(links, ordered, costs, batch, atDisk).map((delay, i) => ({
     offset: Math.max(send + (i + 1) * transmission, (i + 1) * send + transmission) + overhead,
     delay,
   }));

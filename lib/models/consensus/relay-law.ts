@@ -6,7 +6,7 @@ import { integratePieces } from "./gauss-legendre.ts";
 /** Quantiles of the relay's own round trip, used as integration breakpoints. */
 const LEVELS = [0.001, 0.02, 0.15, 0.5, 0.85, 0.98, 0.999];
 /** Above this many groups of each size, the number that have replied is approximated as normal. */
-const MANY = 64;
+const NORMAL_THRESHOLD = 64;
 
 /**
  * Returns the probability that a group of g has not replied by t. A group takes the relay's round trip plus
@@ -43,7 +43,7 @@ function stillShort(one: Groups, other: Groups, needed: number): number {
   const [few, many] = one.count <= other.count ? [one, other] : [other, one];
   if (needed === few.count * few.size + many.count * many.size)
     return -Math.expm1(few.count * Math.log1p(-few.late) + many.count * Math.log1p(-many.late));
-  if (few.count > MANY) return nearlyNormal(few, many, needed);
+  if (few.count > NORMAL_THRESHOLD) return nearlyNormal(few, many, needed);
   let short = 0;
   for (let i = 0; i <= few.count; i++) {
     const exactly = atMost(few.count, i, few.late) - atMost(few.count, i - 1, few.late);

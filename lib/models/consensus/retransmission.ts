@@ -21,13 +21,13 @@ import { delayInput } from "./split-vote-variable.ts";
 const ATTEMPTS = 5000;
 
 /** Limit on the attempts in flight at once. Each adds breakpoints to every interval of the integral. */
-const MOST_UNDER_WAY = 300;
+const MAX_IN_FLIGHT = 300;
 
 /** Round-trip quantiles used as integration breakpoints. The last few handle unbounded tails. */
 const LEVELS = [0.001, 0.05, 0.3, 0.7, 0.95, 0.999, 1 - 1e-5, 1 - 1e-8, 1 - 1e-12];
 
 /** The retransmission schedule of a request. */
-interface Repeats {
+interface RetrySchedule {
   readonly trip: Distribution;
   readonly lost: number;
   readonly timeout: number;
@@ -37,20 +37,20 @@ interface Repeats {
   readonly far: number;
 }
 
-function repeating(trip: Distribution, lost: number, timeout: number, factor: number): Repeats {
+function repeating(trip: Distribution, lost: number, timeout: number, factor: number): RetrySchedule {
   const starts = [0];
   for (let i = 1, step = timeout; i <= ATTEMPTS && Number.isFinite(starts[i - 1] + step); i++, step *= factor)
     starts.push(starts[i - 1] + step);
-  if (starts.length > MOST_UNDER_WAY && starts[MOST_UNDER_WAY] < trip.mean)
+  if (starts.length > MAX_IN_FLIGHT && starts[MAX_IN_FLIGHT] < trip.mean)
     throw new DomainError(
-      `retransmission: timeout must be long enough that at most ${MOST_UNDER_WAY} attempts are in flight during a round trip of ${trip.mean} s, got ${timeout} s`,
+      `retransmission: timeout must be long enough that at most ${MAX_IN_FLIGHT} attempts are in flight during a round trip of ${trip.mean} s, got ${timeout} s`,
     );
   const far = Number.isFinite(trip.maximum) ? trip.maximum : trip.quantile(1 - 1e-15);
   return { trip, lost, timeout, starts, far };
 }
 
 /** Returns the probability that one peer has not replied by `t`. */
-function unanswered({ trip, lost, starts, far }: Repeats, t: number): number {
+function unanswered({ trip, lost, starts, far }: RetrySchedule, t: number): number {
   let chance = 1;
   for (let i = 0; i < starts.length && starts[i] <= t && chance > 0; i++) {
     const since = t - starts[i];
@@ -60,13 +60,13 @@ function unanswered({ trip, lost, starts, far }: Repeats, t: number): number {
 }
 
 /** Returns the probability that fewer than k of m peers have replied by `t`. */
-function late(repeats: Repeats, m: number, k: number, t: number): number {
+function late(repeats: RetrySchedule, m: number, k: number, t: number): number {
   const one = unanswered(repeats, t);
   return one >= 1 ? 1 : one <= 0 ? 0 : incompleteBeta(m - k + 1, k, one);
 }
 
 /** Returns the mean time to the k-th of m replies, by integrating `late` over one attempt at a time. */
-function meanOf(repeats: Repeats, m: number, k: number): number {
+function meanOf(repeats: RetrySchedule, m: number, k: number): number {
   if (k === 0) return 0;
   const { trip, starts } = repeats;
   const levels = LEVELS.map((p) => trip.quantile(p));
@@ -85,7 +85,7 @@ function meanOf(repeats: Repeats, m: number, k: number): number {
   return sum;
 }
 
-function quantileOf(repeats: Repeats, m: number, k: number, p: number): number {
+function quantileOf(repeats: RetrySchedule, m: number, k: number, p: number): number {
   if (k === 0) return 0;
   let [low, high] = [0, repeats.timeout];
   while (late(repeats, m, k, high) > 1 - p) high *= 2;

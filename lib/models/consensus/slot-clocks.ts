@@ -13,12 +13,12 @@
 import { incompleteGammaQ, logGamma } from "../../core/special.ts";
 
 /** How far back the reference time is, in multiples of the longest delay. Every server has heard of it. */
-const AGO = 1.5;
+const REFERENCE_AGE = 1.5;
 /**
  * Poisson counts are evaluated within `SPREAD` standard deviations of the mean, plus `MARGIN` on each side.
  */
 const SPREAD = 8;
-const SOME = 12;
+const MARGIN = 12;
 /** Number of fixed-point iterations for the clock offsets. Each moves halfway to the new estimate. */
 const STEPS = 30;
 
@@ -51,7 +51,7 @@ function countsOf(mean: number, least: number, length: number): Counts {
 interface Proposer {
   readonly server: number;
   readonly rate: number;
-  place: number;
+  offset: number;
 }
 
 /** The logical clocks of servers that propose at Poisson times. */
@@ -69,12 +69,12 @@ export class SlotClocks {
     this.delays = delays;
     this.proposers = [...rates.entries()]
       .filter(([, rate]) => rate > 0)
-      .map(([server, rate]) => ({ server, rate, place: 0 }));
-    this.ago = AGO * Math.max(...delays.flat());
-    this.findPlaces();
+      .map(([server, rate]) => ({ server, rate, offset: 0 }));
+    this.ago = REFERENCE_AGE * Math.max(...delays.flat());
+    this.findOffsets();
   }
 
-  private news(by: Proposer, server: number, time: number): number {
+  private expectedSeen(by: Proposer, server: number, time: number): number {
     const way = by.server === server ? 0 : this.delays[by.server][server];
     return by.rate * Math.max(0, this.ago + time - way);
   }
@@ -83,9 +83,9 @@ export class SlotClocks {
    * Returns the range [least, end) of plausible values of a proposer's clock, as `server` sees it at `time`.
    */
   private reach(by: Proposer, server: number, time: number): readonly [least: number, end: number] {
-    const mean = this.news(by, server, time);
-    const spread = SPREAD * Math.sqrt(mean) + SOME;
-    return [Math.max(0, Math.floor(by.place + mean - spread)), Math.ceil(by.place + mean + spread)];
+    const mean = this.expectedSeen(by, server, time);
+    const spread = SPREAD * Math.sqrt(mean) + MARGIN;
+    return [Math.max(0, Math.floor(by.offset + mean - spread)), Math.ceil(by.offset + mean + spread)];
   }
 
   /** Returns the range of plausible values of the server's own clock. */
@@ -101,24 +101,26 @@ export class SlotClocks {
     time: number,
     [least, end]: readonly [number, number],
   ): readonly Counts[] {
-    return proposers.map((by) => countsOf(this.news(by, server, time), least - by.place, end - least));
+    return proposers.map((by) =>
+      countsOf(this.expectedSeen(by, server, time), least - by.offset, end - least),
+    );
   }
 
-  private findPlaces(): void {
+  private findOffsets(): void {
     const { proposers } = this;
     const exact = proposers.map(() => 0);
     for (let step = 0; step < STEPS; step++) {
-      const stands = proposers.map(({ server }) => this.stands(server));
-      const foremost = Math.max(...stands);
+      const means = proposers.map(({ server }) => this.meanClock(server));
+      const highest = Math.max(...means);
       for (const [i, proposer] of proposers.entries()) {
-        exact[i] = (exact[i] + stands[i] - foremost) / 2;
-        proposer.place = Math.round(exact[i]);
+        exact[i] = (exact[i] + means[i] - highest) / 2;
+        proposer.offset = Math.round(exact[i]);
       }
     }
   }
 
   /** Returns the mean value of a server's clock. */
-  private stands(server: number): number {
+  private meanClock(server: number): number {
     const range = this.range(server, 0);
     const counts = this.known(this.proposers, server, 0, range);
     let mean = range[0];

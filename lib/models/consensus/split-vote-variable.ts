@@ -8,7 +8,7 @@
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import { defineModel, type NumberInput, type StructuredInput } from "../../formula/model.ts";
-import { MOST_CANDIDATES, TermLaw, timersTogether } from "./election-split.ts";
+import { MAX_CANDIDATES, TermLaw, timersTogether } from "./election-split.ts";
 
 /** Declares a model input for a non-negative delay with a finite mean. */
 export const delayInput = (tex: string, meaning: string) =>
@@ -41,9 +41,13 @@ export const SERVERS = {
 } as const satisfies Record<string, NumberInput>;
 
 /** Preconditions: a majority is up, and there are few enough candidates to integrate in about a second. */
-export const ENOUGH = ["available <= nodes", "available >= floor(nodes / 2) + 1", "rivals <= 5"] as const;
+export const ELECTION_REQUIREMENTS = [
+  "available <= nodes",
+  "available >= floor(nodes / 2) + 1",
+  "rivals <= 5",
+] as const;
 export const RIVALS = "rivals = available - floor(nodes / 2)";
-if (MOST_CANDIDATES !== 5)
+if (MAX_CANDIDATES !== 5)
   throw new DomainError(
     "ELECTION_REQUIREMENTS must use the same limit as MAX_CANDIDATES in election-split.ts",
   );
@@ -105,6 +109,6 @@ export const splitVoteVariable = defineModel({
     "splitVote = splitChance(nodes, available, timeoutRange, request)",
     "expectedTerms = 1 / (1 - splitVote)",
   ],
-  requires: ENOUGH,
+  requires: ELECTION_REQUIREMENTS,
   stable: ["splitVote < 1"],
 });

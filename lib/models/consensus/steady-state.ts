@@ -4,7 +4,7 @@
  */
 
 /** Rescaling threshold. It is low enough that one more state cannot cause an overflow. */
-const HUGE = 1e100;
+const RESCALE_THRESHOLD = 1e100;
 
 /**
  * Returns the fraction of time spent in each state. An isolated state, whose rates are all 0, gets 0.
@@ -33,7 +33,7 @@ export function steadyState(rates: readonly Float64Array[]): Float64Array {
     if (out[k] === 0) continue;
     for (let i = 0; i < k; i++) share[k] += (share[i] * rates[i][k]) / out[k];
     sum += share[k];
-    if (sum < HUGE) continue;
+    if (sum < RESCALE_THRESHOLD) continue;
     // Rescale to avoid overflow. The first states are almost never visited, so they may safely underflow.
     for (let i = 0; i <= k; i++) share[i] /= sum;
     sum = 1;

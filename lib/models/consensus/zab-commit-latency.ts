@@ -11,7 +11,7 @@ import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 
 /** Returns the flow of a write that a client sends to server `entry`. */
-function writeAt(asked: number, nodes: number, leader: number, quorum: number): Flow {
+function writeAt(entry: number, nodes: number, leader: number, quorum: number): Flow {
   const others = allBut(leader, nodes);
   const ack: readonly Action[] = [{ send: HEADER, to: leader, does: [{ vote: "acks" }] }];
   const propose: readonly Action[] = [
@@ -20,17 +20,17 @@ function writeAt(asked: number, nodes: number, leader: number, quorum: number): 
     { vote: "acks" },
   ];
   const answer: readonly Action[] = [{ answer: true }];
-  const commit = sendAll(others, HEADER, (server) => (server === asked ? answer : []));
+  const commit = sendAll(others, HEADER, (server) => (server === entry ? answer : []));
   return {
-    at: asked,
-    does: asked === leader ? propose : [{ send: OPERATION, to: leader, does: propose }],
+    at: entry,
+    does: entry === leader ? propose : [{ send: OPERATION, to: leader, does: propose }],
     quorums: [
       {
         name: "acks",
         at: leader,
         needed: quorum,
         inOrder: true,
-        does: asked === leader ? [...answer, ...commit] : commit,
+        does: entry === leader ? [...answer, ...commit] : commit,
       },
     ],
   };
@@ -53,7 +53,7 @@ export const zabCommitLatency = defineFlowModel({
     quorum: quorumInput("number of servers that must have a transaction on disk, including the leader"),
   },
   flows: (nodes, { leader, quorum }) =>
-    Array.from({ length: nodes }, (_, asked) => writeAt(asked, nodes, leader, quorum || majority(nodes))),
+    Array.from({ length: nodes }, (_, entry) => writeAt(entry, nodes, leader, quorum || majority(nodes))),
   requires: ["leader < size(oneWay)", "quorum <= size(oneWay)"],
   view: "leader",
   reads: "zab",

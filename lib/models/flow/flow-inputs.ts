@@ -43,7 +43,7 @@ const oneWay: StructuredInput<Delays, readonly (readonly Delay[])[]> = {
 };
 
 /** Tolerance for the sum of the client fractions, which users type as rounded decimals. */
-const NEARLY = 1e-6;
+const SHARE_SUM_TOLERANCE = 1e-6;
 
 const clients: StructuredInput<readonly ClientPlace[], readonly ClientPlace[]> = {
   kind: "structured",
@@ -68,7 +68,7 @@ const clients: StructuredInput<readonly ClientPlace[], readonly ClientPlace[]> =
       };
     });
     const sum = places.reduce((all, { share }) => all + share, 0);
-    if (Math.abs(sum - 1) > NEARLY)
+    if (Math.abs(sum - 1) > SHARE_SUM_TOLERANCE)
       throw new DomainError(`${where} must have shares that add up to 1, got ${sum}`);
     return places;
   },
@@ -117,7 +117,13 @@ export type Entry = number | "any";
 /**
  * Returns the target node and mean round-trip time of the clients at `at`. Simulated clients choose alike.
  */
-function placeOf(where: string, system: SystemSpec, entry: Entry, at: string, share: number): ClientPlace {
+function clientGroupAt(
+  where: string,
+  system: SystemSpec,
+  entry: Entry,
+  at: string,
+  share: number,
+): ClientPlace {
   const { sites, placement } = system.network;
   const node = at === "leader" ? leaderOf(system) : Number(/^node (\d+)$/.exec(at)?.[1] ?? -1);
   if (node >= 0 && (entry === "any" || entry === node)) return { replica: node, share, roundTrip: null };
@@ -151,7 +157,7 @@ export function readFlowInputs(
   return {
     ...readMachines(system, workload),
     oneWay: placement.map((from) => placement.map((to) => messageDelay(system, from, to))),
-    clients: workload.clients.map(({ at, share }) => placeOf(where, system, entry, at, share)),
+    clients: workload.clients.map(({ at, share }) => clientGroupAt(where, system, entry, at, share)),
     arrivalRate: arrivalMoments(where, workload.arrivals).rate,
   };
 }

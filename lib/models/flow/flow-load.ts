@@ -59,7 +59,7 @@ export interface NodeLoad {
   records: number;
   recordBytes: number;
   /** CPU seconds per second spent on work that disk writes release. */
-  letGo: number;
+  releasedCpu: number;
   readonly received: Received[];
 }
 
@@ -71,7 +71,7 @@ export interface FlowLoad {
 
 export const bytesOf = ({ operations, bytes = 0 }: Carried, costs: FlowCosts): number =>
   costs.headerBytes + operations * costs.payload + bytes;
-export const takeInTime = (bytes: number, costs: FlowCosts): number =>
+export const receiveTime = (bytes: number, costs: FlowCosts): number =>
   costs.cpuReceive + bytes * costs.cpuPerByte;
 export const sendTime = (bytes: number, costs: FlowCosts): number => costs.cpuSend + bytes * costs.cpuPerByte;
 export const replyBytes = (costs: FlowCosts): number => costs.headerBytes + costs.replyPayload;
@@ -90,7 +90,7 @@ class LoadWalk {
       ingress: 0,
       records: 0,
       recordBytes: 0,
-      letGo: 0,
+      releasedCpu: 0,
       received: [],
     }));
     this.links = this.nodes.map(() => this.nodes.map(() => ({ rate: 0, written: 0 })));
@@ -99,9 +99,9 @@ class LoadWalk {
   add({ flow, rate, remoteShare }: FlowClass): void {
     const { costs } = this;
     const load = this.nodes[flow.at];
-    const asked = remoteShare * requestBytes(costs);
-    load.cpu += rate * takeInTime(asked, costs);
-    load.ingress += rate * asked * costs.ingressPerByte;
+    const meanRequestBytes = remoteShare * requestBytes(costs);
+    load.cpu += rate * receiveTime(meanRequestBytes, costs);
+    load.ingress += rate * meanRequestBytes * costs.ingressPerByte;
     load.received.push({ sender: -1, rate: rate * remoteShare, bytes: requestBytes(costs) });
     const written = new Map<string, boolean>();
     this.act(flow.does, flow.at, rate, remoteShare, false, written);
@@ -124,41 +124,41 @@ class LoadWalk {
     remoteShare: number,
     written: boolean,
     votes: Map<string, boolean>,
-    inRow = false,
+    inBurst = false,
   ): void {
     const { costs } = this;
     const load = this.nodes[node];
     const spend = (time: number): void => {
       load.cpu += rate * time;
-      if (held) load.letGo += rate * time;
+      if (afterWrite) load.releasedCpu += rate * time;
     };
-    let held = written;
+    let afterWrite = written;
     for (const action of actions) {
       if ("send" in action) {
         const bytes = bytesOf(action.send, costs);
-        const there = this.nodes[action.to];
+        const receiver = this.nodes[action.to];
         spend(sendTime(bytes, costs));
         load.egress += rate * bytes * costs.egressPerByte;
-        there.ingress += rate * bytes * costs.ingressPerByte;
-        there.cpu += rate * takeInTime(bytes, costs);
-        there.received.push({ sender: node, rate, bytes });
+        receiver.ingress += rate * bytes * costs.ingressPerByte;
+        receiver.cpu += rate * receiveTime(bytes, costs);
+        receiver.received.push({ sender: node, rate, bytes });
         const link = this.links[node][action.to];
         link.rate += rate;
-        if (held) link.written += rate;
-        this.act(action.does, action.to, rate, remoteShare, false, votes, held);
+        if (afterWrite) link.written += rate;
+        this.act(action.does, action.to, rate, remoteShare, false, votes, afterWrite);
       } else if ("persist" in action) {
         if (!costs.durable) continue;
         load.records += rate;
         load.recordBytes += rate * bytesOf(action.persist, costs);
-        held = true;
+        afterWrite = true;
       } else if ("answer" in action) {
         spend(sendTime(replyBytes(costs), costs));
         load.egress += rate * remoteShare * replyBytes(costs) * costs.egressPerByte;
       } else if ("oneOf" in action) {
-        for (const course of action.oneOf)
-          this.act(course, node, rate / action.oneOf.length, remoteShare, held, votes);
+        for (const branch of action.oneOf)
+          this.act(branch, node, rate / action.oneOf.length, remoteShare, afterWrite, votes);
       } else {
-        votes.set(action.vote, (held || inRow) && (votes.get(action.vote) ?? true));
+        votes.set(action.vote, (afterWrite || inBurst) && (votes.get(action.vote) ?? true));
       }
     }
   }

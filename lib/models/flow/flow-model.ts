@@ -281,15 +281,15 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
           ...values: readonly unknown[]
         ): readonly Flow[] => {
           const given = Object.fromEntries(names.map((name, i) => [name, values[i]]));
-          const its = flows(delays.length, given as Parameters<typeof flows>[1]);
-          for (const flow of its) checkFlow(id, delays.length, flow);
-          const known = its.map(({ at }) => at);
+          const allFlows = flows(delays.length, given as Parameters<typeof flows>[1]);
+          for (const flow of allFlows) checkFlow(id, delays.length, flow);
+          const known = allFlows.map(({ at }) => at);
           for (const { replica } of places)
             if (!known.includes(replica))
               throw new DomainError(
                 `${id}: clients must send requests to a node that has a flow (${known.join(", ")}), got ${replica}`,
               );
-          return its;
+          return allFlows;
         },
       },
     },

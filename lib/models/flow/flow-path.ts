@@ -7,21 +7,21 @@
  * found with order statistics (`decision.ts`).
  */
 import type { Atoms } from "../consensus/atoms.ts";
-import { completing, kthInStep, kthTimes, type Voter } from "../consensus/decision.ts";
-import { bytesOf, type FlowCosts, replyBytes, requestBytes, sendTime, takeInTime } from "./flow-load.ts";
+import { decidingVote, kthInStep, kthTimes, type Voter } from "../consensus/decision.ts";
+import { bytesOf, type FlowCosts, receiveTime, replyBytes, requestBytes, sendTime } from "./flow-load.ts";
 import type { Delay, Passed } from "./link-law.ts";
 import type { Action, Flow, Quorum } from "./message-flow.ts";
 import {
+  afterWork,
   anyOf,
-  beginning,
   decidedAt,
   durable,
   heldUp,
+  joinOf,
   type Moment,
-  meetingOf,
   queuedAt,
   sent,
-  worked,
+  startOfPath,
 } from "./moment.ts";
 
 /** A service time: its mean, its variance excluding payload-size variation, and the number of payloads. */
@@ -32,7 +32,7 @@ export interface Job {
 }
 
 /** One branch of a `oneOf` action. `choice` identifies the action. */
-export interface Course {
+export interface Branch {
   readonly choice: number;
   readonly chance: number;
 }
@@ -44,7 +44,7 @@ export interface Turn {
   readonly node: number;
   /** Mean arrival time at the CPU. For votes, the mean arrival time of the first, second, or k-th vote. */
   time: number;
-  readonly comes: number;
+  readonly arrival: number;
   /**
    * Visit number at this node. Turns with the same number arrive independently of this CPU. A turn with a
    * higher number is caused by an earlier one.
@@ -52,14 +52,14 @@ export interface Turn {
   readonly visit: number;
   readonly job: Job;
   /** The part of `job` spent receiving the message that triggered this turn. */
-  readonly takesIn: number;
+  readonly receiveCost: number;
   /** Transmission time of all messages that this turn sends. */
   readonly port: Job;
   /** Sender of the triggering message: −1 for a client, or null if the turn follows a disk write. */
   readonly from: number | null;
   /** Whether a disk write on the sender released the triggering message, which then arrives in a burst. */
-  readonly inRow: boolean;
-  course: Course | null;
+  readonly inBurst: boolean;
+  branch: Branch | null;
   /** Whether this turn was merged into the equivalent turn of another branch. */
   dropped: boolean;
   /** Per quorum, the probability that this turn completes it, and the turn that holds the follow-up work. */
@@ -76,7 +76,7 @@ export interface Stations {
   egress(node: number): number;
   ingress(node: number, from: number): number;
   /** Time that a message waits behind the other messages released by the same write on `from`. */
-  row(from: number, to: number, takeIn: number): number;
+  burstWait(from: number, to: number, takeIn: number): number;
   /**
    * Returns a link's delay and the probabilities that a message leaves it first in its burst and unblocked.
    *
@@ -116,7 +116,7 @@ interface Vote {
   /** Whether the wait behind the operation's other turns is still to be added, once all votes are known. */
   readonly early: boolean;
   /** Probability that another operation's vote took the same branch. */
-  readonly alike: number;
+  readonly sameBranch: number;
 }
 
 /** The reply to the client. */
@@ -133,10 +133,10 @@ const CLIENT = -1;
 export const cpuQueue = (node: number): number => 2 * node;
 export const portQueue = (node: number): number => 2 * node + 1;
 /** A number larger than any node ID, used to wrap IDs around when sorting. */
-const MANY = 1e6;
+const WRAP_OFFSET = 1e6;
 
 /** Returns a copy of `visits` with one more visit to `node`. */
-const counted = (visits: readonly number[], node: number): number[] =>
+const withVisit = (visits: readonly number[], node: number): number[] =>
   visits.map((visit, i) => (i === node ? visit + 1 : visit));
 
 /** One pass through a flow, using the current estimates of the delay at each resource. */
@@ -153,39 +153,39 @@ export class FlowPath {
     this.costs = costs;
     this.stations = stations;
     this.remoteShare = remoteShare;
-    const asked = remoteShare * requestBytes(costs);
-    const start = worked(
-      beginning(asked * costs.ingressPerByte, 2 * nodes),
+    const meanRequestBytes = remoteShare * requestBytes(costs);
+    const start = afterWork(
+      startOfPath(meanRequestBytes * costs.ingressPerByte, 2 * nodes),
       0,
       remoteShare * stations.ingress(flow.at, CLIENT),
     );
     const visits = new Array<number>(nodes).fill(NEVER);
-    this.takeIn(flow.does, flow.at, start, asked, remoteShare, visits, null, CLIENT, false);
+    this.receive(flow.does, flow.at, start, meanRequestBytes, remoteShare, visits, null, CLIENT, false);
     for (const quorum of flow.quorums) this.decide(quorum);
   }
 
   private newTurn(
     node: number,
-    takesIn: number,
+    receiveCost: number,
     time: number,
     visit: number,
     from: number | null,
-    inRow: boolean,
-    course: Course | null,
+    inBurst: boolean,
+    branch: Branch | null,
   ): number {
     const job = { mean: 0, variance: 0, payloads: 0 };
     const port = { mean: 0, variance: 0, payloads: 0 };
     this.turns.push({
       node,
-      takesIn,
+      receiveCost,
       time,
-      comes: time,
+      arrival: time,
       visit,
       job,
       port,
       from,
-      inRow,
-      course,
+      inBurst,
+      branch,
       dropped: false,
       decides: [],
     });
@@ -193,32 +193,32 @@ export class FlowPath {
   }
 
   /** Processes a message or client request that arrives at a node's CPU. */
-  private takeIn(
+  private receive(
     actions: readonly Action[],
     node: number,
     arrival: Moment,
     bytes: number,
     payloads: number,
     visits: readonly number[],
-    course: Course | null,
+    branch: Branch | null,
     from: number,
-    inRow: boolean,
+    inBurst: boolean,
   ): void {
     const { costs, stations } = this;
     const visit = visits[node] + 1;
-    const time = takeInTime(bytes, costs);
-    const turn = this.newTurn(node, time, arrival.mean, visit, from, inRow, course);
+    const time = receiveTime(bytes, costs);
+    const turn = this.newTurn(node, time, arrival.mean, visit, from, inBurst, branch);
     const { job } = this.turns[turn];
     job.mean += time;
     job.variance += costs.cpuReceiveScv * costs.cpuReceive ** 2;
     job.payloads += payloads;
     // A vote's wait behind its operation's other turns depends on all the votes, so `decide` adds it.
     const votes = actions.some((action) => "vote" in action);
-    const row = inRow ? stations.row(from, node, time) : 0;
+    const burstWait = inBurst ? stations.burstWait(from, node, time) : 0;
     const queued = queuedAt(arrival, cpuQueue(node), stations.cpu(node));
-    const taken = worked(queued, time, row + (votes ? 0 : stations.own(turn)));
-    const after = counted(visits, node);
-    this.act(actions, node, turn, taken, after, course, false, votes);
+    const taken = afterWork(queued, time, burstWait + (votes ? 0 : stations.own(turn)));
+    const after = withVisit(visits, node);
+    this.act(actions, node, turn, taken, after, branch, false, votes);
   }
 
   /** Runs a handler's actions, starting at `begun`. */
@@ -228,7 +228,7 @@ export class FlowPath {
     first: number,
     begun: Moment,
     seen: readonly number[],
-    course: Course | null,
+    branch: Branch | null,
     written: boolean,
     unplaced: boolean,
     progress: Progress = { cpu: 0, port: 0 },
@@ -237,8 +237,8 @@ export class FlowPath {
     let [turn, at, visits, held, early] = [first, begun, seen, written, unplaced];
     let { cpu, port } = progress;
     // A turn that all branches share is charged each branch's work in proportion to its probability.
-    const partOf = ({ course: its }: Turn): number => (its === course ? 1 : (course?.chance ?? 1));
-    const putOut = (bytes: number, payloads: number): void => {
+    const partOf = ({ branch: its }: Turn): number => (its === branch ? 1 : (branch?.chance ?? 1));
+    const addSendCost = (bytes: number, payloads: number): void => {
       const time = sendTime(bytes, costs);
       const part = partOf(this.turns[turn]);
       const { job } = this.turns[turn];
@@ -247,7 +247,7 @@ export class FlowPath {
       job.payloads += part * payloads;
       cpu += time;
     };
-    const pass = (bytes: number, payloads: number, share: number): void => {
+    const transmit = (bytes: number, payloads: number, share: number): void => {
       const part = share * partOf(this.turns[turn]);
       const out = this.turns[turn].port;
       out.mean += part * bytes * costs.egressPerByte;
@@ -258,27 +258,27 @@ export class FlowPath {
       if ("send" in action) {
         const { send, to } = action;
         const bytes = bytesOf(send, costs);
-        putOut(bytes, send.operations);
-        pass(bytes, send.operations, 1);
-        const leaves = queuedAt(worked(at, port, 0), portQueue(node), stations.egress(node));
+        addSendCost(bytes, send.operations);
+        transmit(bytes, send.operations, 1);
+        const leaves = queuedAt(afterWork(at, port, 0), portQueue(node), stations.egress(node));
         const slower = Math.max(0, bytes * (costs.ingressPerByte - costs.egressPerByte));
-        const link = stations.link(node, to, at.alone, held, course?.chance ?? 1);
+        const link = stations.link(node, to, at.alone, held, branch?.chance ?? 1);
         const handedOver = sent(leaves, link.delay, link.alone, link.free);
-        const arrival = worked(handedOver, slower, stations.ingress(to, node));
-        this.takeIn(action.does, to, arrival, bytes, send.operations, visits, course, node, held);
+        const arrival = afterWork(handedOver, slower, stations.ingress(to, node));
+        this.receive(action.does, to, arrival, bytes, send.operations, visits, branch, node, held);
       } else if ("persist" in action) {
         const disk = stations.disk(node);
         if (disk === null) continue;
-        const ended = durable(worked(at, cpu, 0), disk.delay, disk.alone);
-        visits = counted(visits, node);
-        turn = this.newTurn(node, 0, ended.mean, visits[node], null, false, course);
-        const behind = worked(ended, 0, stations.burst(node) + stations.own(turn));
+        const ended = durable(afterWork(at, cpu, 0), disk.delay, disk.alone);
+        visits = withVisit(visits, node);
+        turn = this.newTurn(node, 0, ended.mean, visits[node], null, false, branch);
+        const behind = afterWork(ended, 0, stations.burst(node) + stations.own(turn));
         at = queuedAt(behind, cpuQueue(node), stations.cpu(node));
         [cpu, port, held, early] = [0, 0, true, false];
       } else if ("answer" in action) {
-        putOut(replyBytes(costs), 0);
-        pass(replyBytes(costs), 0, this.remoteShare);
-        this.answer = { moment: worked(at, cpu, 0), egress: port - cpu };
+        addSendCost(replyBytes(costs), 0);
+        transmit(replyBytes(costs), 0, this.remoteShare);
+        this.answer = { moment: afterWork(at, cpu, 0), egress: port - cpu };
       } else if ("oneOf" in action) {
         const choice = this.choices++;
         const chance = 1 / action.oneOf.length;
@@ -289,7 +289,14 @@ export class FlowPath {
         port = ends.reduce((sum, end) => sum + chance * end.port, 0);
       } else {
         const votes = this.votes.get(action.vote) ?? [];
-        votes.push({ moment: worked(at, cpu, 0), turn, weight: action.weight ?? 1, visits, alike: 1, early });
+        votes.push({
+          moment: afterWork(at, cpu, 0),
+          turn,
+          weight: action.weight ?? 1,
+          visits,
+          sameBranch: 1,
+          early,
+        });
         this.votes.set(action.vote, votes);
       }
     }
@@ -300,22 +307,22 @@ export class FlowPath {
   private decide(quorum: Quorum): void {
     const { name, at: node, needed, among, cumulative, inStep, inOrder, does } = quorum;
     const { turns, stations } = this;
-    const all = this.meeting(this.votes.get(name) ?? []);
+    const all = this.mergeBranchVotes(this.votes.get(name) ?? []);
     const votes =
-      among === undefined ? all : soonest(all, among, ({ turn }) => turns[turn].from ?? node, node);
-    const meeting = meetingOf(votes, cumulative === true ? stations.overtaken : undefined);
-    const { voters, byLinks } = meeting;
+      among === undefined ? all : earliestVotes(all, among, ({ turn }) => turns[turn].from ?? node, node);
+    const mergeBranchVotes = joinOf(votes, cumulative === true ? stations.overtaken : undefined);
+    const { voters, byLinks } = mergeBranchVotes;
     const lastOf = (of: readonly Voter[]) =>
-      inStep === true ? kthInStep(of, needed) : completing(of, needed);
+      inStep === true ? kthInStep(of, needed) : decidingVote(of, needed);
     const last = lastOf(voters);
-    const moment = decidedAt(meeting, last, byLinks === voters ? last : lastOf(byLinks));
+    const moment = decidedAt(mergeBranchVotes, last, byLinks === voters ? last : lastOf(byLinks));
     const place = this.placeVotes(all, needed, among === undefined ? null : moment.mean);
     for (const [v, share] of last.byVoter.entries())
       turns[votes[v].turn].decides.push({ share, ending: place });
     const byMessage = last.byVoter.reduce((sum, p, v) => sum + (votes[v].early ? p : 0), 0);
-    const behind = byMessage * (stations.own(place) + this.behindRow(place));
+    const behind = byMessage * (stations.own(place) + this.burstDecisionWait(place));
     // Fraction of earlier operations whose votes took other branches.
-    const elsewhere = 1 - all.reduce((product, vote) => product * vote.alike, 1);
+    const elsewhere = 1 - all.reduce((product, vote) => product * vote.sameBranch, 1);
     const ordered =
       inOrder === true
         ? heldUp(moment, (delay, links) =>
@@ -323,50 +330,50 @@ export class FlowPath {
           )
         : moment;
     // If disk writes released all the votes, the quorum's actions also happen in bursts.
-    const isWritten = all.every(({ turn }) => turns[turn].from === null || turns[turn].inRow);
+    const isWritten = all.every(({ turn }) => turns[turn].from === null || turns[turn].inBurst);
     const visits = votes[0].visits.map((_, i) => Math.max(...votes.map((vote) => vote.visits[i])));
-    this.act(does, node, place, worked(ordered, 0, behind), visits, turns[place].course, isWritten, false);
+    this.act(does, node, place, afterWork(ordered, 0, behind), visits, turns[place].branch, isWritten, false);
   }
 
   /**
    * Returns the extra wait caused by earlier messages in the same burst that also complete quorums. The wait
    * for merely receiving them has already been counted.
    */
-  private behindRow(turn: number): number {
+  private burstDecisionWait(turn: number): number {
     const { stations } = this;
-    const { from, inRow, node, takesIn } = this.turns[turn];
-    if (!inRow || from === null) return 0;
-    return stations.row(from, node, stations.job(turn)) - stations.row(from, node, takesIn);
+    const { from, inBurst, node, receiveCost } = this.turns[turn];
+    if (!inBurst || from === null) return 0;
+    return stations.burstWait(from, node, stations.job(turn)) - stations.burstWait(from, node, receiveCost);
   }
 
   /**
    * Merges equivalent votes across `oneOf` branches. The k-th votes of all branches become one vote, whose
    * arrival time is a mixture of theirs.
    */
-  private meeting(votes: readonly Vote[]): readonly Vote[] {
+  private mergeBranchVotes(votes: readonly Vote[]): readonly Vote[] {
     const { turns } = this;
-    const courseOf = ({ turn }: Vote): Course | null => turns[turn].course;
-    if (votes.every((vote) => courseOf(vote) === courseOf(votes[0]))) return votes;
+    const branchOf = ({ turn }: Vote): Branch | null => turns[turn].branch;
+    if (votes.every((vote) => branchOf(vote) === branchOf(votes[0]))) return votes;
     const met: Vote[] = [];
-    const cast = new Map<Course, number>();
+    const cast = new Map<Branch, number>();
     const places = votes.map((vote) => {
-      const course = courseOf(vote);
-      if (course === null) return "";
-      const nth = cast.get(course) ?? 0;
-      cast.set(course, nth + 1);
-      return `${course.choice} ${nth}`;
+      const branch = branchOf(vote);
+      if (branch === null) return "";
+      const nth = cast.get(branch) ?? 0;
+      cast.set(branch, nth + 1);
+      return `${branch.choice} ${nth}`;
     });
     const seen = new Set<string>();
     for (const [v, vote] of votes.entries()) {
-      const course = courseOf(vote);
-      if (course === null) met.push(vote);
+      const branch = branchOf(vote);
+      if (branch === null) met.push(vote);
       else if (!seen.has(places[v])) {
         seen.add(places[v]);
         const same = votes.filter((_, other) => places[other] === places[v]);
-        met.push({ ...vote, moment: anyOf(same.map(({ moment }) => moment)), alike: course.chance });
+        met.push({ ...vote, moment: anyOf(same.map(({ moment }) => moment)), sameBranch: branch.chance });
         for (const { turn } of same) turns[turn].dropped = turn !== vote.turn;
         turns[vote.turn].time = same.reduce((sum, { turn }) => sum + turns[turn].time, 0) / same.length;
-        turns[vote.turn].course = null;
+        turns[vote.turn].branch = null;
       }
     }
     return met;
@@ -379,17 +386,17 @@ export class FlowPath {
    */
   private placeVotes(votes: readonly Vote[], needed: number, decided: number | null): number {
     const { turns } = this;
-    const { behind, voters } = meetingOf(votes);
+    const { behind, voters } = joinOf(votes);
     // A vote reaches the CPU slightly before it is counted, because it must be received first.
-    const early = votes.map(({ moment, turn }) => moment.mean - turns[turn].comes);
+    const early = votes.map(({ moment, turn }) => moment.mean - turns[turn].arrival);
     const times = kthTimes(
       voters.map((voter, v) => ({ ...voter, offset: behind + voter.offset - early[v] })),
     );
-    const sorted = votes.map(({ turn }) => turn).sort((a, b) => turns[a].comes - turns[b].comes);
+    const sorted = votes.map(({ turn }) => turn).sort((a, b) => turns[a].arrival - turns[b].arrival);
     for (const [k, turn] of sorted.entries()) turns[turn].time = times[k];
     if (decided === null && votes.every(({ weight }) => weight === 1)) return sorted[needed - 1];
     const taken = early.reduce((sum, time) => sum + time, 0) / early.length;
-    const by = decided ?? completing(voters, needed).mean + behind;
+    const by = decided ?? decidingVote(voters, needed).mean + behind;
     const before = times.filter((time) => time + taken <= by).length;
     return sorted[Math.max(0, before - 1)];
   }
@@ -398,7 +405,7 @@ export class FlowPath {
 /**
  * Returns the `among` votes with the earliest mean arrival. Ties go to the next node ID after the collector.
  */
-function soonest(
+function earliestVotes(
   votes: readonly Vote[],
   among: number,
   nodeOf: (vote: Vote) => number,
@@ -406,7 +413,7 @@ function soonest(
 ): readonly Vote[] {
   const after = (vote: Vote): number => {
     const ahead = nodeOf(vote) - counts;
-    return ahead < 0 ? ahead + MANY : ahead;
+    return ahead < 0 ? ahead + WRAP_OFFSET : ahead;
   };
   return [...votes].sort((a, b) => a.moment.mean - b.moment.mean || after(a) - after(b)).slice(0, among);
 }

@@ -21,10 +21,10 @@ import { inOrder, overtaken } from "../consensus/link-order.ts";
 import { type Cluster, mixedClusterWaits } from "../queueing/cluster-wait.ts";
 import type { Delays } from "./flow-inputs.ts";
 import { type FlowClass, type FlowCosts, type FlowLoad, flowLoad } from "./flow-load.ts";
-import { type Course, cpuQueue, FlowPath, portQueue, type Stations, type Turn } from "./flow-path.ts";
+import { type Branch, cpuQueue, FlowPath, portQueue, type Stations, type Turn } from "./flow-path.ts";
 import { type Delay, LinkLaw, type Passed } from "./link-law.ts";
 import { lawOfDelays, type Moment } from "./moment.ts";
-import { Piles } from "./piles.ts";
+import { Bursts } from "./piles.ts";
 
 /** Number of fixed-point iterations. Waits and the arrival times of turns depend on each other. */
 const ROUNDS = 4;
@@ -35,7 +35,7 @@ interface Storage extends Delay {
   /** Records per second. */
   readonly records: number;
   /** Mean CPU time of the work that one record releases once it is durable. */
-  readonly letGo: number;
+  readonly releasedCpu: number;
 }
 
 /** The mean waits estimated in one iteration. */
@@ -49,7 +49,7 @@ interface Waits {
   readonly egress: readonly number[];
   /** Extra wait of each turn behind other turns of the same operation, indexed by class and then by turn. */
   readonly own: readonly (readonly number[])[];
-  readonly piles: readonly Piles[];
+  readonly bursts: readonly Bursts[];
   /** Mean CPU time of each turn, indexed by class and then by turn. */
   readonly jobs: readonly (readonly number[])[];
 }
@@ -78,10 +78,16 @@ export class FlowWaits {
     this.costs = costs;
     this.ordered = ordered;
     this.load = flowLoad(nodes, classes, costs);
-    this.storages = this.load.nodes.map(({ records, recordBytes, letGo }) => {
+    this.storages = this.load.nodes.map(({ records, recordBytes, releasedCpu }) => {
       if (disk === null || records === 0) return null;
       const commit = groupCommit(disk, records, recordBytes / records);
-      return { commit, delay: commit.delay, alone: 1 / commit.batch, records, letGo: letGo / records };
+      return {
+        commit,
+        delay: commit.delay,
+        alone: 1 / commit.batch,
+        records,
+        releasedCpu: releasedCpu / records,
+      };
     });
     this.links = delays.map((row) => row.map((delay) => new LinkLaw(delay, ordered)));
     const none = new Array<number>(nodes).fill(0);
@@ -93,7 +99,7 @@ export class FlowWaits {
       typicalEgress: none,
       own: classes.map(() => []),
       jobs: classes.map(() => []),
-      piles: [],
+      bursts: [],
     };
     let paths = this.walk();
     for (let round = 1; round < ROUNDS; round++) {
@@ -137,7 +143,7 @@ export class FlowWaits {
         ? null
         : new FlowPath(this.delays.length, flow, remoteShare, this.costs, this.stationsFor(c)),
     );
-    for (const row of this.links) for (const link of row) link.note();
+    for (const row of this.links) for (const link of row) link.endPass();
     return paths;
   }
 
@@ -148,21 +154,22 @@ export class FlowWaits {
       own: (turn) => waits.own[c][turn] ?? 0,
       egress: (node) => waits.egress[node],
       ingress: (node, from) => this.ingressWait(node, from),
-      row: (from, to, time) => (waits.piles[to]?.left(from, ...this.rowOf(from, to, time)) ?? 0) / 2,
+      burstWait: (from, to, time) =>
+        (waits.bursts[to]?.peakBacklog(from, ...this.burstOf(from, to, time)) ?? 0) / 2,
       job: (turn) => waits.jobs[c][turn] ?? 0,
       link: (from, to, alone, held, chance) =>
         this.pass(from, to, alone, held, chance * this.classes[c].rate),
       disk: (node) => this.storages[node],
-      burst: (node) => this.besides(node) / 2,
+      burst: (node) => this.companionWork(node) / 2,
       overtaken: (delay, links) => this.overtakenBy(delay, links, this.classes[c].rate),
       inOrder: (delay, links, elsewhere, written) => this.inOrder(delay, links, elsewhere, written),
     };
   }
 
   /** Returns the CPU time released by the other records in the same disk write as a given record. */
-  private besides(node: number): number {
+  private companionWork(node: number): number {
     const storage = this.storages[node];
-    return storage === null ? 0 : storage.commit.companions * storage.letGo;
+    return storage === null ? 0 : storage.commit.companions * storage.releasedCpu;
   }
 
   /**
@@ -181,13 +188,13 @@ export class FlowWaits {
   /**
    * Returns the CPU work of the other messages in a message's burst, and how long the burst takes to arrive.
    */
-  private rowOf(from: number, to: number, time: number): readonly [work: number, lasts: number] {
+  private burstOf(from: number, to: number, time: number): readonly [work: number, lasts: number] {
     const storage = from < 0 ? null : this.storages[from];
     // A link that reorders messages spreads a burst out, so its messages arrive individually.
     if (storage === null || (!this.ordered && this.delays[from][to].variance > 0)) return [0, 0];
     const perRecord = this.load.links[from][to].written / storage.records;
     const { companions } = storage.commit;
-    return [(companions * perRecord * time) / this.costs.cores, companions * storage.letGo];
+    return [(companions * perRecord * time) / this.costs.cores, companions * storage.releasedCpu];
   }
 
   /**
@@ -245,13 +252,13 @@ export class FlowWaits {
     const typicalCpu: number[] = [];
     const egress: number[] = [];
     const typicalEgress: number[] = [];
-    const allPiles: Piles[] = [];
+    const allBursts: Bursts[] = [];
     for (let node = 0; node < this.delays.length; node++) {
       const clusters: (Cluster & { readonly of: number; readonly turns: readonly number[] })[] = [];
       for (const [c, path] of paths.entries()) {
         if (path === null) continue;
         const here = path.turns.filter((turn) => turn.node === node && !turn.dropped);
-        for (const { chance, turns } of coursesOf(here)) {
+        for (const { chance, turns } of groupByBranch(here)) {
           turns.sort((a, b) => a.time - b.time);
           clusters.push({
             rate: this.classes[c].rate * chance,
@@ -262,24 +269,24 @@ export class FlowWaits {
         }
       }
       const found = mixedClusterWaits("mg1", clusters, 1, this.costs.cores);
-      const piles = new Piles(this.load.nodes[node].cpu / this.costs.cores);
+      const bursts = new Bursts(this.load.nodes[node].cpu / this.costs.cores);
       for (const [i, { of, rate, turns }] of clusters.entries()) {
         for (const [k, turn] of turns.entries()) {
           own[of][turn] = found.own[i][k];
           const all = (paths[of] as FlowPath).turns;
-          this.pile(piles, rate / this.costs.cores, all[turn], jobTime(all, all[turn]));
+          this.addBurst(bursts, rate / this.costs.cores, all[turn], jobTime(all, all[turn]));
         }
       }
-      allPiles.push(piles);
-      cpu.push(found.others + piles.wait());
+      allBursts.push(bursts);
+      cpu.push(found.others + bursts.wait());
       queueing.push(found.others > 0 ? found.others / cpu[node] : 0);
       typicalCpu.push(found.typicalJob);
-      const port = this.egressAlone(node, paths);
+      const port = this.isolatedEgressWait(node, paths);
       egress.push(Math.max(0, port.wait - found.others));
       typicalEgress.push(port.typical);
     }
     const jobs = paths.map((path) => path?.turns.map((turn) => jobTime(path.turns, turn)) ?? []);
-    return { cpu, queueing, typicalCpu, egress, typicalEgress, own, jobs, piles: allPiles };
+    return { cpu, queueing, typicalCpu, egress, typicalEgress, own, jobs, bursts: allBursts };
   }
 
   private jobOf({ time, visit, job }: Turn): Cluster["jobs"][number] {
@@ -289,12 +296,12 @@ export class FlowWaits {
   }
 
   /** Records a turn that arrives in a burst, released by a write on this node or on the sender. */
-  private pile(piles: Piles, rate: number, { from, inRow, node }: Turn, time: number): void {
-    if (from === null) piles.add(node, rate, time, this.besides(node) / this.costs.cores, 0);
-    else if (inRow) piles.add(from, rate, time, ...this.rowOf(from, node, time));
+  private addBurst(bursts: Bursts, rate: number, { from, inBurst, node }: Turn, time: number): void {
+    if (from === null) bursts.add(node, rate, time, this.companionWork(node) / this.costs.cores, 0);
+    else if (inBurst) bursts.add(from, rate, time, ...this.burstOf(from, node, time));
   }
 
-  private egressAlone(
+  private isolatedEgressWait(
     node: number,
     paths: readonly (FlowPath | null)[],
   ): { readonly wait: number; readonly typical: number } {
@@ -304,7 +311,7 @@ export class FlowWaits {
     for (const [c, path] of paths.entries()) {
       for (const turn of path?.turns ?? []) {
         if (turn.node !== node || turn.port.mean === 0) continue;
-        const rate = this.classes[c].rate * (turn.course?.chance ?? 1);
+        const rate = this.classes[c].rate * (turn.branch?.chance ?? 1);
         const sizes = payloadScv * (turn.port.payloads * payload * egressPerByte) ** 2;
         busy += rate * turn.port.mean;
         square += rate * (turn.port.mean ** 2 + sizes);
@@ -315,26 +322,26 @@ export class FlowWaits {
 }
 
 /** Returns a turn's mean CPU time. A quorum's follow-up work is charged to the turn that completes it. */
-function jobTime(turns: readonly Turn[], { job, takesIn, decides }: Turn): number {
+function jobTime(turns: readonly Turn[], { job, receiveCost, decides }: Turn): number {
   if (decides.length === 0) return job.mean;
   return decides.reduce((sum, { share, ending }) => {
-    const { job: its, takesIn: before } = turns[ending];
+    const { job: its, receiveCost: before } = turns[ending];
     return sum + share * (its.mean - before);
-  }, takesIn);
+  }, receiveCost);
 }
 
 /** Groups a node's turns by branch. Turns that belong to no branch appear in every group. */
-function coursesOf(turns: readonly Turn[]): { readonly chance: number; readonly turns: Turn[] }[] {
-  const common = turns.filter(({ course }) => course === null);
-  const courses = new Map<Course, Turn[]>();
+function groupByBranch(turns: readonly Turn[]): { readonly chance: number; readonly turns: Turn[] }[] {
+  const common = turns.filter(({ branch }) => branch === null);
+  const branches = new Map<Branch, Turn[]>();
   for (const turn of turns) {
-    if (turn.course === null) continue;
-    const course = courses.get(turn.course) ?? [...common];
-    course.push(turn);
-    courses.set(turn.course, course);
+    if (turn.branch === null) continue;
+    const branch = branches.get(turn.branch) ?? [...common];
+    branch.push(turn);
+    branches.set(turn.branch, branch);
   }
   let rest = 1;
-  const list = [...courses].map(([{ chance }, its]) => {
+  const list = [...branches].map(([{ chance }, its]) => {
     rest -= chance;
     return { chance, turns: its };
   });

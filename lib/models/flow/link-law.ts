@@ -7,7 +7,7 @@
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { type Atoms, constantDelay, cutDelay, meanDelay } from "../consensus/atoms.ts";
-import { type Bunches, inOrderAmong, notHeldBack } from "../consensus/link-order.ts";
+import { type BurstStream, inOrderAmong, notHeldBack } from "../consensus/link-order.ts";
 
 /** A random delay. `alone` is the probability that a message comes out of it first in its burst. */
 export interface Delay {
@@ -28,7 +28,7 @@ export class LinkLaw {
   private readonly own: Atoms;
   private readonly mean: Atoms;
   private readonly ordered: boolean;
-  private kinds: readonly Bunches[] = [];
+  private kinds: readonly BurstStream[] = [];
   /** Messages per second counted in this pass, keyed by the probability of being first in a burst. */
   private readonly counted = new Map<number, number>();
   /** Caches. `delays` is keyed like `counted`. `free` maps a rate to the probability of not being blocked. */
@@ -64,7 +64,7 @@ export class LinkLaw {
   }
 
   /** Ends a pass and adopts the traffic counted in it. Cached delays are kept if the traffic is unchanged. */
-  note(): void {
+  endPass(): void {
     const kinds = [...this.counted]
       .map(([alone, rate]) => ({ alone, rate }))
       .sort((a, b) => a.alone - b.alone);

@@ -97,34 +97,34 @@ export const allBut = (self: number, nodes: number): number[] =>
  * @throws UsageError if a vote names an unknown quorum
  */
 export function checkFlow(where: string, nodes: number, flow: Flow): Flow {
-  const check = new FlowCheck(where, nodes, flow.quorums);
+  const check = new FlowValidator(where, nodes, flow.quorums);
   check.node(flow.at);
-  let answers = check.actions(flow.does);
+  let replies = check.actions(flow.does);
   for (const { name, at, needed, among, does } of flow.quorums) {
     check.node(at);
-    const cast = Math.min(among ?? Number.POSITIVE_INFINITY, check.votes.get(name) ?? 0);
-    if (needed > cast)
+    const availableVotes = Math.min(among ?? Number.POSITIVE_INFINITY, check.votes.get(name) ?? 0);
+    if (needed > availableVotes)
       throw new DomainError(
-        `${where}: quorum "${name}" needs ${needed} votes but can receive at most ${cast}`,
+        `${where}: quorum "${name}" needs ${needed} votes but can receive at most ${availableVotes}`,
       );
-    answers += check.actions(does);
+    replies += check.actions(does);
   }
-  if (answers !== 1)
-    throw new DomainError(`${where}: flow must reply to the client exactly once, got ${answers} replies`);
+  if (replies !== 1)
+    throw new DomainError(`${where}: flow must reply to the client exactly once, got ${replies} replies`);
   return flow;
 }
 
-class FlowCheck {
+class FlowValidator {
   /** Total vote weight so far, by quorum name. */
   readonly votes = new Map<string, number>();
   private readonly where: string;
   private readonly nodes: number;
-  private readonly names: readonly string[];
+  private readonly quorumNames: readonly string[];
 
   constructor(where: string, nodes: number, quorums: readonly Quorum[]) {
     this.where = where;
     this.nodes = nodes;
-    this.names = quorums.map(({ name }) => name);
+    this.quorumNames = quorums.map(({ name }) => name);
   }
 
   node(node: number): void {
@@ -134,29 +134,29 @@ class FlowCheck {
 
   /** Validates `actions` recursively, tallies their votes, and returns the number of client replies. */
   actions(actions: readonly Action[]): number {
-    let answers = 0;
+    let replies = 0;
     for (const action of actions) {
       if ("send" in action) {
         this.node(action.to);
-        answers += this.actions(action.does);
+        replies += this.actions(action.does);
       } else if ("oneOf" in action) {
         // Only one branch runs, so start each from the same tally and keep the maximum for each quorum.
         // Replies are counted on the first branch only; the others are assumed to match.
-        const before = new Map(this.votes);
-        const each = action.oneOf.map((course) => {
-          for (const name of this.names) this.votes.set(name, before.get(name) ?? 0);
-          return { answers: this.actions(course), votes: new Map(this.votes) };
+        const votesBefore = new Map(this.votes);
+        const branchResults = action.oneOf.map((branch) => {
+          for (const name of this.quorumNames) this.votes.set(name, votesBefore.get(name) ?? 0);
+          return { answers: this.actions(branch), votes: new Map(this.votes) };
         });
-        for (const name of this.names)
-          this.votes.set(name, Math.max(...each.map(({ votes }) => votes.get(name) ?? 0)));
-        answers += each[0]?.answers ?? 0;
-      } else if ("answer" in action) answers++;
+        for (const name of this.quorumNames)
+          this.votes.set(name, Math.max(...branchResults.map(({ votes }) => votes.get(name) ?? 0)));
+        replies += branchResults[0]?.answers ?? 0;
+      } else if ("answer" in action) replies++;
       else if ("vote" in action) {
-        if (!this.names.includes(action.vote))
-          throw unknownName(this.where, "quorum", action.vote, this.names);
+        if (!this.quorumNames.includes(action.vote))
+          throw unknownName(this.where, "quorum", action.vote, this.quorumNames);
         this.votes.set(action.vote, (this.votes.get(action.vote) ?? 0) + (action.weight ?? 1));
       }
     }
-    return answers;
+    return replies;
   }
 }

@@ -43,7 +43,7 @@ export interface Moment {
 }
 
 /** Returns the start of a path, after `service` seconds of work. `queues` is the total number of queues. */
-export function beginning(service: number, queues: number): Moment {
+export function startOfPath(service: number, queues: number): Moment {
   return {
     step: null,
     service,
@@ -56,7 +56,7 @@ export function beginning(service: number, queues: number): Moment {
 }
 
 /** Advances `moment` by the given service and waiting times. */
-export function worked(moment: Moment, service: number, waiting: number): Moment {
+export function afterWork(moment: Moment, service: number, waiting: number): Moment {
   return {
     ...moment,
     service: moment.service + service,
@@ -69,7 +69,7 @@ export function worked(moment: Moment, service: number, waiting: number): Moment
 export function queuedAt(moment: Moment, queue: number, wait: number): Moment {
   if (wait === 0) return moment;
   const queued = moment.queued.map((before, i) => (i === queue ? before + wait : before));
-  return { ...worked(moment, 0, wait), queued };
+  return { ...afterWork(moment, 0, wait), queued };
 }
 
 const NONE = constantDelay(0, "propagation");
@@ -102,9 +102,9 @@ function sumOf(a: Atoms, b: Atoms): Atoms {
 }
 
 /** Selects one of a step's two distributions: with or without disk writes. */
-type Law = "delay" | "links";
+type StepDistribution = "delay" | "links";
 
-function lawSince(fork: Step | null, { step }: Moment, law: Law): Atoms {
+function delaySince(fork: Step | null, { step }: Moment, law: StepDistribution): Atoms {
   const laws: Atoms[] = [];
   for (let at = step; at !== fork && at !== null; at = at.before) laws.push(at[law]);
   return laws.reduceRight(sumOf, NONE);
@@ -142,7 +142,7 @@ export const meanPart = ({ step }: Moment, part: DelayPart): number =>
   sumUp(step, (delay) => meanPartOf(delay, part));
 
 /** Paths that join at a quorum, treated as independent voters from their fork onward. */
-export interface Meeting {
+export interface Join {
   readonly fork: Step | null;
   /** Mean of the shared random delays before the fork. */
   readonly behind: number;
@@ -152,10 +152,10 @@ export interface Meeting {
   readonly byLinks: readonly Voter[];
 }
 
-type Sooner = (delay: Atoms, links: Atoms) => Atoms;
+type ShortenDelay = (delay: Atoms, links: Atoms) => Atoms;
 
 /** The arrival time and weight of a vote. */
-interface Coming {
+interface VoteArrival {
   readonly moment: Moment;
   readonly weight: number;
 }
@@ -165,16 +165,16 @@ interface Coming {
  *
  * @param sooner shortens a voter's delay, given that delay with and without disk writes (for cumulative acks)
  */
-export function meetingOf(coming: readonly Coming[], sooner: Sooner = (delay) => delay): Meeting {
+export function joinOf(coming: readonly VoteArrival[], sooner: ShortenDelay = (delay) => delay): Join {
   const moments = coming.map(({ moment }) => moment);
   const fork = forkOf(moments);
   const voters = coming.map(({ moment, weight }) => ({
     offset: moment.service + moment.waiting,
-    delay: sooner(lawSince(fork, moment, "delay"), lawSince(fork, moment, "links")),
+    delay: sooner(delaySince(fork, moment, "delay"), delaySince(fork, moment, "links")),
     weight,
   }));
   const byLinks = coming.map(({ moment }, i) => {
-    const links = lawSince(fork, moment, "links");
+    const links = delaySince(fork, moment, "links");
     return { ...voters[i], delay: sooner(links, links) };
   });
   const sure = voters.every(({ delay }, i) => delay === byLinks[i].delay);
@@ -182,13 +182,13 @@ export function meetingOf(coming: readonly Coming[], sooner: Sooner = (delay) =>
 }
 
 /** Returns the time at which a quorum completes, given the distribution of its deciding vote. */
-export function decidedAt({ fork, behind, moments }: Meeting, last: KthVote, lastByLinks: KthVote): Moment {
+export function decidedAt({ fork, behind, moments }: Join, last: KthVote, lastByLinks: KthVote): Moment {
   const mean = (of: (moment: Moment) => number): number =>
     moments.reduce((sum, moment, v) => sum + last.byVoter[v] * of(moment), 0);
   const service = mean((moment) => moment.service);
   const waiting = mean((moment) => moment.waiting);
-  const delay = lawOf(last);
-  const links = lastByLinks === last ? delay : lawOf(lastByLinks);
+  const delay = randomPartOf(last);
+  const links = lastByLinks === last ? delay : randomPartOf(lastByLinks);
   return {
     step: { before: fork, delay, links },
     service,
@@ -204,7 +204,7 @@ export function decidedAt({ fork, behind, moments }: Meeting, last: KthVote, las
  * Returns the random part of the deciding vote's time. Drops points with zero probability, and splits each
  * remaining point into components in the same proportions as the mean.
  */
-function lawOf({ times, weights, parts, offset }: KthVote): Atoms {
+function randomPartOf({ times, weights, parts, offset }: KthVote): Atoms {
   const kept = [...times.keys()].filter((i) => weights[i] > 0);
   const values = Float64Array.from(kept, (i) => times[i] - offset);
   const made = DELAY_PARTS.reduce((sum, part) => sum + parts[part], 0);
@@ -228,12 +228,12 @@ export function anyOf(moments: readonly Moment[]): Moment {
     moments.reduce((sum, moment) => sum + of(moment), 0) / moments.length;
   const service = mean((moment) => moment.service);
   const waiting = mean((moment) => moment.waiting);
-  const mix = (law: Law): Atoms =>
+  const mix = (law: StepDistribution): Atoms =>
     condense(
       moments
         .map((moment): Atoms => {
           const later = moment.service + moment.waiting - service - waiting;
-          const delay = lawSince(fork, moment, law);
+          const delay = delaySince(fork, moment, law);
           return { ...delay, values: Float64Array.from(delay.values, (value) => value + later) };
         })
         .reduce((all, one, i) => mixDelays(all, one, 1 / (i + 1))),
@@ -274,4 +274,4 @@ export function heldUp(moment: Moment, order: (delay: Atoms, links: Atoms) => At
 }
 
 /** Returns the distribution of a moment's total link and disk delay, excluding CPU and NIC queues. */
-export const lawOfDelays = (moment: Moment): Atoms => lawSince(null, moment, "delay");
+export const lawOfDelays = (moment: Moment): Atoms => delaySince(null, moment, "delay");

@@ -9,16 +9,16 @@
  */
 
 /** Cap on the utilization, which keeps the drain rate positive. */
-const ALMOST_FULL = 0.999;
+const MAX_UTILIZATION = 0.999;
 
 /** The bursts that arrive at one CPU. */
-export class Piles {
+export class Bursts {
   private readonly busy: number;
   private readonly loads = new Map<number, number>();
   private readonly all: { source: number; load: number; work: number; lasts: number }[] = [];
 
   constructor(busy: number) {
-    this.busy = Math.min(ALMOST_FULL, busy);
+    this.busy = Math.min(MAX_UTILIZATION, busy);
   }
 
   /**
@@ -33,19 +33,19 @@ export class Piles {
     this.all.push({ source, load, work, lasts });
   }
 
-  private wearing(source: number): number {
+  private drainRate(source: number): number {
     return 1 - this.busy + (this.loads.get(source) ?? 0) / 2;
   }
 
   /** Returns the peak backlog left by a burst from the disk of node `source`. */
-  left(source: number, work: number, lasts: number): number {
-    return Math.max(0, work - this.wearing(source) * lasts);
+  peakBacklog(source: number, work: number, lasts: number): number {
+    return Math.max(0, work - this.drainRate(source) * lasts);
   }
 
   wait(): number {
     return this.all.reduce(
       (sum, { source, load, work, lasts }) =>
-        sum + (load * this.left(source, work, lasts)) / (2 * this.wearing(source)),
+        sum + (load * this.peakBacklog(source, work, lasts)) / (2 * this.drainRate(source)),
       0,
     );
   }

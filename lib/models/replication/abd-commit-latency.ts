@@ -13,20 +13,25 @@ import { readRegisterInputs } from "./register-inputs.ts";
 
 /** Returns one round: a request to every replica, which runs `before` and then replies with a vote. */
 function round(
-  asked: number,
+  coordinator: number,
   replicas: number,
-  question: Carried,
-  answer: Carried,
+  request: Carried,
+  reply: Carried,
   before: readonly Action[],
   vote: string,
 ): Action[] {
-  const others = Array.from({ length: replicas }, (_, replica) => replica).filter((one) => one !== asked);
-  const there = [...before, { send: answer, to: asked, does: [{ vote }] }];
-  return [...sendAll(others, question, () => there), ...(asked < replicas ? [...before, { vote }] : [])];
+  const others = Array.from({ length: replicas }, (_, replica) => replica).filter(
+    (one) => one !== coordinator,
+  );
+  const onReplica = [...before, { send: reply, to: coordinator, does: [{ vote }] }];
+  return [
+    ...sendAll(others, request, () => onReplica),
+    ...(coordinator < replicas ? [...before, { vote }] : []),
+  ];
 }
 
 /** Returns the flow of the reads or of the writes that node `at` coordinates. */
-function flowAt(at: number, replicas: number, share: number, isRead: boolean, again: boolean): Flow {
+function flowAt(at: number, replicas: number, share: number, isRead: boolean, secondRound: boolean): Flow {
   const needed = majority(replicas);
   const first = round(at, replicas, HEADER, isRead ? OPERATION : HEADER, [], "first");
   const store = round(at, replicas, OPERATION, HEADER, isRead ? [] : [{ persist: OPERATION }], "second");
@@ -36,8 +41,8 @@ function flowAt(at: number, replicas: number, share: number, isRead: boolean, ag
     share,
     does: first,
     quorums: [
-      { name: "first", at, needed, does: again ? store : answer },
-      ...(again ? [{ name: "second", at, needed, does: answer }] : []),
+      { name: "first", at, needed, does: secondRound ? store : answer },
+      ...(secondRound ? [{ name: "second", at, needed, does: answer }] : []),
     ],
   };
 }

@@ -12,29 +12,29 @@
 import { defineModel } from "../../formula/model.ts";
 
 /** Limit on replicas, because the state space grows exponentially. `rumourSpread` handles any size. */
-const MOST = 6;
-const REST = 1e-9;
+const MAX_REPLICAS = 6;
+const IGNORED_TAIL = 1e-9;
 
 /**
  * Returns the state after replica `turn` syncs with `other`. The low bits mark the replicas that have the
  * first side's updates, and the high bits those that have the second side's.
  */
-function afterTurn(state: number, turn: number, other: number, replicas: number, answered: boolean): number {
+function afterTurn(state: number, turn: number, other: number, replicas: number, pushPull: boolean): number {
   const both = (1 << turn) | (1 << (turn + replicas));
-  const told = ((state & both) >> turn) << other;
-  if (!answered) return state | told;
-  const back = ((state & (((1 << other) | (1 << (other + replicas))) >>> 0)) >> other) << turn;
-  return state | told | back;
+  const pushed = ((state & both) >> turn) << other;
+  if (!pushPull) return state | pushed;
+  const pulled = ((state & (((1 << other) | (1 << (other + replicas))) >>> 0)) >> other) << turn;
+  return state | pushed | pulled;
 }
 
 /** Returns the mean intervals until convergence. `side` is a bitmask of the first side's sync positions. */
-function intervalsOf(side: number, replicas: number, answered: boolean): number {
+function intervalsOf(side: number, replicas: number, pushPull: boolean): number {
   const all = (1 << (2 * replicas)) - 1;
   const others = ((1 << replicas) - 1) & ~side;
   let chances = new Float64Array(all + 1);
   chances[side | (others << replicas)] = 1;
   let [intervals, left] = [0, 1];
-  for (let turns = 0; left > REST; turns++) {
+  for (let turns = 0; left > IGNORED_TAIL; turns++) {
     const isFirst = turns > 0 && turns % replicas === 0;
     intervals += (left * (isFirst ? 2 : 1)) / (replicas + 1);
     const next = new Float64Array(all + 1);
@@ -43,7 +43,7 @@ function intervalsOf(side: number, replicas: number, answered: boolean): number 
       if (chances[state] > 0)
         for (let other = 0; other < replicas; other++)
           if (other !== turn)
-            next[afterTurn(state, turn, other, replicas, answered)] += chances[state] / (replicas - 1);
+            next[afterTurn(state, turn, other, replicas, pushPull)] += chances[state] / (replicas - 1);
     left -= next[all];
     next[all] = 0;
     chances = next;
@@ -53,9 +53,9 @@ function intervalsOf(side: number, replicas: number, answered: boolean): number 
 
 const sizeOf = (set: number): number => set.toString(2).replaceAll("0", "").length;
 
-function meanIntervals(replicas: number, here: number, answered: number): number {
+function meanIntervals(replicas: number, here: number, pushPull: number): number {
   const sides = Array.from({ length: 1 << replicas }, (_, set) => set).filter((set) => sizeOf(set) === here);
-  return sides.reduce((sum, side) => sum + intervalsOf(side, replicas, answered === 1), 0) / sides.length;
+  return sides.reduce((sum, side) => sum + intervalsOf(side, replicas, pushPull === 1), 0) / sides.length;
 }
 
 /**
@@ -74,13 +74,13 @@ export const antiEntropyRepair = defineModel({
     "message delays are negligible compared with the interval, and there is no other repair mechanism",
   ],
   inputs: {
-    replicas: { tex: "n", dimension: "one", integer: true, min: 2, max: MOST, meaning: "replicas" },
+    replicas: { tex: "n", dimension: "one", integer: true, min: 2, max: MAX_REPLICAS, meaning: "replicas" },
     here: {
       tex: "a",
       dimension: "one",
       integer: true,
       min: 1,
-      max: MOST - 1,
+      max: MAX_REPLICAS - 1,
       meaning: "number of replicas on one side of the partition",
     },
     interval: { tex: "g", dimension: "time", above: 0, meaning: "time between a replica's syncs" },

@@ -15,7 +15,7 @@ import { type Action, type Carried, type Flow, HEADER, OPERATION } from "../flow
 import { readRegisterInputs } from "./register-inputs.ts";
 
 /** Runs `does` on node `to`, forwarding the request first if it arrived at a different node. */
-const passedOn = (at: number, to: number, carried: Carried, does: readonly Action[]): readonly Action[] =>
+const forwardTo = (at: number, to: number, carried: Carried, does: readonly Action[]): readonly Action[] =>
   at === to ? does : [{ send: carried, to, does }];
 
 /**
@@ -46,8 +46,8 @@ function flowsOf(nodes: number, { replicas, chains, reads }: Layout, anyReads: b
     for (let first = 0; first < chains; first++) {
       const chain = Array.from({ length }, (_, i) => (first + i) % servers);
       const reader = !anyReads ? chain[length - 1] : chain.includes(at) ? at : chain[at % length];
-      const update = passedOn(at, chain[0], OPERATION, updateAt(chain, 0));
-      const query = passedOn(at, reader, HEADER, [{ answer: true }]);
+      const update = forwardTo(at, chain[0], OPERATION, updateAt(chain, 0));
+      const query = forwardTo(at, reader, HEADER, [{ answer: true }]);
       flows.push({ at, share: (1 - reads) / chains, does: update, quorums: [] });
       flows.push({ at, share: reads / chains, does: query, quorums: [] });
     }

@@ -73,15 +73,17 @@ function logDisjointNone(down: number, nodes: number, replicas: number, sets: nu
 
 /** Returns the log probability of no loss for any integer number of sets. */
 function logNone(down: number, nodes: number, replicas: number, sets: number): number {
-  const inOrder = Math.floor(nodes / replicas);
-  if (sets <= inOrder) return logDisjointNone(down, nodes, replicas, sets);
+  const perPermutation = Math.floor(nodes / replicas);
+  if (sets <= perPermutation) return logDisjointNone(down, nodes, replicas, sets);
   const [all, lost] = [binomial(nodes, replicas), binomial(down, replicas)];
   const drawn = logDrawnNone(all, lost, sets);
   if (drawn === -Infinity) return drawn;
   /** Corrects for the sets of one permutation being disjoint rather than drawn at random. */
-  const correction = (ofOrder: number): number =>
-    logDisjointNone(down, nodes, replicas, ofOrder) - logDrawnNone(all, lost, ofOrder);
-  return drawn + Math.floor(sets / inOrder) * correction(inOrder) + correction(sets % inOrder);
+  const correction = (count: number): number =>
+    logDisjointNone(down, nodes, replicas, count) - logDrawnNone(all, lost, count);
+  return (
+    drawn + Math.floor(sets / perPermutation) * correction(perPermutation) + correction(sets % perPermutation)
+  );
 }
 
 /**

@@ -19,7 +19,7 @@ export interface Answers {
 }
 
 /** Returns the first index at which a cumulative sum reaches the given fraction of its total. */
-function placeOf(running: ArrayLike<number>, share: number): number {
+function indexAtFraction(running: ArrayLike<number>, share: number): number {
   const sought = share * running[running.length - 1];
   let [low, high] = [0, running.length - 1];
   while (low < high) {
@@ -38,15 +38,15 @@ const runningSum = (weights: readonly number[]): readonly number[] => {
   });
 };
 
-export class FirstAnswers {
+export class FirstReplies {
   /** Number of uniform variates that one sample needs. */
   readonly dimensions: number;
   private readonly answers: Answers;
   private readonly answer: Distribution;
   private readonly needed: number;
   /** Cumulative weights of the R-th reply over request times. The next field splits each by reply time. */
-  private readonly byQuestion: readonly number[];
-  private readonly byAnswer: readonly {
+  private readonly byRequestTime: readonly number[];
+  private readonly byReplyTime: readonly {
     readonly at: readonly number[];
     readonly chances: readonly number[];
   }[];
@@ -64,26 +64,26 @@ export class FirstAnswers {
     const places = Array.from(firsts, (): number[] => []);
     this.weights = new Float64Array(firsts.length);
     this.before = new Float64Array(firsts.length);
-    for (const [at, question] of first.entries()) {
-      places[question].push(at);
-      this.weights[question] += weights[at];
+    for (const [at, request] of first.entries()) {
+      places[request].push(at);
+      this.weights[request] += weights[at];
     }
     const isLast = (at: number): number =>
       weights[at] * (1 - above[at]) ** (needed - 1) * above[at] ** (replicas - needed);
-    this.byAnswer = places.map((at) => ({ at, chances: runningSum(at.map(isLast)) }));
-    this.byQuestion = runningSum(this.byAnswer.map(({ chances }) => chances[chances.length - 1]));
+    this.byReplyTime = places.map((at) => ({ at, chances: runningSum(at.map(isLast)) }));
+    this.byRequestTime = runningSum(this.byReplyTime.map(({ chances }) => chances[chances.length - 1]));
   }
 
   /**
    * Maps uniform variates to the request arrival times at the first R replicas to reply, starting with the
    * R-th. The mapping is smooth, which suits quasi-Monte Carlo.
    */
-  questions(by: readonly number[]): readonly number[] {
+  requestArrivals(by: readonly number[]): readonly number[] {
     const { firsts, values } = this.answers;
-    const last = placeOf(this.byQuestion, by[0]);
+    const last = indexAtFraction(this.byRequestTime, by[0]);
     if (this.needed === 1) return [firsts[last]];
-    const { at, chances } = this.byAnswer[last];
-    const end = values[at[placeOf(chances, by[1])]];
+    const { at, chances } = this.byReplyTime[last];
+    const end = values[at[indexAtFraction(chances, by[1])]];
     const { before, weights, answer } = this;
     let sum = 0;
     for (let i = 0; i < firsts.length; i++) {
@@ -91,7 +91,7 @@ export class FirstAnswers {
       if (firsts[i] < end) sum += weights[i] * (1 - answer.survival(end - firsts[i]));
       before[i] = sum;
     }
-    const others = by.slice(2).map((share) => firsts[placeOf(before, share)]);
+    const others = by.slice(2).map((share) => firsts[indexAtFraction(before, share)]);
     return [firsts[last], ...others];
   }
 }

@@ -11,9 +11,9 @@ import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 
 /** Returns the flow of a write that a client sends to node `entry`. */
-function writeAt(asked: number, nodes: number, primary: number, acks: number): Flow {
+function writeAt(entry: number, nodes: number, primary: number, acks: number): Flow {
   const answer: Action =
-    asked === primary ? { answer: true } : { send: HEADER, to: asked, does: [{ answer: true }] };
+    entry === primary ? { answer: true } : { send: HEADER, to: entry, does: [{ answer: true }] };
   const ack: Action = { send: HEADER, to: primary, does: [{ vote: "copies" }] };
   const copies = sendAll(allBut(primary, nodes), OPERATION, () => [
     { persist: OPERATION },
@@ -21,8 +21,8 @@ function writeAt(asked: number, nodes: number, primary: number, acks: number): F
   ]);
   const take: readonly Action[] = [{ persist: OPERATION }, ...copies, ...(acks > 0 ? [] : [answer])];
   return {
-    at: asked,
-    does: asked === primary ? take : [{ send: OPERATION, to: primary, does: take }],
+    at: entry,
+    does: entry === primary ? take : [{ send: OPERATION, to: primary, does: take }],
     quorums: acks > 0 ? [{ name: "copies", at: primary, needed: acks, inOrder: true, does: [answer] }] : [],
   };
 }
@@ -51,7 +51,7 @@ export const primaryBackupLatency = defineFlowModel({
     },
   },
   flows: (nodes, { primary, acks }) =>
-    Array.from({ length: nodes }, (_, asked) => writeAt(asked, nodes, primary, acks)),
+    Array.from({ length: nodes }, (_, entry) => writeAt(entry, nodes, primary, acks)),
   requires: ["primary < size(oneWay)", "acks < size(oneWay)"],
   view: "primary",
   reads: "primary-backup",

@@ -65,7 +65,7 @@ const speed = (tex: string, meaning: string) => ({
 });
 
 /** Returns one value per node. A single value applies to all nodes. */
-function each(name: string, { nodes }: QuorumMasks, values: Numbers): Numbers {
+function expandPerNode(name: string, { nodes }: QuorumMasks, values: Numbers): Numbers {
   if (values.length === 1) return new Array<number>(nodes).fill(values[0]);
   if (values.length === nodes) return values;
   throw new DomainError(`quorumLoad: ${name} must have 1 or ${nodes} entries, got ${values.length}`);
@@ -78,7 +78,7 @@ interface Solved extends QuorumProblem {
 }
 
 function solved(system: QuorumMasks, mix: ReadMix, reads: Numbers, writes: Numbers): Solved {
-  const times = (name: string, rates: Numbers) => each(name, system, rates).map((rate) => 1 / rate);
+  const times = (name: string, rates: Numbers) => expandPerNode(name, system, rates).map((rate) => 1 / rate);
   const problem = {
     system,
     mix,
@@ -239,7 +239,7 @@ export const quorumLoad = defineModel({
       result: "time",
       meaning: "lowest mean latency with a load of at most (1 + ε) times the minimum, by linear programming",
       compute: (best: Solved, latencies: Numbers, slack: number) => {
-        const delays = each("latencies", best.system, latencies);
+        const delays = expandPerNode("latencies", best.system, latencies);
         if (delays.every((delay) => delay === delays[0])) return delays[0];
         return leastLatency(best, delays, best.load * (1 + Math.max(slack, 1e-10)));
       },

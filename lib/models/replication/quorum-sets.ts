@@ -27,11 +27,11 @@ export interface QuorumMasks {
   readonly writes: readonly number[];
 }
 
-const MOST_NODES = 30;
-const MOST_SETS = 20_000;
+const MAX_NODES = 30;
+const MAX_SETS = 20_000;
 
 const membersOf = (mask: number): number[] =>
-  Array.from({ length: MOST_NODES }, (_, node) => node).filter((node) => (mask >> node) & 1);
+  Array.from({ length: MAX_NODES }, (_, node) => node).filter((node) => (mask >> node) & 1);
 const sizeOf = (mask: number): number => membersOf(mask).length;
 
 /** Removes duplicates and every set that is a superset of another. */
@@ -44,27 +44,27 @@ function minimal(masks: readonly number[]): number[] {
 }
 
 /** Returns the minimal sets that intersect every given set, adding one set at a time (Berge 1989, ch. 2). */
-function meeting(masks: readonly number[]): number[] {
+function minimalTransversals(masks: readonly number[]): number[] {
   let found = [0];
   for (const mask of masks) {
     found = minimal(
       found.flatMap((set) => (set & mask ? [set] : membersOf(mask).map((node) => set | (1 << node)))),
     );
-    if (found.length > MOST_SETS)
-      throw new DomainError(`quorums: the write quorums derived from reads must number at most ${MOST_SETS}`);
+    if (found.length > MAX_SETS)
+      throw new DomainError(`quorums: the write quorums derived from reads must number at most ${MAX_SETS}`);
   }
   return found;
 }
 
 function readSets(where: string, given: unknown): number[] {
-  if (!Array.isArray(given) || given.length === 0 || given.length > MOST_SETS)
-    throw new DomainError(`${where} must be a list of 1 to ${MOST_SETS} sets of nodes, got ${show(given)}`);
+  if (!Array.isArray(given) || given.length === 0 || given.length > MAX_SETS)
+    throw new DomainError(`${where} must be a list of 1 to ${MAX_SETS} sets of nodes, got ${show(given)}`);
   return given.map((set, i) => {
     const isNode = (node: unknown): boolean =>
-      Number.isInteger(node) && (node as number) >= 0 && (node as number) < MOST_NODES;
+      Number.isInteger(node) && (node as number) >= 0 && (node as number) < MAX_NODES;
     if (!Array.isArray(set) || set.length === 0 || !set.every(isNode))
       throw new DomainError(
-        `${where}[${i}] must be a list of nodes, integers from 0 to ${MOST_NODES - 1}, got ${show(set)}`,
+        `${where}[${i}] must be a list of nodes, integers from 0 to ${MAX_NODES - 1}, got ${show(set)}`,
       );
     return set.reduce((mask: number, node: number) => mask | (1 << node), 0);
   });
@@ -81,7 +81,7 @@ export function readQuorums(where: string, given: QuorumsGiven): QuorumMasks {
   const { reads: r, writes: w } = (both ? { reads: given, writes: given } : given) as QuorumSystem;
   const name = (kind: string): string => (both ? where : `${where}.${kind}`);
   const reads = readSets(name("reads"), r);
-  const writes = w === undefined ? meeting(reads) : readSets(name("writes"), w);
+  const writes = w === undefined ? minimalTransversals(reads) : readSets(name("writes"), w);
   for (const read of reads) {
     const missed = writes.find((write) => (write & read) === 0);
     if (missed === undefined) continue;
@@ -99,7 +99,7 @@ const systemOf = (reads: readonly number[], writes: readonly number[] = reads): 
   writes: writes.map(membersOf),
 });
 
-function whole(name: string, value: number, least: number, most: number): number {
+function checkInteger(name: string, value: number, least: number, most: number): number {
   if (Number.isInteger(value) && value >= least && value <= most) return value;
   throw new DomainError(`quorums: ${name} must be an integer from ${least} to ${most}, got ${show(value)}`);
 }
@@ -112,8 +112,8 @@ function votesReach(votes: readonly number[], threshold: number): number[] {
     else
       for (let node = from; node < votes.length; node++)
         if (votes[node] > 0) add(node + 1, mask | (1 << node), missing - votes[node]);
-    if (found.length > 8 * MOST_SETS)
-      throw new DomainError(`quorums: the system must have at most ${MOST_SETS} quorums; use fewer nodes`);
+    if (found.length > 8 * MAX_SETS)
+      throw new DomainError(`quorums: the system must have at most ${MAX_SETS} quorums; use fewer nodes`);
   };
   add(0, 0, threshold);
   return minimal(found);
@@ -157,12 +157,15 @@ function planeLines(order: number): number[] {
 export const quorums = {
   /** Any majority of the nodes is a quorum (Thomas 1979). */
   majority: (nodes: number): QuorumSystem => {
-    whole("nodes", nodes, 1, 15);
+    checkInteger("nodes", nodes, 1, 15);
     return systemOf(votesReach(new Array<number>(nodes).fill(1), Math.floor(nodes / 2) + 1));
   },
   /** A read uses any single node, and a write uses all nodes. */
   readOneWriteAll: (nodes: number): QuorumSystem => {
-    const singles = Array.from({ length: whole("nodes", nodes, 1, MOST_NODES) }, (_, node) => 1 << node);
+    const singles = Array.from(
+      { length: checkInteger("nodes", nodes, 1, MAX_NODES) },
+      (_, node) => 1 << node,
+    );
     return systemOf(singles, [singles.reduce((a, b) => a | b)]);
   },
   /** A read uses one row of a grid, and a write uses one column. */
@@ -180,14 +183,14 @@ export const quorums = {
    * children (Agrawal and El Abbadi 1991).
    */
   tree: (levels: number): QuorumSystem =>
-    systemOf(minimal(treeSets(0, 2 ** whole("levels", levels, 1, 4) - 1))),
+    systemOf(minimal(treeSets(0, 2 ** checkInteger("levels", levels, 1, 4) - 1))),
   /** Weighted voting: each node has some votes, and reads and writes each need a threshold (Gifford 1979). */
   weighted: (votes: readonly number[], read: number, write: number): QuorumSystem => {
-    whole("votes.length", votes.length, 1, MOST_NODES);
-    for (const [i, vote] of votes.entries()) whole(`votes[${i}]`, vote, 0, 1e6);
+    checkInteger("votes.length", votes.length, 1, MAX_NODES);
+    for (const [i, vote] of votes.entries()) checkInteger(`votes[${i}]`, vote, 0, 1e6);
     const all = votes.reduce((a, b) => a + b, 0);
-    whole("write", write, 1, all);
-    whole("read", read, Math.max(1, all - write + 1), all);
+    checkInteger("write", write, 1, all);
+    checkInteger("read", read, Math.max(1, all - write + 1), all);
     return systemOf(votesReach(votes, read), votesReach(votes, write));
   },
   /**
@@ -201,8 +204,8 @@ export const quorums = {
 
 /** Returns the rows and the columns of a grid as bitmasks. */
 function lines(rows: number, columns: number): readonly [number[], number[]] {
-  whole("rows", rows, 1, MOST_NODES);
-  whole("columns", columns, 1, Math.floor(MOST_NODES / rows));
+  checkInteger("rows", rows, 1, MAX_NODES);
+  checkInteger("columns", columns, 1, Math.floor(MAX_NODES / rows));
   const line = (length: number, at: (i: number) => number): number =>
     Array.from({ length }, (_, i) => 1 << at(i)).reduce((a, b) => a | b);
   return [

@@ -7,20 +7,20 @@ import { RESPONSE } from "../balancing/delay-input.ts";
 import { PROBABILITY } from "../queueing/queue-symbols.ts";
 import { StalenessLaw } from "./staleness-law.ts";
 
-const way = (tex: string, meaning: string): typeof RESPONSE => ({ ...RESPONSE, tex, meaning });
+const delayInput = (tex: string, meaning: string): typeof RESPONSE => ({ ...RESPONSE, tex, meaning });
 /** Declares an optional message delay that defaults to the `send` delay. */
-const like = (
+const optionalDelayInput = (
   tex: string,
   meaning: string,
 ): StructuredInput<Distribution | null, DistributionInput | null> & { readonly default: null } => ({
-  ...way(tex, meaning),
+  ...delayInput(tex, meaning),
   type: "way",
   default: null,
   read: (where, given) => (given === null ? null : RESPONSE.read(where, given)),
 });
 
-const law = (what: string, compute: (of: StalenessLaw, value: number) => number, result: string) => ({
-  tex: what,
+const law = (tex: string, compute: (of: StalenessLaw, value: number) => number, result: string) => ({
+  tex,
   arguments: ["law", result === "one" ? "time" : "one"],
   result,
   meaning: "computed by quadrature on the exact distribution (staleness-law.ts)",
@@ -61,10 +61,13 @@ export const quorumStaleness = defineModel({
       default: 1,
       meaning: "number of acknowledgments that a write waits for",
     },
-    send: way("W_i", "time for a write to reach a replica and be stored there"),
-    acknowledge: like("A_i", "delay of a write acknowledgment; defaults to the same as send"),
-    ask: like("R_i", "time for a read request to reach a replica; defaults to the same as send"),
-    answer: like("S_i", "delay of a read reply; defaults to the same as send"),
+    send: delayInput("W_i", "time for a write to reach a replica and be stored there"),
+    acknowledge: optionalDelayInput("A_i", "delay of a write acknowledgment; defaults to the same as send"),
+    ask: optionalDelayInput(
+      "R_i",
+      "time for a read request to reach a replica; defaults to the same as send",
+    ),
+    answer: optionalDelayInput("S_i", "delay of a read reply; defaults to the same as send"),
     after: {
       tex: "t",
       dimension: "time",

@@ -35,7 +35,7 @@ const bit = (mask: number, node: number): number => (mask >> node) & 1;
  *
  * @param delays the cost of each read quorum and each write quorum
  */
-function cheapest(
+function optimize(
   { system, mix, readTimes, writeTimes }: QuorumProblem,
   delays: { readonly reads: readonly number[]; readonly writes: readonly number[] },
   limit?: number,
@@ -78,7 +78,7 @@ function cheapest(
 export function leastLoad(problem: QuorumProblem): { readonly load: number; readonly shares: QuorumShares } {
   const { reads, writes } = problem.system;
   const none = { reads: reads.map(() => 0), writes: writes.map(() => 0) };
-  const { value, shares } = cheapest(problem, none);
+  const { value, shares } = optimize(problem, none);
   return { load: value, shares };
 }
 
@@ -88,13 +88,13 @@ export function loadOf(
   shares: QuorumShares,
   share: number,
 ): number {
-  const asked = (masks: readonly number[], of: Float64Array, node: number): number =>
+  const accessRate = (masks: readonly number[], of: Float64Array, node: number): number =>
     masks.reduce((sum, mask, i) => sum + bit(mask, node) * of[i], 0);
   const loads = Array.from(
     { length: system.nodes },
     (_, node) =>
-      share * readTimes[node] * asked(system.reads, shares.reads, node) +
-      (1 - share) * writeTimes[node] * asked(system.writes, shares.writes, node),
+      share * readTimes[node] * accessRate(system.reads, shares.reads, node) +
+      (1 - share) * writeTimes[node] * accessRate(system.writes, shares.writes, node),
   );
   return Math.max(...loads);
 }
@@ -119,5 +119,5 @@ export function leastLatency(
     reads: system.reads.map((mask) => reading * slowest(mask)),
     writes: system.writes.map((mask) => (1 - reading) * slowest(mask)),
   };
-  return cheapest(problem, delays, loadLimit).value;
+  return optimize(problem, delays, loadLimit).value;
 }

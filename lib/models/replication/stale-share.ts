@@ -19,7 +19,7 @@
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { integratePieces } from "../consensus/gauss-legendre.ts";
-import type { FirstAnswers } from "./first-answers.ts";
+import type { FirstReplies } from "./first-answers.ts";
 
 /** Number of quasi-random reads to average over. */
 const READS = 512;
@@ -29,7 +29,7 @@ const NODES = 8;
 const RATIO = 1.1;
 const TAIL = 1e4;
 /** Integration stops once the remaining probability is below e^−40. */
-const NOTHING_LEFT = 40;
+const CUTOFF_EXPONENT = 40;
 
 /** The timing of a store's reads and writes. */
 export interface ReadsAndWrites {
@@ -41,14 +41,14 @@ export interface ReadsAndWrites {
    * Returns the probability that a write has completed by `time` without the R replicas that serve the read.
    */
   hadEnded(time: number): number;
-  readonly reads: FirstAnswers;
+  readonly reads: FirstReplies;
 }
 
 /**
  * Returns a low-discrepancy sequence in the unit cube (Roberts, 2018): multiples, modulo 1, of the inverse
  * powers of the root of x^(d + 1) = x + 1.
  */
-function evenly(dimensions: number, count: number): readonly (readonly number[])[] {
+function quasiRandomPoints(dimensions: number, count: number): readonly (readonly number[])[] {
   let root = 2;
   for (let i = 0; i < 60; i++) root = (1 + root) ** (1 / (dimensions + 1));
   const steps = Array.from({ length: dimensions }, (_, i) => root ** -(i + 1));
@@ -81,19 +81,19 @@ export function staleShareOf(store: ReadsAndWrites, rate: number): number {
     return to > from ? [{ middle, width: to - from, ended: store.hadEnded(middle) }] : [];
   });
   let share = 0;
-  for (const point of evenly(reads.dimensions, READS)) {
-    const questions = reads.questions(point);
+  for (const point of quasiRandomPoints(reads.dimensions, READS)) {
+    const arrivals = reads.requestArrivals(point);
     const missedBy = (s: number): number => {
       let all = 1;
-      for (const asked of questions) if (s + asked > 0) all *= send.survival(s + asked);
+      for (const arrival of arrivals) if (s + arrival > 0) all *= send.survival(s + arrival);
       return all;
     };
-    const latest = Math.max(...questions);
-    const asked = questions.map((time) => -time);
-    const since = latest === 0 ? 0 : integratePieces((s) => 1 - missedBy(s), -latest, 0, asked, NODES);
+    const latest = Math.max(...arrivals);
+    const breakpoints = arrivals.map((time) => -time);
+    const since = latest === 0 ? 0 : integratePieces((s) => 1 - missedBy(s), -latest, 0, breakpoints, NODES);
     let before = rate * since;
     for (const { middle, width, ended } of cells) {
-      if (before > NOTHING_LEFT) break;
+      if (before > CUTOFF_EXPONENT) break;
       const missed = missedBy(middle);
       if (missed === 0) break;
       // Probability that a write in this cell is either seen or missed.

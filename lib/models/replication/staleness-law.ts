@@ -11,7 +11,7 @@
  * double integral, over c and over the time of the r-th read reply.
  */
 import type { Distribution } from "../../core/distributions.ts";
-import { FirstAnswers } from "./first-answers.ts";
+import { FirstReplies } from "./first-answers.ts";
 import { staleShareOf } from "./stale-share.ts";
 
 /**
@@ -94,7 +94,7 @@ function atLeast(k: number, n: number, p: number): number {
 }
 
 /** The four message delays between a coordinator and a replica: W, A, R, and S in the WARS model. */
-export interface Ways {
+export interface MessageDelays {
   readonly send: Distribution;
   readonly acknowledge: Distribution;
   readonly ask: Distribution;
@@ -117,7 +117,7 @@ export class StalenessLaw {
   /** Equally likely completion times of a write, each with the probability that an ack arrives later. */
   private readonly ends: readonly { readonly time: number; readonly later: number }[];
 
-  constructor(n: number, r: number, w: number, { send, acknowledge, ask, answer }: Ways) {
+  constructor(n: number, r: number, w: number, { send, acknowledge, ask, answer }: MessageDelays) {
     this.n = n;
     this.r = r;
     this.w = w;
@@ -134,7 +134,7 @@ export class StalenessLaw {
 
   private endsOf(): StalenessLaw["ends"] {
     return Array.from({ length: ENDS }, (_, i) => {
-      const at = this.placeOf(this.writes, this.w, (i + 0.5) / ENDS);
+      const at = this.quantileIndex(this.writes, this.w, (i + 0.5) / ENDS);
       return { time: this.writes.values[at], later: this.writes.above[at] };
     });
   }
@@ -145,7 +145,9 @@ export class StalenessLaw {
     if (r + w > n) return 0;
     let chance = 0;
     for (const { time, later } of this.ends) {
-      const missing = reads.firsts.map((asked) => Math.min(1, send.survival(time + after + asked) / later));
+      const missing = reads.firsts.map((requestDelay) =>
+        Math.min(1, send.survival(time + after + requestDelay) / later),
+      );
       chance += (r === 1 ? this.firstMissing(missing) : this.allMissing(missing)) / ENDS;
     }
     return Math.min(1, (n - w) * choose(n - w - 1, r - 1) * chance);
@@ -193,7 +195,7 @@ export class StalenessLaw {
     const step = Math.ceil(writes.values.length / MOMENTS);
     const moments = Array.from(writes.values).filter((_, at) => at % step === 0);
     const hadEnded = (time: number): number => atLeast(w, n - r, 1 - this.laterThan(time));
-    const reads = new FirstAnswers(this.reads, this.answer, n, r);
+    const reads = new FirstReplies(this.reads, this.answer, n, r);
     return staleShareOf({ send, moments, hadEnded, reads }, writeRate);
   }
 
@@ -210,7 +212,7 @@ export class StalenessLaw {
   }
 
   /** Returns the index of the p-quantile of the time until `needed` of the n replicas have replied. */
-  private placeOf({ above }: Sums, needed: number, p: number): number {
+  private quantileIndex({ above }: Sums, needed: number, p: number): number {
     let [low, high] = [0, above.length - 1];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -230,8 +232,8 @@ export class StalenessLaw {
     return mean;
   }
 
-  readLatency = (p: number): number => this.reads.values[this.placeOf(this.reads, this.r, p)];
-  writeLatency = (p: number): number => this.writes.values[this.placeOf(this.writes, this.w, p)];
+  readLatency = (p: number): number => this.reads.values[this.quantileIndex(this.reads, this.r, p)];
+  writeLatency = (p: number): number => this.writes.values[this.quantileIndex(this.writes, this.w, p)];
   meanRead = (): number => this.meanOf(this.reads, this.r);
   meanWrite = (): number => this.meanOf(this.writes, this.w);
 }

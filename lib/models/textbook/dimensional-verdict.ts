@@ -46,7 +46,7 @@ export function dimensionalVerdict(
   const target = symbols.get(equation.target);
   if (target === undefined) throw new UsageError(`${where}: dimension of ${equation.target} is missing`);
   const wanted = unitText(target);
-  const said = (unit: string | null, holds: boolean, text: string): DimensionalVerdict => ({
+  const verdict = (unit: string | null, holds: boolean, text: string): DimensionalVerdict => ({
     formula,
     dimensions,
     unit,
@@ -56,13 +56,13 @@ export function dimensionalVerdict(
   });
   try {
     const kind = kindOf(equation.expression, { where: formula, symbols, functions: new Map() });
-    if (typeof kind === "string") return said(null, false, `the right side is a ${kind}`);
+    if (typeof kind === "string") return verdict(null, false, `the right side is a ${kind}`);
     const unit = unitText(kind);
     return sameDimension(kind, target)
-      ? said(unit, true, `both sides are in ${unit}`)
-      : said(unit, false, `the right side is in ${unit}, ${equation.target} must be in ${wanted}`);
+      ? verdict(unit, true, `both sides are in ${unit}`)
+      : verdict(unit, false, `the right side is in ${unit}, ${equation.target} must be in ${wanted}`);
   } catch (error) {
-    if (error instanceof DomainError) return said(null, false, error.message);
+    if (error instanceof DomainError) return verdict(null, false, error.message);
     throw error;
   }
 }
