@@ -39,7 +39,14 @@ export const closedLoop = defineModel({
     "steady state",
   ],
   inputs: {
-    clients: { tex: "k", dimension: "one", integer: true, min: 1, max: 10_000_000, meaning: "clients" },
+    clients: {
+      tex: "k",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 10_000_000,
+      meaning: "number of clients",
+    },
     serviceTime: {
       tex: "S",
       dimension: "time",

@@ -93,7 +93,7 @@ export const clusterAvailability = defineModel({
     "the leader steps down when the quorum is lost, so an election follows when the quorum returns",
   ],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 150, meaning: "nodes" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 150, meaning: "number of nodes" },
     quorum: {
       tex: "q",
       dimension: "one",

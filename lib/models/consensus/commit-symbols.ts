@@ -93,7 +93,7 @@ const slotWaitsInput: StructuredInput<readonly SlotWait[], readonly SlotWait[]> 
         dimension: "one",
         min: 0,
         max: 1,
-        meaning: "chance",
+        meaning: "probability that the pipeline is full",
       }),
       longest: checkNumber(`${where}[${i}]`, "longest", wait.longest, {
         dimension: "time",

@@ -39,7 +39,7 @@ export const compartmentalized = defineModel({
     proxyLeaders: count("P", "number of proxy leaders"),
     rows: { ...count("\\mathit{rows}", "acceptors per column of the grid (a write quorum)"), default: 2 },
     columns: { ...count("\\mathit{cols}", "number of columns in the acceptor grid"), default: 2 },
-    replicas: { ...count("m", "replicas"), default: 2 },
+    replicas: { ...count("m", "number of replicas"), default: 2 },
     leaderTime: time("t_l", "leader's time per message"),
     proxyTime: time(
       "t_p",

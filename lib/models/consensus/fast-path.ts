@@ -48,7 +48,7 @@ export const fastPath = defineModel({
       tex: "\\mathit{protocol}",
       meaning: "protocol, which determines the size of the fast quorum",
     },
-    nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 10_000, meaning: "replicas" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 10_000, meaning: "number of replicas" },
     roundTrip: delayInput("R", "round-trip time between two replicas"),
     rate: {
       tex: "\\lambda",

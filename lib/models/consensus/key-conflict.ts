@@ -19,7 +19,7 @@ export const keyConflict = defineModel({
   cites: ["Cooper et al. 2010, §4.1"],
   assumes: ["each command independently chooses its key and whether to write", "two reads never interfere"],
   inputs: {
-    keys: { tex: "N", dimension: "one", integer: true, min: 1, max: 1e12, meaning: "keys" },
+    keys: { tex: "N", dimension: "one", integer: true, min: 1, max: 1e12, meaning: "number of keys" },
     exponent: {
       tex: "s",
       dimension: "one",

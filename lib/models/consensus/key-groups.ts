@@ -29,7 +29,7 @@ export const keyGroups: StructuredInput<readonly KeyGroup[], readonly KeyGroup[]
       const at = `${where}[${i}]`;
       refuseUnknown(at, "field", Object.keys(group), ["share", "keys"]);
       const share = { dimension: "one", min: 0, max: 1, meaning: "share" } as const;
-      const keys = { dimension: "one", integer: true, min: 1, meaning: "keys" } as const;
+      const keys = { dimension: "one", integer: true, min: 1, meaning: "number of keys" } as const;
       return {
         share: checkNumber(at, "share", group.share, share),
         keys: checkNumber(at, "keys", group.keys, keys),

@@ -17,7 +17,7 @@ export interface OracleCosts {
 
 /** Returns the commit latency of a single operation in an idle system. */
 export function isolatedOperation(c: OracleCosts): number {
-  // With a disk, receiving is free, because the model does not queue the leader's own vote behind other votes.
+  // With a disk, receiving is free, because the model does not queue the leader's own vote behind others.
   const receive = c.fsync === null ? c.cpuReceive : 0;
   let cpu = receive;
   let port = 0;

@@ -65,7 +65,7 @@ export const messagesPerOperation = defineModel({
       tex: "\\mathit{protocol}",
       meaning: "protocol whose messages are counted",
     },
-    nodes: { tex: "n", dimension: "one", integer: true, min: 1, meaning: "nodes" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 1, meaning: "number of nodes" },
   },
   outputs: {
     messages: {

@@ -34,7 +34,7 @@ export const multiLeader = defineModel({
     "round trips are independent and identically distributed; there is no queueing or disk",
   ],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 10_000, meaning: "replicas" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 2, max: 10_000, meaning: "number of replicas" },
     roundTrip: delayInput("R", "round-trip time between two replicas"),
     conflict: {
       tex: "c",
@@ -54,7 +54,7 @@ export const multiLeader = defineModel({
   },
   between: {
     fast: load("Q_f", "size of the EPaxos fast quorum"),
-    majority: load("q", "majority"),
+    majority: load("q", "size of a majority"),
   },
   outputs: {
     leaderLoad: load("L_P", "messages per operation at the Multi-Paxos leader"),

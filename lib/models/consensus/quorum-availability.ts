@@ -20,7 +20,7 @@ export const quorumAvailability = defineModel({
   cites: ["Barlow, Proschan 1975, §2.1"],
   assumes: ["nodes fail independently by crashing", "failover takes no time"],
   inputs: {
-    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1_000_000, meaning: "nodes" },
+    nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1_000_000, meaning: "number of nodes" },
     quorum: {
       tex: "q",
       dimension: "one",

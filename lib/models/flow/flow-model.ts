@@ -214,7 +214,7 @@ const FUNCTIONS = {
   clientPropagationOf: ofPath("D_L", "mean round-trip time between client and node", "clientPropagation"),
   replyEgressOf: ofPath("W_a", "time for the reply to leave the NIC", "replyEgress"),
   propagationOf: ofPath("D_Q", "propagation delay of the messages on the critical path", "propagation"),
-  diskOf: ofPath("d", "writes", "disk"),
+  diskOf: ofPath("d", "time in disk writes", "disk"),
   diskWaitOf: ofPath("w_d", "time spent waiting for earlier disk writes", "diskWait"),
   waitingOf: ofPath("w", "time spent queueing for CPUs and network links", "waiting"),
   serviceOf: ofPath("t", "service time on CPUs and network links", "service"),

@@ -74,7 +74,14 @@ export const antiEntropyRepair = defineModel({
     "message delays are negligible compared with the interval, and there is no other repair mechanism",
   ],
   inputs: {
-    replicas: { tex: "n", dimension: "one", integer: true, min: 2, max: MAX_REPLICAS, meaning: "replicas" },
+    replicas: {
+      tex: "n",
+      dimension: "one",
+      integer: true,
+      min: 2,
+      max: MAX_REPLICAS,
+      meaning: "number of replicas",
+    },
     here: {
       tex: "a",
       dimension: "one",

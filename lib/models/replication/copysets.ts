@@ -23,7 +23,7 @@ export const NODES = {
   integer: true,
   min: 1,
   max: 1e7,
-  meaning: "nodes",
+  meaning: "number of nodes",
 } as const satisfies NumberInput;
 export const REPLICAS = {
   tex: "R",

@@ -16,7 +16,7 @@ export const kStaleness = defineModel({
     "a write reaches only its W replicas; a store that sends writes to all replicas is fresher",
   ],
   inputs: {
-    replicas: { tex: "N", dimension: "one", integer: true, min: 1, max: 1000, meaning: "replicas" },
+    replicas: { tex: "N", dimension: "one", integer: true, min: 1, max: 1000, meaning: "number of replicas" },
     read: {
       tex: "R",
       dimension: "one",

@@ -44,7 +44,15 @@ export const quorumStaleness = defineModel({
     "staleRead considers a single write, while staleShare accounts for overlapping writes at any rate",
   ],
   inputs: {
-    replicas: { tex: "N", dimension: "one", integer: true, min: 1, max: 50, default: 3, meaning: "replicas" },
+    replicas: {
+      tex: "N",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 50,
+      default: 3,
+      meaning: "number of replicas",
+    },
     read: {
       tex: "R",
       dimension: "one",

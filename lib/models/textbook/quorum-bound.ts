@@ -39,7 +39,7 @@ export const quorumBound = defineModel({
     roundTrip: { tex: "D", dimension: "time", min: 0, meaning: "round-trip time of every link" },
   },
   between: {
-    quorum: { tex: "q", dimension: "one", meaning: "majority" },
+    quorum: { tex: "q", dimension: "one", meaning: "size of a majority" },
     copyTime: { tex: "t", dimension: "time", meaning: "transmission time of one copy" },
   },
   outputs: {

@@ -27,7 +27,7 @@ export const textbookLoad = withVerdict(
       "load is perfectly balanced, there is no idle time, and all operations are present at the start",
     ],
     inputs: {
-      L: { tex: "L", dimension: "one", min: 0, meaning: "operations" },
+      L: { tex: "L", dimension: "one", min: 0, meaning: "number of operations" },
       n: { tex: "n", dimension: "one", integer: true, min: 1, meaning: "number of nodes" },
       t: {
         tex: "t",
