@@ -3,7 +3,7 @@
  *
  * - An operation's turns at one CPU are correlated, so they are treated as a cluster
  *   (`queueing/cluster-wait.ts`).
- * - All work that one disk write makes durable is released at once, as a burst (`piles.ts`).
+ * - All work that one disk write makes durable is released at once, as a burst (`bursts.ts`).
  * - If the same work passes through two queues in series, only the slower one adds delay (Friedman,
  *   "Reduction methods for tandem queuing systems", Operations Research 13(1), 1965).
  */
@@ -19,12 +19,12 @@ import { waitLaw } from "../consensus/commit-quantile.ts";
 import { type DiskLaw, type GroupCommit, groupCommit } from "../consensus/group-commit.ts";
 import { inOrder, overtaken } from "../consensus/link-order.ts";
 import { type Cluster, mixedClusterWaits } from "../queueing/cluster-wait.ts";
+import { Bursts } from "./bursts.ts";
 import type { Delays } from "./flow-inputs.ts";
 import { type FlowClass, type FlowCosts, type FlowLoad, flowLoad } from "./flow-load.ts";
 import { type Branch, cpuQueue, FlowPath, portQueue, type Stations, type Turn } from "./flow-path.ts";
 import { type Delay, LinkLaw, type Passed } from "./link-law.ts";
 import { lawOfDelays, type Moment } from "./moment.ts";
-import { Bursts } from "./piles.ts";
 
 /** Number of fixed-point iterations. Waits and the arrival times of turns depend on each other. */
 const ROUNDS = 4;
