@@ -59,7 +59,8 @@ test("clusterAvailability is tiny but never negative if nodes are almost always 
 });
 
 test("clusterAvailability of a mirrored pair matches the published RAID time to data loss", () => {
-  // Patterson, Gibson and Katz 1988, §7: 100 mirrored pairs of 30,000 h disks repaired in 1 h lose data every 4.5e6 h.
+  // Patterson, Gibson, and Katz 1988, §7: 100 mirrored pairs of 30,000 h disks, repaired in 1 h, lose data
+  // every 4.5e6 h.
   const row = publishedTable("raid_mttdl").rows.find(({ level }) => level === 1);
   assert.ok(row);
   const pair = clusterAvailability({
