@@ -131,10 +131,7 @@ test("fromSystem maps clients to replicas, and bad input gets a clear error", ()
       { clients: [beside(0, 0.5)] },
       /leaderlessCommitLatency: clients must have shares that add up to 1, got 0.5/,
     ],
-    [
-      { clients: [beside(3)] },
-      /leaderlessCommitLatency: clients must send requests to a node that has a flow \(0, 1, 2\), got 3/,
-    ],
+    [{ clients: [beside(3)] }, /leaderlessCommitLatency: clients must use node 0 or 1 or 2, got 3/],
     [
       { oneWay: [[0]] },
       /leaderlessCommitLatency: oneWay must be a matrix of delays between at least 2 nodes, got \[\[0\]\]/,

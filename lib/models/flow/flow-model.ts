@@ -286,9 +286,7 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
           const known = allFlows.map(({ at }) => at);
           for (const { replica } of places)
             if (!known.includes(replica))
-              throw new DomainError(
-                `${id}: clients must send requests to a node that has a flow (${known.join(", ")}), got ${replica}`,
-              );
+              throw new DomainError(`${id}: clients must use node ${known.join(" or ")}, got ${replica}`);
           return allFlows;
         },
       },

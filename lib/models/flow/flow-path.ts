@@ -280,8 +280,7 @@ export class FlowPath {
         transmit(replyBytes(costs), 0, this.remoteShare);
         this.answer = { moment: afterWork(at, cpu, 0), egress: port - cpu };
       } else if ("oneOf" in action) {
-        const choice = this.choices++;
-        const chance = 1 / action.oneOf.length;
+        const [choice, chance] = [this.choices++, 1 / action.oneOf.length];
         const ends = action.oneOf.map((one) =>
           this.act(one, node, turn, at, visits, { choice, chance }, held, early, { cpu, port }),
         );
@@ -289,14 +288,8 @@ export class FlowPath {
         port = ends.reduce((sum, end) => sum + chance * end.port, 0);
       } else {
         const votes = this.votes.get(action.vote) ?? [];
-        votes.push({
-          moment: afterWork(at, cpu, 0),
-          turn,
-          weight: action.weight ?? 1,
-          visits,
-          sameBranch: 1,
-          early,
-        });
+        const weight = action.weight ?? 1;
+        votes.push({ moment: afterWork(at, cpu, 0), turn, weight, visits, sameBranch: 1, early });
         this.votes.set(action.vote, votes);
       }
     }

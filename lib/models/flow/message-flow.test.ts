@@ -200,7 +200,7 @@ test("bad input gets a clear error", () => {
     ],
     [
       () => models.pigPaxosCommitLatency({ ...given, groups: 2, leader: 1 }),
-      /pigPaxosCommitLatency: clients must send requests to a node that has a flow \(1\), got 0/,
+      /pigPaxosCommitLatency: clients must use node 1, got 0/,
     ],
     [
       () => models.zabCommitLatency({ ...given, leader: 5 }),
