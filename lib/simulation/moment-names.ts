@@ -102,19 +102,19 @@ export function checkMoment(
   hasClients: boolean,
 ): void {
   const moment = readMomentName(name);
-  if (moment === undefined) throw new UsageError(`${where}: ${name} must name a moment after a fault`);
+  if (moment === undefined) throw new UsageError(`${where}: ${name} must be the name of a recovery metric`);
   const { until, fault, ends } = moment;
   if (!hasClients && (CLIENT_MOMENTS as readonly string[]).includes(until))
-    throw new UsageError(`${where}: ${name} must have a workload, got none`);
+    throw new UsageError(`${where}: ${name} needs a workload, but the run has no clients`);
   const known = momentsOfProtocol(protocol);
   if (!known.includes(until) && !Object.hasOwn(protocol.sometimes, until))
-    throw unknownName(where, `moment of ${protocol.name}`, until, known);
+    throw unknownName(where, `recovery condition of ${protocol.name}`, until, known);
   const of = faults.filter((spec) => spec.fault === fault);
   if (of.length === 0)
-    throw new UsageError(`${where}: ${name} must have a ${fault} among the faults of the system, got none`);
+    throw new UsageError(`${where}: ${name} needs a ${fault} fault, but the system has none`);
   if (
     ends &&
     of.every(({ when }) => when.times === "scheduled" && when.lasts === null && when.until === null)
   )
-    throw new UsageError(`${where}: ${name} must have a ${fault} that ends, got one for ever`);
+    throw new UsageError(`${where}: ${name} needs a ${fault} fault that ends, but it is permanent`);
 }

@@ -30,6 +30,6 @@ test("durations are correct for IDs that collide, are reused, or never end", () 
     assert.deepEqual(seen, expected);
     assert.ok(seen.length > 1000);
     assert.deepEqual(observations.unfinished, { wait: open.size, other: 15 });
-    assert.throws(() => observations.ended("", 1, 1), /unknown observed measure ""/);
+    assert.throws(() => observations.ended("", 1, 1), /unknown observed metric ""/);
   }
 });

@@ -136,10 +136,9 @@ export class Observations {
   }
 
   private undeclared(name: string): UsageError {
-    if (this.seen.size > 0)
-      return unknownName(this.protocol, "observed measure", name, [...this.seen.keys()]);
+    if (this.seen.size > 0) return unknownName(this.protocol, "observed metric", name, [...this.seen.keys()]);
     return new UsageError(
-      `${this.protocol}: unknown observed measure "${name}" (declare it under measures, with observed())`,
+      `${this.protocol}: unknown observed metric "${name}" (declare it under measures, with observed())`,
     );
   }
 }

@@ -30,17 +30,18 @@ export function checkCalls(
   const { calls = false } = protocol;
   const served: readonly string[] = typeof calls === "boolean" ? [] : calls;
   if (calls !== true && !served.includes(name)) {
-    const instead = others.length === 0 ? "" : `; ${others.join(", ")} serve others`;
+    const instead =
+      others.length === 0 ? "" : `; protocols that support other semantics: ${others.join(", ")}`;
     throw new UsageError(
       `${where}: semantics must be ${["reads and writes", ...served].join(", ")} on ${protocol.name}, got ${name}${instead}`,
     );
   }
   if (calls === true && answersOf(protocol, settings) !== "register")
     throw new UsageError(
-      `${where}: semantics ${name} needs reads that are linearizable, got reads=${settings.reads} on ${protocol.name}`,
+      `${where}: semantics ${name} needs linearizable reads, got reads=${settings.reads} on ${protocol.name}`,
     );
   if (reads > 0 && !canRead)
     throw new UsageError(
-      `${where}: reads must be 0 with ${name}, whose calls all change something, got ${reads}`,
+      `${where}: reads must be 0 with ${name}, which has no read-only calls, got ${reads}`,
     );
 }

@@ -381,7 +381,7 @@ export function placeOf(system: SystemSpec, at: string, entry: "leader" | "any")
     };
   }
   const site = sites.indexOf(at);
-  if (site < 0) throw unknownName("workload", "client place", at, ["leader", "node 0", ...sites]);
+  if (site < 0) throw unknownName("workload", "client location", at, ["leader", "node 0", ...sites]);
   const home = entry === "any" ? nearestNode(system, site) : -1;
   return { site, colocated: -1, target: home < 0 ? leader : home, followsLeader: false, home };
 }

@@ -350,16 +350,16 @@ export abstract class EngineBase {
   }
 
   protected failEventLimit(maxEvents: number): never {
-    const reached = `got to ${this.now.toPrecision(4)} s with ${this.clients?.inFlight ?? 0} operations in flight`;
+    const reached = `but had reached only ${this.now.toPrecision(4)} s with ${this.clients?.inFlight ?? 0} operations in flight`;
     throw new LimitError(`${this.protocol.name}: run must end within ${maxEvents} events, ${reached}`);
   }
 
   /** Fails a severely overloaded run, which would exhaust memory before its measured operations finished. */
   private failInFlightLimit({ issued, inFlight }: Clients): never {
-    const perSecond = (count: number): string => `${(count / this.now).toPrecision(3)} 1/s`;
+    const perSecond = (count: number): string => `${(count / this.now).toPrecision(3)}/s`;
     throw new LimitError(
       `${this.protocol.name}: operations in flight must be <= ${MAX_IN_FLIGHT}, got ${inFlight} at ${this.now.toPrecision(4)} s: ` +
-        `${perSecond(issued)} arrive and ${perSecond(issued - inFlight)} are answered`,
+        `requests arrive at ${perSecond(issued)} but complete at ${perSecond(issued - inFlight)}`,
     );
   }
 
@@ -408,7 +408,7 @@ export abstract class EngineBase {
       this.checksAtSameTime = 0;
     } else if (++this.checksAtSameTime > MAX_CHECKS_WITHOUT_PROGRESS) {
       throw new LimitError(
-        `${this.protocol.name}: time must pass, got ${MAX_CHECKS_WITHOUT_PROGRESS * this.checkInterval} events at ${this.now} s (closed-loop clients that neither think nor wait?)`,
+        `${this.protocol.name}: simulated time must advance, got ${MAX_CHECKS_WITHOUT_PROGRESS * this.checkInterval} events at ${this.now} s (check for closed-loop clients with no think time and no latency)`,
       );
     }
     this.checkInvariants();
@@ -419,7 +419,7 @@ export abstract class EngineBase {
     const { contradiction: wrong } = this.claims;
     if (wrong !== null) {
       throw new DomainError(
-        `${this.protocol.name}: claim ${wrong.what} of ${wrong.slot} must stay ${wrong.before}, got ${wrong.now} by ${this.now.toPrecision(6)} s`,
+        `${this.protocol.name}: claim ${wrong.what} for slot ${wrong.slot} must stay ${wrong.before}, got ${wrong.now} by ${this.now.toPrecision(6)} s`,
       );
     }
     const { up } = this;

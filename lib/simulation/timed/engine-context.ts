@@ -191,7 +191,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     if (index < 0) throw unknownName(this.protocol.name, "timer", timer, this.timers.names);
     if (!(seconds >= 0) || this.workFree[self] > this.clock)
       throw new DomainError(
-        `${this.protocol.name}: work must be >= 0 s and one at a time, got ${seconds} s with ${Math.max(0, this.workFree[self] - this.clock)} s left`,
+        `${this.protocol.name}: work must take >= 0 s and start on an idle worker, got ${seconds} s while the worker is busy for another ${Math.max(0, this.workFree[self] - this.clock)} s`,
       );
     const end = this.clock + seconds;
     this.workBusy[self] += seconds;

@@ -56,7 +56,8 @@ test("operations without a reply stay in progress, and the run ends at its limit
   assert.ok(result.audits.every((audit) => audit.holds));
   assert.throws(() => run(silent, workload.deterministic(10), { maxEvents: 100 }), {
     name: "LimitError",
-    message: "demo: run must end within 100 events, got to 10.00 s with 100 operations in flight",
+    message:
+      "demo: run must end within 100 events, but had reached only 10.00 s with 100 operations in flight",
   });
 });
 
@@ -191,7 +192,7 @@ test("extreme overload fails with the arrival and reply rates instead of exhaust
     () => run(silent, workload.poisson(1e9), { operations: 10 ** 7, history: "off" }),
     (error: Error) =>
       error.name === "LimitError" &&
-      /^demo: operations in flight must be <= 1000000, got 100\d{4} at 0\.00100\d s: 9\.\d\de\+8 1\/s arrive and 0\.00 1\/s are answered$/.test(
+      /^demo: operations in flight must be <= 1000000, got 100\d{4} at 0\.00100\d s: requests arrive at 9\.\d\de\+8\/s but complete at 0\.00\/s$/.test(
         error.message,
       ),
   );
@@ -238,7 +239,7 @@ test("closed-loop users with zero think time and zero latency fail instead of lo
   assert.throws(() => run(first, workload.closed(2), { history: "off" }), {
     name: "LimitError",
     message:
-      "demo: time must pass, got 1048576 events at 0 s (closed-loop clients that neither think nor wait?)",
+      "demo: simulated time must advance, got 1048576 events at 0 s (check for closed-loop clients with no think time and no latency)",
   });
 });
 
@@ -287,7 +288,7 @@ test("out-of-range options are rejected", () => {
     message: "simulate demo: warmUp must be an integer >= 0, got -1",
   });
   assert.throws(() => run(echo, workload.poisson(1, { clients: "LNA" })), {
-    message: /^workload: unknown client place "LNA"/,
+    message: /^workload: unknown client location "LNA"/,
   });
   assert.throws(() => run(echo, workload.poisson(1, { clients: "node 3" })), {
     message: 'workload: client at "node 3" must name a node from 0 to 0',

@@ -267,11 +267,11 @@ function checkLoad(where: string, protocol: AnyProtocol, system: SystemSpec, wor
   for (const { load } of workload.roles ?? []) checkLoad(where, protocol, system, load);
   if (workload.popularity?.kind === "scan" && protocol.scans !== true)
     throw new UsageError(
-      `${where}: popularity must be of single keys, got a scan: the protocol reads one key at a time`,
+      `${where}: popularity must not be a scan, because the protocol reads only one key at a time`,
     );
   if (isAskedOnce(protocol, system.settings) && workload.retry !== undefined && workload.reads < 1)
     throw new UsageError(
-      `${where}: workload must not have retry with writes, got one: a retried write may be written twice`,
+      `${where}: workload must not set retry if it has writes, because this protocol could apply a retried write twice`,
     );
   checkCalls(where, protocol, system.settings, workload);
 }
@@ -305,7 +305,7 @@ function requireTimeout(where: string, system: SystemSpec, workload: WorkloadSpe
   const fault = system.faults?.find((spec) => LOSSY_FAULTS.includes(spec.fault));
   if (fault !== undefined)
     throw new UsageError(
-      `${where}: workload must have a timeout or a retry where requests can be lost (${fault.fault}), got neither`,
+      `${where}: workload must have a timeout or retry, because a ${fault.fault} fault can lose requests`,
     );
 }
 

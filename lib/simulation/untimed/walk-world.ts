@@ -175,7 +175,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   /** Completes a node's oldest pending write and releases the actions that were waiting for it. */
   store(node: NodeId): void {
     const write = this.writes[node].shift();
-    if (write === undefined) throw new UsageError(`walk: node ${node} must have a write under way, got none`);
+    if (write === undefined) throw new UsageError(`walk: node ${node} has no pending write to store`);
     this.durable.store(node, write.record);
     this.self = node;
     if (write.held !== null) this.release(write.held);

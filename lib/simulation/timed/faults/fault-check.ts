@@ -38,11 +38,11 @@ export function checkFaults(
     const stops = spec.fault === "crash" || spec.fault === "failing disk";
     if (stops && protocol.durable === undefined)
       throw new DomainError(
-        `${where}: protocol must be able to recover from its disk, got ${protocol.name}, which cannot`,
+        `${where}: this fault needs crash recovery, but ${protocol.name} defines no durable state`,
       );
     if (spec.fault === "clock" && Math.abs(spec.drift) > bound)
       throw new DomainError(
-        `${where}: drift must be within ±${bound}, on which leases rest (unsafe allows more), got ${spec.drift}`,
+        `${where}: drift must be within ±${bound} for leases to be safe (set unsafe to allow more), got ${spec.drift}`,
       );
     if (spec.fault === "command" && !Object.hasOwn(protocol.commands ?? {}, spec.command))
       throw unknownName(where, "command", spec.command, Object.keys(protocol.commands ?? {}));
@@ -58,10 +58,12 @@ function checkGroups(where: string, groups: readonly (readonly number[])[], node
   const seen = new Set<number>();
   for (const node of groups.flat()) {
     checkNode(where, node, nodes);
-    if (seen.has(node)) throw new DomainError(`${where}: node ${node} must be in one group, got it twice`);
+    if (seen.has(node))
+      throw new DomainError(`${where}: node ${node} must be in only one group, but is listed twice`);
     seen.add(node);
   }
   // Nodes that are not in any group form one additional group.
   const sides = groups.filter((group) => group.length > 0).length + (seen.size < nodes ? 1 : 0);
-  if (sides < 2) throw new DomainError(`${where}: groups must part the ${nodes} nodes, got all in one`);
+  if (sides < 2)
+    throw new DomainError(`${where}: groups must split the ${nodes} nodes, but all are in one group`);
 }

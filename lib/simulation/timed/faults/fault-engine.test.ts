@@ -320,7 +320,7 @@ test("invalid faults are rejected with a specific message", () => {
   );
   refuse(
     () => fault.partition({ groups: [[0], [0]], at: 1 }),
-    "echo: partition: node 0 must be in one group, got it twice",
+    "echo: partition: node 0 must be in only one group, but is listed twice",
   );
   refuse(() => fault.pause({ node: 0, at: 1 }), /^pause: lasts must be given/);
   refuse(() => fault.loss({ probability: 1.5 }), "loss: probability must be >= 0 and <= 1, got 1.5");
@@ -346,7 +346,6 @@ test("faults that can lose requests require a client timeout or retries", () => 
   const network = networks.lan({ nodes: 3, rtt: 0.02 });
   const system = buildSystem(erased(echo), { network, faults: [fault.crash({ node: 0, at: 1 })] });
   assert.throws(() => simulateRun(erased(echo), system, workload.poisson(1), { seed: 1, operations: 1 }), {
-    message:
-      "simulate echo: workload must have a timeout or a retry where requests can be lost (crash), got neither",
+    message: "simulate echo: workload must have a timeout or retry, because a crash fault can lose requests",
   });
 });

@@ -121,14 +121,20 @@ test("recovery metrics that cannot be measured are rejected with a specific mess
   const system = raft({ network, faults: [fault.crash({ node: 0, at: 2 })] });
   const refused = (name: string, message: RegExp | string): void =>
     assert.throws(() => timesOf(system, [name]), { name: "UsageError", message });
-  refused("leaderStandAfterCrash", /unknown moment of raft "leaderStand" .*did you mean leaderStands\?/);
+  refused(
+    "leaderStandAfterCrash",
+    /unknown recovery condition of raft "leaderStand" .*did you mean leaderStands\?/,
+  );
   refused(
     "leaderStandsAfterPartition",
-    "simulate raft: leaderStandsAfterPartition must have a partition among the faults of the system, got none",
+    "simulate raft: leaderStandsAfterPartition needs a partition fault, but the system has none",
   );
   refused(
     "leaderStandsAfterCrashEnd",
-    "simulate raft: leaderStandsAfterCrashEnd must have a crash that ends, got one for ever",
+    "simulate raft: leaderStandsAfterCrashEnd needs a crash fault that ends, but it is permanent",
   );
-  refused("someoneServedAfterCrash", "simulate raft: someoneServedAfterCrash must have a workload, got none");
+  refused(
+    "someoneServedAfterCrash",
+    "simulate raft: someoneServedAfterCrash needs a workload, but the run has no clients",
+  );
 });

@@ -75,6 +75,6 @@ test("too few requests before the fault to form a baseline is an error", () => {
   assert.throws(() => recovered(even(2)), {
     name: "UsageError",
     message:
-      "balancer: recovered must have 100 requests that end before the first fault, got 39: let the fault come later",
+      "balancer: measuring recovery needs 100 completed requests before the first fault, got 39; schedule the fault later",
   });
 });

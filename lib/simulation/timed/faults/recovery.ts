@@ -75,7 +75,7 @@ export class Recovery {
     if (this.due !== null) return;
     if (this.count < MIN_BASELINE)
       throw new UsageError(
-        `${name}: recovered must have ${MIN_BASELINE} requests that end before the first fault, got ${this.count}: let the fault come later`,
+        `${name}: measuring recovery needs ${MIN_BASELINE} completed requests before the first fault, got ${this.count}; schedule the fault later`,
       );
     const times = this.baseline.filter(({ isOk }) => isOk).map(({ latency }) => latency);
     times.sort((a, b) => a - b);
