@@ -60,7 +60,7 @@ export { mutantIndex, mutantNamed } from "../protocols/mutants.ts";
 export { Calls, Group as CallGroup } from "../protocols/parts/calls.ts";
 export { type Certificate, Certificates, type Vote } from "../protocols/parts/certificates.ts";
 export { type HolderDefinition, inGroups, withParts } from "../protocols/parts/own-parts.ts";
-export type { Part as ProtocolPart, PartAnswer } from "../protocols/parts/part.ts";
+export type { Part as ProtocolPart, PartAnswer, PartReply } from "../protocols/parts/part.ts";
 export { type Holder, type Parts, partIn } from "../protocols/parts/with-parts.ts";
 export { type ServicesOptions, services } from "../protocols/services/describe-services.ts";
 export type * from "../protocols/settings.ts";

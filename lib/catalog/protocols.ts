@@ -1,6 +1,7 @@
 /** `protolab protocols [NAME]`: what can be simulated, and with which settings. */
 
 import { type Parameter, type ParameterTable, valuesText } from "../core/parameters.ts";
+import { preferredName } from "../core/preferred-names.ts";
 import { columns, paragraph } from "../core/text-table.ts";
 import { SI_UNIT } from "../core/units.ts";
 import { modelIndex } from "../models/index.ts";
@@ -61,6 +62,7 @@ function protocolJson(protocol: AnyProtocol): object {
 export function parameterJson(name: string, p: Parameter): object {
   return {
     name,
+    ...("preferredName" in p ? { preferredName: p.preferredName } : {}),
     kind: p.kind ?? "number",
     unit: unitOf(p),
     default: p.default ?? null,
@@ -105,7 +107,7 @@ function protocolText(protocol: AnyProtocol, width: number): string[] {
 /** What it measures besides latency, throughput and utilisation. */
 function measureLines({ measures = {} }: AnyProtocol, width: number): string[] {
   const lines = Object.entries(measures).flatMap(([name, { meaning }]) => [
-    `    ${name}`,
+    `    ${preferredName(measures, name)}`,
     ...paragraph("", meaning, 8, width),
   ]);
   return lines.length === 0 ? [] : ["", "  its own measures", ...lines];
@@ -125,7 +127,7 @@ export function parameterLines(
 ): string[] {
   const rows = Object.entries(table).map(([name, p]) => {
     const fallback = p.default === undefined ? "required" : settingText(p.default, p);
-    return [`    ${name}`, fallback, ruleOf(p)];
+    return [`    ${preferredName(table, name)}`, fallback, ruleOf(p)];
   });
   const heads = columns(rows);
   return Object.entries(table).flatMap(([name, p], i) => {

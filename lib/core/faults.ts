@@ -182,6 +182,11 @@ const probabilityOf = (where: string, probability: number): number =>
 const factorOf = (where: string, factor: number): number =>
   checkNumber(where, "factor", factor, { dimension: "one", above: 0, meaning: "factor" });
 
+const byzantine = (given: OnNode & { readonly bug?: string }): LyingFault => ({
+  ...onNode("lying", given, ["bug"]),
+  ...(given.bug === undefined ? {} : { bug: given.bug }),
+});
+
 const members = {
   /**
    * Crashes a node, which restarts from its disk when the fault ends.
@@ -217,15 +222,14 @@ const members = {
   /** Makes all writes to a node's disk fail. */
   failingDisk: (given: OnNode): FailingDiskFault => onNode("failing disk", given),
   /**
-   * Makes nodes Byzantine. With `bug`, they run that known bug. Otherwise, `context.lies` is true in their
-   * handlers.
+   * Makes nodes Byzantine. With `bug`, they run that known bug. Otherwise, `context.isByzantine` is true in
+   * their handlers.
    *
-   * @example fault.lying({ node: [0, 1], at: 0 }).nodes; // => [0, 1]
+   * @example fault.byzantine({ node: [0, 1], at: 0 }).nodes; // => [0, 1]
    */
-  lying: (given: OnNode & { readonly bug?: string }): LyingFault => ({
-    ...onNode("lying", given, ["bug"]),
-    ...(given.bug === undefined ? {} : { bug: given.bug }),
-  }),
+  byzantine,
+  /** @deprecated Use `fault.byzantine`. */
+  lying: byzantine,
   /** Shifts a node's wall clock by `offset`, and makes its clocks run fast by the fraction `drift`. */
   clock: (given: OnNode & { readonly offset?: TimeInput; readonly drift?: number }): ClockFault => ({
     ...onNode("clock", given, ["offset", "drift"]),

@@ -16,6 +16,7 @@ import {
 } from "./distributions.ts";
 import { DomainError, refuseUnknown, show } from "./errors.ts";
 import { checkNumber, domainText, fillTable, type NumberParameter, readNumber } from "./numbers.ts";
+import { preferredName, withStoredKeys } from "./preferred-names.ts";
 
 export { checkNumber, domainText, type NumberParameter };
 
@@ -25,6 +26,8 @@ export interface BooleanParameter {
   readonly meaning: string;
   readonly default: boolean;
   readonly source?: string;
+  /** The name that users type, if it differs from the setting's key. Both are accepted. */
+  readonly preferredName?: string;
 }
 
 /** Declares a parameter that takes one of a fixed list of strings. */
@@ -164,10 +167,11 @@ export function readParameters<T extends ParameterTable>(
 ): ValuesOf<T> {
   const { text = false } = options;
   const distributions: Record<string, string> = {};
-  const filled = fillTable<Parameter>(where, table, given, (name, value, p) => {
+  const filled = fillTable<Parameter>(where, table, withStoredKeys(where, table, given), (key, value, p) => {
+    const name = preferredName(table, key);
     if (!isVarying(p) || !isDistributionInput(value)) return readParameter(where, name, value, p, text);
     const distribution = readDistribution(where, name, value, p);
-    distributions[distributionKey(name)] = JSON.stringify(distribution.spec);
+    distributions[distributionKey(key)] = JSON.stringify(distribution.spec);
     return distribution.mean;
   });
   // Defaults of structured settings are written in user syntax, so they need parsing too.

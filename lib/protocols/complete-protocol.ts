@@ -1,4 +1,5 @@
 /** Fills in the optional fields of a user's protocol definition. */
+import { withStoredKeys } from "../core/preferred-names.ts";
 import type { AnyProtocol, Operation } from "../simulation/protocol.ts";
 
 /** The fields of a definition that the defaults depend on. */
@@ -24,6 +25,13 @@ function estimateBytes(body: object): number {
   return bytes;
 }
 
+/** The fields of `Protocol` that have another name in a definition. */
+const RENAMED_FIELDS = {
+  asksOnce: { preferredName: "noWriteRetry" },
+  liars: { preferredName: "maxByzantine" },
+  moments: { preferredName: "recoveryConditions" },
+};
+
 /** Returns a complete protocol, with defaults for the fields that the definition omits. */
 export function completeProtocol(definition: PartialDefinition): AnyProtocol {
   const given = Object.fromEntries(
@@ -45,6 +53,6 @@ export function completeProtocol(definition: PartialDefinition): AnyProtocol {
     bytes: estimateBytes,
     recordBytes: estimateBytes,
     refuses: true,
-    ...given,
+    ...withStoredKeys(definition.name, RENAMED_FIELDS, given),
   } as unknown as AnyProtocol;
 }

@@ -103,6 +103,12 @@ export interface ProtocolDefinition<
    * mutant can replace one.
    */
   readonly rules?: Rules;
+  /** Whether retrying a write is unsafe, especially at another node, because it could be applied twice. */
+  readonly noWriteRetry?: Protocol<Table, Node, Message, Durable, Rules>["asksOnce"];
+  /** Returns the number of Byzantine nodes tolerated. `protolab check` makes up to this many nodes Byzantine. */
+  readonly maxByzantine?: Protocol<Table, Node, Message, Durable, Rules>["liars"];
+  /** Conditions to wait for after a fault. The condition `dataMoved` defines the metric `dataMovedAfterCrash`. */
+  readonly recoveryConditions?: Protocol<Table, Node, Message, Durable, Rules>["moments"];
   /** Operator commands by name. Schedule one with `fault.command`. */
   readonly commands?: Readonly<
     Record<string, (node: Node, argument: number, context: Ctx<Table, Message, Rules>) => void>
@@ -129,7 +135,15 @@ export interface OwnSystemBuilder<Table extends ParameterTable = Readonly<Record
 }
 
 const REQUIRED_FUNCTIONS = ["boot", "request"] as const;
-const HANDLER_TABLES = ["messages", "timers", "always", "sometimes", "moments", "commands"] as const;
+const HANDLER_TABLES = [
+  "messages",
+  "timers",
+  "always",
+  "sometimes",
+  "recoveryConditions",
+  "moments",
+  "commands",
+] as const;
 /** Optional fields that must be functions if present. */
 const OPTIONAL_FUNCTIONS = [
   ...([
@@ -144,7 +158,7 @@ const OPTIONAL_FUNCTIONS = [
     "describe",
   ] as const),
   ...(["counts", "countOn", "outcome", "revision", "driftBound", "isolation", "brings"] as const),
-  ...(["leastUtilisation", "liars", "nagle", "isBilled"] as const),
+  ...(["leastUtilisation", "maxByzantine", "liars", "nagle", "isBilled"] as const),
   ...([
     "demands",
     "callsPerRequest",
@@ -175,6 +189,7 @@ const KEYS = [
   "commits",
   "refuses",
   "scans",
+  "noWriteRetry",
   "asksOnce",
   "calls",
   "readsPayload",

@@ -2,10 +2,12 @@
  * Finds idle settings: those that the user specified but that have no effect, or much less than they appear
  * to.
  */
+
 import { meanOf } from "../core/distributions.ts";
 import { DomainError } from "../core/errors.ts";
 import { hasClients } from "../core/no-clients.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../core/parameters.ts";
+import { preferredName } from "../core/preferred-names.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/system.ts";
 import type { Condition, Setup, SharedName } from "../simulation/conditions.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
@@ -105,7 +107,9 @@ function idleOf(
     const value = (given ?? setup.settings)[name];
     const isStated =
       parameter === undefined ? IS_GIVEN[name as SharedName](setup) : !isDefault(protocol, name, value);
-    const idle = isStated ? firstFailure(name, conditions, setup) : undefined;
+    const idle = isStated
+      ? firstFailure(name, conditions, setup, preferredName(protocol.parameters, name))
+      : undefined;
     if (idle === undefined) return [];
     // Report a shortfall in an explicit value even if it equals the derived default. A user who specifies
     // five groups expects five.
@@ -118,13 +122,14 @@ function firstFailure(
   name: string,
   conditions: readonly Condition<Settings>[],
   setup: Setup<Settings>,
+  shown = name,
 ): IdleSetting | undefined {
   for (const condition of conditions) {
     if ("shortfall" in condition) {
       const message = condition.shortfall(setup);
       if (message !== null) return { name, message, isExact: false, rejects: false };
     } else if (!condition.holds(setup)) {
-      const message = `${name} has no effect unless ${condition.unless}`;
+      const message = `${shown} has no effect unless ${condition.unless}`;
       return { name, message, isExact: true, rejects: condition.rejects ?? false };
     }
   }

@@ -37,7 +37,7 @@ export const timeToCommit: OwnMeasure = {
   dimension: "time",
   title: "time to commit",
   meaning:
-    "mean time from a command's proposal to its commit at the proposing replica; unlike commit latency, it excludes waiting for dependencies to execute; a command that is still open at the end of the run counts if it has waited longer than patience",
+    "mean time from a command's proposal to its commit at the proposing replica; unlike commit latency, it excludes waiting for dependencies to execute; a command that is still open at the end of the run counts if it has waited longer than rpcTimeout",
   of: perOther("commitSeconds", "ownCommits"),
 };
 
@@ -168,7 +168,7 @@ export const lockWaitMeasures: Readonly<Record<"lockWaitShare" | "lockWait", Own
     dimension: "time",
     title: "lock wait time",
     meaning:
-      "mean wait of contended lock requests that were granted; a request that is still waiting at the end of the run counts if it has waited longer than patience",
+      "mean wait of contended lock requests that were granted; a request that is still waiting at the end of the run counts if it has waited longer than rpcTimeout",
     of: perOther("secondsWaited", "waited"),
   },
 };

@@ -23,6 +23,16 @@ export const timeSetting = (meaning: string, fallback: number, source?: string):
   ...(source === undefined ? {} : { source }),
 });
 
+/** Declares the timeout of the requests that nodes send to each other. Its key is `patience`. */
+export const rpcTimeoutSetting = (
+  meaning: string,
+  fallback: number,
+  source?: string,
+): SettingWithDefault => ({
+  ...timeSetting(meaning, fallback, source),
+  preferredName: "rpcTimeout",
+});
+
 /**
  * The variability of a service time around its mean. It has no effect if the time is given as a distribution.
  */

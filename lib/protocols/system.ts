@@ -5,6 +5,7 @@ import type { FaultSpec } from "../core/fault-types.ts";
 import { longestRtt } from "../core/longest-rtt.ts";
 import { FREE_CPU } from "../core/machines.ts";
 import { type GivenFor, type ParameterTable, readParameters, type ValuesOf } from "../core/parameters.ts";
+import { preferredName, preferredNames } from "../core/preferred-names.ts";
 import { refuseStrayMachines } from "../core/spec-fields.ts";
 import type { CpuSpec, DiskSpec, NetworkSpec, SystemSpec } from "../core/system.ts";
 import {
@@ -71,14 +72,19 @@ export function buildSystem(
   if (given === null || typeof given !== "object")
     throw new UsageError(`${where}: settings must be an object, got ${show(given)}`);
   const { network, cpu, disk, machines: own = {}, faults, leaderIn, ...settingsGiven } = given;
-  refuseMisplaced(where, "parameter", settingsGiven, [...Object.keys(protocol.parameters), ...MACHINE_KEYS]);
+  const { parameters } = protocol;
+  const named = Object.entries(settingsGiven).map(([key, value]) => [preferredName(parameters, key), value]);
+  refuseMisplaced(where, "parameter", Object.fromEntries(named), [
+    ...preferredNames(parameters),
+    ...MACHINE_KEYS,
+  ]);
   if (network === undefined) throw new DomainError(`${where}: network must be given, got undefined`);
   for (const [machine, made] of Object.entries({ network, cpu, disk })) requireBuilt(where, machine, made);
   refuseStrayMachines(where, given);
   const settings: Record<string, unknown> = { ...settingsGiven };
   if (leaderIn !== undefined) settings.initialLeader = firstNodeAt(where, network, leaderIn);
   const nodes = network.placement.length;
-  const read = readParameters(where, protocol.parameters, settings, { text });
+  const read = readParameters(where, parameters, settings, { text });
   const filled = protocol.derive?.(read as ValuesOf<ParameterTable>, factsOf(network, disk ?? null)) ?? read;
   recordGiven(filled, { settings: read });
   protocol.check?.(filled as ValuesOf<ParameterTable>, nodes);

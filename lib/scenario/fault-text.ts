@@ -12,6 +12,11 @@ interface Kind {
 
 export const TIMES = ["at", "lasts", "every", "until", "mttf", "mttr"] as const;
 
+const BYZANTINE: Kind = {
+  options: ["node", "role", "bug"],
+  make: (w) => fault.byzantine({ ...times(w), ...struck(w), ...(w.bug === undefined ? {} : { bug: w.bug }) }),
+};
+
 /** Names as they are written: `slow-node`. Builders check what the words mean. */
 export const KINDS: Readonly<Record<string, Kind>> = {
   crash: {
@@ -85,10 +90,8 @@ export const KINDS: Readonly<Record<string, Kind>> = {
         ...(w.way === undefined ? {} : { way: w.way as "both" | "in" | "out" }),
       }),
   },
-  lying: {
-    options: ["node", "role", "bug"],
-    make: (w) => fault.lying({ ...times(w), ...struck(w), ...(w.bug === undefined ? {} : { bug: w.bug }) }),
-  },
+  byzantine: BYZANTINE,
+  lying: BYZANTINE,
   command: {
     options: ["node", "role", "command", "argument"],
     make: (w) =>

@@ -4,6 +4,7 @@ import { isData } from "../core/data-settings.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { hasClients } from "../core/no-clients.ts";
 import { readParameter } from "../core/parameters.ts";
+import { preferredName, preferredNames, withStoredKeys } from "../core/preferred-names.ts";
 import { readSettings, type Settings, without } from "../core/setting-texts.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { buildSystem } from "../protocols/system.ts";
@@ -69,9 +70,13 @@ export function readSimulateInput(
     throw new UsageError(
       `${where}: reads names how a protocol reads; the share of reads is readShare, got reads=${settings.reads}`,
     );
-  const known = [...Object.keys(protocol.parameters), ...SHARED_KEYS];
-  refuseUnknown(`${where} ${protocol.name}`, "setting", Object.keys(settings), known);
-  const own = withFiles(protocol, without(settings, SHARED_KEYS));
+  const { parameters } = protocol;
+  const names = Object.keys(settings).map((key) => preferredName(parameters, key));
+  refuseUnknown(`${where} ${protocol.name}`, "setting", names, [
+    ...preferredNames(parameters),
+    ...SHARED_KEYS,
+  ]);
+  const own = withFiles(protocol, withStoredKeys(where, parameters, without(settings, SHARED_KEYS)));
   const reader = new SettingReader(where, usualOf(protocol, { ...settings, ...own }), settings);
   const network = readNetwork(reader, (usual) => nodesFor(protocol, own, usual));
   const machines = { network, cpu: readCpu(reader), disk: readDisk(reader) };
@@ -138,7 +143,8 @@ function ownSettings(protocol: AnyProtocol, system: SystemSpec, given: Settings)
   return Object.entries(protocol.parameters).map(([key, p]) => {
     const set = Object.hasOwn(given, key);
     const asWritten = set && !isData(p);
-    return { key, text: asWritten ? given[key] : settingText(system.settings[key], p), default: !set };
+    const text = asWritten ? given[key] : settingText(system.settings[key], p);
+    return { key, name: preferredName(protocol.parameters, key), text, default: !set };
   });
 }
 

@@ -110,7 +110,7 @@ export const RUN_SETTINGS = {
   precision: { default: "0.05", meaning: "run until the interval is this narrow relative to the mean" },
   measure: {
     meaning:
-      "measure that the precision applies to, shown first: clientLatency.p99; times from a fault on: leaderStandsAfterCrash,…",
+      "measure that the precision applies to, shown first: clientLatency.p99; times from a fault on: leaderElectedAfterCrash,…",
   },
   horizon: {
     meaning: "with clients=none: time limit for the events measured; default 10 min after the last fault",

@@ -39,7 +39,7 @@ export function questionDefaults(
   const own = productIndex.get(systems[0])?.settings ?? {};
   // A range with two ends needs no value. Its middle is then the value at which the others are varied.
   const at = Object.entries(subject).flatMap(([key, range]) => {
-    const used = input.used.find((one) => one.key === key)?.text;
+    const used = input.used.find((one) => one.key === key || one.name === key)?.text;
     const value = Object.hasOwn(own, key) ? (settings[key] ?? own[key].default) : used;
     return value !== undefined && (stated.includes(key) || typeof range === "string") ? [[key, value]] : [];
   });

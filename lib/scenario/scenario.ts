@@ -1,6 +1,6 @@
 /** Describes a system by its name and settings, with the same names and defaults as the command line. */
 
-import { refuseUnknown, show, UsageError } from "../core/errors.ts";
+import { show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { OwnSystemBuilder } from "../protocols/define-protocol.ts";
 import { registerProtocol } from "../protocols/registry.ts";
@@ -14,7 +14,7 @@ import { ownModels } from "./own-models.ts";
 import { questionDefaults } from "./question-defaults.ts";
 import { withFewerRequests } from "./rare-requests.ts";
 import { commandOf, type Described, scriptOf } from "./source.ts";
-import { dimensionsOf, readSystem, SYSTEM, settingNames } from "./systems.ts";
+import { checkSettingNames, dimensionsOf, readSystem, SYSTEM } from "./systems.ts";
 
 /** Settings by the names that `protolab simulate --help` lists. A number is in SI units; a text may have a unit. */
 export type ScenarioSettings = Readonly<Record<string, PointValue>>;
@@ -125,8 +125,7 @@ function checkArguments(
   if (names.length === 0) throw new UsageError("scenario: systems must name at least 1 system, got []");
   if (settings === null || typeof settings !== "object" || Array.isArray(settings))
     throw new UsageError(`scenario: settings must be like { nodes: 5 }, got ${show(settings)}`);
-  for (const name of names)
-    refuseUnknown(`scenario ${name}`, "setting", Object.keys(settings), settingNames(name));
+  for (const name of names) checkSettingNames("scenario", name, Object.keys(settings));
   for (const [key, value] of Object.entries(settings))
     if (!["string", "number", "boolean"].includes(typeof value))
       throw new UsageError(`scenario: ${key} must be a number, a text, or a boolean, got ${show(value)}`);

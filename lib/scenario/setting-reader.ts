@@ -12,6 +12,8 @@ import { defaultOf, type SharedKey } from "./names.ts";
 /** One setting as it was used. */
 export interface UsedSetting {
   readonly key: string;
+  /** The documented name. Defaults to `key`. */
+  readonly name?: string;
   readonly text: string;
   readonly default: boolean;
 }

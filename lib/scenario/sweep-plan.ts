@@ -1,7 +1,8 @@
 /** A sweep of named systems as plain data. It can become a study, or the text of a file that exports that study. */
 
-import { refuseUnknown, UsageError } from "../core/errors.ts";
+import { UsageError } from "../core/errors.ts";
 import { readParameter } from "../core/parameters.ts";
+import { storedKey } from "../core/preferred-names.ts";
 import { type Settings, without } from "../core/setting-texts.ts";
 import { parseQuantity } from "../core/units.ts";
 import type { RunOptions } from "../study/options.ts";
@@ -12,7 +13,7 @@ import { readRunSettings } from "./input.ts";
 import { RUN_SETTINGS } from "./names.ts";
 import { scenario } from "./scenario.ts";
 import { studyCode } from "./source.ts";
-import { dimensionsOf, protocolOf, settingNames } from "./systems.ts";
+import { checkSettingNames, dimensionsOf, protocolOf } from "./systems.ts";
 
 export interface SweepPlan {
   /** Names of protocols and products. */
@@ -28,13 +29,13 @@ const WHOLE = ["nodes", "cores", "keys", "transactionSize"];
 /** Reads the swept values of each setting. @throws UsageError for an unknown setting, or one that is also fixed */
 export function readAxes(where: string, fixed: Omit<SweepPlan, "axes">, over: Settings): SweepPlan["axes"] {
   const { systems, settings } = fixed;
-  for (const name of systems)
-    refuseUnknown(`${where} ${name}`, "setting", Object.keys({ ...settings, ...over }), settingNames(name));
+  for (const name of systems) checkSettingNames(where, name, Object.keys({ ...settings, ...over }));
   const dimensions = dimensionsOf(systems);
   const read = ([key, text]: readonly [string, string]): [string, PointValue[]] => {
     if (Object.hasOwn(settings, key))
       throw new UsageError(`${where}: ${key} must be either set or swept, got both`);
-    const parameter = protocolOf(systems[0]).parameters[key] ?? {};
+    const { parameters } = protocolOf(systems[0]);
+    const parameter = parameters[storedKey(parameters, key)] ?? {};
     const isWhole = WHOLE.includes(key) || ("integer" in parameter && parameter.integer === true);
     return [key, readAxis(`${where}: --over ${key}`, text, dimensions[key], isWhole)];
   };

@@ -1,5 +1,7 @@
 /** Reads any named system, whether a protocol or a product, from settings given as text. */
 
+import { refuseUnknown } from "../core/errors.ts";
+import { preferredName, preferredNames, storedKey } from "../core/preferred-names.ts";
 import { readSettings } from "../core/setting-texts.ts";
 import type { Dimension } from "../core/units.ts";
 import { readConfiguration } from "../products/configuration.ts";
@@ -17,10 +19,16 @@ export const protocolOf = (name: string): AnyProtocol =>
   protocolNamed(productIndex.get(name)?.protocol ?? name);
 
 /** Lists the names of all settings that a protocol or product accepts. */
-export function settingNames(name: string): string[] {
+function settingNames(name: string): string[] {
   const product = productIndex.get(name);
   const own = product === undefined ? [] : [...Object.keys(product.settings), "config"];
-  return [...own, ...Object.keys(protocolOf(name).parameters), ...SHARED_KEYS];
+  return [...own, ...preferredNames(protocolOf(name).parameters), ...SHARED_KEYS];
+}
+
+/** @throws UsageError if a protocol or product does not accept one of these settings */
+export function checkSettingNames(where: string, name: string, keys: readonly string[]): void {
+  const names = keys.map((key) => preferredName(protocolOf(name).parameters, key));
+  refuseUnknown(`${where} ${name}`, "setting", names, settingNames(name));
 }
 
 /**
@@ -71,8 +79,8 @@ export function dimensionsOf(names: readonly string[]): Record<string, Dimension
   const dimensions: Record<string, Dimension> = {};
   for (const name of names) {
     const { parameters } = protocolOf(name);
-    for (const key of settingNames(name)) {
-      const parameter = parameters[key];
+    for (const key of [...settingNames(name), ...Object.keys(parameters)]) {
+      const parameter = parameters[storedKey(parameters, key)];
       const own = parameter !== undefined && "dimension" in parameter ? parameter.dimension : undefined;
       dimensions[key] = own ?? SHARED_DIMENSIONS[key] ?? "one";
     }

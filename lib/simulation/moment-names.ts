@@ -1,7 +1,7 @@
 /**
  * Parses the names of recovery metrics, which time a condition from a fault. For example,
- * `leaderStandsAfterCrash` is the time from a run's first crash until there is a leader.
- * `leaderStandsNeverAfterCrash` is the fraction of runs that ended without one.
+ * `leaderElectedAfterCrash` is the time from a run's first crash until there is a leader.
+ * `leaderElectedNeverAfterCrash` is the fraction of runs that ended without one.
  *
  * The name fully describes the metric, so studies, tables, and stored results need no registry.
  */
@@ -13,7 +13,7 @@ import type { AnyProtocol } from "./protocol.ts";
 
 /** The parts of a recovery metric's name. */
 export interface MomentName {
-  /** The recovery condition: `leaderStands`, `everyoneServed`, or one that the protocol defines. */
+  /** The recovery condition: `leaderElected`, `everyoneServed`, or one that the protocol defines. */
   readonly until: string;
   readonly fault: FaultSpec["fault"];
   /** True if timing starts when the fault ends, for example when a partition heals or a node restarts. */
@@ -42,7 +42,7 @@ const FAULTS: Readonly<Record<string, FaultSpec["fault"]>> = {
 const NAME = new RegExp(`^([a-z][A-Za-z0-9]*?)(Never)?After(${Object.keys(FAULTS).join("|")})(End)?$`);
 
 /** Built-in recovery conditions for protocols with a leader. */
-export const LEADER_MOMENTS = ["leaderStands", "leaderServes"] as const;
+export const LEADER_MOMENTS = ["leaderElected", "leaderServes"] as const;
 /** Built-in recovery conditions for runs with clients. */
 export const CLIENT_MOMENTS = ["someoneServed", "everyoneServed", "recovered"] as const;
 
@@ -50,7 +50,13 @@ export const CLIENT_MOMENTS = ["someoneServed", "everyoneServed", "recovered"] a
 export function readMomentName(name: string): MomentName | undefined {
   const [, until, never, fault, ends] = NAME.exec(name) ?? [];
   if (until === undefined) return undefined;
-  return { until, fault: FAULTS[fault], ends: ends !== undefined, never: never !== undefined };
+  // `leaderStands` is the original name of `leaderElected`.
+  return {
+    until: until === "leaderStands" ? "leaderElected" : until,
+    fault: FAULTS[fault],
+    ends: ends !== undefined,
+    never: never !== undefined,
+  };
 }
 
 /** Converts `…NeverAfter…` to the name of the matching time metric. Leaves other names unchanged. */
@@ -68,7 +74,7 @@ export function momentInfo(
   const moment = readMomentName(name);
   if (moment === undefined) return undefined;
   const from = moment.ends ? `end of ${moment.fault}` : moment.fault;
-  const until = words(moment.until);
+  const until = moment.until === "leaderElected" ? " a leader is elected" : words(moment.until);
   return moment.never
     ? {
         dimension: "one",

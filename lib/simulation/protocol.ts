@@ -68,6 +68,8 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   /** The protocol's `rules`, or a mutant's version of them. */
   readonly rules: Rules;
   /** True while a fault makes this node Byzantine. Its handlers may then equivocate or do anything else. */
+  readonly isByzantine?: boolean;
+  /** The original name of `isByzantine`. Built-in protocols read it, because custom contexts may set only this. */
   readonly lies?: boolean;
   /** The protocol's random stream, independent of the streams for arrivals, links, and faults. */
   readonly random: RandomStream;

@@ -98,7 +98,7 @@ export interface RunOptions {
   readonly horizon?: TimeInput;
   /**
    * The measure that `precision` applies to; tables and charts show it first: `commitLatency`, `clientLatency.p99`, or several.
-   * Times from a fault on are measures, too: `leaderStandsAfterCrash`, `everyoneServedAfterPartitionEnd`. Default: `commitLatency`;
+   * Times from a fault on are measures, too: `leaderElectedAfterCrash`, `everyoneServedAfterPartitionEnd`. Default: `commitLatency`;
    * if clients are remote from the node that they ask, first `clientLatency`.
    */
   readonly measure?: string | readonly string[];

@@ -2,9 +2,11 @@
  * What an editor says of a protocol's builder, made from the protocol's table of parameters: a type for each builder,
  * whose every setting has its meaning, and in the builder's comment a line a setting, `name: unit = default`.
  */
+
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Parameter, valuesText } from "../../lib/core/parameters.ts";
+import { preferredName } from "../../lib/core/preferred-names.ts";
 import { SI_UNIT } from "../../lib/core/units.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
 import { settingText } from "../../lib/scenario/value-text.ts";
@@ -125,10 +127,12 @@ function commentOf(name: string, path: string): string[] | null {
 
 function settingsType(type: string, builder: string, { parameters }: AnyProtocol): string {
   const own = type.replace(/Settings$/, "");
-  const fields = Object.entries(parameters).flatMap(([name, parameter]) => [
-    `  /** ${sentence(parameter)} */`,
-    `  readonly ${name}?: ${own}["${name}"];`,
-  ]);
+  const fields = Object.entries(parameters).flatMap(([key, parameter]) => {
+    const name = preferredName(parameters, key);
+    const field = (typed: string): string => `  readonly ${typed}?: ${own}["${key}"];`;
+    const original = name === key ? [] : [`  /** @deprecated Use \`${name}\`. */`, field(key)];
+    return [`  /** ${sentence(parameter)} */`, field(name), ...original];
+  });
   return [
     `type ${own} = Required<GivenFor<typeof ${builder}.parameters>>;\n`,
     `/** What \`${builder}\` takes. */`,
@@ -139,7 +143,9 @@ function settingsType(type: string, builder: string, { parameters }: AnyProtocol
 }
 
 const settingLines = ({ parameters }: AnyProtocol): string[] =>
-  Object.entries(parameters).map(([name, p]) => `- \`${name}: ${unitOf(p)} = ${defaultOf(p)}\`${unset(p)}`);
+  Object.entries(parameters).map(
+    ([name, p]) => `- \`${preferredName(parameters, name)}: ${unitOf(p)} = ${defaultOf(p)}\`${unset(p)}`,
+  );
 
 /** What a default of 0 stands for, where the meaning says so: ` (a majority)`. */
 function unset(p: Parameter): string {

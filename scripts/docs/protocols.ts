@@ -1,5 +1,7 @@
 /** The protocols and their settings, for `docs/protocols.md`. */
+
 import { type Parameter, valuesText } from "../../lib/core/parameters.ts";
+import { preferredName } from "../../lib/core/preferred-names.ts";
 import { modelIndex } from "../../lib/models/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
 import { LOAD_SETTINGS, MACHINE_SETTINGS, RUN_SETTINGS, type SettingHelp } from "../../lib/scenario/names.ts";
@@ -42,12 +44,15 @@ function section(protocol: AnyProtocol): string {
   const orders = Object.keys(protocol.commands ?? {});
   const readers = [...modelIndex.values()].filter(({ reads }) => reads?.includes(name)).map(({ id }) => id);
   const settings = Object.entries(parameters).map(([key, parameter]) => [
-    code(key),
+    code(preferredName(parameters, key)),
     code(defaultOf(parameter)),
     plain(valuesText(parameter)),
     plain(parameter.meaning + (parameter.source === undefined ? "" : ` (${parameter.source})`)),
   ]);
-  const own = Object.entries(measures).map(([key, { meaning }]) => [code(key), plain(meaning)]);
+  const own = Object.entries(measures).map(([key, { meaning }]) => [
+    code(preferredName(measures, key)),
+    plain(meaning),
+  ]);
   return [
     `### ${name}`,
     `${plain(title)}.`,

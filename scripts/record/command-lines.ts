@@ -77,6 +77,9 @@ function settingLines(): string[] {
     `protocol ${name}`,
     ...Object.entries(parameters).flatMap(([key, one]) => [
       `protocol ${name} setting ${key}: ${settingText(one)}`,
+      ...("preferredName" in one
+        ? [`protocol ${name} setting ${one.preferredName}: ${settingText(one)}`]
+        : []),
       ...(one.kind === "choice" ? one.choices : []).map(
         (choice) => `protocol ${name} setting ${key} ${choice}`,
       ),

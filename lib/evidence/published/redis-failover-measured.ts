@@ -34,7 +34,7 @@ function outage(isPartition: boolean, downAfter: string, rtt: number, run: numbe
     "failover-timeout": "6000",
     faults: [failure],
   });
-  const recoveryCondition = isPartition ? "leaderStandsAfterPartition" : "leaderStandsAfterCrash";
+  const recoveryCondition = isPartition ? "leaderElectedAfterPartition" : "leaderElectedAfterCrash";
   const options = { seed: run, maxSeconds: 60, moments: [recoveryCondition] };
   return simulateRun(protocolNamed("sentinel"), system, null, options).own[recoveryCondition];
 }

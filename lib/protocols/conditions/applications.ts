@@ -72,7 +72,7 @@ const blockStoreConditions: ConditionsOf<typeof blockStore> = {
 };
 
 const speculation = [
-  given<{ readonly secondAttempts: boolean }>("secondAttempts=true", (s) => s.secondAttempts),
+  given<{ readonly secondAttempts: boolean }>("speculation=true", (s) => s.secondAttempts),
 ];
 
 const jobSchedulerConditions: ConditionsOf<typeof jobScheduler> = {

@@ -74,7 +74,7 @@ type Members = readonly (readonly NodeId[])[];
  * messages, timers, persistent state, and invariants are added to the definition.
  *
  * Submit an operation with `partIn(node, group)?.request(operation, context)`. The result arrives at the same
- * node as a `replied` or `turnedAway` message.
+ * node as a `replied` or `rejected` message.
  *
  * @example withParts({ name: "on-raft", boot: (context, disk, parts) => ({ parts }), request() {}, messages: {} }, inGroups("raft", { members: [[0, 1, 2]] })).name; // => "on-raft"
  */

@@ -39,6 +39,14 @@ export type PartAnswer =
       readonly leader: NodeId | null;
     };
 
+/** The messages that a user's protocol receives from its parts: a reply, or a rejection with a leader hint. */
+export type PartReply =
+  | Extract<PartAnswer, { kind: "replied" }>
+  | (Omit<Extract<PartAnswer, { kind: "turnedAway" }>, "kind"> & { readonly kind: "rejected" });
+
+/** The kind of the message that reports a rejection. `turnedAway` is the original name. */
+export type RejectionKind = "rejected" | "turnedAway";
+
 /**
  * Wraps a message that a part sends after a reply. It loops through the enclosing node first, which keeps it
  * behind the reply.
@@ -110,6 +118,7 @@ export class Part implements HandlerContext<Settings, MessageShape> {
   readonly state: object;
   /** Whether the node can have several parts, in which case messages and timers are tagged with the group. */
   private readonly isOneOfSeveral: boolean;
+  private readonly rejectionKind: RejectionKind;
   private outer: Outer;
   /** Whether the running handler has sent a reply. */
   private hasReplied = false;
@@ -130,7 +139,9 @@ export class Part implements HandlerContext<Settings, MessageShape> {
     isOneOfSeveral: boolean,
     disk: object | null,
     outer: Outer,
+    rejectionKind: RejectionKind = "turnedAway",
   ) {
+    this.rejectionKind = rejectionKind;
     this.self = members.indexOf(outer.self);
     this.nodes = members.length;
     this.settings = settings;
@@ -148,7 +159,7 @@ export class Part implements HandlerContext<Settings, MessageShape> {
 
   /**
    * Submits an operation, from a client or from the node itself. The result arrives as a `replied` or
-   * `turnedAway` message.
+   * `rejected` message.
    */
   request(operation: Operation, outer: object): void {
     this.begin(outer as Outer);
@@ -267,14 +278,14 @@ export class Part implements HandlerContext<Settings, MessageShape> {
 
   refuse(operation: Operation, leader: NodeId | null): void {
     this.answer({
-      kind: "turnedAway",
+      kind: this.rejectionKind,
       group: this.group,
       operation,
       leader: leader === null ? null : this.members[leader],
     });
   }
 
-  private answer(answer: PartAnswer): void {
+  private answer(answer: PartAnswer | PartReply): void {
     this.outer.send(this.outer.self, answer);
     this.hasReplied = true;
   }
@@ -289,6 +300,10 @@ export class Part implements HandlerContext<Settings, MessageShape> {
 
   runTime(): number {
     return this.outer.runTime?.() ?? this.outer.localTime();
+  }
+
+  get isByzantine(): boolean {
+    return this.lies;
   }
 
   get lies(): boolean {

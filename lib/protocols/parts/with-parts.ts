@@ -7,6 +7,7 @@
  */
 import { DomainError } from "../../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../../core/parameters.ts";
+import { storedKey } from "../../core/preferred-names.ts";
 import type {
   AnyProtocol,
   Context,
@@ -87,7 +88,9 @@ export function settingsOfPart(
   given: Readonly<Record<string, unknown>>,
   facts: SystemFacts,
 ): ValuesOf<ParameterTable> {
-  const shared = Object.entries(given).filter(([name]) => name in protocol.parameters);
+  const shared = Object.entries(given).filter(
+    ([name]) => storedKey(protocol.parameters, name) in protocol.parameters,
+  );
   const read = readParameters(protocol.name, protocol.parameters, Object.fromEntries(shared));
   const settings = protocol.derive?.(read, facts) ?? read;
   protocol.check?.(settings, facts.nodes);
@@ -109,6 +112,8 @@ export function withParts<
   const innerOf = memoizeInner(parts);
   const { always = {}, revision, describe } = own;
   const several = parts.groups !== undefined;
+  const rejectionKind =
+    "rejected" in own.messages && !("turnedAway" in own.messages) ? "rejected" : "turnedAway";
   return {
     ...own,
     // The parts' messages are the most frequent, so they go first for faster dispatch.
@@ -140,7 +145,7 @@ export function withParts<
         const inner = innerOf(settings, seat.group);
         // After a crash, a part that has written nothing gets an empty disk, not null.
         const kept = disk && (disk.parts.get(seat.group) ?? emptyDisk(inner, seat));
-        return new Part(inner, seat, several, kept, ctx as unknown as Outer);
+        return new Part(inner, seat, several, kept, ctx as unknown as Outer, rejectionKind);
       });
       return own.boot(ctx, disk?.own ?? null, held);
     },

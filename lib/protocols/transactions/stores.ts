@@ -4,7 +4,7 @@ import { DomainError } from "../../core/errors.ts";
 import type { Step } from "../../semantics/transaction.ts";
 import { lengthenedTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Context, MessageShape, NodeId, Operation, SystemFacts } from "../../simulation/protocol.ts";
-import { countSetting, timeSetting } from "../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting, timeSetting } from "../setting-shapes.ts";
 
 export const serversSetting = countSetting(
   "number of nodes that store keys, starting at node 0; 0 means all nodes",
@@ -14,7 +14,7 @@ export const restartDelaySetting = timeSetting(
   "mean backoff before an aborted transaction restarts; 0 derives it from the longest round trip and the disk write time",
   0,
 );
-export const patienceSetting = timeSetting(
+export const patienceSetting = rpcTimeoutSetting(
   "timeout before a request is resent; 0 derives it from the longest round trip and the disk write time",
   0,
 );

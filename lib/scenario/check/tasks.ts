@@ -1,8 +1,10 @@
 /** Turns the settings of `check` into fuzzing tasks, and rejects invalid ones before any thread starts. */
+
 import { campaignSystem } from "../../campaign/campaign.ts";
 import type { CampaignTask } from "../../campaign/run-campaigns.ts";
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
 import { readParameter } from "../../core/parameters.ts";
+import { preferredName, preferredNames, withStoredKeys } from "../../core/preferred-names.ts";
 import { readSettings } from "../../core/setting-texts.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed, mutantsOf } from "../../protocols/mutants.ts";
@@ -84,14 +86,12 @@ function refuseEarly(
 function settingsOf(protocol: string, flags: CheckSettings): CampaignTask["settings"] {
   const { parameters } = protocolNamed(protocol);
   const { semantics: _, ...texts } = readSettings("check", "--set", flags.set);
-  refuseUnknown(`check ${protocol}`, "setting", Object.keys(texts), [
-    ...Object.keys(parameters),
-    "semantics",
-  ]);
+  const names = Object.keys(texts).map((key) => preferredName(parameters, key));
+  refuseUnknown(`check ${protocol}`, "setting", names, [...preferredNames(parameters), "semantics"]);
   return Object.fromEntries(
-    Object.entries(texts).map(([key, text]) => [
+    Object.entries(withStoredKeys("check", parameters, texts)).map(([key, text]) => [
       key,
-      readParameter(protocol, key, text, parameters[key], true),
+      readParameter(protocol, preferredName(parameters, key), text, parameters[key], true),
     ]),
   );
 }

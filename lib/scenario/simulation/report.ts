@@ -128,7 +128,9 @@ const LONG_VALUE = 60;
 function settingLines(used: SimulateInput["used"]): string[] {
   const fits = used.map(({ text }) => text.length).filter((length) => length <= LONG_VALUE);
   const width = Math.max(0, ...fits);
-  return columns(used.map((s) => [`  ${s.key}`, s.default ? `${s.text.padEnd(width)}  (default)` : s.text]));
+  return columns(
+    used.map((s) => [`  ${s.name ?? s.key}`, s.default ? `${s.text.padEnd(width)}  (default)` : s.text]),
+  );
 }
 
 /** How many requests the latencies are of. */

@@ -238,6 +238,10 @@ export abstract class EngineBase {
     );
   }
 
+  get isByzantine(): boolean {
+    return this.lies;
+  }
+
   lots(thing: number): RandomStream {
     this.sharedStream.restart(thing, this.sharedStreamKey);
     return this.sharedStream;

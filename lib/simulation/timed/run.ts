@@ -61,7 +61,7 @@ export interface SimulateOptions {
   readonly attribution?: boolean;
   /** A time window in which to record every message and event, for a space-time diagram. */
   readonly record?: Window;
-  /** Recovery metrics to measure, such as `leaderStandsAfterCrash`. They appear in the result's `own`. */
+  /** Recovery metrics to measure, such as `leaderElectedAfterCrash`. They appear in the result's `own`. */
   readonly moments?: readonly string[];
   /** Maximum number of events. Defaults to 10^9. */
   readonly maxEvents?: number;

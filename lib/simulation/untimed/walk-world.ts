@@ -374,6 +374,10 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   ended(_name: string, _id: number): void {}
   observed(_name: string, _value: number): void {}
 
+  get isByzantine(): boolean {
+    return this.lies;
+  }
+
   get lies(): boolean {
     return this.byzantine?.has(this.self) ?? false;
   }

@@ -1,5 +1,7 @@
 /** What a study measures: names, units, and how a reference such as `commitLatency.p99` is read. */
+
 import { DomainError, nearest, show, unknownName } from "../../core/errors.ts";
+import { preferredName, storedKey } from "../../core/preferred-names.ts";
 import type { WorkloadSpec } from "../../core/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import { findProtocol, protocolIndex } from "../../protocols/index.ts";
@@ -219,7 +221,8 @@ function ordinal(number: string): string {
 /** A reference as people read it where these protocols ran: `responseTime.p99` of a queue. Files keep `referenceText`. */
 export function shownReference(reference: MeasureReference, protocols: readonly string[]): string {
   const own = reference.measure === "commitLatency" && answersOnly(protocols);
-  return referenceText(own ? { ...reference, measure: ANSWERED.name } : reference);
+  const name = preferredName(findProtocol(protocols[0] ?? "")?.measures ?? {}, reference.measure);
+  return referenceText({ ...reference, measure: own ? ANSWERED.name : name });
 }
 
 /** Names of a protocol's own measures. */
@@ -302,9 +305,10 @@ export function readMeasure(where: string, text: unknown): MeasureReference {
     throw new DomainError(`${where}: measure must be a text such as "commitLatency.p99", got ${show(text)}`);
   const dot = text.indexOf(".");
   const written = dot < 0 ? text : text.slice(0, dot);
-  const measure = written === ANSWERED.name ? "commitLatency" : written;
-  const statistic = dot < 0 ? "mean" : text.slice(dot + 1);
   const names = measureNames();
+  const key = names.includes(written) ? written : storedKey(OWN, written);
+  const measure = written === ANSWERED.name ? "commitLatency" : key;
+  const statistic = dot < 0 ? "mean" : text.slice(dot + 1);
   const moment = readMomentName(measure);
   if (!names.includes(measure) && moment === undefined && roleOfMeasure(measure) === undefined) {
     // One of a protocol's own is named when it is meant; all of them would be a page.

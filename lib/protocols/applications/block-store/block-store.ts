@@ -19,7 +19,7 @@ import type { ValuesOf } from "../../../core/parameters.ts";
 import { type Counts, observed, total } from "../../../simulation/own-measures.ts";
 import type { Context, NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";
 import { DataNode, type Flow, packetSize, type Transfer } from "./data-node.ts";
 import { dataNodesOf, NameNode, type NameNodeDisk, type NameNodeRecord, otherRack } from "./name-node.ts";
 
@@ -86,7 +86,7 @@ const parameters = {
     "number of nodes, counting from the last, that only serve clients and store no blocks",
     0,
   ),
-  patience: timeSetting("time without progress after which a read or write is retried", 60, "HDFS"),
+  patience: rpcTimeoutSetting("time without progress after which a read or write is retried", 60, "HDFS"),
   copyTimeout: timeSetting("time without progress after which a re-replication is rescheduled", 300, "HDFS"),
   headerBytes: headerBytesSetting,
 } as const;

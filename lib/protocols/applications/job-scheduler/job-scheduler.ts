@@ -71,6 +71,7 @@ const parameters = {
     meaning: "slowdown factor for stragglers and slow workers",
   },
   secondAttempts: {
+    preferredName: "speculation",
     kind: "boolean",
     default: true,
     meaning:
@@ -87,7 +88,11 @@ const parameters = {
     source: SPARK,
     meaning: "multiple of the stage's median task time after which a task gets a speculative attempt",
   },
-  lookEvery: { ...timeSetting("interval between checks for stragglers", 0.1, SPARK), above: 0 },
+  lookEvery: {
+    ...timeSetting("interval between checks for stragglers", 0.1, SPARK),
+    above: 0,
+    preferredName: "speculationInterval",
+  },
   heartbeat: timeSetting(
     "heartbeat interval of the workers; 0 means the mean task time of the slowest stage, limited to between 100 ms and 10 s",
     0,

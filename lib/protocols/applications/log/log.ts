@@ -228,11 +228,13 @@ const acknowledgedRate = (counts: readonly Counts[], seconds: number): number =>
   counts.reduce((sum, { acknowledged }) => sum + acknowledged, 0) / seconds;
 
 const measures: Readonly<Record<string, OwnMeasure>> = {
-  untilConsumed: observed({
-    title: "time until consumed",
-    meaning:
-      "end-to-end latency (consumer lag in time): from a client's request until a consumer has processed its records",
-  }),
+  untilConsumed: {
+    preferredName: "endToEndLatency",
+    ...observed({
+      title: "end-to-end latency",
+      meaning: "consumer lag in time: from a client's request until a consumer has processed its records",
+    }),
+  },
   consumerPause: observed({
     title: "rebalance pause",
     meaning:

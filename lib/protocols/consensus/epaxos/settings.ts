@@ -28,6 +28,7 @@ export const parameters = {
       "the authors' code uses the first replies and responds before it syncs the commit (efficient/epaxos, src/epaxos/epaxos.go, handlePreAcceptReply); Protolab also requires them to match the leader's attributes, which recovery depends on",
   },
   patience: {
+    preferredName: "rpcTimeout",
     dimension: "time",
     min: 0,
     default: 0,

@@ -8,7 +8,7 @@ import type { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
 import type { PartAnswer } from "../../parts/part.ts";
 import type { Holder } from "../../parts/with-parts.ts";
-import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   fencing: {
@@ -53,7 +53,7 @@ export const parameters = {
   },
   hold: timeSetting("time that a lock holder works before it writes", 0.01),
   writeDelay: timeSetting("delay between a holder's last lease check and sending its write", 0.001),
-  patience: timeSetting(
+  patience: rpcTimeoutSetting(
     "timeout before a request is resent; 0 derives it from the longest round trip and the disk write time",
     0,
   ),

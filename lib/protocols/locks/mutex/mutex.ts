@@ -192,7 +192,7 @@ export const mutex: Protocol<typeof parameters, MutexNode, MutexMessage, object,
       dimension: "time",
       title: "time to enter",
       meaning:
-        "mean time from a node's request until it enters the critical section; a wait still open at the end of the run counts if it exceeds patience",
+        "mean time from a node's request until it enters the critical section; a wait still open at the end of the run counts if it exceeds rpcTimeout",
       of: counted.per("secondsWaited", "waited"),
     },
     synchronisationDelay: {

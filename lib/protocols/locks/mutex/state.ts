@@ -3,7 +3,7 @@ import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";
 import type { Link, Numbered } from "../ordered-links.ts";
 
 export const ALGORITHMS = [
@@ -26,7 +26,7 @@ export const parameters = {
   },
   hold: timeSetting("time that a client spends in the critical section", 0.01),
   branches: countSetting("number of children per node in Raymond's tree; 1 gives a chain", 2, 1),
-  patience: timeSetting(
+  patience: rpcTimeoutSetting(
     "time that a node waits to enter before it requests retransmission of lost messages; 0 means twice the time for every node to take one turn",
     0,
   ),

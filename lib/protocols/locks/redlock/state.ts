@@ -4,7 +4,7 @@ import type { ValuesOf } from "../../../core/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import type { Calls, Group } from "../../parts/calls.ts";
-import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   fencing: {
@@ -42,7 +42,7 @@ export const parameters = {
   ),
   hold: timeSetting("time that a lock holder works before it writes", 0.01),
   writeDelay: timeSetting("delay between a holder's last validity check and sending its write", 0.001),
-  patience: timeSetting(
+  patience: rpcTimeoutSetting(
     "timeout before a request to the resource is resent; 0 derives it from the longest round trip and the disk write time",
     0,
   ),

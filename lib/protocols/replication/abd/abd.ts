@@ -25,7 +25,7 @@ import { partOf } from "../../../simulation/own-measures.ts";
 import type { Context, NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { isBusy, isDue } from "../../consensus/patience.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting } from "../../setting-shapes.ts";
 
 const parameters = {
   replicas: countSetting(
@@ -39,7 +39,7 @@ const parameters = {
     meaning:
       'when a read writes its result back to a majority: "always"; "if needed", only if the replies differ; or "off", which gives a regular register that allows new-old inversions',
   },
-  patience: timeSetting(
+  patience: rpcTimeoutSetting(
     "timeout before a request is resent to replicas that have not replied; 0 derives it from the longest round-trip time and the disk write time",
     0,
   ),

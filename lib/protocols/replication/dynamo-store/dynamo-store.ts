@@ -20,7 +20,7 @@ import { type OwnMeasure, partOf, perOther, total } from "../../../simulation/ow
 import type { Context, NodeId, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { stalenessMeasures } from "../../measure-shapes.ts";
-import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting } from "../../setting-shapes.ts";
 import { checkQuorums, quorumStore } from "../quorum-store.ts";
 import { bytesOf, type Cell, mergeCell, repairHandlers } from "../quorum-store-repair.ts";
 import {
@@ -75,7 +75,7 @@ const parameters = {
       'which node coordinates a request: with "home", a node that is not a replica of the key forwards it to the first healthy replica; with "home for writes", it forwards only writes; with "any", it never forwards',
     source: `${DYNAMO}, §4.5, §6.4`,
   },
-  patience: timeSetting(
+  patience: rpcTimeoutSetting(
     "timeout after which an unresponsive node is considered down; 0 means twice the longest round-trip time plus five disk writes, at least 50 ms",
     0,
   ),

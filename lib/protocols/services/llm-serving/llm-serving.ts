@@ -71,6 +71,7 @@ const parameters = {
     0,
   ),
   mostRunning: {
+    preferredName: "maxBatchSize",
     ...countSetting(
       "maximum batch size: number of requests that a server runs at once (max_num_seqs); vLLM uses 1,024 on GPUs with at least 70 GiB, except the A100",
       256,
@@ -86,7 +87,11 @@ const parameters = {
     ),
     source: SMALL_GPU,
   },
-  memory: { ...countSetting("KV cache capacity of a server, in tokens", 400_000, 1), max: 1e9 },
+  memory: {
+    ...countSetting("KV cache capacity of a server, in tokens", 400_000, 1),
+    max: 1e9,
+    preferredName: "kvCacheTokens",
+  },
   stepBase: stepTimeSetting("fixed time of each step (one forward pass over the batch)", 0.0132),
   stepRequest: stepTimeSetting("additional step time per request in the batch", 20.4e-6),
   stepContext: stepTimeSetting("additional step time per context token in the KV cache", 87.8e-9),

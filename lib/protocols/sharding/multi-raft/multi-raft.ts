@@ -30,7 +30,7 @@ import { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
 import type { Part, PartAnswer } from "../../parts/part.ts";
 import { type Holder, type Own, partIn, type SharedDisk, withParts } from "../../parts/with-parts.ts";
-import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 const parameters = {
   groups: countSetting(
@@ -42,7 +42,7 @@ const parameters = {
     0,
   ),
   log: logSetting,
-  patience: timeSetting(
+  patience: rpcTimeoutSetting(
     "timeout after which a request is resent to another member of its group; 0 derives it from the longest round-trip time and the disk write time",
     0,
   ),

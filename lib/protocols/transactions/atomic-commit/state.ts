@@ -5,7 +5,7 @@ import type { ValuesOf } from "../../../core/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import type { Group } from "../../parts/calls.ts";
-import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting } from "../../setting-shapes.ts";
 import type { CommitRules } from "./rules.ts";
 
 const probabilitySetting = (meaning: string) =>
@@ -53,7 +53,7 @@ export const parameters = {
     meaning: "whether an in-doubt participant also queries the other participants (cooperative termination)",
     source: "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, 1987, §7.4",
   },
-  patience: timeSetting(
+  patience: rpcTimeoutSetting(
     "interval between timeout checks, which resend unanswered messages and detect blocked participants; 0 derives it from the longest round trip and the disk write time",
     0,
   ),

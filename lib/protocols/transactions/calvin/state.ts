@@ -4,7 +4,7 @@ import { ValueStore } from "../../../core/value-store.ts";
 import type { Step } from "../../../semantics/transaction.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { timeSetting } from "../../setting-shapes.ts";
+import { rpcTimeoutSetting } from "../../setting-shapes.ts";
 import type { LockTable } from "../lock-table.ts";
 import { checkServers, serverOf, serversSetting } from "../stores.ts";
 import type { CalvinRules } from "./rules.ts";
@@ -18,7 +18,7 @@ export const parameters = {
     source: "Thomson et al., SIGMOD 2012, §3.1: 10 ms",
   },
   servers: serversSetting,
-  patience: timeSetting(
+  patience: rpcTimeoutSetting(
     "timeout before a request is resent; 0 derives it from the longest round trip, the disk write time, and the epoch length",
     0,
   ),

@@ -34,12 +34,12 @@ export const parameters = {
   },
   servers: serversSetting,
   lockLife: timeSetting(
-    "lock TTL: time without a heartbeat after which a transaction's locks may be cleaned up; 0 means 2 × patience",
+    "lock TTL: time without a heartbeat after which a transaction's locks may be cleaned up; 0 means 2 × rpcTimeout",
     0,
   ),
   restartDelay: restartDelaySetting,
   transactionTimeout: timeSetting(
-    "time after which an uncommitted transaction fails; 0 means 10 × patience",
+    "time after which an uncommitted transaction fails; 0 means 10 × rpcTimeout",
     0,
   ),
   patience: patienceSetting,

@@ -4,7 +4,7 @@ import { IdSet } from "../../../core/id-set.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   services: countSetting(
@@ -20,7 +20,7 @@ export const parameters = {
     default: 0.1,
     meaning: "probability that a step fails, which triggers compensation of the earlier steps",
   },
-  patience: timeSetting(
+  patience: rpcTimeoutSetting(
     "timeout before a request is resent; 0 derives it from the longest round trip, the disk write time, and the longest step",
     0,
   ),

@@ -51,7 +51,7 @@ export const parameters = {
   leastDelay: clockSync.parameters.leastDelay,
   restartDelay: restartDelaySetting,
   transactionTimeout: timeSetting(
-    "time after which a transaction that cannot get its locks fails; 0 means 10 × patience",
+    "time after which a transaction that cannot get its locks fails; 0 means 10 × rpcTimeout",
     0,
   ),
   patience: patienceSetting,

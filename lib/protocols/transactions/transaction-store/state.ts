@@ -49,7 +49,7 @@ export const parameters = {
   servers: serversSetting,
   restartDelay: restartDelaySetting,
   transactionTimeout: timeSetting(
-    "time after which an uncommitted transaction fails, including its restarts; 0 means 10 × patience",
+    "time after which an uncommitted transaction fails, including its restarts; 0 means 10 × rpcTimeout",
     0,
   ),
   patience: patienceSetting,

@@ -9,7 +9,7 @@ import type { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
 import type { PartAnswer } from "../../parts/part.ts";
 import type { Holder } from "../../parts/with-parts.ts";
-import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   coordinator: {
@@ -33,7 +33,7 @@ export const parameters = {
     default: 0,
     meaning: "probability that a participant votes no",
   },
-  patience: timeSetting(
+  patience: rpcTimeoutSetting(
     "timeout after which a request is resent and a waiting participant counts as blocked; 0 derives it from the longest round trip and the disk write time",
     0,
   ),

@@ -141,7 +141,7 @@ export class FaultMoments {
 
   private untilOf(name: string, begun: number): Until {
     const engine = this.engine as FaultEngine;
-    if (name === "leaderStands") return (now) => leaderSince(engine, begun, now);
+    if (name === "leaderElected") return (now) => leaderSince(engine, begun, now);
     if (name === "leaderServes")
       return (now) => Math.max(leaderSince(engine, begun, now), engine.log.leaders.at(-1)?.serves ?? now);
     if (name === "someoneServed" || name === "everyoneServed")
