@@ -2,6 +2,7 @@
  * Tests Fast Paxos against hand-computed latencies and message counts, and checks collision recovery and
  * quorums.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -12,6 +13,7 @@ import { workload } from "../../../core/workloads.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { protocolNamed } from "../../index.ts";
 import { buildSystem } from "../../system.ts";
+import { retransmitProposals } from "./member.ts";
 import { fastPaxosRules } from "./rules.ts";
 import type { Vote } from "./state.ts";
 
@@ -209,4 +211,19 @@ test("a fast commit is counted once, even if more votes arrive before the coordi
     Number(simulateRun(counting, system, load, { seed: 1, operations }).outcome.fast),
   );
   assert.equal(many - few, 10);
+});
+
+test("one check retransmits at most 256 proposals, oldest first", () => {
+  const due = Array.from({ length: 1000 }, (_, slot) => [slot, { ballot: 0, votes: 0, age: 1 }] as const);
+  const log = { first: 0, get: () => undefined };
+  const node = { promised: 0, fastBallot: 0, fastFrom: 0, ownProposals: new Map(due), log };
+  const sent: number[] = [];
+  const context = {
+    settings: { heartbeatInterval: 0.05 },
+    rules: { mayVoteFast: () => false },
+    backlog: () => 0,
+    broadcast: ({ slot }: { slot: number }) => sent.push(slot),
+  };
+  retransmitProposals(node as never, context as never);
+  assert.deepEqual([sent.length, sent.at(-1)], [256, 255]);
 });

@@ -49,12 +49,7 @@ export function retransmitProposals(node: FastPaxosNode, ctx: Ctx): void {
   const leastAge = leastChecks(CHECKS_BEFORE_RETRY, ctx.settings.heartbeatInterval, ctx);
   let left = MAX_BATCH;
   for (const [slot, mine] of node.ownProposals) {
-    if (
-      !isDue(++mine.age, CHECKS_BEFORE_RETRY) ||
-      mine.age < leastAge ||
-      slot < node.fastFrom ||
-      left-- === 0
-    )
+    if (!isDue(++mine.age, CHECKS_BEFORE_RETRY) || mine.age < leastAge || slot < node.fastFrom || left-- <= 0)
       continue;
     if (node.log.get(slot)?.round === CHOSEN) continue;
     if (mine.ballot !== node.promised) Object.assign(mine, { ballot: node.promised, votes: 0 });
