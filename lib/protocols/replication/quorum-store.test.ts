@@ -92,3 +92,14 @@ test("operations with lost replies are garbage-collected once their clients time
   }
   for (const { pending } of nodes) assert.ok(pending.size < 200, `${pending.size} of 5000`);
 });
+
+test("a replica acknowledges a repeated write only behind its pending disk writes", () => {
+  const { messages, rules } = protocolNamed("quorum-store");
+  const calls: string[] = [];
+  const note = (call: string) => () => calls.push(call);
+  const context = { rules, persist: note("persist"), barrier: note("barrier"), send: note("send") };
+  const node = { cells: new Map() };
+  const put = { kind: "put", id: 1, cell: { key: 0, version: 1, value: 1, writer: 1 } };
+  for (let i = 0; i < 2; i++) messages.put(node, put as never, 1, context as never);
+  assert.deepEqual(calls, ["persist", "send", "barrier", "send"]);
+});

@@ -117,7 +117,9 @@ function request(node: QuorumStoreNode, operation: Operation, ctx: Ctx): void {
 }
 
 function put(node: QuorumStoreNode, { id, cell }: MessageOf<"put">, from: NodeId, ctx: Ctx): void {
-  mergeCell(node, cell, ctx);
+  const [before, now] = mergeCell(node, cell, ctx);
+  // The cell that supersedes this one may not be durable yet.
+  if (now === before) ctx.barrier();
   ctx.send(from, { kind: "stored", id });
 }
 
