@@ -101,7 +101,7 @@ export const boundedLoad = defineModel({
     },
   },
   equations: [
-    "capacity = min(keys, ceil(factor * keys / nodes))",
+    "capacity = min(keys, ceil(factor * keys / nodes - 1e-9))",
     "maxOverMean = capacity * nodes / keys",
     "fullShare = full(nodes, maxOverMean)",
     "nodesPassed = passed(nodes, maxOverMean)",

@@ -63,7 +63,8 @@ export class BoundedLoads implements Placement {
     if (!(factor > 1 && Number.isFinite(factor)))
       throw new DomainError(`bounded loads: factor must be > 1 and finite, got ${show(factor)}`);
     this.factor = factor;
-    this.capacity = Math.ceil((factor * keys) / nodes.length);
+    // Allow for rounding: 1.1 * 100 / 2 is slightly above 55 in floating point.
+    this.capacity = Math.ceil((factor * keys) / nodes.length - 1e-9);
     this.holders = new Int32Array(keys);
     this.loads = new Int32Array(nodes.length);
     this.displaced = this.fill();
@@ -136,7 +137,7 @@ export class BoundedLoads implements Placement {
  *
  * @throws DomainError if `factor` is not greater than 1
  * @example
- * placements.boundedLoads({ nodes: [0, 1], keys: 100, factor: 1.1 }).capacity; // => 56
+ * placements.boundedLoads({ nodes: [0, 1], keys: 100, factor: 1.1 }).capacity; // => 55
  */
 export function boundedLoads(options: BoundedLoadsOptions): BoundedLoads {
   refuseUnknown("boundedLoads", "option", Object.keys(options), [
