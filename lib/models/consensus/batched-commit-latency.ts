@@ -47,8 +47,13 @@ const leaderInput: StructuredInput<LeaderGiven, LeaderGiven> = {
 type Output = keyof typeof COMMIT_OUTPUTS;
 const NAMES = (Object.keys(COMMIT_OUTPUTS) as Output[]).filter((name) => name !== "leaderUtilisation");
 
-const read = (result: string, meaning: string, compute: (s: BatchSolution) => number): ModelFunction => ({
-  tex: `\\mathrm{${meaning.replace(/[^a-zA-Z]/g, "")}}`,
+const read = (
+  symbol: string,
+  result: string,
+  meaning: string,
+  compute: (s: BatchSolution) => number,
+): ModelFunction => ({
+  tex: `\\mathrm{${symbol}}`,
   arguments: ["solution"],
   result,
   meaning,
@@ -59,8 +64,11 @@ const read = (result: string, meaning: string, compute: (s: BatchSolution) => nu
 const readers = Object.fromEntries(
   NAMES.map((name) => [
     `${name}Of`,
-    read(COMMIT_OUTPUTS[name].dimension, `${name} of the full model at the batch found`, (s) =>
-      s.outputs === undefined ? Number.NaN : s.outputs[name],
+    read(
+      name,
+      COMMIT_OUTPUTS[name].dimension,
+      `${name} of leaderCommitLatency at the equilibrium batch size`,
+      (s) => (s.outputs === undefined ? Number.NaN : s.outputs[name]),
     ),
   ]),
 );
@@ -153,9 +161,19 @@ export const batchedCommitLatency = defineModel({
         "fixed point of batch size and round time, by damped iteration to a tolerance of 1e-7 (batch-solution.ts)",
       compute: settleBatches,
     },
-    batchOf: read("one", "batch found", (s) => s.batch),
-    pipelineUtilisationOf: read("one", "use of the pipeline", (s) => s.pipelineUtilisation),
-    leaderUtilisationOf: read("one", "use of the busiest station", (s) => s.leaderUtilisation),
+    batchOf: read("batch", "one", "equilibrium batch size", (s) => s.batch),
+    pipelineUtilisationOf: read(
+      "pipeline",
+      "one",
+      "utilization of the pipeline",
+      (s) => s.pipelineUtilisation,
+    ),
+    leaderUtilisationOf: read(
+      "bottleneck",
+      "one",
+      "utilization of the bottleneck",
+      (s) => s.leaderUtilisation,
+    ),
     ...readers,
   },
   equations: [
