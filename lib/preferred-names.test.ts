@@ -67,7 +67,7 @@ test("leaderElected and leaderStands time the same event", async () => {
 });
 
 test("endToEndLatency selects the metric that results store as untilConsumed", async () => {
-  const log = study(scenario("log", { operations: 200, runs: 5, measure: "endToEndLatency.p99" }));
+  const log = study(scenario("log", { operations: 500, runs: 5, measure: "endToEndLatency.p99" }));
   const result = await log.run(QUICK);
   assert.deepEqual(result.mainMeasure, { measure: "untilConsumed", statistic: "p99" });
   assert.match(String(result.table()), /end-to-end latency/);

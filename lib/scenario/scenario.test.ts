@@ -11,14 +11,10 @@ const QUICK = { seed: 1, workers: 1, progress: false, operations: 300, maxReplic
 
 test("every protocol and product has the same description as on the command line", () => {
   for (const name of [...protocolIndex.keys(), ...productIndex.keys()]) {
-    const { system, workload, decidesOnce } = readSystem("simulate", name, [
-      "rtt=2ms",
-      "bandwidth=100Mbit/s",
-    ]);
+    const { system, workload } = readSystem("simulate", name, ["rtt=2ms", "bandwidth=100Mbit/s"]);
     const described = study(scenario(name, { rtt: 0.002 }));
     const point = { bandwidth: 1e8 };
-    if (decidesOnce) assert.throws(() => described.systemAt(point), /decides once/);
-    else assert.deepEqual([described.systemAt(point), described.workloadAt(point)], [system, workload], name);
+    assert.deepEqual([described.systemAt(point), described.workloadAt(point)], [system, workload], name);
   }
 });
 
