@@ -117,7 +117,7 @@ export type Entry = number | "any";
 /**
  * Returns the target node and mean round-trip time of the clients at `at`. Simulated clients choose alike.
  */
-function clientGroupAt(
+export function clientGroupAt(
   where: string,
   system: SystemSpec,
   entry: Entry,

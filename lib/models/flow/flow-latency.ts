@@ -72,7 +72,8 @@ export function flowLatency(
   for (const [c, path] of waits.paths.entries()) {
     if (path === null || path.answer === null) continue;
     const share = classes[c].rate / rate;
-    const { moment, egress } = path.answer;
+    const { node, moment, egress } = path.answer;
+    const { flow, remoteShare } = classes[c];
     const propagation = meanPart(moment, "propagation");
     const onDisk = meanPart(moment, "disk");
     const diskWait = meanPart(moment, "diskWait");
@@ -87,7 +88,12 @@ export function flowLatency(
     const waiting = moment.mean - moment.service - propagation - onDisk - diskWait;
     total.waiting += share * waiting;
     total.service += share * moment.service;
-    total.replyEgress += share * classes[c].remoteShare * egress;
+    total.replyEgress += share * (node === flow.at ? remoteShare : 1) * egress;
+    // A reply from another node, such as a chain's tail, must first reach the clients' side of the network.
+    for (const place of places.filter(({ replica }) => replica === flow.at)) {
+      const detour = delays[node][flow.at].mean - (place.roundTrip ?? 0) / 2;
+      total.clientPropagation += place.share * (flow.share ?? 1) * Math.max(0, detour);
+    }
   }
   if (law === null) throw new DomainError("flow: at least one flow must receive client requests");
   return { ...total, law: condense(law), diskBusy: waits.diskBusy(view) };

@@ -121,6 +121,8 @@ interface Vote {
 
 /** The reply to the client. */
 export interface Answer {
+  /** The node that sends the reply. */
+  readonly node: number;
   /** When the node sends the reply. */
   readonly moment: Moment;
   /** Additional time until the reply has left the NIC. It applies only to remote clients. */
@@ -278,7 +280,7 @@ export class FlowPath {
       } else if ("answer" in action) {
         addSendCost(replyBytes(costs), 0);
         transmit(replyBytes(costs), 0, this.remoteShare);
-        this.answer = { moment: afterWork(at, cpu, 0), egress: port - cpu };
+        this.answer = { node, moment: afterWork(at, cpu, 0), egress: port - cpu };
       } else if ("oneOf" in action) {
         const [choice, chance] = [this.choices++, 1 / action.oneOf.length];
         const ends = action.oneOf.map((one) =>
