@@ -4,6 +4,7 @@
  * Source: Erlang 1917; Kleinrock 1975, §6.3; Mitzenmacher 2001, §3; Allen 1990, §5.3.4. See
  * `balanced-wait.ts` for the model that each policy uses.
  */
+
 import {
   type Distribution,
   type DistributionInput,
@@ -15,6 +16,7 @@ import { allFeaturesBut } from "../../core/features.ts";
 import { serviceOf } from "../../core/service-law.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
+import { clientGroupAt } from "../flow/flow-inputs.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVERS, UTILISATION } from "../queueing/queue-symbols.ts";
 import { BALANCING, type Balancing, waitAndServiceQuantile, waitDistribution } from "./balanced-wait.ts";
 
@@ -56,13 +58,18 @@ function meanOverhead({ network, cpu }: SystemSpec, { payload }: WorkloadSpec): 
   const perByte = (port: number | null): number => (port === null ? 0 : 8 / port);
   const linkTimePerByte = perByte(network.egress) + perByte(network.ingress);
   const payloadTime = mean(payload) * (linkTimePerByte + 2 * cpu.perByte);
-  return (
-    roundTrip +
-    work +
-    payloadTime +
-    2 * (mean(cpu.receive) + mean(cpu.send) + mean(cpu.delay)) +
-    mean(cpu.requestDelay)
-  );
+  return roundTrip + work + payloadTime + 2 * (mean(cpu.receive) + mean(cpu.send) + mean(cpu.delay));
+}
+
+/** Returns the mean time that clients wait beyond the response time: their round trip and the request delay. */
+function meanClientDelay(system: SystemSpec, { clients }: WorkloadSpec): number {
+  const { requestDelay } = system.cpu;
+  return clients
+    .map(({ at, share }) => clientGroupAt("balancedLatency", system, "any", at, share))
+    .reduce(
+      (sum, { share, roundTrip }) => sum + share * (roundTrip ?? 0),
+      requestDelay === undefined ? 0 : distributionFrom(requestDelay).mean,
+    );
 }
 
 function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
@@ -79,6 +86,7 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     policy: POLICY_CLASS[String(policy)] ?? "shortest",
     choices: Number(choices),
     overhead: meanOverhead(system, workload),
+    clientDelay: meanClientDelay(system, workload),
   };
 }
 
@@ -128,6 +136,13 @@ export const balancedLatency = defineModel({
       meaning: "network round trip and CPU time added to each request",
     },
     probability: PROBABILITY,
+    clientDelay: {
+      tex: "o_c",
+      dimension: "time",
+      min: 0,
+      default: 0,
+      meaning: "delay between the client and the load balancer, both ways together",
+    },
   },
   between: {
     load: { tex: "a", dimension: "one", meaning: "mean number of busy workers per server" },
@@ -143,6 +158,12 @@ export const balancedLatency = defineModel({
     waitingTime: { tex: "W_q", dimension: "time", meaning: "mean time in queue" },
     commitLatency: { tex: "T", dimension: "time", meaning: "mean response time" },
     commitLatencyQuantile: { tex: "T^{(p)}", dimension: "time", meaning: "p-quantile of the response time" },
+    clientLatency: { tex: "T_c", dimension: "time", meaning: "mean latency seen by the client" },
+    clientLatencyQuantile: {
+      tex: "T_c^{(p)}",
+      dimension: "time",
+      meaning: "p-quantile of the client's latency",
+    },
   },
   functions: {
     mean: {
@@ -200,6 +221,8 @@ export const balancedLatency = defineModel({
     "waitingTime = wait(policy, servers, workers, load, choices) * variability * mean(service) / workers",
     "commitLatency = waitingTime + mean(service) + overhead",
     "commitLatencyQuantile = quantile(policy, servers, workers, load, choices, service, variability * mean(service) / workers, probability) + overhead",
+    "clientLatency = commitLatency + clientDelay",
+    "clientLatencyQuantile = commitLatencyQuantile + clientDelay",
   ],
   stable: ["utilisation < 1"],
   reads: ["balancer"],
