@@ -23,9 +23,17 @@ type Guard = Exclude<Statement, { readonly does: "assign" }>;
 
 function guards(id: string, does: Guard["does"], texts: readonly string[] = []): Guard[] {
   return texts.map((text) => {
-    const condition = readCondition(id, text);
+    const stated = readCondition(id, text);
+    const condition = does === "stabilise" ? withMargin(stated) : stated;
     return { does, condition, reads: symbolsOf(condition.expression) };
   });
+}
+
+/** Tightens `x < 1` slightly, so that a utilization of 1 is unstable even if rounding leaves it just below 1. */
+function withMargin({ text, expression }: Condition): Condition {
+  const { op, right } = expression;
+  if (op !== "<" || right.kind !== "number" || right.value !== 1) return { text, expression };
+  return { text, expression: { ...expression, right: { kind: "number", value: 1 - 1e-14 } } };
 }
 
 export interface Program {

@@ -394,7 +394,7 @@ test("LaTeX, symbols, and source are derived from the definition", () => {
     name: "arrivalRate",
     tex: "\\lambda",
     unit: "1/s",
-    meaning: "mean arrivals per second",
+    meaning: "mean arrival rate",
     role: "input",
     domain: "> 0 1/s",
     default: undefined,
