@@ -96,6 +96,7 @@ import { mm1Transient } from "./queueing/mm1-transient.ts";
 import { mmc } from "./queueing/mmc.ts";
 import { mm1k, mmck } from "./queueing/mmck.ts";
 import { amdahl, little, usl } from "./queueing/scalability.ts";
+import { stationLatency } from "./queueing/station-latency.ts";
 import { abdCommitLatency } from "./replication/abd-commit-latency.ts";
 import { antiEntropyRepair } from "./replication/anti-entropy-repair.ts";
 import { chainCommitLatency, craqCommitLatency } from "./replication/chain-commit-latency.ts";
@@ -158,6 +159,7 @@ export const models = {
   marchal,
   kraemerLangenbachBelz,
   allenCunneen,
+  stationLatency,
   mmck,
   mm1k,
   mmInf,
