@@ -14,3 +14,8 @@ test("by default, Byzantine consensus is checked in a group in which a node may 
   assert.equal(await nodesChecked("hotstuff", "--nodes", "3"), 3);
   assert.equal(await nodesChecked("raft"), 3);
 });
+
+test("check takes settings as the other commands do, including nodes", async () => {
+  assert.equal(await nodesChecked("raft", "nodes=5"), 5);
+  assert.equal(await nodesChecked("etcd", "heartbeat-interval=50", "--set", "nodes=5"), 5);
+});

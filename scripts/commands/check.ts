@@ -6,6 +6,7 @@ import { type CampaignTask, runCampaigns } from "../../lib/campaign/run-campaign
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { spaceTime } from "../../lib/charts/space-time.ts";
 import { UsageError } from "../../lib/core/errors.ts";
+import { readSettings } from "../../lib/core/setting-texts.ts";
 import { readFileText } from "../../lib/input/file-text.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
 import { mutantNamed } from "../../lib/protocols/mutants.ts";
@@ -42,9 +43,14 @@ export interface CheckFlags extends CheckSettings {
 /** Tries protocols; exit code 1 when a correct one goes wrong or a mutant is caught half as often as it was. */
 export async function check(
   terminal: Terminal,
-  names: readonly string[],
-  stated: CheckFlags,
+  words: readonly string[],
+  options: CheckFlags,
 ): Promise<number> {
+  const names = words.filter((word) => !word.includes("="));
+  const stated = withSettings(
+    options,
+    words.filter((word) => word.includes("=")),
+  );
   const given = await Promise.all(names.map(protocolArgument));
   const product = given.find((name) => protocolOf(name).name !== name);
   if (product !== undefined && given.length > 1)
@@ -87,6 +93,15 @@ export async function check(
     await writeTable(terminal, finished, flags);
   });
   return verdict(terminal, tasks, results, flags, known);
+}
+
+/** Adds settings that were given without `--set`. The setting `nodes` is the same as `--nodes`. */
+function withSettings(flags: CheckFlags, bare: readonly string[]): CheckFlags {
+  const { nodes, ...others } = readSettings("check", "--set", [...flags.set, ...bare]);
+  const set = Object.entries(others).map((pair) => pair.join("="));
+  if (nodes === undefined) return { ...flags, set };
+  if (!flags.hasDefaultNodes) throw new UsageError("check: nodes must be set once, got it twice");
+  return { ...flags, set, nodes, hasDefaultNodes: false };
 }
 
 /** The table to hold counts against, read before they are taken. */

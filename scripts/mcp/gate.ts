@@ -66,6 +66,11 @@ function admitValue(where: string, { kind }: Argument, value: unknown, files: Al
       return value;
     case "system":
       return system(word(where, value), files);
+    case "systems":
+      return word(where, value)
+        .split(",")
+        .map((name) => systemInList(name.trim(), files))
+        .join();
     case "topic": {
       const topic = word(where, value);
       return FILE.test(topic) || files.has(topic) ? system(topic, files) : topic;
@@ -87,7 +92,12 @@ const words = (where: string, value: unknown): string[] =>
 /** Rejects the `config` setting in a call that names a product, because the command would read that file. */
 function rejectProductFile(tool: string, given: Arguments): void {
   const designs = ((given["designs"] ?? []) as string[]).map((text) => text.split(/\s+/));
-  const systems = [String(given["system"]), ...designs.map(([first]) => first)];
+  const systems = [
+    ...String(given["system"])
+      .split(",")
+      .map((name) => name.trim()),
+    ...designs.map(([first]) => first),
+  ];
   if (!systems.some((name) => productIndex.has(name))) return;
   const settings = [
     ...Object.keys({
@@ -119,6 +129,13 @@ function system(name: string, files: AllowedFiles): string {
     ...productIndex.keys(),
     ...files.keys(),
   ]);
+}
+
+/** Like `system`, but rejects a path with a comma, which the command would split into other paths. */
+function systemInList(name: string, files: AllowedFiles): string {
+  const admitted = system(name, files);
+  if (admitted.includes(",")) throw new UsageError(`mcp: the path of ${name} must not contain a comma`);
+  return admitted;
 }
 
 /** Checks the system that a design may start with, as in `zab nodes=5`. */

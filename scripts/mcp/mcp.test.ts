@@ -141,6 +141,9 @@ test("strings, lists, and objects have length limits", async () => {
 test("products are accepted as systems", async () => {
   assert.match((await ask("describe_system", { system: "etcd" })).text, /simulated as\s+raft/);
   assert.match((await ask("list_systems", { about: "haproxy" })).text, /simulated as\s+balancer/);
+  const several = { system: "etcd, zab", over: { rate: "10/s" }, settings: { runs: 5, operations: 50 } };
+  assert.match((await ask("sweep", several)).text, /etcd.*\n.*zab/);
+  await assertRejected("sweep", { ...several, system: "etcd,./other.ts" }, /must list a file with --allow/);
   await assertRejected("check", { system: "etcd", settings: { nothing: 1 } }, /raft.*unknown .*"nothing"/);
 });
 
@@ -150,6 +153,7 @@ test("a product's configuration file is not read", async (t) => {
   for (const [tool, given] of [
     ["simulate", { system: "etcd", settings: { config } }],
     ["check", { system: "etcd", settings: { config } }],
+    ["sweep", { system: "raft, etcd", over: { nodes: "3,5" }, settings: { config } }],
     ["simulate", { system: "etcd", settings: { " config ": config } }],
     ["simulate", { system: "etcd", settings: { [`config=${config}`]: "" } }],
     ["compare", { system: "raft", designs: ["nodes=3", `etcd config=${config}`] }],
@@ -168,7 +172,7 @@ test("a product is simulated with faults", async () => {
   const { tools } = await client.listTools();
   assert.deepEqual(
     tools.filter(({ inputSchema }) => inputSchema.properties?.["faults"]).map(({ name }) => name),
-    ["simulate", "size", "compare", "what_matters_most"],
+    ["simulate", "sweep", "day", "size", "compare", "what_matters_most"],
   );
 });
 
@@ -235,6 +239,7 @@ test("no argument of any tool imports a file or passes a flag", async (t) => {
     formula: "mm1",
     inputs: {},
     vary: { nothing: "1:2" },
+    over: { nothing: "1,2" },
     settings: { nothing: 1 },
     designs: ["nodes=3", "nodes=5"],
     find: ["nodes=3:5"],

@@ -16,6 +16,8 @@ const SCHEMAS = {
   values: { ...OBJECT, additionalProperties: { ...LONG_STRING, type: ["string", "number", "boolean"] } },
   /** The name of a protocol or product. */
   system: STRING,
+  /** One or more such names, separated by commas. */
+  systems: STRING,
   /** Search words, or the name of a system. */
   topic: STRING,
   /** Texts of settings, each of which may start with the name of a system. */
@@ -44,7 +46,7 @@ export function schemaOf(
   const own = ownProtocols.length === 0 ? "" : `; or one of the user's protocols: ${ownProtocols.join(", ")}`;
   const schemas = Object.entries(properties).map(([name, { kind, description }]) => [
     name,
-    { ...SCHEMAS[kind], description: kind === "system" ? description + own : description },
+    { ...SCHEMAS[kind], description: kind.startsWith("system") ? description + own : description },
   ]);
   return { ...OBJECT, properties: Object.fromEntries(schemas), required, additionalProperties: false };
 }

@@ -75,7 +75,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     description:
       "Simulates a system at every combination of some settings, and compares each point with its analytical model.",
     properties: {
-      system: SYSTEM,
+      system: { kind: "systems", description: `${SYSTEM.description}; separate several with commas` },
       over: values('values by setting: {"nodes": "3,5,7", "rate": "log(100/s,20000/s,6)"}'),
       settings: SETTINGS,
       faults: FAULTS,
