@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { batchedCommitLatency } from "../models/consensus/batched-commit-latency.ts";
 import { rttPlusFsync } from "../models/consensus/rtt-plus-fsync.ts";
 import { productIndex } from "../products/index.ts";
 import { protocolIndex } from "../protocols/index.ts";
@@ -19,7 +20,7 @@ test("every protocol and product has the same description as on the command line
 });
 
 test("each system is compared with its own model, and with no other", async () => {
-  const result = await study(scenario(["raft", "zab", "etcd", "station"], { rate: 200, warmUp: 50 })).run(
+  const result = await study(scenario(["raft", "zab", "etcd", "saga"], { rate: 200, warmUp: 50 })).run(
     QUICK,
   );
   assert.deepEqual(
@@ -69,4 +70,35 @@ test("bad arguments are rejected before anything runs", async () => {
       .run(QUICK),
     /cannot be swept/,
   );
+});
+
+test("default models agree at the clients of a chain, a load balancer with a request delay, and a station", async () => {
+  const cases = [
+    scenario("chain", { rtt: "10 ms" }),
+    scenario("craq", { rtt: "10 ms", nodes: 7 }),
+    scenario("haproxy", { requestDelay: "5 ms", rate: 100 }),
+    scenario("station", { rate: 300 }),
+    scenario("station", { rate: 900, servers: 2, serviceTime: "1 ms" }),
+  ];
+  for (const described of cases) {
+    const [{ comparisons }] = (await study(described).run({ ...QUICK, operations: 2000 })).rows;
+    assert.equal(comparisons.length, described.name === "station" ? 1 : 2, described.name);
+    for (const { verdict, measure } of comparisons)
+      assert.equal(verdict, "agrees", `${described.name} ${measure}`);
+  }
+});
+
+test("a model is unstable where the leader's CPU is exactly saturated", () => {
+  const { system, workload } = readSystem("test", "raft", ["nodes=5", "rate=20000/s"]);
+  assert.equal(
+    batchedCommitLatency.evaluate(batchedCommitLatency.fromSystem!(system, workload)).stable,
+    false,
+  );
+});
+
+test("targets that are given as an object are printed as --meet", async () => {
+  const described = study(scenario("balancer", { serviceTime: "1 ms", rate: 500 }));
+  const options = { meet: { clientLatency: 0.004 }, seed: 3, workers: 1, progress: false };
+  const sized = await described.size({ servers: [1, 10] }, options);
+  assert.match(sized.toCommand(), / --meet "clientLatency <= 4ms"$/);
 });

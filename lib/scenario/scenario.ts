@@ -8,7 +8,7 @@ import type { RunOptions } from "../study/options.ts";
 import type { PointShape, PointValue } from "../study/points.ts";
 import type { StudyDefinition } from "../study/study.ts";
 import { defaultParts } from "./idle-defaults.ts";
-import { runOptionsOf, type SimulateInput } from "./input.ts";
+import { readSeed, runOptionsOf, type SimulateInput } from "./input.ts";
 import { RUN_SETTINGS } from "./names.ts";
 import { ownModels } from "./own-models.ts";
 import { questionDefaults } from "./question-defaults.ts";
@@ -56,6 +56,7 @@ export function scenario(
     units: dimensionsOf(names),
     presets: {
       axes: names.length > 1 ? { [SYSTEM]: names } : {},
+      ...(settings.seed === undefined ? {} : { seed: readSeed("scenario", String(settings.seed)) as number }),
       at(points, seed) {
         register();
         const cases = sampleOf(points).map((point) => ({ ...inputAt(point), point }));

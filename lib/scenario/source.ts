@@ -1,13 +1,16 @@
 /** Writes a question about a scenario as a shell command and as a TypeScript program. */
+
 import { UsageError } from "../core/errors.ts";
 import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { ownProtocol } from "../protocols/registry.ts";
+import { referenceText } from "../study/estimation/measures.ts";
 import { JOB_KEYS } from "../study/job-options.ts";
 import type { RunOptions } from "../study/options.ts";
 import type { PointShape, PointValue } from "../study/points.ts";
 import type { StudyQuestion } from "../study/presets.ts";
+import { readRequirements, type Targets } from "../study/sizing/requirements.ts";
 import { fileExists, fileText } from "./files.ts";
-import { dimensionsOf, SYSTEM } from "./systems.ts";
+import { dimensionsOf, protocolOf, SYSTEM } from "./systems.ts";
 
 /** The arguments of `scenario`. */
 export interface Described {
@@ -55,7 +58,8 @@ function rejectUnprintable({ unprintable }: StudyQuestion): void {
     throw new UsageError(`result: a study with ${unprintable} cannot be printed as a command or script`);
 }
 
-function literal(value: unknown): string {
+/** Writes a value as a TypeScript literal. */
+export function literal(value: unknown): string {
   if (typeof value === "function")
     throw new UsageError("result: an option that is a function cannot be printed");
   if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
@@ -144,13 +148,26 @@ const SWITCHES: Readonly<Record<string, readonly [when: boolean, flag: string]>>
 const TIMES = ["within", "piece", "before", "horizon"];
 const SETTINGS = ["seed", "precision", "operations", "measure", "horizon"];
 
+/** Writes targets that were given as an object the way `--meet` takes them. */
+function targetTexts(targets: Targets, protocol: string): Targets {
+  if (typeof targets === "string" || Array.isArray(targets)) return targets;
+  return readRequirements("size", targets, protocol).map(
+    ({ reference, isUpper, limit, dimension }) =>
+      `${referenceText(reference)} ${isUpper ? "<=" : ">="} ${valueText(limit, dimension)}`,
+  );
+}
+
 /** Splits a question's options into settings and flags. */
-function optionWords(question: StudyQuestion): readonly [settings: Record<string, unknown>, flags: string[]] {
+function optionWords(
+  question: StudyQuestion,
+  protocol: string,
+): readonly [settings: Record<string, unknown>, flags: string[]] {
   const settings: Record<string, unknown> = {};
   const flags: string[] = [];
   const run = question.options as Partial<RunOptions>;
   const [least, most] = [run.minRuns ?? run.minReplications, run.maxRuns ?? run.maxReplications];
-  for (const [name, value] of statedOptions(question)) {
+  for (const [name, given] of statedOptions(question)) {
+    const value = name === "meet" ? targetTexts(given as Targets, protocol) : given;
     const texts = [value].flat().map((one) => valueText(one, TIMES.includes(name) ? "time" : "one"));
     const isPlain = [value].flat().every((one) => typeof one !== "object" && typeof one !== "function");
     if (Object.hasOwn(SWITCHES, name))
@@ -188,7 +205,7 @@ export function commandOf(described: Described, question: StudyQuestion): string
   };
   if (factors.some(({ names }) => names.length > 1))
     throw new UsageError("result: the commands have no option like zip; use toScript");
-  const [options, flags] = optionWords(question);
+  const [options, flags] = optionWords(question, protocolOf(systems[0]).name);
   const over = factors.filter(({ names: [name] }) => name !== SYSTEM || systems.length === 1);
   const asked = Object.entries(method === "day" ? {} : subject).flatMap(([key, value]) => {
     if (method !== "difference")

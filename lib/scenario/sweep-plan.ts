@@ -12,7 +12,7 @@ import { readAxis } from "./axis-text.ts";
 import { readRunSettings } from "./input.ts";
 import { RUN_SETTINGS } from "./names.ts";
 import { scenario } from "./scenario.ts";
-import { studyCode } from "./source.ts";
+import { literal, studyCode } from "./source.ts";
 import { checkSettingNames, dimensionsOf, protocolOf } from "./systems.ts";
 
 export interface SweepPlan {
@@ -46,9 +46,10 @@ export const studyOf = ({ systems, settings, faults, axes }: SweepPlan): Study<P
   study(scenario(systems, settings, faults)).sweep(axes);
 
 /** Returns a study file that exports the same study. `pathOf` turns the path of a protocol's file into the one to import. */
-export function studyFileOf(plan: SweepPlan, pathOf: (file: string) => string): string {
+export function studyFileOf(plan: SweepPlan, pathOf: (file: string) => string, run: object = {}): string {
   const [lines, expression] = studyCode(plan, { factors: gridFactors(plan.axes) }, pathOf);
-  return `${lines}export const sweep = ${expression};\n`;
+  const options = Object.keys(run).length === 0 ? "" : `export const run = ${literal(run)};\n`;
+  return `${lines}export const sweep = ${expression};\n${options}`;
 }
 
 /** Applies `--set` and `--over` to the study of a file. Returns the new study, and the options that the settings state. */

@@ -21,6 +21,8 @@ export interface StudyQuestion {
 export interface StudyPresets {
   /** Parameters that are swept before any others. */
   readonly axes: Readonly<Record<string, readonly PointValue[]>>;
+  /** The seed that the scenario states, if any. */
+  readonly seed?: number;
   /** Returns the defaults for a sweep over these points. */
   at(
     points: readonly PointShape[],

@@ -136,5 +136,6 @@ export async function loadStudyFile(
   const run = module["run"] ?? {};
   if (run === null || typeof run !== "object" || Array.isArray(run))
     throw new UsageError(`${path}: run must be the options of a run, got ${show(run)}`);
-  return { path, study, run: run as Partial<RunOptions> };
+  const seed = study.statedSeed;
+  return { path, study, run: seed === undefined ? run : { seed, ...run } };
 }

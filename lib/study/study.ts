@@ -222,6 +222,11 @@ export class Study<P extends PointShape = NumericPoint> {
     return stated ?? USUAL_UNITS.find(([name]) => name.test(parameter))?.[1] ?? "one";
   }
 
+  /** The seed that the study's scenario states, if any. */
+  get statedSeed(): number | undefined {
+    return this.definition.presets?.seed;
+  }
+
   /**
    * Simulates all points until every interval is within the precision, asks the models, and compares.
    *

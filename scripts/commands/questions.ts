@@ -43,20 +43,28 @@ async function ask<Method extends Exclude<Asked, "run">>(
     return null;
   }
   const progress = progressOf(terminal, flags.quiet ?? false);
-  if (seed !== undefined) progress.note(`seed ${seed} (chosen)`);
+  // The note waits for the first run, so that invalid input gets only its error.
+  let notes = seed === undefined ? [] : [`seed ${seed} (chosen)`];
+  const noteSeed = (): void => {
+    for (const note of notes) progress.note(note);
+    notes = [];
+  };
   const job: JobOptions = {
     ...defined({ workers: readWorkers(method, flags.workers) }),
     signal: terminal.signal,
     warn: progress.note,
     // A search does not know how many candidates it will need.
-    onProgress: ({ done, total }) =>
-      method === "size"
-        ? progress.update(0, `${name}: ${done} candidates simulated`)
-        : progress.update(done / Math.max(1, total), `${name}: run ${done} of about ${total}`),
+    onProgress({ done, total }) {
+      noteSeed();
+      if (method === "size") progress.update(0, `${name}: ${done} candidates simulated`);
+      else progress.update(done / Math.max(1, total), `${name}: run ${done} of about ${total}`);
+    },
   };
   const given = [...(subject === undefined ? [] : [subject]), { ...question.options, ...job }];
   try {
-    return await Reflect.apply(asked[method], asked, given);
+    const result = await Reflect.apply(asked[method], asked, given);
+    noteSeed();
+    return result;
   } finally {
     progress.end();
   }

@@ -1,6 +1,7 @@
 /** The same question gets the same numbers from the commands and from the library. */
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -97,7 +98,32 @@ test("a sweep that cannot run gets one line", async () => {
     [["raft", "--over", "rate=1/s,2/s", "rate=5/s"], /rate must be either set or swept/],
     [["raft,station", "--over", "nodes=3,5", "preVote=true"], /sweep station: unknown setting "preVote"/],
     [["raft", "--over", "rtt=1,2", "seed=1"], /^protolab: sweep: rtt needs a unit/],
-    [["study.ts", "--set", "rate=5/s"], /a study file has its own settings/],
+    [["study.ts", "--fault", "crash node=0"], /--fault and --print-script need the name of a system/],
   ] as const)
     assert.match((await run("sweep", ...words)).err, expected);
+});
+
+test("a printed sweep keeps its seed and options, and gives the same rows", async () => {
+  const small = ["operations=300", "warmUp=50", "--workers", "1", "--quiet"];
+  for (const [i, stated] of [["seed=4"], ["--seed", "4", "--precision", "0.3"]].entries()) {
+    const words = ["sweep", "raft", "--over", "nodes=3,5", ...small, ...stated];
+    const file = join(folder, `printed-${i}.mts`);
+    const library = JSON.stringify(join(import.meta.dirname, "../../lib/index.ts"));
+    writeFileSync(file, (await run(...words, "--print-script")).out.replace('"protolab"', library));
+    const [direct, printed] = [await json(...words), await json("sweep", file, "--workers", "1")];
+    assert.deepEqual([printed["settings"], printed["rows"]], [direct["settings"], direct["rows"]]);
+  }
+});
+
+test("a sweep still writes its files if the reader of its output has left", () => {
+  const out = join(folder, "piped");
+  const command = `"$0" scripts/protolab.mjs sweep raft --over nodes=3,5 ${SHORT.join(" ")} --out "$1" | true`;
+  execFileSync("sh", ["-c", command, process.execPath, out], { timeout: 120_000 });
+  assert.equal(
+    readFileSync(join(out, "rows.csv"), "utf8")
+      .trim()
+      .split("\n")
+      .filter((line) => /^\d/.test(line)).length,
+    2,
+  );
 });

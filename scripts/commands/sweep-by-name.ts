@@ -26,11 +26,12 @@ export async function readSweep(
 }
 
 /** Returns the sweep as a TypeScript module for a folder. */
-export function scriptIn(folder: string, plan: SweepPlan): string {
-  return studyFileOf(plan, (file) => {
+export function scriptIn(folder: string, plan: SweepPlan, run: object = {}): string {
+  const pathOf = (file: string): string => {
     const path = relative(resolve(folder), resolve(file)).replaceAll("\\", "/");
     return path.startsWith("../") ? path : `./${path}`;
-  });
+  };
+  return studyFileOf(plan, pathOf, run);
 }
 
 /** Writes the sweep as a study file for the parts that share an output folder, and returns its path. */

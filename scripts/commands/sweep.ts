@@ -71,7 +71,11 @@ export async function sweep(terminal: Terminal, target: string, flags: SweepFlag
   if (!(await namesSystems(target, flags))) return sweepFile(terminal, target, flags);
   const plan = await readSweep(target, flags);
   if (flags.printScript) {
-    terminal.out(scriptIn(".", plan));
+    const {
+      seed,
+      options: { on, workers, part, ...options },
+    } = readFlags(flags);
+    terminal.out(scriptIn(".", plan, seed === null ? options : { seed, ...options }));
     return 0;
   }
   const { seed } = plan.settings;

@@ -79,7 +79,11 @@ export function processTerminal(): Terminal {
 
 /** `protolab models | head -1`: the reader has seen enough, which is no error. A full disk is one. */
 function leaveOnBrokenPipe(error: NodeJS.ErrnoException): void {
-  if (error.code === "EPIPE") process.exit(0);
+  if (error.code === "EPIPE") {
+    // A command that still has files to write carries on without its output.
+    if (process.argv.some((word) => /^(--out|--journal|--in-place)(=|$)|^out=/.test(word))) return;
+    process.exit(0);
+  }
   try {
     process.stderr.write(`protolab: output cannot be written (${error.message})\n`);
   } finally {

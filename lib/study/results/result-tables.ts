@@ -77,7 +77,7 @@ function parameterColumns(result: StudyResult, rows: readonly { readonly point: 
     const unit = columnUnit(dimension, numbers);
     const text = (value: PointValue | undefined): string =>
       typeof value === "number" ? parameterText(value, dimension, unit) : String(value ?? NOTHING);
-    const mixed = dimension === "size" || dimension === "bandwidth";
+    const mixed = numbers.length === 0 || dimension === "size" || dimension === "bandwidth";
     return {
       heading: mixed ? name : headed(name, unit),
       align: numbers.length === values.length ? "right" : "left",
