@@ -99,7 +99,7 @@ test("names that do not exist, or come twice", async () => {
     [
       ["simulat"],
       2,
-      'command line: unknown command "simulat" (known: models, protocols, products, cite, model, fit, simulate, day, size, sensitivity, difference, sweep, collect, archive, worker, lab, site, mcp, notebook, export, kernel, new, check, reproduce, policies, coverage, bench; did you mean simulate?)',
+      'command line: unknown command "simulat" (known: simulate, sweep, collect, archive, worker, size, sensitivity, difference, day, models, protocols, products, cite, model, fit, lab, site, mcp, notebook, export, kernel, new, check, reproduce, policies, coverage, bench; did you mean simulate?)',
     ],
     [
       ["simulate", "raft", "--sett", "a=1"],

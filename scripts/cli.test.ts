@@ -94,7 +94,6 @@ test("every command has help with an example, and help loads nothing heavy", asy
     "scripts/as-meant.ts",
     "scripts/cli.ts",
     "scripts/commands/command-errors.ts",
-    "scripts/commands/compare-commands.ts",
     "scripts/commands/describe-error.ts",
     "scripts/commands/json-shapes.ts",
     "scripts/commands/shared-options.ts",

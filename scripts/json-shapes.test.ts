@@ -94,7 +94,7 @@ test("day prints JSON and text, and rejects invalid settings", async () => {
   assert.match(text, /\nhighest load +7\.\d %/);
   assert.deepEqual(await told("balancer"), [
     2,
-    "protolab: day: schedule is missing: the load of the day, such as --set schedule=load_llm_day#chat\n",
+    "protolab: day: schedule is missing: the load of the day, such as schedule=load_llm_day#chat\n",
   ]);
   assert.deepEqual(await told(...asked, "--set", "runs=5"), [
     2,

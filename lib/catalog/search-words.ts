@@ -24,7 +24,6 @@ const ENDINGS: readonly (readonly [ending: RegExp, instead: string, least: numbe
 
 /**
  * What the forms of a word have in common.
- * @example stemOf("balancing") === stemOf("balancer"); // => true
  */
 export function stemOf(word: string): string {
   for (const [ending, instead, least] of ENDINGS) {

@@ -173,7 +173,7 @@ test("the notebook's retry storm is the page's", async () => {
   const [imports, parameters, study, , stop] = exploredNotebook(state, [100]).cells.flatMap(
     ({ cell_type, source }) => (cell_type === "code" ? [joined(source)] : []),
   );
-  assert.match(imports, /fault, .*protocolNamed, simulateRun/);
+  assert.match(imports, /fault, .*protocolNamed, scenario, simulateRun/);
   const system = study.slice(0, study.indexOf("const result"));
   const { rows } = await runCells(
     `${parameters}\n${system}${stop.replace(/\n(own.*)$/, "\nreturn { rows: $1 };")}`,

@@ -8,10 +8,11 @@ const PAGE_WIDTH = 98;
 
 test("every block of the manual names its language, so that it is run, and is seen without scrolling", () => {
   const all = snippets();
-  const odd = all.filter(({ language }) => !["sh", "ts", "text", "json"].includes(language));
+  const odd = all.filter(({ language }) => !["sh", "ts", "text", "json", "mermaid"].includes(language));
   assert.deepEqual(odd, []);
   const wide = all.filter(
-    ({ language, code }) => language !== "text" && code.split("\n").some((line) => line.length > PAGE_WIDTH),
+    ({ language, code }) =>
+      !["text", "mermaid"].includes(language) && code.split("\n").some((line) => line.length > PAGE_WIDTH),
   );
   assert.deepEqual(wide, []);
   assert.ok(all.length > 10, `only ${all.length} blocks found`);

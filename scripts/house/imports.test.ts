@@ -87,6 +87,7 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
     "input",
     "scenario",
     "notebook",
+    "in-page.ts",
   ],
 };
 

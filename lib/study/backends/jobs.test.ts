@@ -122,7 +122,7 @@ test("rows are exported with their columns, what they are of and where they come
   const { files } = await found.export(to, { onFile: () => {} });
   assert.deepEqual(
     files.map((file) => file.slice(to.length + 1)),
-    ["rows.csv", "rows.parquet", "columns.json", "rows.json", "provenance.json"],
+    ["rows.csv", "rows.parquet", "columns.json", "rows.json", "table.tex", "chart.svg", "provenance.json"],
   );
   const table = readDataFile(join(to, "rows.csv"));
   assert.deepEqual(table.columns, ["electionTime", "recovery", "unavailability", "firstAnswer", "terms"]);
