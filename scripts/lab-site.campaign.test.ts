@@ -1,4 +1,4 @@
-/** The published site in a real browser: from the disk, and from a subfolder of a web host. */
+/** Tests the published site in a real browser, both from disk and from a subdirectory of a web host. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:http";
@@ -20,7 +20,7 @@ const found = findBrowser();
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const CURVE = ".answer .figure svg";
 
-/** A notebook with a cell that no browser can run. */
+/** Writes a notebook with a cell that cannot run in a browser. */
 function needsNode(folder: string): string {
   const file = join(folder, "threads.ipynb");
   const source = 'import { cpus } from "node:os";\ncpus().length';
@@ -38,7 +38,7 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
   let server: Server;
   let browser: Browser;
   let host = "";
-  /** Errors of pages, and requests that leave them. */
+  /** Uncaught page errors and requests to external URLs. */
   const wrong: string[] = [];
 
   before(async () => {
@@ -139,7 +139,8 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     await page.selectOption('select[aria-label="Node or link"]', { label: "Link 1 – 2" });
     await page.click("text=Break or repair");
     await says(/link 1 – 2 cut/);
-    // Node 1 is on the right of the ring, node 2 at its bottom: a click between them repairs the link.
+    // Node 1 is on the right of the ring and node 2 is at the bottom. Clicking between them restores the
+    // link.
     const across = late.width / 2 - 57.6;
     await canvas.click({ position: { x: late.width / 2 + across / 2, y: 210 + 81 } });
     await says(/^Node [12] leads, node 0 is down\./);
@@ -165,7 +166,7 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     const page = await open(`${host}index.html`);
     await page.click("text=What does one retry too many do?");
     await page.waitForSelector('.storm [role=status]:text("the service is back after")');
-    // Moved and read in one turn of the page, before its worker can answer.
+    // Move the slider and read the status in the same task, before the worker can reply.
     const atOnce = await page.evaluate(`{
       const slider = document.querySelector('input[aria-label="Retries"]');
       slider.stepUp();

@@ -1,4 +1,7 @@
-/** The workbench in a real browser: the first minute of a new user, several tabs, the guards, and a checker of accessibility. */
+/**
+ * Tests the workbench in a real browser: a new user's first steps, multiple tabs, security, and
+ * accessibility.
+ */
 import assert from "node:assert/strict";
 import fs, { copyFileSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -11,7 +14,10 @@ import { joined, readNotebook } from "../lib/notebook/notebook-file.ts";
 import { LabInBrowser, LONG, ran, skip, textOf } from "./lab.fixture.ts";
 
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
-/** A page's own script, for what a page may not do: what is evaluated from outside is exempt from its policy. */
+/**
+ * Tries `eval` from a served script, because code that Playwright evaluates is exempt from the page's
+ * security policy.
+ */
 const CHECK = `try { new Function("return 1")(); globalThis.made = "ran"; } catch (error) { globalThis.made = error.name; }`;
 
 const violations = async (on: Page): Promise<unknown> => {
@@ -21,7 +27,8 @@ const violations = async (on: Page): Promise<unknown> => {
   );
 };
 
-// One server, one browser and two who use it at once: each test goes on where the one before has ended.
+// The two suites share one server and browser, and run concurrently. Within a suite, each test continues from
+// the previous one.
 describe("the workbench in a browser", { skip, concurrency: true }, () => {
   let lab: LabInBrowser;
   let first: Page;

@@ -1,4 +1,4 @@
-/** The workbench with a real browser, for the campaigns that use it. */
+/** Starts the workbench with a real browser, for browser tests. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,18 +10,18 @@ import { type Pages, readyPages } from "../lib/lab/pages.ts";
 import { type Lab, startLab } from "../lib/lab/server.ts";
 
 const found = findBrowser();
-/** Why a campaign cannot be run here; false where it can. */
+/** The reason to skip browser tests, or false if they can run. */
 export const skip = found === undefined ? "no browser found" : false;
-/** Milliseconds that a kernel may take to start where much else runs. */
+/** A timeout in milliseconds that is long enough for a kernel to start on a busy machine. */
 export const LONG = 120_000;
 
-/** One server, one browser that knows it, and a folder of their own. */
+/** A workbench server in a temporary folder, and a browser to use it with. */
 export class LabInBrowser {
   readonly folder: string;
   readonly pages: Pages;
   readonly browser: Browser;
   readonly context: BrowserContext;
-  /** What went wrong in a page without its saying so. */
+  /** The messages of uncaught page errors. */
   readonly wrong: string[] = [];
   readonly #lab: Lab;
 
@@ -33,7 +33,7 @@ export class LabInBrowser {
     this.context = context;
   }
 
-  /** @param more scripts that are served besides the workbench's own */
+  /** @param more additional scripts to serve */
   static async start(more: Pages = {}): Promise<LabInBrowser> {
     const folder = mkdtempSync(join(tmpdir(), "protolab-lab-"));
     const pages = { ...(readyPages() ?? (await buildPages())), ...more };
@@ -47,7 +47,7 @@ export class LabInBrowser {
     return new LabInBrowser(folder, pages, lab, browser, context);
   }
 
-  /** With the token that lets a browser in. */
+  /** The login URL, which contains the access token. */
   get address(): string {
     return this.#lab.address;
   }
@@ -56,7 +56,7 @@ export class LabInBrowser {
     return new URL(this.#lab.address).origin;
   }
 
-  /** Opens a page of the workbench in a new tab. */
+  /** Opens a workbench page in a new tab. */
   async open(path: string): Promise<Page> {
     const tab = await this.context.newPage();
     tab.on("pageerror", ({ message }) => this.wrong.push(message));
@@ -71,7 +71,10 @@ export class LabInBrowser {
   }
 }
 
-/** Each has a server of its own, whose kernels end with it. */
+/**
+ * Runs `act` with a fresh workbench, and checks that no page threw an error. Then stops the server and its
+ * kernels.
+ */
 export async function withLab(act: (lab: LabInBrowser) => Promise<void>): Promise<void> {
   const lab = await LabInBrowser.start();
   try {
@@ -85,6 +88,6 @@ export async function withLab(act: (lab: LabInBrowser) => Promise<void>): Promis
 export const textOf = async (on: Page, selector: string): Promise<string> =>
   (await on.textContent(selector)) ?? "";
 
-/** Resolves when all cells have run, or one has failed. */
+/** Resolves when all cells have run or one has failed. */
 export const ran = (on: Page): Promise<unknown> =>
   on.waitForSelector('.state:text-is("All cells ran"), .error', { timeout: LONG });

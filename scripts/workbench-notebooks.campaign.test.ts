@@ -1,4 +1,4 @@
-/** Every shipped notebook in the workbench: opened from Home, run and saved. */
+/** Opens each shipped notebook from the Home page, runs it, and saves it. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -6,7 +6,7 @@ import { joined, readNotebook } from "../lib/notebook/notebook-file.ts";
 import { notebookFiles } from "./campaign/parts.ts";
 import { skip, withLab } from "./lab.fixture.ts";
 
-/** The slowest notebooks compute for minutes. */
+/** The timeout for one notebook. The slowest take several minutes. */
 const SLOWEST = 20 * 60_000;
 
 for (const file of notebookFiles())

@@ -1,4 +1,7 @@
-/** How quick the workbench is in a real browser. Processor time is told beside what a clock says: other programs do not change it. */
+/**
+ * Measures the workbench's responsiveness in a real browser. Reports CPU time as well as wall-clock time,
+ * because CPU time is less sensitive to other processes.
+ */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { gzipSync } from "node:zlib";
@@ -7,7 +10,7 @@ import { LabInBrowser, skip } from "./lab.fixture.ts";
 import { slide } from "./workbench-times.fixture.ts";
 
 const STEPS = 20;
-/** Milliseconds of processor time from a slider to its curve, and kB of Explore's code, compressed. */
+/** Limits on the CPU time per slider step, in milliseconds, and on Explore's compressed code size, in kB. */
 const MOST = { slide: 60, size: 250 };
 
 describe("how quick the workbench is", { skip }, () => {
@@ -20,13 +23,13 @@ describe("how quick the workbench is", { skip }, () => {
   });
   after(() => lab?.end());
 
-  /** Milliseconds that pages and their workers have computed. */
+  /** Returns the total CPU time of the pages and their workers, in milliseconds. */
   const computed = async (): Promise<number> => {
     const { processInfo } = await devtools.send("SystemInfo.getProcessInfo");
     const pages = processInfo.filter(({ type }) => type === "renderer");
     return 1000 * pages.reduce((sum, { cpuTime }) => sum + cpuTime, 0);
   };
-  /** What something takes by the clock and of processor time. */
+  /** Runs an action and describes its wall-clock time and CPU time. */
   const timed = async (act: () => Promise<unknown>): Promise<string> => {
     const [begun, before] = [performance.now(), await computed()];
     await act();

@@ -1,4 +1,6 @@
-/** A notebook in more tabs than a browser opens connections, a kernel that dies, and one that is started anew. */
+/**
+ * Tests a notebook in more tabs than the browser's connection limit, a kernel crash, and a kernel restart.
+ */
 import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,8 +1,8 @@
-/** How long a user of Explore waits, told by the page's own clock. */
+/** Measures Explore's response times with the page's own clock. */
 import type { Page } from "playwright-core";
 import type { LabInBrowser } from "./lab.fixture.ts";
 
-/** Opens Explore in a new tab until its first curve is there. @returns seconds */
+/** Opens Explore in a new tab, and returns the seconds until the first curve appears. */
 export async function firstCurve(lab: LabInBrowser, system: string): Promise<number> {
   const page = await lab.context.newPage();
   await page.addInitScript(`globalThis.drawn = new Promise((resolve) => {
@@ -19,10 +19,10 @@ export async function firstCurve(lab: LabInBrowser, system: string): Promise<num
 }
 
 /**
- * Moves a slider again and again, each time when what the last has asked for is there.
+ * Moves a slider repeatedly, and waits for the page to update after each step.
  *
- * @param until the curve, or the first simulated interval as well
- * @returns seconds of each
+ * @param until whether to wait only for the curve, or also for the first simulated confidence interval
+ * @returns the duration of each step in seconds
  */
 export function slide(page: Page, steps: number, until: "curve" | "interval"): Promise<number[]> {
   return page.evaluate(`(async () => {

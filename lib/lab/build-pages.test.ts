@@ -1,4 +1,4 @@
-/** The page's worker as a browser has it: one file, nothing of Node, and no code made of text. */
+/** Runs the worker bundle as a browser would: as a single file, without Node APIs, and without `eval`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createContext, runInContext } from "node:vm";
@@ -29,14 +29,14 @@ test("the worker draws and simulates where no code may be made of text", async (
     btoa,
     console,
   };
-  // Each look at a global of such a context is a call: the simulation would take thirty seconds of them.
+  // Pass globals as arguments. Looking them up in a VM context is slow and would add 30 seconds.
   const found =
     "Math, Number, Array, Object, Map, Set, String, Float64Array, Int32Array, Uint32Array, Uint8Array";
   runInContext(
     `((${found}) => {${pages["explore-worker.js"]}\n})(${found});`,
     createContext(page, { codeGeneration: { strings: false, wasm: false } }),
   );
-  /** The first answer of a kind that belongs to a question. */
+  /** Sends a request and waits for the first reply of the given kind. */
   const hear = async <Is extends Answer["is"]>(is: Is, question: Question) => {
     answers.length = 0;
     self.onmessage?.({ data: question });

@@ -1,4 +1,4 @@
-/** Makes the pages: scripts with all that they import, one for each page and one for its worker, and the style. */
+/** Builds the workbench's assets: a bundle for each page, a bundle for the worker, and the stylesheet. */
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -23,15 +23,17 @@ const ENTRIES = [
 ];
 const STYLE = join(HERE, "pages", "lab.css");
 
-/** What Explore never asks for: judges of histories, tables and figures of results, derivatives. */
+/** Modules that Explore never calls: history checkers, result tables and figures, and derivatives. */
 const LEFT_OUT =
   /lib[\\/](?:checkers[\\/].+|study[\\/](?:results[\\/](?:comparison-figures|knee|replay|result-(?:figures|tables?))|(?:paired|day|sensitivity)[\\/].+)|scenario[\\/]source|formula[\\/]model-slope)\.ts$/;
 
-/** Conditions of settings for the topics of which Explore shows no protocol. An emptied table has no entries. */
+/**
+ * Constraints on the settings of protocol families that Explore does not offer. Their stubs have no entries.
+ */
 const UNEXPLORED_CONDITIONS =
   /lib[\\/]protocols[\\/]conditions[\\/](?:applications|clocks|ledger|locks|service.+|sharding|transactions)\.ts$/;
 
-/** A module of the same names, none of which can be called. */
+/** Returns a stub module with the same export names as `source`. Each export throws when called. */
 function emptied(source: string): string {
   const names = source.matchAll(/^export (?:async )?(?:function\*?|class|const) (\w+)/gm);
   const none = 'function none() { throw new Error("left out of the page"); }';
@@ -39,8 +41,8 @@ function emptied(source: string): string {
 }
 
 /**
- * A page may not make code of text: its formulas are JavaScript when they reach it, and mathjs stays here. Nor has it files: it
- * gets the measured round trips as a table.
+ * Replaces modules that cannot work in a page. Pages forbid `eval`, so models are precompiled and mathjs is
+ * omitted. Pages have no file system, so the measured round-trip times are inlined.
  */
 function withPreparedParts(build: PluginBuild): void {
   build.onResolve({ filter: /^\.\/files\.ts$/ }, ({ resolveDir }) =>
@@ -71,8 +73,8 @@ function withPreparedParts(build: PluginBuild): void {
 }
 
 /**
- * The index of protocols, or that of their builders, with those alone that Explore shows: the others are an eighth of the
- * page's code.
+ * Removes the protocols that Explore does not offer from the index of protocols or of builders. They would
+ * make up an eighth of the page's code.
  */
 function onlyExplored(index: string): string {
   const explored = EXPLORED.map(({ builder }) => builder);
@@ -84,10 +86,10 @@ function onlyExplored(index: string): string {
 }
 
 /**
- * Makes scripts and the style.
+ * Bundles the scripts and reads the stylesheet. Also returns the source files, for cache invalidation.
  *
- * @param entries paths in this room
- * @throws DataError where a script cannot be made, for want of a development package say
+ * @param entries entry points, relative to this directory
+ * @throws DataError if bundling fails, for example because a development dependency is missing
  */
 export async function makePages(
   entries: readonly string[] = ENTRIES,
@@ -102,7 +104,7 @@ export async function makePages(
       format: "esm",
       platform: "browser",
       target: "es2022",
-      // A worker loads as a script in a third less time than as a module.
+      // Workers load a third faster as classic scripts than as modules, so strict mode must be explicit.
       banner: { js: '"use strict";' },
       metafile: true,
       write: false,
@@ -124,7 +126,7 @@ export async function makePages(
   };
 }
 
-/** Makes the pages and keeps them for the next time. */
+/** Builds the pages and caches them on disk. */
 export async function buildPages(): Promise<Pages> {
   const begun = Date.now();
   const { pages, inputs } = await makePages();

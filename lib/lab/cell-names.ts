@@ -1,9 +1,14 @@
 /**
- * Which names a cell of code defines, reads and changes, so that a change marks the cells that depend on it and no others.
+ * Finds the names that a code cell defines, reads, and mutates, so that an edit invalidates only the cells
+ * that depend on it.
  *
- * Read from the text: a name is changed by an assignment, by a method that is known to change its object, and by a call whose value
- * nobody uses, since such a call is there for what it does. A function that changes its argument and returns a value that is used
- * is not noticed.
+ * The analysis is syntactic. A variable counts as mutated if it is:
+ * - the target of an assignment,
+ * - the receiver of a known mutating method, or
+ * - the receiver or an argument of a call whose result is discarded, since such a call exists for its side
+ *   effects.
+ *
+ * It misses a function that mutates its argument and whose result is used.
  */
 import { parser } from "@lezer/javascript";
 import { type CellNames, type CellPart, joinedNames } from "./dependencies.ts";
@@ -11,15 +16,15 @@ import { type CellNames, type CellPart, joinedNames } from "./dependencies.ts";
 const typescript = parser.configure({ dialect: "ts" });
 type Node = ReturnType<typeof typescript.parse>["topNode"];
 
-/** What has names of its own. */
+/** Syntax nodes that introduce a scope. */
 const SCOPES =
   /^(?:Function(?:Declaration|Expression)|ArrowFunction|MethodDeclaration|Block|ForStatement|CatchClause|ClassBody)$/;
 const CHANGING =
   /^(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|set|add|delete|clear|append)$/;
 const FUNCTIONS = /^(?:Function(?:Declaration|Expression)|ArrowFunction|MethodDeclaration|ClassBody)$/;
-/** Where a name stands for the object itself, and not for something calculated from it. */
+/** Parent nodes in which a variable is captured by reference, rather than used to compute a new value. */
 const AS_IT_IS = /^(?:VariableDeclaration|ArrayExpression|Property|SpreadElement|ArgList)$/;
-/** They write somewhere else. */
+/** Globals whose methods are assumed not to mutate notebook variables. */
 const HARMLESS = new Set(["console", "Math", "JSON", "Object"]);
 
 function children(node: Node): Node[] {
@@ -28,7 +33,7 @@ function children(node: Node): Node[] {
   return found;
 }
 
-/** The names that a scope defines itself; a function's own name belongs to the scope around it. */
+/** Returns the names declared directly in a scope. A function's own name belongs to the enclosing scope. */
 function definitions(node: Node, source: string): Set<string> {
   const found = new Set<string>();
   const visit = (at: Node, parent: Node | null): void => {
@@ -44,7 +49,7 @@ function definitions(node: Node, source: string): Set<string> {
   return found;
 }
 
-/** The variable at the beginning of `a.b[c].d()`; null where there is none. */
+/** Returns the variable at the start of a chain such as `a.b[c].d()`, or null if there is none. */
 function rootOf(node: Node | null): Node | null {
   let at = node;
   while (
@@ -55,14 +60,17 @@ function rootOf(node: Node | null): Node | null {
   return at?.name === "VariableName" ? at : null;
 }
 
-/** Whether nobody uses the value of a call: a statement of its own, and not the last one, which the notebook shows. */
+/**
+ * Returns true if a call's result is discarded. The last statement of a cell does not count, because the
+ * notebook displays its value.
+ */
 function isForItsEffect(call: Node): boolean {
   let at = call.parent;
   while (at?.name === "AwaitExpression") at = at.parent;
   return at?.name === "ExpressionStatement" && !(at.parent?.name === "Script" && at.nextSibling === null);
 }
 
-/** The variables whose values a node changes. */
+/** Returns the variables that a syntax node mutates. */
 function changedBy(node: Node, source: string): (Node | null)[] {
   if (/^(?:Assignment|Postfix|Update)Expression$/.test(node.name)) {
     const target = node.firstChild;
@@ -81,7 +89,7 @@ function changedBy(node: Node, source: string): (Node | null)[] {
   return property !== null && CHANGING.test(source.slice(property.from, property.to)) ? [receiver] : [];
 }
 
-/** What a statement at the top of a cell defines for the cells below. */
+/** Returns the names that a top-level statement declares for later cells. */
 function definedBy(statement: Node, source: string): ReadonlySet<string> {
   if (statement.name === "FunctionDeclaration" || statement.name === "ClassDeclaration") {
     const name = statement.getChild("VariableDefinition");
@@ -99,7 +107,7 @@ function namesOf(statement: Node, source: string): CellNames {
       const name = source.slice(from, to);
       if (!inner.some((scope) => scope.has(name))) into.add(name);
     };
-    // `{ a }` reads a; `{ a: b }` does not.
+    // The shorthand `{ a }` reads `a`, but `{ a: b }` does not.
     const isShort =
       node.name === "PropertyDefinition" && node.parent?.name === "Property" && node.nextSibling === null;
     if (node.name === "VariableName" || isShort) {
@@ -115,9 +123,11 @@ function namesOf(statement: Node, source: string): CellNames {
 }
 
 /**
- * The statements of a cell, each with its names: a changed line `let rate = 5` leaves what reads only its neighbours as it is.
+ * Splits a cell into statements and analyzes each one. This way, editing `let rate = 5` does not invalidate
+ * cells that read only the other variables of that cell.
  *
- * A cell that uses a name above its definition is one part: it has no order in which its statements could be read.
+ * If the cell uses a name before declaring it, its statements cannot be analyzed in order, and the whole cell
+ * becomes a single part.
  */
 export function cellParts(source: string): CellPart[] {
   const parts = children(typescript.parse(source).topNode)

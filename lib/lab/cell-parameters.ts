@@ -1,6 +1,6 @@
-/** The values that the cell tagged `parameters` declares, read and written line by line. */
+/** Reads and edits the `let` declarations in the cell tagged `parameters`. */
 
-/** `let nodes = 5; // how many` with its value apart. */
+/** Matches a line such as `let nodes = 5; // cluster size`, and captures its name, value, and comment. */
 const DECLARED = /^([ \t]*let\s+([\w$]+)(?:\s*:[^=\n]+)?\s*=\s*)([^;\n]+)(;?[ \t]*(?:\/\/[ \t]*(.*))?)$/gm;
 
 export interface Declared {
@@ -9,7 +9,7 @@ export interface Declared {
   readonly meaning: string;
 }
 
-/** What a cell declares, in order. */
+/** Returns the parameters that the code declares, in order. */
 export function declaredIn(code: string): Declared[] {
   return [...code.matchAll(DECLARED)].map(([, , name, value, , meaning = ""]) => ({
     name,
@@ -18,7 +18,7 @@ export function declaredIn(code: string): Declared[] {
   }));
 }
 
-/** The code with another value for one name; all else stays as it is written. */
+/** Replaces the value of one parameter, and leaves the rest of the code unchanged. */
 export function withValue(code: string, name: string, value: string): string {
   return code.replace(DECLARED, (line, before: string, found: string, _old, after: string) =>
     found === name ? `${before}${value}${after}` : line,

@@ -1,20 +1,23 @@
-/** Which parts of a notebook depend on which, by the names that they define, read and change. */
+/** Computes dependencies between notebook statements from the names that they define, read, and mutate. */
 
 export interface CellNames {
   readonly defines: ReadonlySet<string>;
   readonly reads: ReadonlySet<string>;
   readonly changes: ReadonlySet<string>;
-  /** Of what it reads: names whose later changes show through what it defines, such as those in a function. */
+  /**
+   * The subset of `reads` that is captured by reference, for example in a closure. Later changes to these
+   * names affect the values defined here.
+   */
   readonly keeps: ReadonlySet<string>;
 }
 
-/** A statement of a cell, or all of them. */
+/** One statement of a cell, or the whole cell if it cannot be split. */
 export interface CellPart {
   readonly text: string;
   readonly names: CellNames;
 }
 
-/** The names of several parts as those of one: what they define themselves is not read from above. */
+/** Merges the names of several parts. Names that the parts define are excluded from `reads` and `changes`. */
 export function joinedNames(parts: readonly CellPart[]): CellNames {
   const all = (which: keyof CellNames): Set<string> =>
     new Set(parts.flatMap(({ names }) => [...names[which]]));
@@ -25,8 +28,8 @@ export function joinedNames(parts: readonly CellPart[]): CellNames {
 }
 
 /**
- * The parts above one of them that have made the values which it finds: for each name the part that defines it and those that
- * have changed it since, in order; the same for what functions and objects that it reads rest on.
+ * Maps each name that a part uses to the indexes of the earlier parts that produced its value: the last
+ * definition and all later mutations, in order. Follows names captured by closures and objects transitively.
  */
 export function makers(
   above: readonly CellNames[],
@@ -52,6 +55,6 @@ export function makers(
   return found;
 }
 
-/** The places of all parts above one of them on which it depends, in order. */
+/** Returns the sorted indexes of the earlier parts that a part depends on. */
 export const dependencies = (above: readonly CellNames[], names: CellNames): number[] =>
   [...new Set([...makers(above, names).values()].flat())].sort((a, b) => a - b);

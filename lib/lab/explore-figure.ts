@@ -1,4 +1,4 @@
-/** The chart of Explore: what the formula says at each rate, and what was simulated. */
+/** Draws Explore's main chart: predicted and simulated latency against the request rate. */
 import { seriesFigure } from "../charts/series-figure.ts";
 import { svgWithTips } from "../charts/static-svg.ts";
 import { mergeWarnings, warningMessages } from "../study/diagnosis/warning-text.ts";
@@ -6,16 +6,16 @@ import type { Curve } from "./explore-study.ts";
 import { type ExploreState, measureOf } from "./explore-table.ts";
 import type { ExploredPoint } from "./messages.ts";
 
-/** Some sliders, and the curve of the formula for them. */
+/** A state of the sliders and the model's curve for it. */
 export interface Explained {
   readonly state: ExploreState;
   readonly curve: Curve;
 }
 
 /**
- * Draws the curve of the formula and the simulated points.
+ * Draws the model's curve and the simulated points as SVG.
  *
- * @param titled with its words, for a file of its own
+ * @param titled whether to add a title, the settings, and warnings, for a chart that is saved as a file
  */
 export function exploreFigure(
   { state, curve }: Explained,

@@ -1,12 +1,20 @@
-/** Translates the sliders into the arguments of `scenario`. The page and the notebook that it writes both use them. */
+/**
+ * Converts slider values to the arguments of `scenario`, for both the page and the notebook that it
+ * generates.
+ */
 import type { PointShape } from "../study/points.ts";
 import { DISK_SCV, type ExploredSystem, placement, REGIONS_TABLE, type Values } from "./explore-table.ts";
 
-/** Returns a protocol's name from that of its builder: `multiPaxos` gives `multi-paxos`. */
+/** Converts a builder name to a protocol name, such as `multiPaxos` to `multi-paxos`. */
 export const protocolName = ({ builder }: ExploredSystem): string =>
   builder.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
-/** @param textOf returns the text of a slider. A notebook passes the name of its parameter instead. */
+/**
+ * Returns the scenario settings for the given slider values.
+ *
+ * @param textOf returns the value of a slider. The notebook generator returns a placeholder for the parameter
+ *   instead.
+ */
 export function settingsOf(
   { builder }: ExploredSystem,
   values: Values,

@@ -5,10 +5,13 @@ import { study } from "../study/study.ts";
 import { type Stated, stated } from "./explore-systems.ts";
 import { crashing, type ExploreState } from "./explore-table.ts";
 
-/** Servers are looked for up to this number; nodes of a group as far as their slider goes. */
+/**
+ * Upper bound of the search for servers. For replicated systems, the bound is the maximum of the Nodes
+ * slider.
+ */
 const MOST_SERVERS = 200;
 
-/** Finds the fewest servers or nodes that meet the target that the page states. */
+/** Finds the smallest number of servers or nodes that meets the target in `state.need`. */
 export function sized(state: ExploreState, signal: AbortSignal): Promise<SizingAnswer> {
   const { system, values, seed, need } = state;
   if (need === null) throw new Error("explore: nothing is asked for");

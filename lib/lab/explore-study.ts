@@ -1,4 +1,4 @@
-/** The study that the sliders state: the formula's curve, its limit, and where to simulate. */
+/** Builds the study behind Explore: the model's curve, the saturation rate, and the rates to simulate. */
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { coarsely } from "../models/consensus/atoms.ts";
 import { atOnce } from "../runs/turns.ts";
@@ -8,26 +8,26 @@ import { type Stated, stated } from "./explore-systems.ts";
 import { type ExploreState, TOLERANCE } from "./explore-table.ts";
 import { smoothCurve } from "./smooth-curve.ts";
 
-/** What the model says at one rate: a latency, or that no steady state is there. */
+/** The model's prediction at one request rate. */
 export interface ModelAnswer {
   readonly rate: number;
-  /** Seconds; null where the system cannot keep up. */
+  /** Latency in seconds, or null if the system is overloaded. */
   readonly latency: number | null;
   readonly reason: string;
-  /** Share of the busiest station, as far as it grows with the rate. */
+  /** Utilization of the bottleneck resource. Disks are ignored. */
   readonly busy: number;
 }
 
-/** A load at which hardly any system has to wait, in operations a second. */
+/** A request rate, per second, at which almost no system has queueing. */
 const LIGHT = 1;
 
-/** A system as the sliders state it. */
+/** The system that the sliders describe, with its analytical model. */
 export class Explored {
   readonly system: SystemSpec;
   readonly #stated: Stated;
   readonly #load: WorkloadSpec;
   readonly #seed: number;
-  /** The measure that is shown and made precise, as studies call it. */
+  /** The metric that is plotted and that the precision target applies to. */
   readonly measure: "commitLatency" | "commitLatency.p99";
 
   constructor({ system, values, seed }: ExploreState) {
@@ -38,14 +38,17 @@ export class Explored {
     this.measure = values["shows"] === "p99" ? "commitLatency.p99" : "commitLatency";
   }
 
-  /** The study at these rates. Each point has random numbers of its own: one alone gives what it gives among others. */
+  /**
+   * Returns a study of the given rates. Each point has its own random stream, so it gives the same result
+   * alone as in a sweep.
+   */
   study(rates: readonly number[]): Study<PointShape> {
     return study(this.#stated.described)
       .sweep({ rate: [...rates] })
       .compareWith(this.#stated.model, this.#stated.options);
   }
 
-  /** How it is run: the notebook that the sliders become says the same. */
+  /** The options for running the study. The generated notebook uses the same ones. */
   get run(): { readonly seed: number; readonly precision: number; readonly measure?: string } {
     const run = { seed: this.#seed, precision: TOLERANCE / 2 };
     return this.measure === "commitLatency" ? run : { ...run, measure: this.measure };
@@ -58,21 +61,24 @@ export class Explored {
     const answer = model.evaluate(inputs as never);
     if (!answer.stable) return { rate, latency: null, reason: answer.reason, busy: 1 };
     const stations = Object.entries(answer.outputs)
-      // One write makes many operations durable: a disk is busy long before it is full.
+      // Ignore the disk. With group commit, it is busy most of the time long before it saturates.
       .filter(([name]) => /utilisation$/i.test(name) && name !== "diskUtilisation")
       .map(([, share]) => share);
     const busy = capacity === null ? Math.max(0, ...stations) : rate / capacity;
     return { rate, latency: answer.outputs[output], reason: "", busy };
   }
 
-  /** Where the busiest station would be full: stations fill in proportion to the rate, so that one small load tells it. */
+  /**
+   * Estimates the saturation rate from one evaluation at light load, assuming that utilization is linear in
+   * the rate.
+   */
   guess(light = this.ask(LIGHT)): number {
     return this.#stated.capacity ?? 1 / light.busy;
   }
 
-  /** The rate at which the model has a steady state no more. */
+  /** Returns the saturation rate, above which the model has no steady state. */
   limit(): number {
-    // Whether there is one depends on means alone.
+    // Stability depends only on means, so coarse distributions are enough.
     return coarsely(() => this.#limit());
   }
 
@@ -89,33 +95,36 @@ export class Explored {
     return low;
   }
 
-  /** Poisson arrivals at a rate. */
+  /** Returns the workload with Poisson arrivals at the given rate. */
   load(rate: number): WorkloadSpec {
     return { ...this.#load, arrivals: { process: "poisson", rate } };
   }
 }
 
-/** Shares of the limit at which the curve is drawn, closer where it bends. */
+/** Fractions of the saturation rate at which the curve is evaluated. They are denser where it bends. */
 const DRAWN = [
   0.002, 0.01, 0.03, 0.06, 0.1, 0.2, 0.3, 0.4, 0.5, 0.58, 0.65, 0.71, 0.76, 0.8, 0.84, 0.87, 0.9, 0.92, 0.94,
   0.955, 0.97,
 ];
-/** Shares at which it is simulated. */
+/** Fractions of the saturation rate at which the system is simulated. */
 const SIMULATED = [0.1, 0.3, 0.5, 0.65, 0.77, 0.85, 0.9, 0.94];
 
-/** Few digits: a rate is written into a notebook, and the text of a point is part of its seed. */
+/**
+ * Rounds to two significant digits. Rates are written into notebooks, and a point's seed depends on its rate
+ * as written.
+ */
 const rounded = (rate: number): number => Number(rate.toPrecision(2));
 
-/** Where to simulate a system with this limit. */
+/** Returns the rates to simulate for a system that saturates at `limit`. */
 export const ratesUpTo = (limit: number): number[] => SIMULATED.map((share) => rounded(share * limit));
 
-/** A model's curve up to its limit. */
+/** The model's latency curve, up to the saturation rate `limit`. */
 export interface Curve {
   readonly limit: number;
   readonly points: readonly ModelAnswer[];
 }
 
-/** A step for each point: a slider that moves on does not wait for all of them. */
+/** Computes the curve. Yields after each point, so that the caller can abandon it when a slider moves. */
 export function* curveOf(explored: Explored, limit = explored.limit()): Generator<void, Curve> {
   const points: ModelAnswer[] = [];
   for (const share of DRAWN) {
@@ -125,19 +134,22 @@ export function* curveOf(explored: Explored, limit = explored.limit()): Generato
   return { limit, points };
 }
 
-/** Shares at which a sketch asks the formula. Before the first, disks begin to write for several operations at once. */
+/**
+ * Fractions of the saturation rate at which a sketch evaluates the model. Group commit sets in below the
+ * first.
+ */
 const ASKED = [0.01, 0.03, 0.1, 0.4, 0.8, 0.97];
 
 /**
- * The curve while a slider moves: the formula at seven loads, its delays cut coarsely, and a smooth curve through them over
- * 1/(1 − utilisation), with which queues grow.
+ * Approximates the curve quickly while a slider is dragged. Evaluates the model at seven loads with coarse
+ * distributions, and interpolates over 1/(1 − utilization), the factor by which queues grow.
  */
 export function sketchOf(explored: Explored): Curve {
   return coarsely(() => {
     const light = explored.ask(LIGHT);
     const limit = explored.guess(light);
     const asked = [light, ...ASKED.map((share) => explored.ask(share * limit))].filter(isSteady);
-    // A limit guessed too high may cost the last of them.
+    // Tolerate one unstable point, because the estimated limit may be slightly too high.
     if (asked.length < ASKED.length || LIGHT >= ASKED[0] * limit) return atOnce(curveOf(explored));
     const last = asked[asked.length - 1].rate;
     const drawn = DRAWN.map((share) => share * limit).filter((rate) => rate >= asked[1].rate && rate <= last);

@@ -1,4 +1,4 @@
-/** What the sliders state: a system and its formula. */
+/** Builds a system and selects its model from the slider values. */
 
 import type { SystemSpec } from "../core/system.ts";
 import { balancedLatency } from "../models/balancing/balanced-latency.ts";
@@ -20,7 +20,7 @@ import { type StudyDefinition, study } from "../study/study.ts";
 import { protocolName, settingsOf } from "./explore-settings.ts";
 import { type ExploredSystem, TOLERANCE, type Values } from "./explore-table.ts";
 
-/** The formulas, which the page's worker has ready: it can read no other. */
+/** The models that are precompiled into the worker. It cannot compile others. */
 export const EXPLORED_MODELS: readonly ComparableModel[] = [
   leaderCommitLatency,
   leaderlessCommitLatency,
@@ -37,15 +37,18 @@ export const EXPLORED_MODELS: readonly ComparableModel[] = [
   retryThreshold,
 ];
 
-/** A system with what is asked of its formula. */
+/** A system, its model, and the options for comparing the two. */
 export interface Stated {
   readonly described: StudyDefinition<PointShape>;
   readonly system: SystemSpec;
   readonly model: ComparableModel;
   readonly options: CompareOptions<PointShape>;
-  /** The formula's output that is drawn. */
+  /** The name of the model output to plot. */
   readonly output: string;
-  /** Operations a second that it can serve, where that is plain; else null, and the formula tells. */
+  /**
+   * Capacity in requests per second if it follows directly from the settings, or null if the model must
+   * compute it.
+   */
   readonly capacity: number | null;
 }
 

@@ -1,29 +1,30 @@
 /**
- * What can be explored: each system with its sliders, as data that page, worker and server share.
+ * Defines the systems that Explore offers, their sliders, and the URL encoding of the page's state. The page,
+ * the worker, and the server all use this module.
  *
- * A value is the text that a user reads, with its unit. It stands so in the page's address and in the notebook that the
- * sliders become; `lib/` reads it wherever it takes a quantity.
+ * Slider values are strings with units, such as "0.5 ms". The same strings appear in the URL and in generated
+ * notebooks, and Protolab accepts them wherever it takes a quantity.
  */
 import { DomainError, refuseUnknown, show, unknownName } from "../core/errors.ts";
 import { checkNumber } from "../core/parameters.ts";
 import { type Dimension, parseQuantity } from "../core/units.ts";
 
 export interface Knob {
-  /** In the address and in the notebook. */
+  /** The parameter name in the URL and in generated notebooks. */
   readonly name: string;
   readonly label: string;
   readonly dimension: Dimension;
-  /** Ends of the slider in SI; what is typed may lie anywhere in between. */
+  /** The slider's range, in SI units. Typed values must be within it too. */
   readonly min: number;
   readonly max: number;
   readonly start: string;
-  /** Words to choose from instead of a quantity, each with its label. */
+  /** If present, the control is a drop-down list. Maps each value to its label. */
   readonly choices?: Readonly<Record<string, string>>;
-  /** A whole number: its slider goes in equal steps, all others in equal ratios. */
+  /** True for integers, which get a linear slider. Other sliders are logarithmic. */
   readonly whole?: true;
 }
 
-/** Values by the names of knobs. */
+/** Slider values, keyed by slider name. */
 export type Values = Readonly<Record<string, string>>;
 
 export interface ExploredSystem {
@@ -31,23 +32,23 @@ export interface ExploredSystem {
   readonly title: string;
   readonly question: string;
   readonly knobs: readonly Knob[];
-  /** What the measure is called on the chart's axis. */
+  /** The name of the metric, used as the y-axis label. */
   readonly measure: string;
-  /** The name of the formula. */
+  /** The id of the analytical model. */
   readonly model: string;
-  /** The builder's name. */
+  /** The name of the function that builds the system, such as `multiPaxos`. */
   readonly builder: string;
 }
 
-/** What difference between model and simulation does not matter: stated here, before any run. */
+/** The relative error up to which the model and the simulation agree. It is fixed before any run. */
 export const TOLERANCE = 0.1;
-/** Writes of a disk vary: this is the square of their standard deviation over their mean. */
+/** Squared coefficient of variation of the disk write time. */
 export const DISK_SCV = 0.25;
 
-/** The table of measured round trips, by its name in `data/rtt`. */
+/** The name of the table of measured round-trip times in `data/rtt`. */
 export const REGIONS_TABLE = "ibm-cloud-regions-2026";
 
-/** Where nodes may stand: dealt in turn to regions whose round trips are measured. */
+/** The choices of the Location control. Nodes are assigned to the regions round-robin. */
 export const PLACES = {
   here: { label: "One site", regions: [] },
   europe: { label: "Frankfurt, London, Madrid", regions: ["Frankfurt", "London", "Madrid"] },
@@ -60,7 +61,7 @@ export const PLACES = {
   Record<string, { readonly label: string; readonly regions: readonly string[] }>
 >;
 
-/** Nodes at each region; null where all stand at one place. */
+/** Returns the number of nodes in each region, or null if all nodes are at one site. */
 export function placement({ place, nodes }: Values): Readonly<Record<string, number>> | null {
   const { regions } = PLACES[place as keyof typeof PLACES];
   if (regions.length === 0) return null;
@@ -140,11 +141,11 @@ const BALANCER: readonly Knob[] = [
   },
 ];
 
-/** What the chart shows, in words. */
+/** Returns the name of the plotted metric. */
 export const measureOf = ({ system, values }: Pick<ExploreState, "system" | "values">): string =>
   values["shows"] === "p99" ? `99th percentile of ${system.measure}` : system.measure;
 
-/** What can crash, and its node; null where nothing can. */
+/** Returns the kind of component that can crash and the id of the first one, or null if nothing can crash. */
 export function crashing({
   builder,
 }: ExploredSystem): { readonly what: string; readonly node: number } | null {
@@ -152,16 +153,16 @@ export function crashing({
   return builder === "balancer" ? { what: "server", node: 1 } : { what: "node", node: 0 };
 }
 
-/** How many may crash at once: all nodes or servers except one. */
+/** Returns the maximum number of simultaneous crashes: all nodes or servers but one. */
 export const mostDown = ({ nodes, servers }: Values): number => Number(nodes ?? servers) - 1;
 
-/** The nodes that crash on the time line: the first ones. */
+/** Returns the ids of the nodes that crash in the timeline, starting from the lowest. */
 export function crashedNodes({ system, values, down }: ExploreState): number[] {
   const first = crashing(system)?.node ?? 0;
   return Array.from({ length: Math.min(down, mostDown(values)) }, (_, i) => first + i);
 }
 
-/** The sliders of a retry storm, which only a load balancer has. */
+/** The sliders of the retry storm section, which is available only for load balancers. */
 export const STORM: readonly Knob[] = [
   { name: "load", label: "Load in %", dimension: "one", min: 10, max: 95, start: "30", whole: true },
   { name: "retries", label: "Retries", dimension: "one", min: 0, max: 5, start: "2", whole: true },
@@ -179,8 +180,9 @@ export const STORM: readonly Knob[] = [
 export const canStorm = ({ builder }: ExploredSystem): boolean => builder === "balancer";
 
 /**
- * What a load balancer does about servers that do not answer, in settings of `balancer`; others have nothing to add. It gives up
- * a request only when no service takes as long: else retries would overload the servers before one crashes.
+ * Returns the health check and retry settings for a load balancer, or no settings for other systems. The
+ * timeout is far longer than a normal service time. Otherwise, retries would overload the servers even
+ * without a crash.
  */
 export function healthChecks(values: Values): Readonly<Record<string, number>> {
   if (values["policy"] === undefined) return {};
@@ -231,7 +233,7 @@ export const EXPLORED: readonly ExploredSystem[] = [
   replicated("abd", "an ABD register", "abd", "abdCommitLatency"),
 ];
 
-/** Earlier names of sliders, which shared links still use. */
+/** Maps former slider names to current ones, so that existing links keep working. */
 const OLD_NAMES = new Map([
   ["receive", "cpuReceive"],
   ["service", "serviceTime"],
@@ -248,32 +250,36 @@ const SEED = {
   meaning: "seed",
 } as const;
 
-/** What a page shows: a system, its values, a seed. */
+/** The full state of the Explore page, which is also stored in its URL. */
 export interface ExploreState {
   readonly system: ExploredSystem;
   readonly values: Values;
   readonly seed: number;
-  /** When the first node crashes, on the time line; null: it does not. */
+  /** The time of the crash in the timeline, or null for no crash. */
   readonly crash: string | null;
-  /** How many nodes crash then. */
+  /** The number of nodes that crash. */
   readonly down: number;
-  /** The values of {@link STORM}; null: the servers do not stop. */
+  /** The values of the {@link STORM} sliders, or null if the retry storm is off. */
   readonly storm: Values | null;
-  /** The target for which the fewest servers or nodes are looked for; null: nothing was asked. */
+  /** The sizing target, or null if the user has not set one. */
   readonly need: Need | null;
 }
 
-/** A target: requests per second, and a limit of their response time. */
+/** A sizing target: a response time limit to meet at a given number of requests per second. */
 export interface Need {
   readonly rate: number;
-  /** A time with its unit, as it was written. */
+  /** The response time limit with its unit, such as "100 ms". */
   readonly limit: string;
-  /** true: the 99th percentile; false: the mean. */
+  /** Whether the limit applies to the 99th percentile rather than the mean. */
   readonly isTail: boolean;
   readonly survives: boolean;
 }
 
-/** Reads `p99,100ms,900/s,1`. @throws DomainError or UsageError for what cannot be */
+/**
+ * Parses a sizing target such as `p99,100ms,900/s,1`. A final 1 means that it must survive one crash.
+ *
+ * @throws DomainError or UsageError if a field is invalid
+ */
 export function needOf(text: string): Need {
   const [statistic, limit = "", rate = "", survives = "0"] = text.split(",").map(spaced);
   refuseUnknown("address", "statistic", [statistic], ["mean", "p99"]);
@@ -285,20 +291,24 @@ export function needOf(text: string): Need {
   return { rate: perSecond, limit, isTail: statistic === "p99", survives: survives === "1" };
 }
 
-/** A value in SI. @throws DomainError or UsageError naming the knob */
+/**
+ * Parses and validates a slider value, and returns it in SI units.
+ *
+ * @throws DomainError or UsageError that names the slider
+ */
 export function numberOf(system: ExploredSystem, knob: Knob, text: string): number {
   const { dimension, min, max, label } = knob;
   if (knob.whole && !/^\d+$/.test(text.trim()))
     throw new DomainError(
       `${system.title}: ${label} must be an integer from ${min} to ${max}, got ${show(text)}`,
     );
-  // "10 us" is a hair less than 1e-5.
+  // Round, because "10 us" parses to slightly less than the minimum of 1e-5.
   const value = Number(parseQuantity(`${system.title}: ${label}`, text, dimension).toPrecision(12));
   const rule = { dimension, min, max, meaning: label, ...(knob.whole ? { integer: true } : {}) };
   return checkNumber(system.title, label, value, rule);
 }
 
-/** Units from the largest on that a slider writes. */
+/** The units in which sliders display values, largest first. */
 const WRITTEN: Readonly<Partial<Record<Dimension, readonly (readonly [string, number])[]>>> = {
   time: [
     ["s", 1],
@@ -315,10 +325,10 @@ const WRITTEN: Readonly<Partial<Record<Dimension, readonly (readonly [string, nu
     ["Mbit/s", 1e6],
   ],
 };
-/** Places of a slider whose steps are ratios. */
+/** The number of steps of a logarithmic slider. */
 export const SLIDER_STEPS = 200;
 
-/** What a slider says at one of its places: two digits and a unit. */
+/** Returns the value at a slider position, with two significant digits and a unit. */
 export function textAt(knob: Knob, place: number): string {
   const { min, max, dimension, whole } = knob;
   if (whole) return String(place);
@@ -328,12 +338,12 @@ export function textAt(knob: Knob, place: number): string {
   return `${Number((value / factor).toPrecision(2))} ${unit}`.trimEnd();
 }
 
-/** Where a slider stands for a value in SI. */
+/** Returns the slider position for a value in SI units. */
 export function placeOf({ min, max, whole }: Knob, value: number): number {
   return whole ? value : Math.round((SLIDER_STEPS * Math.log(value / min)) / Math.log(max / min));
 }
 
-/** `0.5ms` as people write it. */
+/** Inserts a space before the unit: `0.5ms` becomes `0.5 ms`. */
 const spaced = (text: string): string =>
   text
     .trim()
@@ -341,9 +351,9 @@ const spaced = (text: string): string =>
     .trimEnd();
 
 /**
- * Reads the part of an address behind the `?`. What it does not name is as it begins.
+ * Parses the page's state from a URL query string. Missing parameters take their defaults.
  *
- * @throws DomainError or UsageError for a system, name or value that there is not
+ * @throws DomainError or UsageError for an unknown system or parameter, or an invalid value
  */
 export function readState(query: string): ExploreState {
   const given = new Map(
@@ -389,7 +399,9 @@ function readKnobs(
   return Object.fromEntries(values);
 }
 
-/** The same, written: `system=raft&nodes=5&rtt=0.5ms`. */
+/**
+ * Encodes the state as a query string such as `system=raft&nodes=5&rtt=0.5ms`. The inverse of `readState`.
+ */
 export function stateText({ system, values, seed, crash, down, storm, need }: ExploreState): string {
   const written = system.knobs.map(
     ({ name }) => `${name}=${encodeURIComponent(values[name].replaceAll(" ", "")).replaceAll("%2F", "/")}`,

@@ -1,6 +1,6 @@
 /**
- * The page's worker: draws the model's curve, or simulates. The page has two of them, so that a slider never waits for a
- * simulation.
+ * Explore's web worker, which draws the model's curve and runs simulations. The page starts several
+ * instances, so that the sliders never wait for a simulation.
  */
 import { nextTurn } from "../runs/turns.ts";
 import { type Explained, exploreFigure } from "./explore-figure.ts";
@@ -13,7 +13,7 @@ import { motion } from "./motion.ts";
 import { messagesAt, timeLine } from "./single-run.ts";
 import { storm } from "./storm.ts";
 
-/** What a worker has of its page. */
+/** The part of the worker's global scope that this module uses. */
 declare const self: {
   onmessage: (event: { readonly data: Question }) => void;
   postMessage(answer: Answer): void;
@@ -22,9 +22,9 @@ declare const self: {
 let shown: Explained | undefined;
 let running = new AbortController();
 let sizing = new AbortController();
-/** Number of the curve that was asked for last. */
+/** The id of the most recently requested curve. */
 let latest = 0;
-/** Short runs under little load: their interval shows while the whole ones are simulated. */
+/** Options for a quick preview at the lowest rate. Its result is shown until the full runs finish. */
 const SHORT = {
   operations: 200,
   warmUp: { rule: "fixed", operations: 40 },
@@ -41,7 +41,7 @@ async function simulate(id: number, state: ExploreState): Promise<void> {
   self.postMessage({ is: "rates", id, rates });
   const run = { ...explored.run, histories: false, progress: false, signal };
   for (const [i, rate] of [rates[0], ...rates].entries()) {
-    // A percentile always gets its full length.
+    // Skip the preview for percentiles, which need full-length runs.
     if (i === 0 && explored.measure !== "commitLatency") continue;
     const result = await explored.study([rate]).run(i === 0 ? { ...run, ...SHORT } : run);
     const [row] = result.rows;
@@ -51,7 +51,7 @@ async function simulate(id: number, state: ExploreState): Promise<void> {
     const { prediction = null, error = null, verdict = null } = compared ?? {};
     const value = explored.measure === "commitLatency" ? estimate : estimate?.quantiles["p99"];
     const simulated = value == null ? null : { mean: value.mean, low: value.low, high: value.high };
-    // Short runs may not outlast a slow disk's first writes: that says nothing about the system.
+    // The preview may end before a slow disk's first writes complete. That does not indicate overload.
     if (i === 0 && simulated === null) continue;
     const warnings = i === 0 ? [] : row.warnings;
     self.postMessage({

@@ -1,4 +1,4 @@
-/** Explore without a browser: the address, the sliders, the model's curve, and the notebook that they become. */
+/** Tests Explore without a browser: URLs, sliders, the model's curve, and generated notebooks. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -53,7 +53,7 @@ test("a slider's text is read back to the slider's place", () => {
     for (const place of [ends[0], Math.round((ends[0] + ends[1]) / 2), ends[1]]) {
       const text = textAt(knob, place);
       const again = placeOf(knob, numberOf(system, knob, text));
-      // Two digits are as near as one place or two.
+      // Rounding to two digits can shift the slider by up to two positions.
       assert.ok(Math.abs(again - place) <= 2, `${knob.name}: ${text} is at ${again}, not ${place}`);
     }
   }
@@ -62,7 +62,7 @@ test("a slider's text is read back to the slider's place", () => {
 test("M/M/c: the curve ends at the servers' capacity and goes through the published values", () => {
   const explored = new Explored(readState("system=mmc&servers=2&serviceTime=1s"));
   assert.ok(Math.abs(explored.limit() - 2) < 1e-9);
-  // Erlang C of two servers at ρ = 0.5 is 1/3: a response of 4/3 services.
+  // For two servers at ρ = 0.5, Erlang C is 1/3, so the response time is 4/3 of the service time.
   assert.ok(Math.abs((explored.ask(1).latency ?? 0) - 4 / 3) < 1e-12);
   const { points, limit } = atOnce(curveOf(explored));
   assert.ok(points.every(({ latency }) => latency !== null));
@@ -183,7 +183,7 @@ test("the notebook's retry storm is the page's", async () => {
   assert.equal(rows, recovered);
 });
 
-/** The code of a notebook's cells up to the study, whose outcome is `result`. */
+/** Returns the code of the parameters and study cells, as a function body that returns `result`. */
 function studyCells(state: ReturnType<typeof readState>, rates: readonly number[]): string {
   const { cells } = exploredNotebook(state, rates);
   const code = cells.filter(({ cell_type }) => cell_type === "code").map(({ source }) => joined(source));
@@ -191,7 +191,7 @@ function studyCells(state: ReturnType<typeof readState>, rates: readonly number[
   return `${code[1]}\n${code[2].replace(/\nresult\.table.*$/, "").replace("run({ seed", "run({ workers: 1, progress: false, seed")}\nreturn result;`;
 }
 
-/** Runs code of a notebook with the names that it imports. */
+/** Runs notebook code with Protolab's exports in scope. */
 function runCells(code: string): Promise<{ readonly rows: unknown }> {
   const names = Object.keys(library);
   const run = new Function(...names, `return (async () => {${code}})()`);

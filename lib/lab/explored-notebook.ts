@@ -1,4 +1,4 @@
-/** The sliders as a notebook: a study of ten lines in cells, to be changed and run. */
+/** Generates a notebook that reproduces the study shown in Explore. */
 
 import type { Cell, Notebook } from "../notebook/notebook-file.ts";
 import { protocolName, settingsOf } from "./explore-settings.ts";
@@ -14,9 +14,9 @@ import {
 import type { CrashRun } from "./messages.ts";
 import { stormRun } from "./storm.ts";
 
-/** Parameters as a cell declares them: whole numbers as they are, all else as text with its unit. */
+/** Generates the parameters cell. Integers are written as numbers, and other values as strings with units. */
 function parameters({ system, values, seed, crash }: ExploreState): string {
-  // What is chosen stands in the code, and so do the nodes of each region.
+  // Drop-down choices are hard-coded in the study. So is the node count if nodes are spread over regions.
   const left = [
     "place",
     "policy",
@@ -30,7 +30,7 @@ function parameters({ system, values, seed, crash }: ExploreState): string {
   return [...lines, ...(crash === null ? [] : [`let crash = ${JSON.stringify(crash)};`])].join("\n");
 }
 
-/** Writes the settings as an object, in which the sliders are the notebook's parameters. */
+/** Generates an object literal of the settings, with the notebook's parameters in place of slider values. */
 function settingsCode({ system, values }: ExploreState): string {
   const fields = Object.entries(settingsOf(system, values, (name) => `<${name}>`)).map(([key, value]) => {
     const text = String(value);
@@ -52,7 +52,7 @@ function comparisonCode({ system, values }: ExploreState): string {
   return `{ ${tolerance}${values["shows"] === "p99" ? ', map: { "commitLatency.p99": "commitLatencyQuantile" }' : ""} }`;
 }
 
-/** Returns the cell that repeats the page's study. A test checks that both give the same numbers. */
+/** Generates the cell that runs the study. A test checks that it gives the same numbers as the page. */
 export function studyCode(state: ExploreState, rates: readonly number[]): string {
   const { model, question } = state.system;
   const measure = state.values["shows"] === "p99" ? "commitLatency.p99" : "commitLatency";
@@ -66,11 +66,11 @@ const result = await study({ ...described, title: ${JSON.stringify(question)} })
 result.table({ measures: ["${measure}"] })`;
 }
 
-/** Parts of the time of which each shows its slowest operation. */
+/** The number of time buckets in the crash chart. Each shows its slowest operation. */
 const PARTS = 60;
 const RUN_NAMES = ["fault", "protocolNamed", "simulateRun", "workload"];
 
-/** One run with the first nodes down for a while, and the slowest operations over time. */
+/** Generates a cell that crashes some nodes for a while and plots the maximum latency over time. */
 export function crashCode(state: ExploreState, { seconds, rate, lasts, retry }: CrashRun): string {
   const checks = Object.entries(healthChecks(state.values)).map(([name, value]) => `${name}: ${value}`);
   const settings = checks.length === 0 ? "" : `settings: { ...system.settings, ${checks.join(", ")} }, `;
@@ -95,7 +95,7 @@ seriesFigure({
 })`;
 }
 
-/** One run in which all servers stop for a moment, and when clients were served as before. */
+/** Generates a cell that pauses all servers briefly and reports the recovery time. */
 export function stormCode(state: ExploreState): string {
   const { settings, at, lasts, rate, operations } = stormRun(state);
   const retrying = Object.entries(settings).map(([name, value]) => `${name}: ${value}`);
@@ -110,7 +110,7 @@ const { own } = simulateRun(protocolNamed(system.protocol), stopped, workload.po
 own["recoveredAfterPause"]`;
 }
 
-/** A notebook for this kernel. */
+/** Creates a notebook that uses the Protolab kernel. */
 export const newNotebook = (cells: readonly Cell[]): Notebook => ({
   nbformat: 4,
   nbformat_minor: 5,
@@ -122,8 +122,10 @@ export const newNotebook = (cells: readonly Cell[]): Notebook => ({
 });
 
 /**
- * @param rates where the page has simulated, in operations a second
- * @param crash the run around a crash that the page shows, if any
+ * Generates the notebook for a state of Explore.
+ *
+ * @param rates the rates that the page simulated, in operations per second
+ * @param crash the parameters of the crash timeline, if the page shows one
  */
 export function exploredNotebook(
   state: ExploreState,

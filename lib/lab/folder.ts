@@ -1,19 +1,21 @@
-/** The user's folder as pages see it: what lies in it, links resolved, and nothing else. */
+/**
+ * Confines the workbench's file access to one folder. Symbolic links are resolved before paths are checked.
+ */
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { DataError } from "../core/errors.ts";
 import { Refusal } from "./refusal.ts";
 
-/** Folders that hold what tools have written. */
+/** Hidden and generated directories, which are not searched for notebooks. */
 const LEFT_OUT = /^(?:\..*|node_modules|build|dist|report)$/;
-/** Folders that are looked into; somebody may start the workbench in their home. */
+/** The maximum number of directories to search, in case the workbench is started in a home directory. */
 const MOST_FOLDERS = 2000;
 
 export class Folder {
-  /** Absolute, links resolved. */
+  /** The absolute path, with symbolic links resolved. */
   readonly root: string;
 
-  /** @throws DataError for what is no folder */
+  /** @throws DataError if the path is not a readable directory */
   constructor(path: string) {
     try {
       this.root = realpathSync(path);
@@ -26,12 +28,12 @@ export class Folder {
   }
 
   /**
-   * The file that a page names.
+   * Resolves and validates a path sent by a page. The file need not exist.
    *
-   * @param given relative to the folder
-   * @param ending what its name ends in
-   * @returns its absolute path, links resolved; also that of a file that is not there yet
-   * @throws Refusal for a path that leads out of the folder
+   * @param given a path relative to the folder
+   * @param ending the required file extension
+   * @returns the absolute path, with symbolic links resolved
+   * @throws HttpError if the extension is wrong or the path leads outside the folder
    */
   file(given: string | null, ending: string): string {
     if (given === null || given.includes("\0") || extname(given) !== ending)
@@ -50,12 +52,12 @@ export class Folder {
     if (!path.startsWith(begin)) throw new Refusal(403, `path must lie in ${this.root}, got ${given}`);
   }
 
-  /** As pages name it. */
+  /** Returns the path as pages use it: relative to the folder, with forward slashes. */
   nameOf(path: string): string {
     return relative(this.root, path).replaceAll(sep, "/");
   }
 
-  /** A file that is not there yet: `raft.ipynb`, else `raft-2.ipynb`. */
+  /** Returns an unused path, such as `raft.ipynb` or, if that exists, `raft-2.ipynb`. */
   free(name: string, ending: string): string {
     for (let i = 1; ; i++) {
       const path = join(this.root, `${name}${i === 1 ? "" : `-${i}`}${ending}`);
@@ -64,7 +66,7 @@ export class Folder {
   }
 }
 
-/** All notebooks under a folder, the nearest first. */
+/** Lists all notebooks under a directory, in breadth-first order. */
 export function notebooksIn(root: string): string[] {
   const found: string[] = [];
   const folders = [root];
@@ -73,7 +75,7 @@ export function notebooksIn(root: string): string[] {
     try {
       entries = entriesOf(folders[i]);
     } catch {
-      continue; // One that this user may not read.
+      continue; // Skip unreadable directories.
     }
     for (const entry of entries) {
       const path = join(folders[i], entry.name);

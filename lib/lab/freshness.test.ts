@@ -17,10 +17,10 @@ test("a changed parameter makes what depends on it out of date, until that has r
   const old = (): string[] => [...known.outOfDate(after)];
   assert.deepEqual([...known.outOfDate(before)], []);
   assert.deepEqual(old(), ["c0", "c1", "c2"]);
-  // The first hour of a user: only the cell with the parameter runs again.
+  // A common mistake: rerunning only the parameters cell.
   known.ran(after, after[0]);
   assert.deepEqual(old(), ["c1", "c2"]);
-  // The picture alone still shows what was computed before.
+  // Rerunning only the chart still plots the old result.
   known.ran(after, after[2]);
   assert.deepEqual(old(), ["c1", "c2"]);
   known.ran(after, after[1]);
@@ -53,13 +53,16 @@ test("a text that was changed while it ran, and cells that were out of date when
   assert.deepEqual([...known.outOfDate(cells)], []);
 });
 
-/** A cell of a random notebook: statements, and what it shows. */
+/** A cell of a random notebook: its statements and the expression that it displays. */
 interface RandomCell {
   readonly code: string;
   readonly shown: string;
 }
 
-/** Cells of all kinds in which names are defined, captured, shadowed and changed; each result tells every input apart. */
+/**
+ * Generates cells that define, capture, shadow, and mutate variables. Each output changes if any of its
+ * inputs does.
+ */
 function randomNotebook(seed: number): RandomCell[] {
   const random = randomStreams(seed).stream("notebook");
   const below = (n: number): number => Math.floor(random.uniform() * n);
@@ -86,7 +89,7 @@ function randomNotebook(seed: number): RandomCell[] {
       const list = pick(lists);
       return { code: `${list}.push(${value} * 1.5);`, shown: `${list}.join()` };
     }
-    // Its parameter has the name of another cell's variable.
+    // The function's parameter shadows another cell's variable.
     return {
       code: "",
       shown: `((${value === "1" ? "z" : value}) => ${value === "1" ? "z" : value} + 1)(${i})`,
@@ -99,7 +102,7 @@ const shownBy = (cells: readonly RandomCell[]): unknown[] =>
     `const out = [];\n${cells.map(({ code, shown }) => `${code}\nout.push(${shown});`).join("\n")}\nreturn out;`,
   )() as unknown[];
 
-/** Another value for one of the constants. */
+/** Changes the value of one constant. */
 function withOther(cells: readonly RandomCell[], seed: number, value: number): RandomCell[] {
   const constants = cells.flatMap(({ code }, i) => (/^const v\d+ = [\d.]+;$/.test(code) ? [i] : []));
   const at = constants[seed % constants.length];
@@ -108,7 +111,7 @@ function withOther(cells: readonly RandomCell[], seed: number, value: number): R
   );
 }
 
-/** Cells of several statements: what is shown of each stands between them. */
+/** Merges every `each` random cells into one notebook cell, including their displayed expressions. */
 const written = (cells: readonly RandomCell[], each: number): WrittenCode[] =>
   notebook(
     ...Array.from({ length: Math.ceil(cells.length / each) }, (_, i) =>
@@ -135,7 +138,7 @@ test("a changed constant marks exactly the cells that show something else when a
   assert.ok(marked > 2 * cases(200) && marked < 15 * cases(200), `${marked}`);
 });
 
-/** Runs a cell where others have run before; returns what it shows. */
+/** Runs a cell in a scope shared with earlier cells, and returns its displayed value. */
 function runIn(scope: object, { code, shown }: RandomCell): unknown {
   const body = `with (scope) { ${code.replace(/^(?:const|let) /, "")}\nreturn ${shown}; }`;
   return new Function("scope", body)(scope);
@@ -147,7 +150,7 @@ test("running what is out of date shows the same as running all cells, also wher
     let cells = randomNotebook(seed);
     const names = cells.map((_, i) => `v${i}`);
     const scope = Object.fromEntries([...names, "z"].map((name) => [name, undefined]));
-    // Opened with outputs, on a kernel that holds nothing yet.
+    // The notebook has saved outputs, but the kernel has no variables yet.
     const known = opened(written(cells, 1));
     const shows = shownBy(cells);
     for (let step = 0; step < 3; step++) {

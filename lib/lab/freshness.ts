@@ -1,9 +1,10 @@
 /**
- * Which cells of a notebook are out of date: they ran before a change of their text, of a cell that they depend on, or of a file that
- * they have read.
+ * Tracks which notebook cells are out of date. A cell is out of date if its code, a cell that it depends on,
+ * or a file that it read has changed since it ran.
  *
- * Each statement has a version: its text, with the versions of those above it on which it depends (`cell-names.ts`). A cell whose
- * versions now are not those that it ran as is out of date, until it has run again or the change is taken back.
+ * Each statement has a version, derived from its text and the versions of its dependencies (see
+ * `cell-names.ts`). A cell whose current version differs from the version that it last ran with stays out of
+ * date until it is rerun or the edit is undone.
  */
 import { cellParts } from "./cell-names.ts";
 import { type CellNames, type CellPart, dependencies, joinedNames, makers } from "./dependencies.ts";
@@ -14,34 +15,37 @@ interface Version {
   readonly version: number;
 }
 
-/** A cell with a number for all of it, and one for each statement. */
+/** The version of a whole cell and of each of its statements. */
 interface CellVersion {
   readonly version: number;
   readonly parts: readonly Version[];
 }
 
 export class Freshness {
-  /** A number for each version that was seen. */
+  /** Assigns a unique number to each version key. */
   readonly #versions = new Map<string, number>();
-  /** The version as which each cell ran last. */
+  /** The version that each cell last ran with, keyed by cell id. */
   readonly #ran = new Map<string, CellVersion>();
-  /** By text. */
+  /** Caches the analysis of each source text. */
   readonly #parts = new Map<string, { readonly parts: readonly CellPart[]; readonly names: CellNames }>();
-  /** Paths of the files that each cell has read. */
+  /** The paths of the files that each cell read, keyed by cell id. */
   readonly #inputs = new Map<string, readonly string[]>();
-  /** All of these files as they are now. */
+  /** The current fingerprint of each input file, keyed by path. */
   readonly #files = new Map<string, string>();
-  /** What the kernel holds under each name: the versions of the cells that have made it. */
+  /** For each variable in the kernel, the versions of the cells that defined and mutated it. */
   readonly #held = new Map<string, readonly number[]>();
 
-  /** @param cells those that had run when the notebook was opened, in their order; some were out of date already */
+  /**
+   * @param cells the cells that had run when the notebook was opened, in order. Some may already be out of
+   *   date.
+   */
   constructor(cells: readonly (RanCode & { readonly outOfDate?: boolean })[]) {
     const above: Version[] = [];
     for (const { id, source, outOfDate, files = {} } of cells) {
       const known = this.#version(source, above, files);
       this.#inputs.set(id, Object.keys(files));
       for (const [path, state] of Object.entries(files)) this.#files.set(path, state);
-      // What it ran as is not known then: no cell has this version.
+      // If the cell was saved as out of date, its version is unknown. Use -1, which never matches.
       const ran = outOfDate === true ? withVersion(known, -1) : known;
       above.push(...known.parts);
       this.#ran.set(id, ran);
@@ -85,9 +89,10 @@ export class Freshness {
   }
 
   /**
-   * Notes that a cell has run.
+   * Records that a cell has run.
    *
-   * @param cell the text that ran: it may have changed since
+   * @param cells all code cells as they are now. The second argument has the source that actually ran, which
+   *   may be older.
    */
   ran(cells: readonly WrittenCode[], { id, source, files = {}, ok = true }: RanCode): void {
     const at = cells.findIndex((cell) => cell.id === id);
@@ -99,24 +104,24 @@ export class Freshness {
     hold(this.#held, this.#read(source).names, ok ? ran.version : -1);
   }
 
-  /** Notes that a cell was broken off: what it shows and what it defines do not count. */
+  /** Records that a cell was interrupted, which invalidates its outputs and variables. */
   broken(id: string, source: string): void {
     const ran = this.#ran.get(id);
     if (ran !== undefined) this.#ran.set(id, withVersion(ran, -1));
     hold(this.#held, this.#read(source).names, -1);
   }
 
-  /** Notes that files are not as they were. */
+  /** Records the new fingerprints of changed files. */
   filesChanged(files: FileStates): void {
     for (const [path, state] of Object.entries(files)) this.#files.set(path, state);
   }
 
-  /** Another kernel has begun, which holds nothing. */
+  /** Records that a new kernel has started, with no variables. */
   kernelBegan(): void {
     this.#held.clear();
   }
 
-  /** The ids of the cells that are out of date. */
+  /** Returns the ids of the cells that are out of date. */
   outOfDate(cells: readonly WrittenCode[]): Set<string> {
     const now = this.#now(cells, ({ id }) => this.#ran.has(id));
     return new Set(
@@ -124,7 +129,7 @@ export class Freshness {
     );
   }
 
-  /** The versions that some cells would have if all of them ran now. */
+  /** Returns the versions that the selected cells would have if they all ran now. */
   #now(cells: readonly WrittenCode[], counts: (cell: WrittenCode) => boolean): Map<string, CellVersion> {
     const above: Version[] = [];
     const now = new Map<string, CellVersion>();
@@ -138,11 +143,12 @@ export class Freshness {
   }
 
   /**
-   * What must run, so that some cells show what they would show if all ran: these cells, and those above them whose values the
-   * kernel does not hold, or holds in a later state. A cell that appends to a list needs the list as it was before.
+   * Returns the cells to run so that the wanted cells show the same outputs as after "Run all". This includes
+   * earlier cells whose variables are missing from the kernel or have been mutated since. For example, a cell
+   * that appends to a list needs the list to be recreated first.
    *
-   * @param wanted ids; default: the cells that are out of date
-   * @returns ids in the order of the notebook
+   * @param wanted cell ids. Defaults to the cells that are out of date.
+   * @returns cell ids in notebook order
    */
   toRun(cells: readonly WrittenCode[], wanted: ReadonlySet<string> = this.outOfDate(cells)): string[] {
     const run = new Set(wanted);
@@ -153,7 +159,9 @@ export class Freshness {
     }
   }
 
-  /** Cells whose values some others would miss. */
+  /**
+   * Returns the cells to add to `run`, because cells in `run` would find their variables missing or stale.
+   */
   #missing(cells: readonly WrittenCode[], run: ReadonlySet<string>): string[] {
     const counts = ({ id }: WrittenCode): boolean => run.has(id) || this.#ran.has(id);
     const now = this.#now(cells, counts);
@@ -174,7 +182,7 @@ export class Freshness {
     return missing.filter((id) => !run.has(id));
   }
 
-  /** A cell above that defines a name and has never run. */
+  /** Returns the last cell above `before` that defines `name` and has never run, if there is one. */
   #unrun(
     cells: readonly WrittenCode[],
     before: string,
@@ -195,7 +203,7 @@ const withVersion = ({ parts }: CellVersion, version: number): CellVersion => ({
   parts: parts.map(({ names }) => ({ names, version })),
 });
 
-/** Notes what a cell leaves in a kernel. */
+/** Records the variables that a cell defines or mutates in the kernel. */
 function hold(held: Map<string, readonly number[]>, { defines, changes }: CellNames, version: number): void {
   for (const name of defines) held.set(name, [version]);
   for (const name of changes) held.set(name, [...(held.get(name) ?? []), version]);

@@ -1,17 +1,19 @@
-/** Pictures that move, for places that show no film. Only what changes between two pictures is stored. */
+/**
+ * Encodes animated GIFs, for sites that do not accept video. Each frame stores only the pixels that changed.
+ */
 import gifenc from "gifenc/dist/gifenc.js";
 
-/** Red, green, blue and opacity of each pixel, as a canvas gives them. */
+/** RGBA pixel data, as returned by a canvas. */
 export type Pixels = Uint8ClampedArray | Uint8Array;
 
-/** With one more for the pixels that stay as they were, as many colours as a picture can have. */
+/** A GIF palette has 256 entries. One is reserved for transparent (unchanged) pixels. */
 const MOST_COLOURS = 255;
 
 /**
- * Makes a GIF that begins again when it has ended.
+ * Encodes frames as a looping GIF.
  *
- * @param pictures all of one size
- * @param seconds that each picture is shown; the format counts hundredths
+ * @param pictures the frames, which must all have the same size
+ * @param seconds the duration of each frame. The format has a resolution of 0.01 s.
  */
 export function gif(
   pictures: readonly Pixels[],

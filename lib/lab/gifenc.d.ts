@@ -1,15 +1,15 @@
-/** What we use of gifenc, which comes without types. */
+/** Type declarations for the parts of gifenc that Protolab uses. The package has none. */
 declare module "gifenc/dist/gifenc.js" {
   type Palette = [red: number, green: number, blue: number][];
   type Pixels = Uint8ClampedArray | Uint8Array;
 
   interface Frame {
     readonly palette: Palette;
-    /** Milliseconds. */
+    /** The duration of the frame, in milliseconds. */
     readonly delay: number;
     readonly transparent: boolean;
     readonly transparentIndex: number;
-    /** 1: the picture stays under the next. */
+    /** The disposal method. 1 keeps this frame visible under the next one. */
     readonly dispose: number;
   }
 

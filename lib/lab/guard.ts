@@ -1,8 +1,11 @@
 /**
- * Who may speak to the workbench: pages that it served itself, in a browser that has opened the printed address.
+ * Access control for the workbench. Only its own pages may send requests, and only from a browser that has
+ * opened the printed URL.
  *
- * A server on this machine is reached by every page of every browser on it, and by its other users. `Host` keeps out names
- * that were made to point here (DNS rebinding), `Origin` other pages, and the token everybody who has not seen the address.
+ * Any web page and any user on this machine can reach a local server, so there are three checks:
+ * - The `Host` header blocks DNS rebinding.
+ * - The `Origin` header blocks requests from other pages.
+ * - The token blocks anyone who has not seen the URL.
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
@@ -16,22 +19,26 @@ export class Guard {
     this.#port = port;
   }
 
-  /** The address that lets a browser in. */
+  /** The login URL, which contains the token. */
   get address(): string {
     return `http://127.0.0.1:${this.#port}/?token=${this.#token}`;
   }
 
-  /** Browsers share cookies between the ports of a machine: each workbench has a name of its own. */
+  /** The cookie name. It includes the port, because browsers share cookies across the ports of a host. */
   get #cookie(): string {
     return `protolab-${this.#port}`;
   }
 
-  /** What a browser keeps instead of the token in its address. */
+  /** The `Set-Cookie` value that stores the token, so that later URLs need not contain it. */
   get setCookie(): string {
     return `${this.#cookie}=${this.#token}; HttpOnly; SameSite=Strict; Path=/`;
   }
 
-  /** Whether an address carries the token. @throws Refusal for another one */
+  /**
+   * Returns true if the URL contains the valid token, and false if it contains no token.
+   *
+   * @throws HttpError if the token is wrong
+   */
   opens(url: URL): boolean {
     const given = url.searchParams.get("token");
     if (given === null) return false;
@@ -39,7 +46,9 @@ export class Guard {
     return true;
   }
 
-  /** Refuses requests that were sent to another name, or by another page. */
+  /**
+   * Rejects requests with a foreign `Host` or `Origin`. Only plain GET and HEAD requests may omit `Origin`.
+   */
   checkSource({ headers, method }: IncomingMessage): void {
     const { host, origin } = headers;
     const names = [`127.0.0.1:${this.#port}`, `localhost:${this.#port}`];
@@ -49,7 +58,7 @@ export class Guard {
       throw new Refusal(403, "Origin must be a page of this workbench");
   }
 
-  /** Refuses a browser that has not opened the printed address. */
+  /** Rejects requests without a valid token cookie. */
   checkToken({ headers }: IncomingMessage): void {
     const cookies = (headers.cookie ?? "").split(/;\s*/);
     const mine = cookies.find((cookie) => cookie.startsWith(`${this.#cookie}=`));
@@ -63,13 +72,16 @@ export class Guard {
   }
 }
 
-/** Headers of everything that is served: pages run their own scripts, load nothing from elsewhere and stand in no frame. */
+/**
+ * Returns the security headers for all responses. Pages may run only their own scripts, cannot load from
+ * other origins, and cannot be framed.
+ */
 export function safeHeaders(host: string): Readonly<Record<string, string>> {
   const policy = [
     "default-src 'none'",
     "script-src 'self'",
     "worker-src 'self'",
-    // Typeset formulas place their parts one by one.
+    // KaTeX positions the parts of a formula with inline styles.
     "style-src 'self' 'unsafe-inline'",
     "img-src data: blob:",
     "font-src data:",

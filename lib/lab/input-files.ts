@@ -1,10 +1,10 @@
-/** The files that a notebook's cells have read, watched for changes. */
+/** Watches the files that a notebook's cells have read. */
 import { unwatchFile, watchFile } from "node:fs";
 import { resolve } from "node:path";
 import { fileState } from "../notebook/read-files.ts";
 import type { FileStates } from "./messages.ts";
 
-/** Milliseconds between two looks at a file: programs replace files in many ways, and this notices all of them. */
+/** The polling interval in milliseconds. Polling detects a change however a program replaces the file. */
 const PAUSE = 500;
 
 export class InputFiles {
@@ -13,15 +13,15 @@ export class InputFiles {
   readonly #watched = new Map<string, () => void>();
 
   /**
-   * @param folder in which the kernel works
-   * @param told hears each file that has changed
+   * @param folder the kernel's working directory
+   * @param onChange called with the new fingerprint of each file that changes
    */
   constructor(folder: string, told: (files: FileStates) => void) {
     this.#folder = folder;
     this.#told = told;
   }
 
-  /** Watches files from now on. @returns their present states */
+  /** Starts watching the files, and returns their current fingerprints. */
   watch(paths: readonly string[]): FileStates {
     for (const path of paths) {
       if (this.#watched.has(path)) continue;

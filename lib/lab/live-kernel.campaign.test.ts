@@ -1,4 +1,4 @@
-/** A notebook of the workbench with its kernel. */
+/** Tests `LiveNotebook` with a real kernel. */
 import assert from "node:assert/strict";
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -27,7 +27,7 @@ test("a kernel helps with code and runs cells that wait for one that fails", {
     assert.equal(code.slice(start, end), "toUpperC");
     const help = await live.about("inspect_request", code, code.indexOf("mood.") + 1);
     assert.match(JSON.stringify(help["data"]), /const mood/);
-    // Nothing has run yet: names are known from the cells above.
+    // Nothing has run yet, so names must be resolved from the source of the cells above.
     const above = [{ id: "a", source: 'import { ms } from "protolab";\nlet wait = ms(5)' }];
     const first = await live.about("inspect_request", "wait", 1, above);
     assert.match(JSON.stringify(first["data"]), /let wait: Seconds/);

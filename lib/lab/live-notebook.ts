@@ -1,8 +1,8 @@
 /**
- * A notebook that pages have open: its kernel, what its cells have given, and how it is saved.
+ * The server-side state of an open notebook: its kernel, its outputs, and its file.
  *
- * Outputs stay here and go to the pages as HTML; a page sends back what people write, ids and texts. So it can lose nothing
- * of an output that it does not understand, and an unchanged notebook is not written at all.
+ * Outputs stay on the server and are sent to pages as HTML. Pages send back only cell ids and sources, so
+ * they cannot lose outputs that they do not understand. An unchanged notebook is never rewritten.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -36,36 +36,41 @@ interface Ran {
   files: FileStates;
 }
 
-/** Milliseconds between two pictures of a cell that prints. */
+/** Minimum time between output updates of a running cell, in milliseconds. */
 const SHOW_PAUSE = 60;
-/** Node loses a signal that comes just as a cell's code begins to wait: it is sent again. */
+/**
+ * Milliseconds between repeated interrupts. Node loses a signal that arrives just as a cell starts to wait.
+ */
 const INTERRUPT_PAUSE = 600;
 const MOST_INTERRUPTS = 6;
-/** Runs that a page which comes later is told of; for older ones it takes the kernel to hold nothing. */
+/**
+ * The number of past executions sent to a newly connected page. It treats older ones as never run on this
+ * kernel.
+ */
 const MOST_KNOWN = 1000;
 
 export class LiveNotebook {
   readonly file: string;
   readonly #tell: (event: NotebookEvent) => void;
   readonly #collector = new OutputCollector();
-  /** By the request that has run them. */
+  /** Maps the id of each execute request to its cell id. */
   readonly #cellOf = new Map<string, string>();
   readonly #ran = new Map<string, Ran>();
-  /** Every cell that was ever read, so that one which was removed can come back. */
+  /** Every cell read so far, so that undoing a deletion restores the cell's outputs and metadata. */
   readonly #known = new Map<string, Cell>();
   readonly #changed = new Set<string>();
   #kernel: Promise<KernelClient> | undefined;
   #timer: NodeJS.Timeout | undefined;
-  /** One for each cell that runs, or waits for its turn. */
+  /** One token for each running or queued cell. */
   readonly #running = new Set<symbol>();
-  /** Ends when the cell has ended that was sent to the kernel last. */
+  /** Resolves when the most recently queued cell finishes. */
   #turn: Promise<unknown> = Promise.resolve();
-  /** What has run on this kernel. */
+  /** The cells executed on the current kernel, in order. */
   #inKernel: RanCode[] = [];
   readonly #inputs: InputFiles;
   #state: "starting" | "ready" | "ended" = "ended";
 
-  /** @param tell hears what becomes of kernel and cells */
+  /** @param emit called with each kernel, cell, and file event */
   constructor(file: string, tell: (event: NotebookEvent) => void) {
     this.file = file;
     this.#tell = (event) => {
@@ -75,12 +80,12 @@ export class LiveNotebook {
     this.#inputs = new InputFiles(projectRoot(dirname(file)), (files) => this.#tell({ files }));
   }
 
-  /** What a page that has just come must know. */
+  /** The event that brings a newly connected page up to date. */
   get kernelState(): NotebookEvent {
     return { kernel: this.#state, ran: this.#inKernel };
   }
 
-  /** Files that cells have read, as they are now; pages hear of changes from now on. */
+  /** Returns the current fingerprints of input files, and starts notifying pages when they change. */
   filesNow(paths: readonly string[]): FileStates {
     return this.#inputs.watch(paths);
   }
@@ -89,7 +94,10 @@ export class LiveNotebook {
     return this.#running.size > 0;
   }
 
-  /** The notebook as it is on the disk, with what was computed since; `seen` tells this state of the file from others. */
+  /**
+   * Reads the notebook from disk and merges in unsaved outputs. `seen` is a hash of the file, used to detect
+   * conflicts.
+   */
   read(): { readonly notebook: Notebook; readonly seen: string } {
     const seen = this.#seen();
     const notebook = readNotebook(this.file);
@@ -98,10 +106,11 @@ export class LiveNotebook {
   }
 
   /**
-   * Writes what a page has, where anything is new.
+   * Saves a page's cells, unless nothing has changed. Returns the file's new hash.
    *
-   * @param seen the state of the file that the page knows; null writes over any other
-   * @throws Refusal where the file has changed since, DataError where it cannot be written
+   * @param seen the hash of the file as the page last saw it, or null to overwrite unconditionally
+   * @throws HttpError if the file has changed since then
+   * @throws DataError if the file cannot be written
    */
   save(cells: readonly WrittenCell[], seen: string | null): string {
     const isThere = existsSync(this.file);
@@ -143,7 +152,7 @@ export class LiveNotebook {
     return withFiles(shown, ran.files) as Some & CodeCell;
   }
 
-  /** Starts the kernel where none runs, and has its compiler read the library before anybody waits for it. */
+  /** Starts the kernel if it is not running, and preloads Protolab so that the first cell runs quickly. */
   start(): Promise<KernelClient> {
     this.#kernel ??= this.#begin().catch((error: unknown) => {
       this.#kernel = undefined;
@@ -167,9 +176,10 @@ export class LiveNotebook {
   }
 
   /**
-   * Runs a cell when those before it have ended, well or not. A Stop or another kernel leaves out what still waits.
+   * Queues a cell, which runs after earlier cells finish or fail. A stop or a kernel restart cancels queued
+   * cells.
    *
-   * @returns whether it went well
+   * @returns true if the cell succeeded
    */
   async run(cell: string, code: string): Promise<boolean> {
     const run = Symbol(cell);
@@ -221,9 +231,9 @@ export class LiveNotebook {
     return ran.ok === true;
   }
 
-  /** A kernel has ended: the next cell begins another, unless that has taken its place already. */
+  /** Cleans up after a kernel exits. Unless it has already been replaced, the next cell starts a new one. */
   #lost(kernel: Promise<KernelClient>, why: string): void {
-    // Its process is gone; its sockets are not.
+    // The process is gone, but its sockets must still be closed.
     kernel.then(
       (ended) => ended.kill(),
       () => {},
@@ -235,7 +245,7 @@ export class LiveNotebook {
 
   #take(message: WireMessage): void {
     this.#collector.take(message);
-    // One cell may change what another shows.
+    // A cell can update a display that belongs to another cell, so refresh them all.
     if (message.header.msg_type === "update_display_data")
       for (const cell of this.#ran.keys()) this.#changed.add(cell);
     const cell = this.#cellOf.get(message.parent.msg_id ?? "");
@@ -253,7 +263,7 @@ export class LiveNotebook {
     if (outputs !== undefined) this.#tell({ cell, is: "shown", html: outputsHtml(outputs) });
   }
 
-  /** Interrupts the cell that runs now, and leaves out those that wait. @returns whether it has ended */
+  /** Interrupts the running cell and cancels the queued ones. Returns false if the cell is still running. */
   async stop(): Promise<boolean> {
     const [running, ...waiting] = this.#running;
     for (const run of waiting) this.#running.delete(run);
@@ -265,7 +275,7 @@ export class LiveNotebook {
     return !goesOn();
   }
 
-  /** Ends the kernel with all its variables and starts another. */
+  /** Kills the kernel, discarding its variables, and starts a new one. */
   async restart(): Promise<void> {
     const old = this.#kernel;
     this.#kernel = undefined;
@@ -274,10 +284,12 @@ export class LiveNotebook {
   }
 
   /**
-   * Asks the kernel for completions, or for help on a name.
+   * Requests completions or documentation from the kernel.
    *
-   * @param cursor in UTF-16 units, as editors count; so are the positions in the answer
-   * @param above the cells above: what has not run yet is read with the code, so that its names are known
+   * @param cursor the offset in UTF-16 code units, as editors count. Positions in the reply use the same
+   *   units.
+   * @param above the preceding cells. Those that have not run are prepended to the code, so that their names
+   *   resolve.
    */
   async about(
     type: "complete_request" | "inspect_request",

@@ -1,11 +1,11 @@
 /**
- * Measured round trips between the regions that Explore offers. A page has no files: `build-pages.ts` writes it the table in
- * place of this module.
+ * Measured round-trip times between the regions that Explore offers. Pages have no file system, so
+ * `build-pages.ts` replaces this module with the precomputed table.
  */
 import { network } from "../input/rtt-matrix.ts";
 import { PLACES, REGIONS_TABLE } from "./explore-table.ts";
 
-/** Seconds between any two sites. */
+/** The round-trip time between each pair of sites, in seconds. */
 export interface RoundTripTable {
   readonly sites: readonly string[];
   readonly rtt: readonly (readonly number[])[];

@@ -1,86 +1,100 @@
-/** What pages, their workers and the server say to one another. */
+/** Types of the messages exchanged between the workbench's pages, their workers, and the server. */
 
 import type { SpaceTime } from "../core/trace.ts";
 import type { Warning } from "../core/warning.ts";
 import type { Verdict } from "../statistics/verdict.ts";
 
-/** What is broken in a run that is watched. Seconds from the start of the run. */
+/** A fault in the message animation. Times are in seconds from the start of the run. */
 export interface WatchedFault {
-  /** A node that crashes, or a link between two that carries nothing. */
+  /** The node that crashes, or the two endpoints of the link that is cut. */
   readonly what: number | readonly [number, number];
   readonly at: number;
-  /** null: for good. */
+  /** The time of recovery, or null if the fault is permanent. */
   readonly until: number | null;
 }
 
-/** A simulated point. Seconds and operations a second. */
+/** The simulated and predicted latency at one rate. Units are seconds and operations per second. */
 export interface ExploredPoint {
   readonly warnings?: readonly Warning[];
   readonly rate: number;
-  /** null where the system does not keep up. */
+  /** The estimate and its confidence interval, or null if the system is overloaded. */
   readonly simulated: { readonly mean: number; readonly low: number; readonly high: number } | null;
   readonly model: number | null;
   readonly error: number | null;
   readonly verdict: Verdict | null;
 }
 
-/** The run that a crash is looked at in: what the notebook states again. Seconds and operations a second. */
+/**
+ * The parameters of a crash timeline, which a generated notebook reuses. Units are seconds and operations per
+ * second.
+ */
 export interface CrashRun {
   readonly seconds: number;
   readonly rate: number;
   readonly lasts: number;
-  /** When clients ask the next node; null: they wait. */
+  /** How long a client waits before retrying at the next node, or null if clients do not retry. */
   readonly retry: number | null;
 }
 
-/** What a notebook is made of besides the sliders. */
+/** The inputs for generating a notebook from Explore. */
 export interface ExploredStudy {
   readonly state: string;
-  /** Where the page has simulated, in operations a second. */
+  /** The rates that the page simulated, in operations per second. */
   readonly rates: readonly number[];
-  /** null where nothing crashes. */
+  /** The crash timeline, or null if there is none. */
   readonly crash: CrashRun | null;
 }
 
-/** Latencies over virtual time around a crash. */
+/** A chart of latency over simulated time around a crash. */
 export interface TimeLine {
   readonly run: CrashRun;
   readonly svg: string;
-  /** When the first node crashes. */
+  /** The time of the crash, in seconds. */
   readonly at: number;
-  /** Where the plot begins and ends, as shares of the drawing's width, and the seconds there. */
+  /**
+   * The edges of the plot area, as fractions of the chart's width (`left`, `right`) and in seconds (`from`,
+   * `to`).
+   */
   readonly plot: {
     readonly left: number;
     readonly right: number;
     readonly from: number;
     readonly to: number;
   };
-  /** Seconds that the slowest operation took. */
+  /** The latency of the slowest operation, in seconds. */
   readonly worst: number;
-  /** Seconds from the crash until another node led and served; null where nobody leads. */
+  /** Seconds from the crash until a new leader served requests, or null if no new leader did. */
   readonly successor: number | null;
 }
 
-/** One run in which all servers stop for a moment. */
+/** The result of a retry storm run, in which all servers pause briefly. */
 export interface Storm {
   readonly svg: string;
-  /** By the formula: the lowest load at which retries sustain an overload. */
+  /**
+   * The lowest load at which the model predicts that retries sustain an overload, as a fraction of capacity.
+   */
   readonly threshold: number;
-  /** Seconds from the start of the stop until clients were served as before; Infinity: not in this run. */
+  /**
+   * Seconds from the start of the pause until the service recovered, or Infinity if it did not recover in
+   * this run.
+   */
   readonly recovered: number;
-  /** Seconds that the servers stop, and that the run lasts. */
+  /** The duration of the pause (`stop`) and of the whole run (`seconds`), both in seconds. */
   readonly stop: number;
   readonly seconds: number;
 }
 
-/** The latest request of each kind counts; those before it are given up. */
+/**
+ * A request to Explore's worker. A new `curve`, `simulate`, or `size` request cancels the previous one of its
+ * kind.
+ */
 export type Question =
   | {
       readonly ask: "curve";
       readonly id: number;
       readonly state: string;
       readonly width: number;
-      /** Exact at few rates, for a slider that moves. */
+      /** Whether to approximate the curve from a few points, which is fast enough for a moving slider. */
       readonly sketch: boolean;
     }
   | {
@@ -90,18 +104,18 @@ export type Question =
       readonly width: number;
       readonly titled: boolean;
     }
-  /** null: nothing more. */
+  /** Starts simulating. A null state only cancels the current simulation. */
   | { readonly ask: "simulate"; readonly id: number; readonly state: string | null }
-  /** The messages of a run in which something breaks. */
+  /** Records the messages of a run with the given faults. */
   | {
       readonly ask: "motion";
       readonly id: number;
       readonly state: string;
       readonly faults: readonly WatchedFault[];
     }
-  /** The study as a notebook's file. */
+  /** Generates the contents of a notebook file. */
   | { readonly ask: "notebook"; readonly id: number; readonly study: ExploredStudy }
-  /** How many are needed for the state's target. */
+  /** Finds the smallest system that meets the state's sizing target. */
   | { readonly ask: "size"; readonly id: number; readonly state: string }
   | {
       readonly ask: "timeLine" | "storm";
@@ -118,7 +132,7 @@ export type Question =
     };
 
 export type Answer =
-  /** Where it is simulated. */
+  /** The rates that will be simulated. */
   | { readonly is: "rates"; readonly id: number; readonly rates: readonly number[] }
   | { readonly is: "curve"; readonly id: number; readonly svg: string }
   | { readonly is: "drawn"; readonly id: number; readonly svg: string; readonly titled: boolean }
@@ -137,111 +151,116 @@ export type Answer =
   | { readonly is: "notebook"; readonly id: number; readonly text: string }
   | { readonly is: "wrong"; readonly id: number; readonly message: string };
 
-/** What a page that shows a notebook as an app asks of its worker. */
+/** A request from a notebook app to its worker. */
 export type CellQuestion =
-  /** Runs a cell. The values of parameters are texts, as the code would have them. */
+  /** Runs a cell. `given` holds the parameter values as source code. */
   { readonly run: string; readonly given: Readonly<Record<string, string>> } | { readonly stop: true };
 
 export type CellAnswer =
   | { readonly cell: string; readonly html: string }
   | { readonly cell: string; readonly ended: boolean };
 
-/** A notebook on Home. */
+/** A notebook in the list on the Home page. */
 export interface ListedNotebook {
-  /** In the folder; for a shipped one that is not there, its place among the shipped. */
+  /** The path relative to the user's folder or, if `shipped` is true, to Protolab's own notebooks. */
   readonly path: string;
-  /** Whether it comes with Protolab and lies outside of the folder: opening it makes a copy. */
+  /** Whether the notebook ships with Protolab and is outside the user's folder. Opening it makes a copy. */
   readonly shipped: boolean;
-  /** Its first heading. */
+  /** The notebook's first heading. */
   readonly title: string;
-  /** Why it cannot be opened, else the first sentence of its answer, or none. */
+  /**
+   * The first sentence of the "Answer" paragraph, if there is one. For an unreadable notebook, the error
+   * message.
+   */
   readonly answer: string;
   readonly topic: string;
   readonly broken: boolean;
 }
 
-/** Files that cells have read, by path, each with a text that tells its present content from others. */
+/**
+ * Fingerprints of the files that cells have read, keyed by path. A fingerprint changes when the file does.
+ */
 export type FileStates = Readonly<Record<string, string>>;
 
-/** A code cell as it is written now. */
+/** A code cell with its current source. */
 export interface WrittenCode {
   readonly id: string;
   readonly source: string;
 }
 
-/** A cell that has run, with the files that it has read as they were then. */
+/** A cell that has run, with the fingerprints that its input files had at the time. */
 export interface RanCode extends WrittenCode {
   readonly files?: FileStates | undefined;
-  /** Whether it went well; else what it defines is not there. */
+  /** Whether the cell succeeded. If it failed, its variables count as undefined. */
   readonly ok?: boolean | undefined;
 }
 
-/** A cell as people write it. */
+/** The editable fields of a cell, which a page sends when it saves. */
 export interface WrittenCell {
   readonly id: string;
   readonly type: "code" | "markdown" | "raw";
   readonly source: string;
-  /** Whether the outputs of code come from another text of it, or of the code above it. */
+  /** Whether the outputs predate a change to this cell or its dependencies. */
   readonly outOfDate?: boolean;
 }
 
-/** A cell of code, as a page needs it that shows a notebook as an app. */
+/** A code cell of a notebook app. */
 export interface AppCell extends WrittenCode {
-  /** Whether it declares what the sliders change. */
+  /** Whether this cell declares the parameters that the sliders control. */
   readonly isParameters: boolean;
   readonly hasRun: boolean;
   readonly outOfDate: boolean;
   readonly files: FileStates;
 }
 
-/** What such a page is given. */
+/** The data embedded in the page of a notebook app. */
 export interface AppData {
   readonly cells: readonly AppCell[];
-  /** All files that its cells have read, as they are now. */
+  /** The current fingerprints of all files that the cells have read. */
   readonly files: FileStates;
-  /** The command that opens the notebook in the workbench. */
+  /** The shell command that opens the notebook in the workbench. */
   readonly command: string;
 }
 
-/** A cell as it is shown. */
+/** A cell with its rendered content. */
 export interface CellView extends WrittenCell {
-  /** A text as it reads, or the outputs of code. */
+  /** The rendered Markdown, or the outputs of a code cell. */
   readonly html: string;
   readonly count: number | null;
   readonly tags: readonly string[];
-  /** The files that code has read, as they were then. */
+  /** The fingerprints that the cell's input files had when it ran. */
   readonly files?: FileStates | undefined;
 }
 
-/** A notebook as its page gets it. */
+/** The server's reply when a page opens a notebook. */
 export interface OpenedNotebook {
   readonly path: string;
-  /** Tells this state of the file from others. */
+  /** A hash of the file, used to detect conflicts when saving. */
   readonly seen: string;
   readonly isShipped: boolean;
   readonly cells: readonly CellView[];
-  /** All files that its cells have read, as they are now. */
+  /** The current fingerprints of all files that the cells have read. */
   readonly files: FileStates;
 }
 
-/** What every page of a notebook hears. */
+/** An event that the server broadcasts to all pages that have a notebook open. */
 export type NotebookEvent =
   | {
       readonly kernel: "starting" | "ready" | "ended";
       readonly why?: string;
-      /** For a page that has just come: what this kernel has run, in that order. */
+      /** The cells that this kernel has run, in order. Sent only to a newly connected page. */
       readonly ran?: readonly RanCode[];
     }
-  /** Files that cells have read are not as they were. */
+  /** Input files have changed. */
   | { readonly files: FileStates }
   | { readonly cell: string; readonly is: "running" }
   | { readonly cell: string; readonly is: "shown"; readonly html: string }
-  /** Without a count the cell has not run: it was left out. */
+  /** A cell has finished. If `count` is absent, it was canceled before it ran. */
   | {
       readonly cell: string;
       readonly is: "finished";
       readonly count?: number | null;
       readonly ok: boolean;
-      /** What has run. */
+      /** The source that was executed and the files that it read. */
       readonly ran?: RanCode;
     };

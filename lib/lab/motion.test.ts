@@ -1,4 +1,4 @@
-/** A watched run is the same up to a crash, and continues without the node that crashed. */
+/** Tests the runs behind the message animation, with crashes and cut links. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readState } from "./explore-table.ts";

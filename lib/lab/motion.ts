@@ -1,4 +1,4 @@
-/** The first moments of a run as they are watched: every message, and what somebody breaks by a click. */
+/** Records the short run that the message animation plays, including the faults that the user injects. */
 import type { FaultSpec } from "../core/fault-types.ts";
 import { fault } from "../core/faults.ts";
 import { longestRtt } from "../core/longest-rtt.ts";
@@ -10,11 +10,11 @@ import { type ExploreState, healthChecks } from "./explore-table.ts";
 import type { WatchedFault } from "./messages.ts";
 import { patientLoad } from "./single-run.ts";
 
-/** Operations under way at a time, on average: few enough to follow one. */
+/** The mean number of operations in flight. It is low so that a viewer can follow each one. */
 const UNDER_WAY = 0.5;
-/** Seconds that are watched: long enough for an election. */
+/** The minimum duration after the last fault, in seconds. It is long enough for an election. */
 const SHORTEST = 1.5;
-/** The same in round trips, where these are long. */
+/** The same minimum as a multiple of the round-trip time and of the latency, for slow systems. */
 const ROUND_TRIPS = 20;
 
 function faultOf({ what, at, until }: WatchedFault): FaultSpec {
@@ -25,8 +25,8 @@ function faultOf({ what, at, until }: WatchedFault): FaultSpec {
 }
 
 /**
- * The messages of a run under little load. The same seed gives the same run up to a fault, so a viewer can add one
- * at any moment.
+ * Records the messages of a lightly loaded run. With a fixed seed, the run is identical up to the time of a
+ * new fault, so the user can inject one during playback.
  */
 export function motion(state: ExploreState, broken: readonly WatchedFault[]): SpaceTime {
   const explored = new Explored(state);

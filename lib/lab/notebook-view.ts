@@ -1,4 +1,7 @@
-/** A notebook as its page shows it: the report's own rendering, with still pictures in place of plotly's. */
+/**
+ * Renders notebook cells for the workbench. Uses the report renderer, with static images instead of Plotly
+ * charts.
+ */
 import { joined, type Notebook, type Output } from "../notebook/notebook-file.ts";
 import { filesOf, isOutOfDate } from "../notebook/out-of-date.ts";
 import { formulaStyle } from "../notebook/report-formulas.ts";
@@ -11,7 +14,11 @@ export function outputsHtml(outputs: readonly Output[]): string {
   return outputs.map((output) => renderer.render(output)).join("");
 }
 
-/** @param folder where pictures of texts are looked for */
+/**
+ * Renders Markdown as HTML.
+ *
+ * @param folder the base directory for images
+ */
 export function textHtml(markdown: string, folder: string): string {
   return new MarkdownRenderer(folder).renderText(markdown);
 }
@@ -34,7 +41,9 @@ export function viewOf(notebook: Notebook, folder: string): CellView[] {
   });
 }
 
-/** The style of typeset formulas, whichever a page may come to show. */
+/**
+ * Returns the CSS for typeset formulas. It includes all fonts, because the user may type any formula later.
+ */
 export function formulasStyle(): string {
   return formulaStyle('class="katex" mathbf mathit mathcal mathbb mathsf mathtt');
 }

@@ -1,8 +1,8 @@
 /**
- * Which notebooks are open, in how many tabs, and what their pages ask over their sockets.
+ * Tracks open notebooks and their browser tabs, and handles the requests that tabs send over WebSockets.
  *
- * A browser opens six connections to a server and no more; a stream of events on one of them for each notebook would leave the seventh
- * tab waiting. WebSockets are not counted among them.
+ * Browsers allow only six HTTP connections per server, so an event stream per tab would block the seventh
+ * tab. WebSockets do not count toward that limit.
  */
 import type { IncomingMessage } from "node:http";
 import { dirname } from "node:path";
@@ -12,7 +12,7 @@ import { LiveNotebook } from "./live-notebook.ts";
 import type { NotebookEvent, WrittenCode } from "./messages.ts";
 import { textHtml } from "./notebook-view.ts";
 
-/** What a page asks; `id` comes back with the answer. */
+/** A request from a page. The reply carries the same `id`. */
 type PageQuestion = { readonly id: number } & (
   | { readonly ask: "run"; readonly cell: string; readonly code: string }
   | { readonly ask: "stop" | "restart" }
@@ -25,10 +25,10 @@ type PageQuestion = { readonly id: number } & (
   | { readonly ask: "render"; readonly text: string }
 );
 
-/** How long a kernel outlives its last page: a reload must find its variables. */
+/** How long a kernel stays alive after its last tab closes, so that variables survive a reload. */
 const KEPT_MS = 600_000;
 
-/** Bytes of one message; a cell is text that somebody has typed. */
+/** The maximum size of a WebSocket message. Requests contain only cell sources. */
 const MOST_BYTES = 1 << 24;
 
 interface Open {
@@ -41,7 +41,7 @@ export class OpenNotebooks {
   readonly #open = new Map<string, Open>();
   readonly #upgrades = new WebSocketServer({ noServer: true, maxPayload: MOST_BYTES });
 
-  /** The notebook of a file; the same for all its pages. */
+  /** Returns the `LiveNotebook` for a file. All tabs share the same instance. */
   of(file: string): LiveNotebook {
     return this.#openOf(file).live;
   }
@@ -59,17 +59,17 @@ export class OpenNotebooks {
     return open;
   }
 
-  /** A page that has been let in opens its socket. */
+  /** Accepts the WebSocket of a page that has passed the access checks. */
   connect(file: string, request: IncomingMessage, stream: Duplex, head: Buffer): void {
     this.#upgrades.handleUpgrade(request, stream, head, (socket) => this.#join(file, socket));
   }
 
-  /** The kernel starts, so that it is there when the first cell runs. */
+  /** Adds a tab to a notebook, and starts the kernel so that it is ready for the first cell. */
   #join(file: string, socket: WebSocket): void {
     const open = this.#openOf(file);
     clearTimeout(open.end);
     socket.on("message", (text) => void this.#answer(open.live, socket, String(text)));
-    // A page that is gone is no error.
+    // A dropped connection is normal, for example when a tab closes.
     socket.on("error", () => socket.terminate());
     socket.on("close", () => {
       open.sockets.delete(socket);
@@ -77,7 +77,7 @@ export class OpenNotebooks {
     });
     open.sockets.add(socket);
     socket.send(JSON.stringify(open.live.kernelState));
-    // Why it does not start has been told to the pages.
+    // `start` has already reported any failure to the pages.
     open.live.start().catch(() => {});
   }
 
@@ -109,7 +109,7 @@ export class OpenNotebooks {
       for (const socket of sockets) socket.close();
     }
     await Promise.all(all.map(({ live }) => live.end()));
-    // A page that has not answered by now keeps nobody waiting.
+    // Do not wait for pages that have not completed the close handshake.
     for (const { sockets } of all) for (const socket of sockets) socket.terminate();
   }
 }

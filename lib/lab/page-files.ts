@@ -1,4 +1,7 @@
-/** Replaces `scenario/files.ts` in Explore, which has one table of round trips built in. */
+/**
+ * Replaces `scenario/files.ts` in Explore's bundle, which has one built-in table of round-trip times and no
+ * files.
+ */
 import { networks } from "../core/networks.ts";
 import { parseQuantity } from "../core/units.ts";
 import type * as files from "../scenario/files.ts";

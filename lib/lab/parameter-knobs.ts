@@ -1,9 +1,9 @@
-/** Which slider or field suits a parameter of a notebook, from the way in which its cell declares it. */
+/** Infers a slider for a notebook parameter from its declaration. */
 import { type Dimension, formatQuantity, parseQuantity } from "../core/units.ts";
 import type { Declared } from "./cell-parameters.ts";
 import type { Knob } from "./explore-table.ts";
 
-/** Calls that make a quantity: its dimension, and one of it in SI. */
+/** Maps each unit function to its dimension and the size of its unit in SI. */
 const CALLS: Readonly<Record<string, readonly [Dimension, number]>> = {
   seconds: ["time", 1],
   ms: ["time", 1e-3],
@@ -19,22 +19,26 @@ const CALLS: Readonly<Record<string, readonly [Dimension, number]>> = {
 };
 const NUMBER = String.raw`(?:\d[\d_]*\.?\d*|\.\d+)(?:e[+-]?\d+)?`;
 const QUANTITY = new RegExp(`^(?:(\\w+)\\()?(${NUMBER})\\)?$`, "i");
-/** `3 to 9` in the comment of a parameter: the ends of its slider. */
+/** Matches a range such as `3 to 9` in a parameter's comment, which sets the slider's limits. */
 const RANGE = new RegExp(`(${NUMBER} ?[a-z%/]*) to (${NUMBER} ?[a-z%/]*)`, "i");
-/** A whole number below this moves in steps of one. */
+/** Integers below this limit get a linear slider with a step of 1. */
 const MANY = 100;
-/** How many times smaller and larger than its value a slider lets a quantity become. */
+/** By default, a slider ranges from the value divided by this factor to the value multiplied by it. */
 const SPAN = 10;
 
 export interface ParameterKnob {
   readonly knob: Knob;
-  /** The value as people read it: `2 ms`. */
+  /** The value formatted for display, such as `2 ms`. */
   readonly text: string;
-  /** The value as the code has it: `ms(2)`. @throws DomainError for what is no such quantity */
+  /**
+   * Converts a displayed value to source code, such as `ms(2)`.
+   *
+   * @throws DomainError if the text is not a quantity of the right dimension
+   */
   readonly code: (text: string) => string;
 }
 
-/** `roundTrip` as `Round trip`. */
+/** Converts a variable name to a label, such as `roundTrip` to `Round trip`. */
 export function labelOf(name: string): string {
   const words = name.replace(/(?<=[a-z\d])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   return words[0].toUpperCase() + words.slice(1);
@@ -48,22 +52,22 @@ function rangeOf(
 ): readonly [number, number] {
   const said = RANGE.exec(meaning);
   if (said !== null) {
-    // The unit may stand once: `1 to 20 ms`.
+    // The unit may appear only on the upper limit, as in `1 to 20 ms`.
     const unit = /[a-z%/]+$/i.exec(said[2])?.[0] ?? "";
     const from = /[a-z%/]$/i.test(said[1]) ? said[1] : `${said[1]} ${unit}`;
     try {
       const ends = [from, said[2]].map((text) => parseQuantity("range", text.trim(), dimension));
       if (ends[0] < ends[1] && (whole || ends[0] > 0)) return [ends[0], ends[1]];
     } catch {
-      // Words of another kind.
+      // The comment is not a valid range, so use the default.
     }
   }
   if (whole) return [value === 0 ? 0 : 1, Math.max(10, 3 * value)];
-  // What is at most 1 is a share, most likely.
+  // A dimensionless value of at most 1 is probably a fraction, so cap the slider at 1.
   return [value / SPAN, dimension === "one" && value <= 1 ? 1 : value * SPAN];
 }
 
-/** The slider of a parameter; null for one that is no positive number. */
+/** Returns the slider for a parameter, or null unless its value is a positive quantity or the integer 0. */
 export function parameterKnob({ name, value, meaning }: Declared): ParameterKnob | null {
   const [, call, digits] = QUANTITY.exec(value) ?? [];
   if (digits === undefined || (call !== undefined && CALLS[call] === undefined)) return null;

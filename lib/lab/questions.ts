@@ -1,4 +1,4 @@
-/** What Home lists: each notebook as its question, with one sentence of its answer. */
+/** Lists the notebooks for the Home page, each with its title and a one-sentence summary. */
 import { existsSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -7,21 +7,24 @@ import { joined, type Notebook, readNotebook } from "../notebook/notebook-file.t
 import { type Folder, notebooksIn } from "./folder.ts";
 import type { ListedNotebook } from "./messages.ts";
 
-/** The folder `notebooks` of the checkout or the installed package. */
+/** The `notebooks` directory of the checkout or the installed package. */
 export const SHIPPED = ["../../notebooks", "../../../notebooks"]
   .map((path) => fileURLToPath(new URL(path, import.meta.url)))
   .find(existsSync);
 
-/** Whether a notebook in a checkout is there for tests and new projects, and not to be read. */
+/** Returns true for notebooks in a checkout that are test fixtures or project templates. */
 function isPartOfSources(path: string): boolean {
   const [first = ""] = SHIPPED === undefined ? [] : relative(dirname(SHIPPED), path).split(sep);
   return ["data", "lib", "scripts"].includes(first);
 }
 
-/** A step for each: somebody's folder may have thousands, and the server has others to answer. */
+/**
+ * Lists the user's notebooks and the shipped ones. Yields after each, so that a large folder does not block
+ * the server.
+ */
 export function* listNotebooks(folder: Folder): Generator<void, ListedNotebook[]> {
   const own = notebooksIn(folder.root).filter((path) => !isPartOfSources(path));
-  // In a checkout they lie in the folder; an installed package is not looked into.
+  // In a checkout, the shipped notebooks are already among the user's. Do not list them twice.
   const shipped = SHIPPED === undefined ? [] : notebooksIn(SHIPPED).filter((path) => !own.includes(path));
   const notebooks: ListedNotebook[] = [];
   for (const path of own) {
@@ -49,14 +52,14 @@ function listed(root: string, file: string, shipped: boolean): ListedNotebook {
 
 export const isShipped = (file: string): boolean => SHIPPED !== undefined && file.startsWith(SHIPPED + sep);
 
-/** The shipped notebook of a name that a page gives. */
+/** Returns the absolute path of the shipped notebook with the given name, or undefined if there is none. */
 export function shippedNotebook(name: string): string | undefined {
   return SHIPPED === undefined
     ? undefined
     : notebooksIn(SHIPPED).find((path) => path === join(SHIPPED as string, name));
 }
 
-/** The first heading of a notebook, and the first sentence of its answer. */
+/** Extracts a notebook's first heading and the first sentence of its "Answer" paragraph. */
 export function aboutOf(
   { cells }: Notebook,
   path: string,
@@ -67,7 +70,7 @@ export function aboutOf(
     .map(({ source }) => joined(source))
     .join("\n\n");
   const title = /^#\s+(.+)$/m.exec(text)?.[1];
-  // `**Answer** (each number is computed below). The answer …`
+  // Skip an optional remark in parentheses, as in `**Answer** (each number is computed below). It takes …`.
   const answer = /\*\*Answer\.?\*\*\.?\s*(?:\([^)]*\)\.?)?\s*([^\n]+)/.exec(text)?.[1] ?? "";
   return { title: plain(title ?? path), answer: firstSentence(plain(answer)) };
 }
@@ -78,7 +81,7 @@ const plain = (markdown: string): string =>
     .replace(/[*`]|\$(?=\S)|(?<=\S)\$/g, "")
     .trim();
 
-/** Up to a full stop that a new sentence follows: one in `1.7 ms` or `vs. two` is none. */
+/** Returns the first sentence of a text. The periods in `1.7 ms` and `vs. two` do not end a sentence. */
 export function firstSentence(text: string): string {
   return /^.*?[.!?](?=\s+["“(]?[A-Z0-9]|$)/s.exec(text)?.[0] ?? text;
 }

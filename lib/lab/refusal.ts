@@ -1,4 +1,4 @@
-/** A request that is refused, with the status that says why. */
+/** An error that rejects a request with an HTTP status code. */
 export class Refusal extends Error {
   override readonly name = "Refusal";
   readonly status: number;

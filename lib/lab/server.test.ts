@@ -1,4 +1,4 @@
-/** The server's guards and its files, on servers and in folders of this test. No kernel is started. */
+/** Tests the server's access control and file handling in temporary folders. No kernel is started. */
 import assert from "node:assert/strict";
 import {
   mkdirSync,
@@ -54,7 +54,7 @@ interface Asked {
   readonly body?: unknown;
 }
 
-/** One request to the server of this test, as a page of it would send it unless told otherwise. */
+/** Sends a request to the test server. By default, it has the headers that a workbench page would send. */
 function ask(path: string, { method = "GET", headers = {}, body }: Asked = {}): Promise<Reply> {
   const { port, host } = new URL(lab.address);
   const own = { host, cookie, ...(method === "GET" ? {} : { origin: `http://${host}` }), ...headers };

@@ -1,7 +1,8 @@
 /**
- * The workbench's server: pages, the notebooks of one folder, and the kernels that run them. On this machine only.
+ * The workbench's HTTP server. It serves the pages and the notebooks of one folder, manages their kernels,
+ * and listens on the loopback interface only.
  *
- * Every request passes the guard first (`guard.ts`), every path the folder (`folder.ts`).
+ * `guard.ts` authorizes every request, and `folder.ts` validates every path.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -28,39 +29,43 @@ import { isShipped, listNotebooks, shippedNotebook } from "./questions.ts";
 import { Refusal } from "./refusal.ts";
 
 export interface LabOptions {
-  /** The folder whose notebooks are shown and written. */
+  /** The folder in which notebooks are listed and saved. */
   readonly folder: string;
-  /** 0 takes a free one. Default: one that goes with the folder, so that a browser finds again what it has kept for it. */
+  /**
+   * The TCP port, or 0 for any free port. The default is derived from the folder's path, so that the
+   * browser's local storage for this folder survives a restart.
+   */
   readonly port?: number;
-  /** The page that opens first; default Home. */
+  /** The path of the page to open first. Defaults to Home. */
   readonly first?: string;
-  /** Asked for when a browser first wants one. */
+  /** Returns the bundled assets. It is not called until a browser requests one. */
   readonly pages: () => Promise<Pages>;
 }
 
 export interface Lab {
-  /** With the token that lets a browser in. */
+  /** The login URL, which contains the access token. */
   readonly address: string;
   close(): Promise<void>;
 }
 
-/** Bytes of a request; a notebook's texts, not its outputs. */
+/** The maximum size of a request body. Requests contain cell sources, but not outputs. */
 const MOST_BYTES = 1 << 26;
 
 /**
  * Starts the workbench.
  *
- * @throws DataError for a folder that is none, or a port that is taken
+ * @throws DataError if the folder is not readable, or if an explicitly requested port is in use
  */
 export async function startLab(options: LabOptions): Promise<Lab> {
   const folder = new Folder(options.folder);
   const server = createServer();
-  // A browser may drop any connection at any time, also one that is being refused: without a listener that ends the server.
+  // A browser may drop a connection at any time, even while it is being rejected. Without this listener, the
+  // error would crash the server.
   server.on("connection", (socket) => socket.on("error", () => socket.destroy()));
   const port = await (options.port === undefined
     ? listen(server, portOf(folder)).catch(() => listen(server, 0))
     : listen(server, options.port));
-  // A connection that cannot be accepted, with too many files open say, is one that the browser tries again.
+  // Ignore failures to accept a connection, such as too many open files. The browser retries.
   server.on("error", () => {});
   const guard = new Guard(port);
   const notebooks = new OpenNotebooks();
@@ -91,7 +96,10 @@ export async function startLab(options: LabOptions): Promise<Lab> {
   };
 }
 
-/** Between the ports that systems serve on and those that they hand out. */
+/**
+ * Derives a port from the folder's path. The range is above common service ports and below the ephemeral
+ * ports.
+ */
 function portOf({ root }: Folder): number {
   return 20_000 + (createHash("sha256").update(root).digest().readUInt32BE(0) % 12_000);
 }
@@ -107,7 +115,11 @@ async function listen(server: Server, port: number): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** @throws Refusal where there is none */
+/**
+ * Returns the absolute path of an existing notebook.
+ *
+ * @throws HttpError if the path is invalid or the notebook does not exist
+ */
 function notebookIn(folder: Folder, path: string | null): string {
   const file = folder.file(path, ".ipynb");
   if (!existsSync(file)) throw new Refusal(404, `There is no notebook ${path} in ${folder.root}.`);
@@ -125,7 +137,8 @@ async function serve(
   const url = new URL(request.url ?? "/", "http://lab");
   const headers = safeHeaders(request.headers.host ?? "");
   if (guard.opens(url)) {
-    // A page that goes on by itself, not a redirection: then the browser sends the cookie wherever the link was clicked.
+    // Use a meta refresh instead of an HTTP redirect, so that the browser sends the SameSite cookie even if
+    // the link was clicked on another site.
     const page = `<!doctype html><meta http-equiv="refresh" content="0;url=${escapeHtml(first)}"><title>Protolab</title>`;
     const more = { "content-type": "text/html; charset=utf-8", "set-cookie": guard.setCookie };
     response.writeHead(200, { ...headers, ...more }).end(page);
@@ -157,7 +170,7 @@ function refuse(request: IncomingMessage, response: ServerResponse, error: unkno
 interface Served {
   readonly type: string;
   readonly content: string;
-  /** A policy of its own, in place of the pages'. */
+  /** A Content Security Policy that replaces the default one. */
   readonly policy?: string;
 }
 
@@ -186,7 +199,7 @@ ${["notebook", "app"].includes(name) ? '<link rel="stylesheet" href="/formulas.c
 `,
 });
 
-/** A report draws its charts by scripts of its own; in its sandbox it has neither our cookie nor any network. */
+/** Reports need inline scripts to draw charts, so they are sandboxed, without cookies or network access. */
 const REPORT_POLICY = [
   "sandbox allow-scripts allow-downloads",
   "default-src 'none'",
@@ -247,7 +260,7 @@ class Routes {
     return { path: this.#folder.nameOf(file), seen, isShipped: isShipped(file), cells, files };
   }
 
-  /** A notebook without its code. */
+  /** Renders a notebook as an app. */
   #app(path: string | null): string {
     const file = notebookIn(this.#folder, path);
     const live = this.#notebooks.of(file);
@@ -263,7 +276,7 @@ class Routes {
     return { seen: this.#notebooks.of(this.#folder.file(path, ".ipynb")).save(cells, seen) };
   }
 
-  /** The sliders of Explore become a notebook in the folder. */
+  /** Saves a state of Explore as a new notebook in the folder. */
   #explored(body: unknown): object {
     const { state, rates, crash = null } = body as ExploredStudy;
     const explored = readState(state);
@@ -278,7 +291,7 @@ class Routes {
     return { path: this.#folder.nameOf(file) };
   }
 
-  /** A shipped notebook is opened as a copy in the folder. */
+  /** Copies a shipped notebook into the folder. */
   #copy(body: unknown): object {
     const { path } = body as { readonly path: string };
     const shipped = shippedNotebook(path);
@@ -288,7 +301,7 @@ class Routes {
     return { path: this.#folder.nameOf(file) };
   }
 
-  /** Writes the notebook as it was last saved onto a page of its own. */
+  /** Writes an HTML report of the notebook as it was last saved. */
   #report(path: string | null): object {
     const file = this.#folder.file(path, ".ipynb");
     const notebook = readNotebook(file);

@@ -1,4 +1,4 @@
-/** One run looked at closely: latencies over virtual time with a crash in it, or the messages of a moment. */
+/** Charts of a single run: latency over time around a crash, and a space-time diagram of the messages. */
 import type { Figure } from "../charts/figure.ts";
 import { seriesFigure } from "../charts/series-figure.ts";
 import { spaceTime } from "../charts/space-time.ts";
@@ -14,19 +14,27 @@ import { Explored } from "./explore-study.ts";
 import { crashedNodes, type ExploreState, healthChecks } from "./explore-table.ts";
 import type { TimeLine } from "./messages.ts";
 
-/** Operations a second: enough to see each moment, and few enough to be simulated while a finger moves. */
+/**
+ * The maximum rate in operations per second. It fills every time bucket, yet simulates fast enough to follow
+ * a slider.
+ */
 const RATE = 300;
-/** Virtual seconds; more where a round trip or a service is long, since elections and clients wait for several of them. */
+/**
+ * Returns the run's length in simulated seconds. It grows with the longest round-trip or service time,
+ * because elections and retries take several of those.
+ */
 const secondsFor = (longest: number): number => Math.max(10, Math.ceil(100 * longest));
-/** Points over the whole time. */
+/** The number of time buckets in the chart. */
 const POINTS = 60;
-/** Share of the time that the nodes are down. */
+/** The fraction of the run during which the crashed nodes are down. */
 const DOWN = 0.2;
 
 /**
- * Crashes the first nodes, among them the leader if there is one, or the first servers of a load balancer, and shows how long
- * operations took that began before, then and afterwards. Clients without an answer ask the next node after a while; a load balancer
- * does it for them, and stops using a server that does not answer.
+ * Simulates a crash and charts latency against the time at which operations started. The lowest-numbered
+ * nodes or servers crash, which includes the leader if there is one.
+ *
+ * Clients that get no reply retry at the next node. A load balancer retries on their behalf, and stops using
+ * the failed server.
  */
 export function timeLine(state: ExploreState, width: number): TimeLine {
   const explored = new Explored(state);
@@ -72,7 +80,7 @@ export function timeLine(state: ExploreState, width: number): TimeLine {
   };
 }
 
-/** The lines without their markers: sixty stand too close to be told apart. */
+/** Removes the markers from a chart's lines, because the points are too dense to distinguish. */
 export function asLines(data: Figure["data"]): Figure["data"] {
   return data
     .filter(({ name }) => name !== "simulated")
@@ -81,13 +89,15 @@ export function asLines(data: Figure["data"]): Figure["data"] {
     );
 }
 
-/** Clients that ask the next node when one does not answer, and give up in the end. */
+/**
+ * Returns a workload whose clients retry at the next node if they get no reply, and time out after `seconds`.
+ */
 export function patientLoad(
   { system, values }: ExploreState,
   rate: number,
   seconds: number,
 ): { readonly load: WorkloadSpec; readonly retry: number | null } {
-  // A register that is asked again may write twice: there clients wait, as they do for a load balancer.
+  // ABD clients do not retry, because that could apply a write twice. A load balancer does its own retries.
   const waits = system.id === "abd" || values["serviceTime"] !== undefined;
   const retry = waits ? null : Math.max(0.02, seconds / 250);
   const load = workload.poisson(rate, {
@@ -104,7 +114,7 @@ interface Latencies {
   readonly worst: number;
 }
 
-/** Median and longest latency of the operations that began in each part of the time. */
+/** Returns the median and maximum latency of the operations that started in each time bucket. */
 function latencies({ history }: RunResult, seconds: number): Latencies {
   const parts = Array.from({ length: POINTS }, (): number[] => []);
   for (const { invoked, completed } of history) {
@@ -124,16 +134,16 @@ function latencies({ history }: RunResult, seconds: number): Latencies {
   };
 }
 
-/** Seconds from the crash until another node led and had committed something; null where nobody leads. */
+/** Returns the seconds from the crash until a new leader first committed an entry, or null if none did. */
 function successorOf({ faults }: RunResult, at: number): number | null {
   const next = faults.leaders.find(({ from, serves }) => from > at && Number.isFinite(serves));
   return next === undefined ? null : next.serves - at;
 }
 
-/** Operations before the moment that is drawn. */
+/** The number of warm-up operations before the diagram starts. */
 const BEFORE = 100;
 
-/** The messages of a moment at some rate, as a space-time diagram: as long as an operation takes, and half as long again. */
+/** Draws a space-time diagram of the messages at the given rate. It spans 1.5 times the predicted latency. */
 export function messagesAt(state: ExploreState, rate: number, width: number): string {
   const explored = new Explored(state);
   const { latency } = explored.ask(rate);

@@ -1,8 +1,8 @@
 /**
- * Explore as a site that anybody can open: a folder of pages without a server.
+ * Publishes Explore and notebooks as a static site.
  *
- * Each page is one file that loads nothing, so it works from any web host, from a subfolder and from a disk. What it may not do
- * stands in its own policy.
+ * Each page is a self-contained file, so it works on any web host, in a subdirectory, or from disk. Each page
+ * also embeds its own Content Security Policy.
  */
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
@@ -23,7 +23,7 @@ import { aboutOf } from "./questions.ts";
 import { STORIES, type Story } from "./stories.ts";
 
 export interface SiteOptions {
-  /** Notebooks that are shown as pages, with the outputs that they have. */
+  /** The paths of the notebooks to publish, with their saved outputs. */
   readonly notebooks?: readonly string[];
   readonly pages: Pages;
 }
@@ -40,11 +40,12 @@ const POLICY = [
 ].join("; ");
 
 /**
- * Writes the site.
+ * Writes the static site.
  *
- * @param folder made where it is missing; other files in it stay
- * @returns the pages that were written, by path in the folder, and which notebooks cannot compute in a browser
- * @throws DataError for a notebook that cannot be read, or a folder that is a file
+ * @param folder the output directory, which is created if necessary. Other files in it are kept.
+ * @returns the relative paths of the pages, and the notebooks that cannot run in a browser
+ * @throws DataError if a notebook cannot be read or `folder` is a file
+ * @throws UsageError if two notebooks have the same file name
  */
 export async function writeSite(
   folder: string,
@@ -65,7 +66,7 @@ export async function writeSite(
   return { files: Object.keys(files), fixed: reports.flatMap(({ fixed }) => fixed ?? []) };
 }
 
-/** A notebook whose page shows the results that it has, and why. */
+/** A notebook that is published with static results, and the reason why it cannot run in a browser. */
 export interface FixedNotebook {
   readonly notebook: string;
   readonly why: string;
@@ -79,7 +80,10 @@ interface Report {
   readonly fixed?: FixedNotebook;
 }
 
-/** A notebook with sliders that compute; one that needs Node with the results that it has, and the command that runs it. */
+/**
+ * Renders a notebook as an interactive app. If it requires Node, renders its saved results and the command to
+ * run it instead.
+ */
 async function reportOf(file: string, pages: Pages): Promise<Report> {
   const notebook = readNotebook(file);
   const name = basename(file, ".ipynb");
@@ -89,7 +93,7 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
   const cells = codeCells(notebook);
   const parameters = cells.find(({ isParameters }) => isParameters)?.id;
   try {
-    // It reads all formulas, which a site without notebooks has no need for.
+    // Import lazily, because this module loads all models and a site without notebooks does not need them.
     const { bundleNotebook } = await import("./app/bundle-notebook.ts");
     const { script } = await bundleNotebook(cells, parameters, projectRoot(dirname(resolve(file))));
     const body = appBody(notebook, dirname(file), { command, after: provenanceSection(from) });
@@ -120,19 +124,22 @@ ${body}
 </html>
 `;
 
-/** Code as the text of an element: in a string of JavaScript `<\/` is `</`. */
+/** Escapes code for a `<script>` element. In JavaScript strings, `\x3c` is equivalent to `<`. */
 const inElement = (code: string): string => code.replace(/<(?=\/script|!--)/gi, "\\x3c");
 
-/** The scripts of a page and of its workers. */
+/** Returns the elements that embed a page's script and its worker's script. */
 const scripts = (worker: string, page: string): string =>
   `<noscript>This page computes in your browser: it needs scripts.</noscript>
 <script type="text/plain" id="worker-code">${inElement(worker)}</script>
 <script type="module">${inElement(page)}</script>`;
 
-/** Pixels of the first chart, which the page scales to its place. */
+/** The width of the prerendered chart, in pixels. The page scales it to fit. */
 const FIRST_WIDTH = 860;
 
-/** The first system with its curve, to be read while the scripts load; an address that names another state goes without it. */
+/**
+ * Prerenders the default system's chart, to show while scripts load. It is removed if the URL specifies a
+ * state.
+ */
 function firstView(): string {
   const state = readState("");
   const svg = exploreFigure({ state, curve: atOnce(curveOf(new Explored(state))) }, [], FIRST_WIDTH);
@@ -148,7 +155,11 @@ const explorePage = (pages: Pages): string =>
     `${firstView()}\n${scripts(pages["explore-worker.js"], pages["explore.js"])}`,
   );
 
-/** @param root the way from the page to the first one */
+/**
+ * Returns the navigation bar.
+ *
+ * @param root the relative path from the page to the site's root
+ */
 const topLine = (root: string, isHome = false): string =>
   `<header class="top"><a class="name" href="${root}index.html">Protolab</a>
 <nav aria-label="Pages"><a href="${root}index.html"${isHome ? ' aria-current="page"' : ""}>Home</a> <a href="${root}explore.html">Explore</a></nav></header>`;
@@ -177,10 +188,10 @@ const card = (story: Story): string =>
   `<li><a class="card" href="explore.html#${escapeHtml(`${story.state}&story=${story.id}`)}">${thumbnail(story)}<strong>${escapeHtml(story.question)}</strong></a></li>`;
 
 const [WIDTH, HEIGHT, EDGE] = [160, 60, 4];
-/** The latency at the upper edge, in those of an idle system; a curve may leave the picture there. */
+/** The latency at the top of a thumbnail, as a multiple of the latency at idle. Higher values are clipped. */
 const HIGHEST = 6;
 
-/** The formula's curve, small: latency over the rate. */
+/** Draws a thumbnail of the model's latency curve. */
 function thumbnail({ state }: Story): string {
   const { limit, points } = atOnce(curveOf(new Explored(readState(state))));
   const steady = points.flatMap(({ rate, latency }) => (latency === null ? [] : [{ rate, latency }]));

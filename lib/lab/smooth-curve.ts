@@ -1,12 +1,13 @@
-/** A smooth curve through few points that neither rises nor falls more than they do. */
+/** Monotone cubic interpolation, which is smooth and does not overshoot the data. */
 
 /**
- * Piecewise cubic through points, whose slope at each is the weighted harmonic mean of those beside it.
+ * Returns a piecewise cubic function through the points. The slope at each point is the weighted harmonic
+ * mean of the adjacent secant slopes.
  *
- * Source: Fritsch and Butland, "A method for constructing local monotone piecewise cubic interpolants", SIAM J. Sci.
- * Stat. Comput. 5 (1984).
+ * Source: Fritsch and Butland, "A method for constructing local monotone piecewise cubic interpolants", SIAM
+ * J. Sci. Stat. Comput. 5 (1984).
  *
- * @param xs ascending, two at least
+ * @param xs at least two values, in ascending order
  */
 export function smoothCurve(xs: readonly number[], ys: readonly number[]): (x: number) => number {
   const last = xs.length - 1;

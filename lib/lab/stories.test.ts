@@ -1,4 +1,4 @@
-/** What the stories say is what the formulas say, and each opens. */
+/** Checks that each story loads and that its numbers match the models. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Explored, sketchOf } from "./explore-study.ts";
@@ -11,7 +11,7 @@ import { storm } from "./storm.ts";
 const explored = (state: string): Explored => new Explored(readState(state));
 const latency = (of: Explored, load: number): number => of.ask(load * of.limit()).latency ?? Number.NaN;
 
-/** The story of a name, with some of its sliders moved. */
+/** Returns the state of a story, with some slider values overridden. */
 function stateOf(id: string, moved: Readonly<Record<string, string>> = {}): ExploreState {
   const found = STORIES.find((one) => one.id === id);
   assert.ok(found !== undefined, id);
@@ -75,7 +75,7 @@ test("three of five regions elect a leader and wait for Tokyo; two of five wait 
   const [two, three] = ["2", "3"].map((down) => timeLine(stateOf("regions", { down }), 800));
   assert.ok(two.successor !== null && two.worst < two.run.lasts, `${two.worst} s`);
   assert.ok(three.successor !== null && three.successor > three.run.lasts, `${three.successor} s`);
-  // Madrid, Washington DC and Tokyo remain: whichever leads needs the other two.
+  // Madrid, Washington DC, and Tokyo remain, so any leader needs both other nodes.
   const { sites, rtt } = measuredRoundTrips();
   const left = ["Madrid", "Washington DC", "Tokyo"].map((site) => sites.indexOf(site));
   const best = Math.min(...left.map((leader) => Math.max(...left.map((other) => rtt[leader][other]))));

@@ -1,13 +1,16 @@
-/** Stories of a minute: one question, one idea, one thing to try. A published site begins with them. */
+/**
+ * One-minute guided examples for the front page of a published site. Each has a question, an explanation, and
+ * an experiment.
+ */
 
 export interface Story {
   readonly id: string;
   readonly question: string;
-  /** Two or three sentences; `stories.test.ts` holds their numbers against the formulas. */
+  /** A short explanation. `stories.test.ts` checks its numbers against the models. */
   readonly idea: string;
-  /** What to move or break. */
+  /** An experiment for the reader to try. */
   readonly attempt: string;
-  /** What Explore shows, as in its address. */
+  /** The state of Explore, as a URL query string. */
   readonly state: string;
 }
 

@@ -1,4 +1,7 @@
-/** A retry storm: all servers of a load balancer stop for a moment. Do clients get their answers again? */
+/**
+ * Simulates a retry storm: all servers behind a load balancer pause briefly, and the service may or may not
+ * recover.
+ */
 import { seriesFigure } from "../charts/series-figure.ts";
 import { svgWithTips } from "../charts/static-svg.ts";
 import { fault } from "../core/faults.ts";
@@ -11,15 +14,15 @@ import type { ExploreState } from "./explore-table.ts";
 import type { Storm } from "./messages.ts";
 import { asLines } from "./single-run.ts";
 
-/** In mean service times, so that a run costs the same for every service. */
+/** These times are multiples of the mean service time, so that the cost of a run does not depend on it. */
 const [TIMEOUT, STOP_AT, STOP, LENGTH] = [10, 1000, 50, 4000];
-/** Points over the whole time. */
+/** The number of time buckets in the chart. */
 const POINTS = 80;
 const MOMENT = "recoveredAfterPause";
 
-/** The run that the sliders state. Seconds and requests a second. */
+/** The parameters of a retry storm run. Units are seconds and requests per second. */
 export interface StormRun {
-  /** Settings of `balancer`. */
+  /** Additional settings for `balancer`. */
   readonly settings: { readonly tryTimeout: number; readonly retries: number; readonly retryBudget?: number };
   readonly at: number;
   readonly lasts: number;
@@ -31,7 +34,7 @@ export interface StormRun {
 export function stormRun({ values, storm }: ExploreState): StormRun {
   if (storm === null) throw new Error("explore: the state has no storm");
   const service = parseQuantity("explore: service", values["serviceTime"], "time");
-  // A notebook shows these numbers.
+  // Round, because these numbers appear in generated notebooks.
   const short = (value: number): number => Number(value.toPrecision(6));
   const [tryTimeout, at, lasts, seconds] = [TIMEOUT, STOP_AT, STOP, LENGTH].map((n) => short(n * service));
   const budget = storm["budget"] === "none" ? {} : { retryBudget: Number(storm["budget"]) };
@@ -40,7 +43,7 @@ export function stormRun({ values, storm }: ExploreState): StormRun {
   return { settings, at, lasts, seconds, rate, operations: Math.round(rate * seconds) };
 }
 
-/** Simulates the stop once, and asks the formula at which load retries sustain an overload. */
+/** Simulates one retry storm, and evaluates the model for the load at which retries sustain an overload. */
 export function storm(state: ExploreState, width: number): Storm {
   const explored = new Explored(state);
   const { settings, at, lasts, seconds, rate, operations } = stormRun(state);
@@ -69,7 +72,7 @@ export function storm(state: ExploreState, width: number): Storm {
   };
 }
 
-/** Percent of the requests that got an answer, by the part of the time in which they began. */
+/** Returns the percentage of requests that succeeded, bucketed by start time. */
 export function answered(
   history: readonly Pick<RunResult["history"][number], "invoked" | "outcome">[],
   seconds: number,

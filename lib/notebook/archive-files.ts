@@ -1,4 +1,7 @@
-/** What a study or notebook needs beside this package: the user's files that it imports, those that it reads, and other packages. */
+/**
+ * Finds the dependencies of a study or notebook: the user's modules, data files, and packages other than
+ * Protolab.
+ */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, extname, isAbsolute, resolve } from "node:path";
@@ -7,11 +10,11 @@ import { leaveLibraryOut, loadEsbuild } from "../runs/code/esbuild.ts";
 import { joined, readNotebook } from "./notebook-file.ts";
 
 export interface Needed {
-  /** Absolute paths, in alphabetical order. */
+  /** Absolute paths, sorted. */
   readonly files: readonly string[];
-  /** Files that the code names by a whole path, as it does: nobody else has them there. */
+  /** Files that the code refers to by absolute path. These paths will not work on other machines. */
   readonly elsewhere: readonly string[];
-  /** Other packages than this one, with the versions that are installed. */
+  /** The installed version of each imported package, except Protolab. */
   readonly packages: Readonly<Record<string, string>>;
 }
 
@@ -23,7 +26,7 @@ interface Imported {
   >;
 }
 
-/** The code of a file: itself, or a notebook's cells one by one. */
+/** Returns the source of a module, or the source of each code cell of a notebook. */
 function codeOf(file: string): readonly string[] {
   if (extname(file) !== ".ipynb") return [readFileSync(file, "utf8")];
   return readNotebook(file)
@@ -31,7 +34,7 @@ function codeOf(file: string): readonly string[] {
     .map(({ source }) => joined(source));
 }
 
-/** What some code imports, however far: the user's files and the names of packages. */
+/** Returns the user's files and the packages that the code imports, directly or transitively. */
 async function importsOf(code: string, file: string): Promise<{ files: string[]; packages: string[] }> {
   const folder = dirname(file);
   const { metafile } = (await loadEsbuild().build({
@@ -57,13 +60,15 @@ async function importsOf(code: string, file: string): Promise<{ files: string[];
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
 
-/** Texts of a program that may name files: tables of round trips, measured latencies, recorded load. */
+/** Returns the string literals that look like file names, such as those of latency tables or load traces. */
 const namesIn = (code: string): string[] =>
   [...code.matchAll(/(["'`])((?:(?!\1)[^\\\n])+)\1/g)]
     .map(([, , text]) => text.split("#")[0])
     .filter((text) => /\.\w+$/.test(text) && text.length < 200);
 
-/** The version of a package as the file finds it; a part of Node has none. */
+/**
+ * Returns the version of a package as resolved from `file`, or undefined for built-in and missing packages.
+ */
 function versionOf(name: string, file: string): string | undefined {
   const folders = createRequire(file).resolve.paths(name) ?? [];
   const found = folders.map((folder) => resolve(folder, name, "package.json")).find(existsSync);
@@ -71,9 +76,10 @@ function versionOf(name: string, file: string): string | undefined {
 }
 
 /**
- * Follows the imports of a study, a notebook or a protocol, and the files that the code names.
+ * Finds the modules and packages that a study, notebook, or protocol imports, and the data files that it
+ * mentions.
  *
- * @throws DataError for a file that is not there, or code that cannot be read
+ * @throws DataError if the file does not exist or its imports cannot be resolved
  */
 export async function neededBy(file: string): Promise<Needed> {
   const start = resolve(file);
@@ -84,7 +90,7 @@ export async function neededBy(file: string): Promise<Needed> {
   const note = (code: string, folder: string): void => {
     for (const name of namesIn(code)) {
       if (isAbsolute(name) && isFile(name)) elsewhere.add(name);
-      // As the study finds it: from where it is run.
+      // Like a running study, try the working directory first.
       else
         for (const path of [resolve(name), resolve(folder, name)].filter(isFile).slice(0, 1)) files.add(path);
     }

@@ -1,4 +1,7 @@
-/** `protolab notebook FILE -p sets.csv`: one run for each row of a table, and one row of results for each run. */
+/**
+ * Implements `protolab notebook FILE -p sets.csv`, which runs a notebook once per row of a table and collects
+ * the results.
+ */
 import { existsSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import { DataError, DomainError, UsageError } from "../core/errors.ts";
@@ -10,22 +13,24 @@ import { csvText } from "../study/results/table-files.ts";
 import { publishFile, readNotebook } from "./notebook-file.ts";
 import { injectParameters, type ParameterValue } from "./notebook-parameters.ts";
 
-/** One row of the table: its parameters, and where it stands. */
+/** The parameters of one run, and their line number in the table (0 if there is no table). */
 export interface ParameterSet {
   readonly line: number;
   readonly parameters: Settings;
 }
 
-/** What `-p` was given: values for every run, and the rows of a table where one was named. */
+/** The parsed `-p` options: the path of the table, if any, and the parameters of each run. */
 export interface GivenParameters {
   readonly table: string | undefined;
   readonly sets: readonly ParameterSet[];
 }
 
 /**
- * Reads what stands after `-p`: `key=value`, or once the name of a table whose columns are parameters.
+ * Parses the `-p` options. Each is either `key=value`, which applies to every run, or the path of a table
+ * with one column per parameter.
  *
- * @throws UsageError for two tables or a parameter given twice; DataError for a table that cannot be read
+ * @throws UsageError if there is more than one table or a parameter is set twice
+ * @throws DataError if the table cannot be read
  */
 export function readParameters(texts: readonly string[]): GivenParameters {
   const isTable = (text: string): boolean =>
@@ -48,7 +53,7 @@ export function readParameters(texts: readonly string[]): GivenParameters {
   const sets = values.map(({ line, cells }) => {
     const texts = header.cells.flatMap((name, i) => {
       const cell = (cells[i] ?? "").trim();
-      // A table with semicolons is of a country that writes 0,5; an empty cell leaves the default.
+      // Semicolon-separated files use a decimal comma, as in 0,5. An empty cell keeps the default.
       const text = separator === ";" ? cell.replace(/^([+-]?\d+),(\d+)$/, "$1.$2") : cell;
       return text === "" ? [] : [`${name.trim()}=${text}`];
     });
@@ -57,14 +62,14 @@ export function readParameters(texts: readonly string[]): GivenParameters {
   return { table, sets };
 }
 
-/** Refuses a row that a notebook does not take, before the first is run. */
+/** Validates every row against the notebook's parameters, so that a bad row fails before any run starts. */
 export function checkSets(file: string, { table, sets }: GivenParameters): void {
   if (table === undefined) return;
   const notebook = readNotebook(file);
   for (const { line, parameters } of sets) injectParameters(notebook, parameters, `${table}:${line}`);
 }
 
-/** A run as a row. */
+/** The parameters and results of one run. */
 export interface BatchRow {
   readonly notebook: string;
   readonly parameters: Settings;
@@ -73,7 +78,10 @@ export interface BatchRow {
   readonly error: string | null;
 }
 
-/** The table of all runs: as lines for a terminal, and as a file where a folder is given. */
+/**
+ * Formats the results of all runs for the terminal. If `folder` is given, also writes them to `results.csv`
+ * there.
+ */
 export function batchTable(rows: readonly BatchRow[], folder: string | undefined): BatchTable {
   const several = new Set(rows.map(({ notebook }) => notebook)).size > 1;
   const cells = rows.map(({ notebook, parameters, results, seconds, error }) => ({
@@ -110,12 +118,12 @@ export interface BatchTable {
 const numberOr = (text: string): CellValue =>
   text !== "" && Number.isFinite(Number(text)) ? Number(text) : text;
 
-/** `name-03`: so that files stand in the order of the table. */
+/** Returns a name such as `name-03`. The number is zero-padded, so that files sort in table order. */
 export function runName(file: string, index: number, count: number): string {
   return `${basename(file, extname(file))}-${String(index + 1).padStart(String(count).length, "0")}`;
 }
 
-/** Whether an error is one of what the user wrote. */
+/** Returns true if the error was caused by invalid user input. */
 export function isRefusal(error: unknown): error is Error {
   return [UsageError, DataError, DomainError].some((kind) => error instanceof kind);
 }

@@ -1,8 +1,8 @@
 /**
- * A notebook as an app: its texts and results, its parameters as sliders, its code out of sight.
+ * Renders a notebook as an app: prose and results are visible, parameters become sliders, and code is hidden.
  *
- * The page is whole before a script runs; then `pages/app.ts` adds the sliders. On a published site a worker computes, in the workbench
- * the kernel.
+ * The HTML is readable before any script runs, and `pages/app.ts` adds the sliders afterward. Cells run in a
+ * web worker on a published site, and in the kernel in the workbench.
  */
 import { resolve } from "node:path";
 import { joined, type Notebook, type Output } from "../../notebook/notebook-file.ts";
@@ -17,16 +17,16 @@ import type { AppCell, AppData } from "../messages.ts";
 import { figureHtml } from "./figure-html.ts";
 
 export interface AppWords {
-  /** The command that opens the notebook in the workbench. */
+  /** The shell command that opens the notebook in the workbench. */
   readonly command: string;
-  /** HTML that follows the notebook. */
+  /** HTML to append after the notebook. */
   readonly after?: string;
 }
 
-/** Cells that write files: a slider that moves must not do that. */
+/** Matches cells that write files. Apps skip them, so that moving a slider never writes to disk. */
 const WRITES = /\.(?:export|save)\(|\b(?:exportFigures|writeFile\w*)\(/;
 
-/** The cells that run. */
+/** Returns the code cells that an app runs. Skips blank cells and cells that write files. */
 export const codeCells = ({ cells }: Notebook): AppCell[] =>
   cells.flatMap((cell): AppCell[] => {
     const source = joined(cell.source);
@@ -43,7 +43,11 @@ function outputsHtml(outputs: readonly Output[], renderer: OutputRenderer): stri
     .join("");
 }
 
-/** The body of the page, without its line on top. @param folder where pictures of texts are looked for */
+/**
+ * Renders the body of an app page, without the navigation bar.
+ *
+ * @param folder the base directory for images in Markdown cells
+ */
 export function appBody(notebook: Notebook, folder: string, { command, after = "" }: AppWords): string {
   const markdown = new MarkdownRenderer(folder);
   const outputs = new OutputRenderer(markdown, "still");

@@ -1,7 +1,8 @@
 /**
- * The cells of a notebook as one script for a worker of a page, with all that they use of this library.
+ * Bundles a notebook's cells, and the parts of Protolab that they use, into one web worker script.
  *
- * Which protocols and formulas are named in the cells decides what the script holds: all of them would be three times as much.
+ * The bundle includes only the protocols and models that the cells mention. Including all of them would
+ * triple its size.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { builtinModules, createRequire } from "node:module";
@@ -18,31 +19,36 @@ import { isInPage } from "./node-in-page.ts";
 import { pageCells } from "./page-cells.ts";
 
 const HERE = fileURLToPath(new URL(".", import.meta.url));
-/** Modules are sources in a checkout and JavaScript in the package. */
+/** The extension of Protolab's modules: TypeScript in a checkout, JavaScript in the built package. */
 const ENDING = existsSync(join(HERE, "cell-runtime.ts")) ? "ts" : "js";
 const module = (path: string): string => JSON.stringify(`${path}.${ENDING}`);
 
-/** Packages that need Node, and that no cell calls in a page. */
+/** Packages that require Node. The bundle replaces them with stubs. */
 const ONLY_IN_NODE =
   /^(?:node:.*|esbuild|katex|marked|mathjs|piscina|playwright-core|tslab|tsx|typescript|ws|zeromq)(?:\/.*)?$/;
 const BUILT_IN = new Set(builtinModules);
 
-/** What needs a compiler of formulas, all published tables, or a page of its own. */
+/**
+ * Calls that cannot run in the worker, because they need the formula compiler, all published tables, or a
+ * separate page.
+ */
 const NEEDS_NODE = /\b(defineModel|publishedTable|spaceTime)\(/;
-/** Files that a cell may name, and the largest that goes into a page. */
+/** Matches quoted names of data files. Only files smaller than `MAX_FILE_BYTES` are embedded. */
 const DATA = /"([\w./ -]+\.(?:csv|tsv|json|txt))"/g;
 const MOST_BYTES = 2e6;
 
-/** The tables of prices, which cells name by their machines. */
+/** The price tables. Cells use them indirectly, by naming a machine type. */
 const PRICES = ["data/prices/machines.csv", "data/prices/traffic.csv"];
 const NAMES_PRICES = /"(?:aws|azure|gcp)\/|\b(?:prices|rentedMachines?)\b/;
 
-/** The data files that cells name, by the names that they use. */
+/**
+ * Reads the data files that the code mentions. Returns their contents, keyed by the name used in the code.
+ */
 function filesNamed(code: string, folder: string): Record<string, string> {
   const files: Record<string, string> = {};
   const named = [...code.matchAll(DATA)].map(([, name]) => name);
   for (const name of NAMES_PRICES.test(code) ? [...named, ...PRICES] : named) {
-    // What lies outside of the project is nobody's to publish.
+    // Never publish files from outside the project.
     if (name.startsWith("/") || name.includes("..")) continue;
     const path = existsSync(join(folder, name)) ? join(folder, name) : projectFile(name);
     const size = statSync(path, { throwIfNoEntry: false })?.size ?? Number.POSITIVE_INFINITY;
@@ -51,13 +57,13 @@ function filesNamed(code: string, folder: string): Record<string, string> {
   return files;
 }
 
-/** What a module calls its own address. In parts: where this file is bundled itself, its whole name is replaced. */
+/** The text `import.meta.url`, built from parts so that a bundler does not replace it in this file. */
 const ADDRESS = ["import", "meta", "url"].join(".");
 
-/** Marks imports that esbuild resolves for us. */
+/** Marks nested `resolve` calls, so that the plugin does not recurse. */
 const RESOLVED = Symbol("resolved");
 
-/** Formulas as JavaScript: a page may not make code of text. */
+/** Precompiles the given models to JavaScript, because the page's security policy forbids `eval`. */
 const formulas = (ids: ReadonlySet<string>): string =>
   preparedSource(
     [...modelIndex.values()].filter(({ id }) => ids.has(id)) as unknown as AnyDefinition[],
@@ -80,11 +86,12 @@ function forPage(build: PluginBuild, code: string, models: ReadonlySet<string>):
     const name = path.replace(/^node:/, "");
     return BUILT_IN.has(name) || ONLY_IN_NODE.test(path) ? { path: name, namespace: "node" } : undefined;
   });
-  // Prices are read from files, which the page brings along.
+  // Keep the real prices module instead of its browser stub. The files that it reads are embedded.
   build.onResolve({ filter: /[\\/]prices\.[jt]s$/ }, ({ path, resolveDir }) => ({
     path: join(resolveDir, path),
   }));
-  // Modules of the library only define things, but for the one that begins: what a notebook does not name stays out.
+  // Only `lib/index` has side effects. Declaring this lets esbuild drop modules that the notebook does not
+  // use.
   build.onResolve({ filter: /^\.\.?\// }, async ({ path, ...from }) => {
     if (from.pluginData === RESOLVED) return undefined;
     const found = await build.resolve(path, { ...from, pluginData: RESOLVED });
@@ -103,21 +110,21 @@ function forPage(build: PluginBuild, code: string, models: ReadonlySet<string>):
   replace(/formula[\\/]prepared-formulas\.[jt]s$/, () => formulas(models));
 }
 
-/** A notebook that computes in a page. */
+/** A notebook bundled to run in a browser. */
 export interface PageNotebook {
-  /** The worker's script. */
+  /** The source of the web worker. */
   readonly script: string;
-  /** Data files that are part of it. */
+  /** The names of the embedded data files. */
   readonly files: readonly string[];
 }
 
 /**
- * Makes the script.
+ * Bundles a notebook's cells into a web worker script.
  *
- * @param cells those with code, in their order
- * @param parameters id of the cell that declares the parameters
- * @param folder in which the kernel works
- * @throws Error with the reason in one line where the cells need Node
+ * @param cells the code cells, in notebook order
+ * @param parameters the id of the cell that declares the parameters
+ * @param folder the kernel's working directory
+ * @throws Error with a one-line reason if the cells require Node
  */
 export async function bundleNotebook(
   cells: readonly WrittenCode[],
@@ -151,7 +158,8 @@ export async function bundleNotebook(
   const known = new Set([...modelIndex.keys()].filter((id) => new RegExp(`\\b${id}\\b`).test(code)));
   const bundle = (): Promise<string> => bundled({ entry, code, files, folder }, known);
   let script = await bundle();
-  // The library itself uses some formulas, too.
+  // Protolab calls some models internally. If the bundle contains any of them, rebuild with those compiled
+  // too.
   const used = [...script.matchAll(/\bid:"(\w+)",title:/g)].map(([, id]) => id);
   const more = used.filter((id) => modelIndex.has(id) && !known.has(id));
   for (const id of more) known.add(id);
@@ -189,7 +197,7 @@ async function bundled({ entry, code, files, folder }: Entry, models: ReadonlySe
   return outputFiles[0].text;
 }
 
-/** The cell with each parameter as the page gives it, else as it is written. */
+/** Rewrites the parameters cell so that values from the page override the declared defaults. */
 function withGivenValues({ id, source }: WrittenCode): WrittenCode {
   const given = declaredIn(source).reduce(
     (code, { name, value }) => withValue(code, name, `__tslab__.given("${name}", ${value})`),

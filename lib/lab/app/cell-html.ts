@@ -1,4 +1,4 @@
-/** What a cell shows, as HTML, where it runs in a page: charts, tables, texts and errors. */
+/** Renders the outputs of a cell that runs in the browser as HTML: charts, tables, text, and errors. */
 import type { MimeBundle } from "../../notebook/mime.ts";
 import { joined, type Output } from "../../notebook/notebook-file.ts";
 import { escapeHtml, sanitizeHtml } from "../../notebook/sanitize-html.ts";

@@ -1,7 +1,8 @@
 /**
- * Runs the cells of a notebook in a worker of a page, where the kernel would run them in Node.
+ * Runs notebook cells in a web worker instead of a Node kernel.
  *
- * The library finds here what it finds in a kernel: a place for what it shows, and the signal that stops a study.
+ * It provides the same hooks as the kernel: a function that displays outputs, and a signal that aborts a
+ * study.
  */
 import { bytes, Gbps, KiB, kB, MB, Mbps, MiB, ms, perSecond, seconds, us } from "../../core/units.ts";
 import { CellOutputs } from "../../notebook/cell-outputs.ts";
@@ -11,7 +12,7 @@ import type { CellAnswer, CellQuestion } from "../messages.ts";
 import { cellHtml } from "./cell-html.ts";
 import { printed } from "./printed.ts";
 
-/** A compiled cell; see `page-cells.ts`. */
+/** A cell compiled by `page-cells.ts`. */
 export type CellFunction = (exports: object, require: (name: string) => unknown) => Promise<void>;
 
 interface Display {
@@ -19,7 +20,7 @@ interface Display {
   readonly transient?: { readonly display_id?: string };
 }
 
-/** What code in a kernel finds in the global `__tslab__`. */
+/** The global `__tslab__` object, which Protolab and compiled cells expect from a kernel. */
 interface Scope {
   exports: Record<string, unknown>;
   signal(): AbortSignal | undefined;
@@ -33,11 +34,15 @@ declare const self: {
   postMessage(answer: CellAnswer): void;
 };
 
-/** Milliseconds between two pictures of a cell that prints. */
+/** Minimum time between output updates of a running cell, in milliseconds. */
 const PAUSE = 100;
 const UNITS = { KiB, kB, MB, MiB, Gbps, Mbps, bytes, ms, perSecond, seconds, us };
 
-/** The value that a parameter's text stands for: `5`, `ms(2)`, `"raft"`, `[1, 10_000]`. @throws Error for any other code */
+/**
+ * Parses a parameter value written as code, such as `5`, `ms(2)`, `"raft"`, or `[1, 10_000]`.
+ *
+ * @throws Error if the text is anything other than a literal or a unit call
+ */
 export function writtenValue(text: string): unknown {
   const units = new RegExp(`\\b(${Object.keys(UNITS).join("|")})\\(([-\\d._e+]+)\\)`, "g");
   const plain = (digits: string): string => digits.replaceAll("_", "");
@@ -55,7 +60,7 @@ export function writtenValue(text: string): unknown {
   }
 }
 
-/** One cell while it runs. */
+/** Collects the outputs of a running cell and posts them to the page. */
 class Running {
   readonly #cell: string;
   readonly #outputs = new CellOutputs();
@@ -91,7 +96,7 @@ class Running {
     }
   }
 
-  /** The value of the last expression; a table or a picture where it can be one. */
+  /** Displays the value of the cell's last expression, as a table or chart if it has a rich display. */
   show(value: unknown): void {
     if (value === undefined || value === null) return;
     const bundle = asMimeBundle(value) ?? { "text/plain": printed([value]) };
@@ -118,9 +123,9 @@ class Running {
 }
 
 /**
- * Waits for questions of the page.
+ * Installs the worker's message handler, which runs or stops cells at the page's request.
  *
- * @param modules what the cells import, by name
+ * @param modules the modules that the cells import, keyed by specifier
  */
 export function startCells(
   cells: Readonly<Record<string, CellFunction>>,

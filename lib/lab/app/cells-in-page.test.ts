@@ -1,4 +1,4 @@
-/** Cells compiled for a page, run by the worker's own runtime, here in Node. */
+/** Tests cells compiled for the browser by running the worker's runtime in Node. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { CellAnswer, CellQuestion } from "../messages.ts";

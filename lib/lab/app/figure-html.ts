@@ -1,13 +1,13 @@
-/** A chart of a notebook as a page without plotly shows it: drawn by this library, with its values at the pointer. */
+/** Renders a notebook chart as SVG with tooltips, for pages that do not load Plotly. */
 import type { Figure } from "../../charts/figure.ts";
 import { svgWithTips } from "../../charts/static-svg.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME } from "../../notebook/mime.ts";
 import { escapeHtml } from "../../notebook/sanitize-html.ts";
 
-/** null where an output is no chart, or one of another maker. */
+/** Returns the chart as HTML, or null if the output is not a chart that Protolab can draw. */
 export function figureHtml(data: MimeBundle): string | null {
   const figure = data[PLOTLY_MIME];
-  // Only figures that this library can draw bring a picture.
+  // Only charts that Protolab can draw come with an SVG version.
   if (!isPlotlyFigure(figure) || typeof data["image/svg+xml"] === "undefined") return null;
   try {
     const name = escapeHtml(String(data["text/plain"] ?? "Figure"));

@@ -1,10 +1,10 @@
 /**
- * What a notebook's code finds in a page where it asks for modules of Node: paths, and the files that the page has brought along. All
- * else says so when it is called.
+ * Browser stubs for the Node modules that notebook code imports. They support path manipulation and reading
+ * the files embedded in the page. Any other function throws when called.
  */
 import { UsageError } from "../../core/errors.ts";
 
-/** By path, with slashes. */
+/** The contents of the embedded files, keyed by path with forward slashes. */
 declare const PAGE_FILES: Readonly<Record<string, string>>;
 
 const tidy = (path: unknown): string => String(path).replace(/^file:\/\/|^(?:\.?\/)+/g, "");
@@ -38,7 +38,7 @@ const PARTS: Readonly<Record<string, object>> = {
   url: { fileURLToPath: String },
   crypto: { randomUUID: () => `display-${displays++}` },
   module: {
-    // Whatever shows something in a notebook asks tslab where.
+    // Display code loads tslab through `require` to find the function that writes outputs.
     createRequire: () => () => ({
       get lastWriteDisplayData() {
         return (globalThis as unknown as { __tslab__: { display: unknown } }).__tslab__.display;
@@ -48,13 +48,14 @@ const PARTS: Readonly<Record<string, object>> = {
 };
 let displays = 0;
 
-/** Whether a page has a function of one of Node's modules. */
+/** Returns true if the browser stub of a Node module implements `name`. */
 export const isInPage = (module: string, name: string): boolean => name in (PARTS[module] ?? {});
 
-/** A module of Node, or another that needs it. */
+/** Returns the browser stub for a Node module, or for a package that requires Node. */
 export function nodeModule(name: string): object {
   const module: object = new Proxy(PARTS[name] ?? {}, {
-    // Bundlers copy what a module has; what it lacks is found here all the same.
+    // Bundlers copy a module's own properties. Being its own prototype lets the proxy handle missing ones
+    // too.
     getPrototypeOf: () => module,
     get(own, key) {
       if (key in own) return Reflect.get(own, key);

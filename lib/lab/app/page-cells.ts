@@ -1,6 +1,6 @@
 /**
- * The cells of a notebook as functions for a browser, compiled as the kernel compiles them: one variable for each name, whichever cell
- * declares, changes or reads it. Types are dropped unchecked; the kernel has checked them.
+ * Compiles notebook cells to functions for the browser. As in the kernel, all cells share one variable per
+ * name. Types are stripped without checking, because the kernel has already checked them.
  */
 import type ts from "typescript";
 import { prepareCell } from "../../notebook/cell-source.ts";
@@ -8,17 +8,17 @@ import { loadKernelTypeScript } from "../../notebook/kernel-typescript.ts";
 import { sharingVariables } from "../../notebook/kernel-variables.ts";
 import type { WrittenCode } from "../messages.ts";
 
-/** The module that a compiled cell takes the variables of other cells from. */
+/** The virtual module from which a compiled cell imports the variables of other cells. */
 export const VARIABLES = "cells";
 
 export interface PageCells {
-  /** By id: source of a function of `exports` and `require`. */
+  /** The source of each cell as a function of `exports` and `require`, keyed by cell id. */
   readonly functions: ReadonlyMap<string, string>;
-  /** What the cells import, by module: names, or null for all of it. */
+  /** The names imported from each module. Null means that the whole module is needed. */
   readonly imports: ReadonlyMap<string, ReadonlySet<string> | null>;
 }
 
-/** What a cell declares at its top. */
+/** Returns the names that a cell declares at top level. */
 function declaredNames(compiler: typeof ts, source: ts.SourceFile): string[] {
   const names: string[] = [];
   const add = (name: ts.BindingName): void => {
@@ -51,7 +51,7 @@ function importedNames(compiler: typeof ts, { importClause }: ts.ImportDeclarati
   ];
 }
 
-/** Notes what a cell imports: only what is named need be part of a page. */
+/** Adds a cell's imports to `imports`, so that the bundle can omit unused exports. */
 function noteImports(
   compiler: typeof ts,
   source: ts.SourceFile,
@@ -74,7 +74,7 @@ function noteImports(
   }
 }
 
-/** The text with the value of its last expression given to `show`. */
+/** Wraps the cell's last expression, if it ends with one, in a call to `show`. */
 function showingLast(compiler: typeof ts, text: string, source: ts.SourceFile): string {
   const last = source.statements.at(-1);
   if (last === undefined || !compiler.isExpressionStatement(last)) return text;
@@ -83,7 +83,11 @@ function showingLast(compiler: typeof ts, text: string, source: ts.SourceFile): 
   return `${text.slice(0, from)}__tslab__.show(${text.slice(from, to)}\n)${text.slice(to)}`;
 }
 
-/** Compiles cells. @throws SyntaxError for a text that is no TypeScript */
+/**
+ * Compiles cells for the browser.
+ *
+ * @throws SyntaxError if a cell is not valid TypeScript
+ */
 export function pageCells(cells: readonly WrittenCode[]): PageCells {
   const compiler = loadKernelTypeScript();
   const parse = (text: string): ts.SourceFile =>

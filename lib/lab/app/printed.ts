@@ -1,4 +1,4 @@
-/** Values as a console prints them, where there is no Node. */
+/** Formats values like Node's console, for use in a browser. */
 
 const DEEPEST = 3;
 const MOST = 100;
@@ -25,6 +25,6 @@ function inspected(value: unknown, depth: number): string {
   return parts.length === 0 ? `${before}${open}${close}` : `${before}${open} ${parts.join(", ")} ${close}`;
 }
 
-/** One line of `console.log`. */
+/** Formats the arguments of one `console.log` call. */
 export const printed = (values: readonly unknown[]): string =>
   values.map((value) => (typeof value === "string" ? value : inspected(value, 0))).join(" ");

@@ -1,19 +1,19 @@
-/** What can be taken along from Explore: a notebook, a link, a figure. */
+/** Explore's export buttons, which produce a notebook, a link, or a chart file. */
 import type { ExploredStudy } from "../messages.ts";
 import { ask, element, reasonOf } from "./dom.ts";
 import { isPublished } from "./place.ts";
 import { savePng, saveSvg } from "./save-figure.ts";
 import { trust } from "./trust.ts";
 
-/** What the buttons ask of the page. */
+/** The callbacks that the buttons need from the page. */
 export interface Taken {
-  /** Has the figure drawn with its words; it comes back by `take`. */
+  /** Requests the chart with its title. The page passes the result to `saveChart`. */
   drawing(): void;
-  /** What files are called. */
+  /** Returns the base name for saved files. */
   name(): string;
-  /** null where a slider has just moved, and all of it is not known yet. */
+  /** Returns the current study, or null if it is still being computed after a slider moved. */
   study(): ExploredStudy | null;
-  /** Has the study saved as a notebook, where no server does it. */
+  /** Downloads the study as a notebook. Used on published sites, which have no server. */
   notebook(study: ExploredStudy): void;
   complain(text: string): void;
 }

@@ -1,4 +1,7 @@
-/** A notebook as an app: whoever moves a slider sees at once which results no longer hold, and soon after the new ones. */
+/**
+ * The script of a notebook app. Moving a slider immediately marks the affected results as out of date, and
+ * then recomputes them.
+ */
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import { Freshness } from "../freshness.ts";
 import type { AppCell, AppData } from "../messages.ts";
@@ -9,7 +12,7 @@ import { parameterRows } from "./parameter-rows.ts";
 import { isPublished } from "./place.ts";
 import { mayRun } from "./trust.ts";
 
-/** Milliseconds that a slider rests before anything is computed. */
+/** How long a slider must be still before cells are rerun, in milliseconds. */
 const REST = 250;
 
 const data = JSON.parse(document.getElementById("notebook")?.textContent ?? "") as AppData;
@@ -17,9 +20,9 @@ const path = new URLSearchParams(location.search).get("path") ?? "";
 const original = data.cells.find(({ isParameters }) => isParameters)?.source ?? "";
 const freshness = new Freshness(data.cells.filter(({ hasRun }) => hasRun));
 freshness.filesChanged(data.files);
-/** Cells without results: they run as soon as the page is there. */
+/** Cells without saved outputs. They run as soon as the page loads. */
 const unrun = new Set(data.cells.flatMap(({ id, hasRun }) => (hasRun ? [] : [id])));
-/** What each cell shows when it has ended: until then its last results stay in sight, marked. */
+/** The newest output of each cell. It replaces the old output only when the cell finishes. */
 const latest = new Map<string, string>();
 let cells: readonly AppCell[] = data.cells;
 
@@ -42,7 +45,7 @@ function complain(text: string): void {
 const hearing: Hearing = {
   shown(cell, html) {
     latest.set(cell, html);
-    // A study says how far it is.
+    // Show a running study's progress in the status line.
     const said = [...html.matchAll(/<pre class="result">([^<]*)<\/pre>/g)].at(-1)?.[1];
     if (said !== undefined && sectionOf(cell)?.classList.contains("running") === true)
       status.textContent = `Computing… ${said}`;
@@ -55,7 +58,7 @@ const hearing: Hearing = {
 };
 const computer = isPublished ? workerComputer(codeOf, hearing) : kernelComputer(path, hearing);
 
-/** Marks the results that no longer hold. */
+/** Marks the results that are out of date. */
 function mark(): void {
   const old = freshness.outOfDate(cells);
   for (const { id } of cells) {
@@ -69,7 +72,7 @@ function mark(): void {
   }
 }
 
-/** Runs one cell. @returns whether the next one may run */
+/** Runs one cell. Returns false if it failed or was interrupted. */
 async function run(cell: AppCell): Promise<boolean> {
   const section = sectionOf(cell.id);
   section?.classList.add("running");
@@ -106,7 +109,7 @@ async function compute(): Promise<void> {
 }
 const automatic = new Automatic(() => compute().catch((error) => complain(reasonOf(error))), REST);
 
-/** The sentences of the author state the results of the first values. */
+/** Warns that the prose describes the original parameter values, and stores the changed values in the URL. */
 function tellValues(): void {
   const now = new Map(declaredIn(codeOf()).map(({ name, value }) => [name, value]));
   const changed = declaredIn(original).filter(({ name, value }) => now.get(name) !== value);
@@ -127,7 +130,7 @@ function change(code: string): void {
 
 const fill = (): void => rows.replaceChildren(...parameterRows(original, codeOf, change));
 
-/** The values that the address names. */
+/** Returns the parameters cell with the values from the URL fragment applied. */
 function fromAddress(): string {
   const given = new URLSearchParams(location.hash.slice(1));
   return [...given].reduce((code, [name, value]) => withValue(code, name, value), original);

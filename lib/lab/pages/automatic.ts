@@ -1,4 +1,4 @@
-/** Runs something again and again, as long as there are changes: after a short rest, and one run at a time. */
+/** Debounces an asynchronous task. Runs never overlap, and a request during a run triggers one more run. */
 export class Automatic {
   readonly #run: () => Promise<void>;
   readonly #rest: number;
@@ -6,13 +6,13 @@ export class Automatic {
   #isRunning = false;
   #isAsked = false;
 
-  /** @param rest milliseconds without a change before it runs */
+  /** @param delay the time without new requests before the task runs, in milliseconds */
   constructor(run: () => Promise<void>, rest: number) {
     this.#run = run;
     this.#rest = rest;
   }
 
-  /** Something has changed. */
+  /** Schedules a run, restarting the delay. */
   ask(): void {
     clearTimeout(this.#timer);
     this.#timer = window.setTimeout(() => void this.#begin(), this.#rest);

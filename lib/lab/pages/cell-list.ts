@@ -1,8 +1,11 @@
-/** The cells in their order: which is chosen, and adding, moving, removing with an undo of its own. Text has the editors'. */
+/**
+ * The ordered list of cells, with selection, insertion, reordering, and deletion. Its undo history is
+ * separate from the editors' histories of text edits.
+ */
 import type { CellView } from "../messages.ts";
 import type { Cell, CellOwner } from "./cell.ts";
 
-/** What keys ask of the notebook around the list. */
+/** The notebook actions that keyboard shortcuts trigger. */
 export interface KeyActions extends Pick<CellOwner, "run" | "save"> {
   make(type: CellView["type"]): Cell;
 }
@@ -19,14 +22,14 @@ export class CellList {
     this.#changed = changed;
   }
 
-  /** Other cells in place of all, without an undo. */
+  /** Replaces all cells and clears the undo history. */
   fill(cells: readonly Cell[]): void {
     this.#past.length = 0;
     this.#at = 0;
     this.#draw(cells);
   }
 
-  /** Moves what is there and adds what is new: editors keep their text, their cursor and their history. */
+  /** Updates the DOM. Reuses existing elements, so that editors keep their text, cursor, and history. */
   #draw(cells: readonly Cell[]): void {
     this.cells = cells;
     this.#place.replaceChildren(...cells.map(({ box }) => box));
@@ -52,7 +55,7 @@ export class CellList {
     for (const one of this.cells) one.isSelected = one === cell;
   }
 
-  /** Adds a cell behind the chosen one, or before it. */
+  /** Inserts a cell after the selected one, or before it if `before` is true. */
   add(cell: Cell, before = false): void {
     const at = this.cells.length === 0 || before ? this.#at : this.#at + 1;
     this.#at = at;
@@ -75,7 +78,7 @@ export class CellList {
     this.cells[this.#at]?.box.focus();
   }
 
-  /** Goes to the cell behind one; behind the last a new one is made. */
+  /** Focuses the cell after `cell`. Creates one if `cell` is the last. */
   next(cell: Cell, make: () => Cell): void {
     const following = this.cells[this.cells.indexOf(cell) + 1];
     if (following === undefined) this.add(make());
@@ -86,7 +89,7 @@ export class CellList {
     this.cells[this.#at + by]?.box.focus();
   }
 
-  /** Selects a text in the next cell that has it. @returns how many cells have it */
+  /** Selects the text in the next cell that contains it. Returns the number of matching cells. */
   findNext(text: string): number {
     const having = this.cells.filter(({ source }) => source.toLowerCase().includes(text.toLowerCase()));
     const next = having.find((cell) => this.cells.indexOf(cell) > this.#at) ?? having[0];
@@ -94,12 +97,12 @@ export class CellList {
     return having.length;
   }
 
-  /** Keys of a chosen cell that is not being written in, as notebooks have them. */
+  /** Installs Jupyter-style keyboard shortcuts, which apply when a cell is selected but not being edited. */
   listen({ run, save, make }: KeyActions): void {
     document.addEventListener("keydown", (event) => {
       const { key, target } = event;
       const mod = event.ctrlKey || event.metaKey;
-      if (event.defaultPrevented) return; // An editor has taken it.
+      if (event.defaultPrevented) return; // An editor has already handled the key.
       if (mod && key === "s") {
         event.preventDefault();
         save();

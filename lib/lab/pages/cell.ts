@@ -1,4 +1,4 @@
-/** One cell on the page: its editor, its outputs or its text as it reads, and what can be done with it. */
+/** The view of one notebook cell: its editor, its outputs or rendered Markdown, and its toolbar. */
 import type { EditorView } from "@codemirror/view";
 import type { CellView, WrittenCode } from "../messages.ts";
 import type { Connection } from "./connection.ts";
@@ -6,7 +6,7 @@ import { element, scrolled } from "./dom.ts";
 import { makeEditor } from "./editor.ts";
 import { type ParameterForm, parameterForm } from "./parameter-form.ts";
 
-/** What a cell asks of the notebook around it. */
+/** The callbacks that a cell needs from its notebook. */
 export interface CellOwner {
   readonly connection: Connection;
   changed(): void;
@@ -15,7 +15,7 @@ export interface CellOwner {
   move(cell: Cell, by: -1 | 1): void;
   remove(cell: Cell): void;
   save(): void;
-  /** The code above a cell. */
+  /** Returns the code cells above `cell`. */
   above(cell: Cell): readonly WrittenCode[];
 }
 
@@ -105,7 +105,10 @@ export class Cell {
     return this.#editor;
   }
 
-  /** The fields of the cell with the parameters: the same ones as long as their names are, so that a hand can stay in them. */
+  /**
+   * Updates the form of the parameters cell. Reuses the fields unless the names change, so that they keep the
+   * focus.
+   */
   #drawForm(): void {
     if (!this.tags.includes("parameters") || this.#fields?.update() === true) return;
     this.#fields = parameterForm(
@@ -115,7 +118,7 @@ export class Cell {
     this.#form.replaceChildren(...(this.#fields === null ? [] : [this.#fields.box]));
   }
 
-  /** Enter with Ctrl or Shift runs the cell with what the field says, as in its code. */
+  /** Handles Ctrl-Enter and Shift-Enter in a form field: commits the field's value and runs the cell. */
   #formKey(event: KeyboardEvent): void {
     const { key, shiftKey, ctrlKey, metaKey, target } = event;
     if (key !== "Enter" || !(shiftKey || ctrlKey || metaKey)) return;
@@ -124,20 +127,20 @@ export class Cell {
     this.#owner.run(this, shiftKey ? "next" : "stay");
   }
 
-  /** Opens the cell for writing. */
+  /** Opens the editor and focuses it. */
   edit(): void {
     const editor = this.#openEditor();
     this.box.classList.add("editing");
     if (this.box.isConnected) editor.focus();
   }
 
-  /** Replaces what is written, as one step that its editor can undo. */
+  /** Replaces the source in a single undoable step. */
   write(text: string): void {
     const editor = this.#openEditor();
     editor.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: text } });
   }
 
-  /** Selects the first place of a text. @returns whether it is there */
+  /** Selects the first occurrence of `text`, ignoring case. Returns false if there is none. */
   find(text: string): boolean {
     const at = this.source.toLowerCase().indexOf(text.toLowerCase());
     if (at < 0) return false;
@@ -151,7 +154,7 @@ export class Cell {
     this.#shown.innerHTML = html;
   }
 
-  /** A text is shown as it reads. */
+  /** Shows the rendered Markdown, and hides the editor unless the cell is empty. */
   reads(html: string): void {
     this.show(html);
     if (html.trim() !== "") this.box.classList.remove("editing");
@@ -168,7 +171,7 @@ export class Cell {
     else this.showCount(this.#number);
   }
 
-  /** Whether what it shows comes from code that has changed. */
+  /** Whether the outputs predate a change to this cell or its dependencies. */
   get outOfDate(): boolean {
     return this.box.classList.contains("old");
   }

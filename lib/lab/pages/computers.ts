@@ -1,28 +1,32 @@
-/** Who runs the cells of a notebook that is shown as an app: a worker of the page, or the kernel behind the workbench. */
+/** The two backends that run the cells of a notebook app: a web worker, and the workbench's kernel. */
 import { declaredIn } from "../cell-parameters.ts";
 import type { CellAnswer, CellQuestion, NotebookEvent, RanCode, WrittenCode } from "../messages.ts";
 import { Connection } from "./connection.ts";
 import { newWorker } from "./place.ts";
 
-/** What the page hears. */
+/** Receives events from a `CellRunner`. */
 export interface Hearing {
   shown(cell: string, html: string): void;
-  /** Nothing that was computed before is held any more, except what is named. */
+  /** Called when the runner starts or reconnects. Only the variables of the cells in `ran` still exist. */
   began(ran: readonly RanCode[]): void;
   lost(why: string): void;
 }
 
 export interface Computer {
-  /** Runs one cell. @returns what has run; null where it was broken off */
+  /** Runs one cell. Returns a record of the execution, or null if it was interrupted. */
   run(cell: WrittenCode): Promise<RanCode | null>;
-  /** Breaks off the cell that runs. */
+  /** Interrupts the running cell. */
   stop(): void;
 }
 
-/** Milliseconds that a study has to end by itself. */
+/** Milliseconds that an interrupted cell gets to stop before its worker is terminated. */
 const PATIENCE = 700;
 
-/** A worker with the compiled cells. @param parameters the code that declares them, with their present values */
+/**
+ * Returns a runner that executes the compiled cells in a web worker.
+ *
+ * @param parameters returns the source of the parameters cell, with the current values
+ */
 export function workerComputer(parameters: () => string, hearing: Hearing): Computer {
   let worker: Worker | undefined;
   let isStopped = false;
@@ -70,7 +74,7 @@ export function workerComputer(parameters: () => string, hearing: Hearing): Comp
   };
 }
 
-/** The kernel of a notebook that the workbench has open. */
+/** Returns a runner that executes cells in the notebook's kernel. */
 export function kernelComputer(path: string, hearing: Hearing): Computer {
   let isStopped = false;
   let ran: RanCode | undefined;

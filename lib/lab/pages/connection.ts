@@ -1,4 +1,4 @@
-/** The page's line to its notebook's kernel. */
+/** The page's WebSocket connection to its notebook's kernel. */
 import type { NotebookEvent } from "../messages.ts";
 import { ServerError } from "./dom.ts";
 
@@ -7,7 +7,7 @@ interface Waiting {
   readonly reject: (error: Error) => void;
 }
 
-/** Milliseconds between attempts to reach a server that is gone. */
+/** The delay between reconnection attempts, in milliseconds. */
 const AGAIN = 2000;
 
 export class Connection {
@@ -15,19 +15,19 @@ export class Connection {
   readonly #told: (event: NotebookEvent) => void;
   readonly #lost: () => void;
   readonly #waiting = new Map<number, Waiting>();
-  /** Asked while there was no line. */
+  /** Requests queued while the socket is not open. */
   #unsent: string[] = [];
   #socket: WebSocket | undefined;
   #next = 0;
 
-  /** @param lost hears when the line breaks */
+  /** @param onDisconnect called when the connection closes or cannot be opened */
   constructor(path: string, told: (event: NotebookEvent) => void, lost: () => void) {
     this.#address = `ws://${location.host}/api/live?path=${encodeURIComponent(path)}`;
     this.#told = told;
     this.#lost = lost;
   }
 
-  /** Opens the line, with which a kernel starts; and again whenever it has broken. */
+  /** Connects, which also starts the kernel. Reconnects automatically whenever the socket closes. */
   open(): void {
     const socket = new WebSocket(this.#address);
     this.#socket = socket;

@@ -1,9 +1,13 @@
-/** The sliders of a system, and which system it is. */
+/** Explore's control panel: the system selector, the sliders, and the seed. */
 import { EXPLORED, type ExploreState, numberOf, readState, stateText } from "../explore-table.ts";
 import { element, reasonOf } from "./dom.ts";
 import { choiceRow, knobRow } from "./knob.ts";
 
-/** @param change hears each state that the user makes */
+/**
+ * Builds the controls for the current system.
+ *
+ * @param change called with the new state after each edit
+ */
 export function fillControls(
   form: HTMLFormElement,
   state: () => ExploreState,

@@ -1,9 +1,12 @@
-/** Which curve is computed next while sliders move: the latest, none between, and the whole one when they rest. */
+/**
+ * Schedules curve computations while sliders move. Sketches the latest state, skips intermediate ones, and
+ * computes the full curve once the sliders are still.
+ */
 
-/** A sketch for a slider that moves, or the whole curve. */
+/** A quick approximation for a moving slider, or the full curve. */
 export type CurveKind = "sketch" | "curve";
 
-/** Milliseconds that sliders rest, their sketch drawn, before the whole curve is computed. */
+/** The delay between drawing a sketch and computing the full curve, in milliseconds. */
 const REST = 100;
 
 export class CurveFollower {
@@ -12,15 +15,21 @@ export class CurveFollower {
   #wanted: CurveKind | null = null;
   #rest = 0;
 
-  /** Number of the last curve that was begun; what belongs to those before it is dropped. */
+  /** The id of the most recently started curve. Results with older ids are discarded. */
   id = 0;
 
-  /** @param compute begins a curve of the latest state; `drawn` or `failed` is called at its end */
+  /**
+   * @param compute starts computing a curve for the latest state. The caller must then call `drawn` or
+   *   `failed`.
+   */
   constructor(compute: (kind: CurveKind, id: number) => void) {
     this.#compute = compute;
   }
 
-  /** A whole curve is given up for what comes after it; a sketch is worth its few milliseconds. */
+  /**
+   * Requests a curve. A full curve in progress is abandoned, but a sketch takes only milliseconds and may
+   * finish.
+   */
   ask(kind: CurveKind): void {
     clearTimeout(this.#rest);
     if (this.#computing === "sketch") this.#wanted = kind;
@@ -33,7 +42,7 @@ export class CurveFollower {
     this.#compute(kind, ++this.id);
   }
 
-  /** @returns whether the whole curve of the latest state is there now */
+  /** Records that a curve was drawn. Returns true if it was the full curve for the latest state. */
   drawn(): boolean {
     const was = this.#computing;
     this.#computing = null;

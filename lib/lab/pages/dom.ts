@@ -1,15 +1,15 @@
-/** Elements of a page, made in one line. */
+/** Helpers for creating DOM elements and calling the server. */
 
 type Child = Node | string | null;
 type Events = { readonly [K in keyof HTMLElementEventMap]?: (event: HTMLElementEventMap[K]) => void };
 
-/** What an element is given: attributes as they are written, listeners by the event's name. */
+/** An element's attributes, plus event listeners under `on`. */
 export interface Given {
   readonly [attribute: string]: string | boolean | Events | undefined;
   readonly on?: Events;
 }
 
-/** Makes an element. An attribute that is `false` is left out, one that is `true` stands without a value. */
+/** Creates an element. An attribute is omitted if `false`, and set without a value if `true`. */
 export function element<Tag extends keyof HTMLElementTagNameMap>(
   tag: Tag,
   given: Given = {},
@@ -27,7 +27,10 @@ export function element<Tag extends keyof HTMLElementTagNameMap>(
   return made;
 }
 
-/** A place that is too narrow for what it holds is scrolled, by keys too. */
+/**
+ * Makes an element focusable while its content overflows horizontally, so that it can be scrolled by
+ * keyboard.
+ */
 export function scrolled(place: HTMLElement): HTMLElement {
   new ResizeObserver(() => {
     if (place.scrollWidth > place.clientWidth) place.tabIndex = 0;
@@ -36,13 +39,22 @@ export function scrolled(place: HTMLElement): HTMLElement {
   return place;
 }
 
-/** Puts a drawing into its place. @param told what it shows, for who does not see it */
+/**
+ * Inserts an SVG into a container.
+ *
+ * @param label the description for screen readers
+ */
 export function showDrawing(place: HTMLElement, svg: string, told: string): void {
   place.innerHTML = svg;
   place.querySelector("svg")?.setAttribute("aria-label", told);
 }
 
-/** Asks the server. @throws Error with what it said where it refused */
+/**
+ * Sends a JSON request to the server and returns the reply.
+ *
+ * @throws ServerError if the server rejects the request
+ * @throws Error if the server is unreachable
+ */
 export async function ask<Reply>(method: string, address: string, body?: unknown): Promise<Reply> {
   let reply: Response;
   try {
@@ -55,7 +67,7 @@ export async function ask<Reply>(method: string, address: string, body?: unknown
   return value;
 }
 
-/** What the server refused, and by which status. */
+/** An error reply from the server, with its HTTP status. */
 export class ServerError extends Error {
   readonly status: number;
 
@@ -67,7 +79,7 @@ export class ServerError extends Error {
 
 export const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** Makes a change and scrolls so that `held`, if it is in sight, stays where it is on the screen. */
+/** Applies a DOM change, and then scrolls so that `anchor`, if visible, keeps its position on the screen. */
 export function keptInPlace(held: Element | null, change: () => void): void {
   const before = held?.getBoundingClientRect();
   change();
@@ -75,5 +87,5 @@ export function keptInPlace(held: Element | null, change: () => void): void {
   scrollBy({ top: held.getBoundingClientRect().top - before.top, behavior: "instant" });
 }
 
-/** Pixels that a chart may have in its place. */
+/** Returns the width for a chart in the given container, in pixels. */
 export const widthOf = (place: HTMLElement): number => Math.max(320, Math.min(860, place.clientWidth || 860));

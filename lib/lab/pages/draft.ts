@@ -1,8 +1,8 @@
-/** What was written and not saved, kept in this browser until it is. */
+/** Keeps unsaved notebook edits in the browser's local storage. */
 import type { WrittenCell } from "../messages.ts";
 
 export interface Draft {
-  /** The state of the file that it began from. */
+  /** The hash of the file that the edits are based on. */
   readonly seen: string | null;
   readonly cells: readonly WrittenCell[];
 }

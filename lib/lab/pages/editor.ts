@@ -1,4 +1,6 @@
-/** The editor of a cell: TypeScript with completion and help from the kernel, or plain text. */
+/**
+ * The cell editor. Code cells get TypeScript highlighting, plus completions and hover help from the kernel.
+ */
 import {
   autocompletion,
   type CompletionContext,
@@ -22,11 +24,11 @@ export interface EditorInput {
   readonly label: string;
   readonly isCode: boolean;
   readonly connection: Connection;
-  /** The code above this. */
+  /** Returns the code cells above this one. */
   readonly above: () => readonly WrittenCode[];
   readonly changed: (text: string) => void;
   readonly focused: () => void;
-  /** By key, as CodeMirror names them: `Shift-Enter`. */
+  /** Key bindings, keyed by CodeMirror key name, such as `Shift-Enter`. */
   readonly keys: Readonly<Record<string, () => void>>;
 }
 
@@ -57,7 +59,7 @@ export function makeEditor(input: EditorInput): EditorView {
         ...completionKeymap,
         ...defaultKeymap,
         ...historyKeymap,
-        // Escape leaves the editor, so that Tab need not.
+        // Tab can indent without trapping keyboard users, because Escape leaves the editor.
         ...(isCode ? [indentWithTab] : []),
       ]),
       EditorView.contentAttributes.of({ "aria-label": label }),

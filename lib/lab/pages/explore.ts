@@ -1,4 +1,7 @@
-/** Explore: sliders, the model's curve at once, simulated points with intervals and verdicts as they finish. */
+/**
+ * The Explore page. The model's curve follows the sliders immediately, and simulated points appear as they
+ * finish.
+ */
 
 import {
   crashedNodes,
@@ -25,10 +28,10 @@ import { storyText } from "./story.ts";
 import { TimeLineView } from "./time-line.ts";
 import { startWorker } from "./workers.ts";
 
-/** The address without the words that only the page knows. */
+/** The URL parameters. `story` and `embed` are removed below, because they are not part of `ExploreState`. */
 const given = new URLSearchParams(addressText());
 const story = STORIES.find(({ id }) => id === given.get("story"));
-/** In a frame of another page: the figure alone. */
+/** Whether the page is embedded in an iframe, where it shows the chart without the controls. */
 const isEmbedded = given.has("embed");
 given.delete("story");
 given.delete("embed");
@@ -59,7 +62,9 @@ const storm = new StormView((values) => {
   storm.follow(state);
 });
 
-/** The number of the run that is watched: curves that are drawn meanwhile change nothing about it. */
+/**
+ * The id of the latest animation request. It is separate from curve ids, so that a redraw does not cancel it.
+ */
 let watching = 0;
 const watched = new MotionView((faults) =>
   draw({ ask: "motion", id: ++watching, state: stateText(state), faults }),
@@ -78,7 +83,9 @@ let simulator: ReturnType<typeof startWorker> | undefined;
 let isTimeAsked = false;
 let isTimeBehind = false;
 
-/** What the address says; where it names something unknown, the page says so and shows the first system. */
+/**
+ * Reads the initial state from the URL. If the URL is invalid, shows the error and uses the default state.
+ */
 function begin(): ExploreState {
   try {
     return readState(given.toString());
@@ -120,7 +127,7 @@ const draw = startWorker((answer) => {
   }
 });
 
-/** In a worker of its own: neither the sliders nor the points wait for it. */
+/** Sizing has its own worker, so that it does not block the sliders or the simulated points. */
 let sizer: ReturnType<typeof startWorker> | undefined;
 let sizing = 0;
 
@@ -138,7 +145,7 @@ const curve = new CurveFollower((kind, id) => {
   const sketch = kind === "sketch";
   draw({ ask: "curve", id, state: stateText(state), width: widthOf(figure), sketch });
   if (sketch) return;
-  // Not before there is a curve, which would wait for it.
+  // Start this worker only now, so that loading it does not delay the first sketch.
   simulator ??= startWorker(takeSimulated);
   simulator({ ask: "simulate", id, state: stateText(state) });
 });
@@ -151,7 +158,7 @@ function takeSimulated(answer: Answer): void {
 }
 
 function takePoint(point: ExploredPoint): void {
-  // One that comes again is more exact.
+  // A second result for the same rate replaces the preview.
   points = [...points.filter(({ rate }) => rate < point.rate), point];
   drawPoints();
   tell();
@@ -171,10 +178,13 @@ const save = actions({
   complain,
 });
 
-/** Another state: into the address, to the model at once, and to the simulation when the sliders rest. */
+/**
+ * Applies a new state: updates the URL and sketches the curve. The simulation starts once the sliders are
+ * still.
+ */
 function change(next: ExploreState): void {
   const isOther = next.system !== state.system;
-  // An answer for other sliders would be read as one for these.
+  // Clear the sizing result, which does not apply to the new values.
   state = { ...next, need: null };
   sizing++;
   needs.show(state);
@@ -200,7 +210,7 @@ function takeCurve({ svg }: Extract<Answer, { is: "curve" }>): void {
   storm.follow(state);
 }
 
-/** A system of nodes that send one another messages. */
+/** Returns true for replicated systems, whose nodes exchange messages. */
 const hasNodes = (): boolean => state.values["nodes"] !== undefined;
 const canCrash = (): boolean => crashing(state.system) !== null;
 
@@ -231,7 +241,7 @@ function showMessages(rate: number): void {
 const told = (): string => `${measureOf(state)} over the rate. ${status.textContent}`;
 
 function tell(): void {
-  // The table grows with each point. It must not push away the section under the pointer.
+  // The table grows with each point. Keep the section under the pointer from moving.
   keptInPlace(document.querySelector(".points ~ :hover"), () => {
     status.textContent = verdictLine(points, rates.length);
     table.replaceChildren(pointTable(state, points, hasNodes() ? showMessages : undefined));
@@ -271,11 +281,11 @@ const more = element(
   watched.box,
   note,
 );
-// What a story is about comes first.
+// Move the section that the story is about to the top.
 if (story !== undefined && state.crash !== null) more.prepend(timeLine.box);
 else if (story !== undefined && state.storm !== null) more.prepend(storm.box);
 else if (story !== undefined && state.need !== null) more.prepend(needs.box);
-// A published page brings the first chart along.
+// A published page includes a prerendered chart. Show it until the worker draws a new one.
 const first = document.getElementById("first");
 figure.append(...(first?.querySelectorAll(".figure svg") ?? []));
 first?.remove();

@@ -1,4 +1,4 @@
-/** Home: questions with one sentence of their answer, the first of them live. */
+/** The Home page: an interactive chart, and a searchable list of notebooks with one-sentence summaries. */
 
 import { EXPLORED, numberOf, readState, stateText } from "../explore-table.ts";
 import type { ListedNotebook } from "../messages.ts";
@@ -20,7 +20,7 @@ function complain(error: unknown): void {
   problem.hidden = false;
 }
 
-/** Opens a notebook; one that lies elsewhere as a copy. */
+/** Opens a notebook. A shipped notebook is first copied into the user's folder. */
 async function open({ path, shipped }: ListedNotebook): Promise<void> {
   try {
     const copy = shipped ? (await ask<{ path: string }>("POST", "/api/copy", { path })).path : path;
@@ -55,7 +55,10 @@ function item(notebook: ListedNotebook): HTMLElement {
   );
 }
 
-/** The user's own stand together where others come with Protolab; those by their topics. */
+/**
+ * Returns the heading to list a notebook under. Notebooks are grouped by topic, except that the user's own
+ * form one group if shipped notebooks are listed too.
+ */
 function groupOf({ topic, shipped }: ListedNotebook): string {
   if (!shipped && notebooks.some((other) => other.shipped)) return "In your folder";
   return topic === "" ? "Begin here" : topic[0].toUpperCase() + topic.slice(1);
@@ -75,7 +78,7 @@ function list(): void {
   questions.replaceChildren(...(groups.length === 0 ? [none] : groups));
 }
 
-/** What the first card shows: a slider moves it, and Explore goes on from there. */
+/** The state of the interactive chart. The link to Explore carries it over. */
 let state = readState("");
 const first = state.system;
 const explore = element("a", { class: "button main" }, "Compare with a simulation");

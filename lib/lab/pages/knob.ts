@@ -1,10 +1,14 @@
-/** One quantity: a slider for the hand and a field for the exact value, with its unit. */
+/** Input controls for one setting: a slider with a text field for exact values, or a drop-down list. */
 
 import { parseQuantity } from "../../core/units.ts";
 import { type Knob, placeOf, SLIDER_STEPS, textAt } from "../explore-table.ts";
 import { element, reasonOf } from "./dom.ts";
 
-/** @param take hears each new value, and throws where it cannot be */
+/**
+ * Creates a slider and its text field.
+ *
+ * @param onChange called with each new value. If it throws, the error is shown below the field.
+ */
 export function knobRow(knob: Knob, text: string, take: (text: string) => void): HTMLElement {
   const { name, label, whole, min, max, dimension } = knob;
   const place = (value: string): string => String(placeOf(knob, parseQuantity(name, value, dimension)));
@@ -43,7 +47,7 @@ export function knobRow(knob: Knob, text: string, take: (text: string) => void):
   return element("div", { class: "knob" }, element("label", { for: name }, label), field, slider, wrong);
 }
 
-/** Words to choose from. */
+/** Creates a drop-down list. */
 export function choiceRow(
   { name, label, choices = {} }: Knob,
   chosen: string,

@@ -1,17 +1,17 @@
-/** A run that is watched as a file: a film, a GIF for places that show no film, or one picture. */
+/** Exports the message animation as a WebM video, a GIF, or a PNG of the current frame. */
 import { gif } from "../gif.ts";
 import { drawScene, type Scene } from "./motion-scene.ts";
 import { download } from "./save-figure.ts";
 
 const FILM = "video/webm";
-/** Seconds of a GIF, pictures a second, and its size in pixels. */
+/** The duration of a GIF in seconds, and its frame rate. */
 const [SECONDS, EACH] = [6, 10];
 const SIZE = [640, 420] as const;
 
 export const canFilm = (): boolean =>
   typeof MediaRecorder !== "undefined" && MediaRecorder.isTypeSupported(FILM);
 
-/** Records what a canvas shows. @returns ends the film and saves it */
+/** Starts recording a canvas. Returns a function that stops the recording and downloads the video. */
 export function film(canvas: HTMLCanvasElement): () => void {
   const parts: Blob[] = [];
   const recorder = new MediaRecorder(canvas.captureStream(), { mimeType: FILM });
@@ -28,10 +28,10 @@ export function savePicture(canvas: HTMLCanvasElement): void {
 }
 
 /**
- * Draws the seconds from a moment on, and saves them.
+ * Renders the animation from simulated time `from` onward, and downloads it as a GIF.
  *
- * @param next the moment that is shown some seconds later
- * @param colours of lines and words, and of what is behind them
+ * @param next returns the simulated time after the given number of seconds of playback
+ * @param colours the foreground and background colors
  */
 export async function saveGif(
   scene: Scene,
@@ -51,7 +51,7 @@ export async function saveGif(
   ) {
     drawScene(context, scene, time, SIZE, colours);
     pictures.push(context.getImageData(0, 0, ...SIZE).data);
-    // The page goes on.
+    // Yield, to keep the page responsive.
     await new Promise((resolve) => setTimeout(resolve));
   }
   if (pictures.length === 0) return;

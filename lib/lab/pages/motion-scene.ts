@@ -1,16 +1,18 @@
-/** One moment of a run as a picture: nodes on a ring, messages on their way, what waits, who leads, what is down or cut. */
+/**
+ * Draws one frame of the message animation: nodes on a ring, messages in flight, queues, leaders, and faults.
+ */
 import type { SpaceTime, TraceMessage } from "../../core/trace.ts";
 
-/** Colours that can be told apart by people who see no red or no green, and in grey (Okabe and Ito, 2008). */
+/** A colorblind-safe palette, based on Okabe and Ito (2008). */
 const COLOURS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#8f7a00", "#6a5acd"];
 const [NODE, DOT] = [24, 5];
-/** How long the cross of a lost message stays, in flights. */
+/** How long the cross that marks a lost message stays visible, as a multiple of the median flight time. */
 const CROSS = 0.5;
-/** With more nodes the lines between them would be a grey area. */
+/** Above this number of processes, links are not drawn, because they would merge into a gray area. */
 const MOST_WITH_LINES = 16;
-/** With more messages at a time they are drawn as squares. */
+/** Above this number of visible messages, they are drawn as squares, which is faster. */
 const MOST_ROUND = 200;
-/** Pixels from a link at which a click still means it. */
+/** The maximum distance from a link at which a click selects it, in pixels. */
 const NEAR = 8;
 
 export interface Place {
@@ -24,19 +26,19 @@ type Link = readonly [number, number];
 export const isClient = (name: string): boolean => name.startsWith("client");
 export const shortName = (name: string): string => name.replace(/ \(.*/, "").replace(/^node /, "");
 
-/** What can be looked up once for a whole run. */
+/** Indexes a trace once, so that each frame can be drawn quickly. */
 export class Scene {
   readonly trace: SpaceTime;
   readonly kinds: readonly string[];
-  /** Seconds that a message usually flies. */
+  /** The median flight time of a message, in seconds. */
   readonly flight: number;
-  /** Pairs of nodes that send one another messages. */
+  /** The pairs of nodes that exchange messages. */
   readonly links: readonly Link[];
   readonly #longest: number;
   readonly #sent: readonly TraceMessage[];
   readonly #ends: Float64Array;
   readonly #kindOf: Uint8Array;
-  /** When each process leads or is down. */
+  /** For each process, the intervals during which it is the leader or is down. */
   readonly #spans: readonly SpaceTime["spans"][];
   #places: { readonly key: string; readonly places: readonly Place[]; readonly radius: number } | undefined;
 
@@ -65,18 +67,20 @@ export class Scene {
     this.links = [...new Set(pairs)].map((pair) => pair.split(" ").map(Number) as unknown as Link);
   }
 
-  /** When a message is over: handled, or lost and no longer shown. */
+  /** Returns the time at which a message disappears: when it is handled, or shortly after it is lost. */
   end({ sent, arrived, handled }: TraceMessage): number {
     return handled ?? (arrived ?? sent + this.flight) + CROSS * this.flight;
   }
 
-  /** Hands over the messages that are there at some time, each with the number of its colour. */
+  /** Calls `visit` for each message that is visible at `time`, with the index of its color. */
   each(time: number, take: (message: TraceMessage, colour: number) => void): void {
     for (let i = this.#after(time - this.#longest); i < this.#sent.length && this.#sent[i].sent <= time; i++)
       if (this.#ends[i] >= time) take(this.#sent[i], this.#kindOf[i]);
   }
 
-  /** When the next message is over of those that are there at some time. */
+  /**
+   * Returns the next time at which a currently visible message disappears, or Infinity if none is visible.
+   */
   nextEnd(time: number): number {
     let next = Number.POSITIVE_INFINITY;
     this.each(time, (message) => {
@@ -86,7 +90,7 @@ export class Scene {
     return next;
   }
 
-  /** When the next message is sent. */
+  /** Returns the time at which the next message is sent, or the end of the trace. */
   nextSent(time: number): number {
     return this.#sent[this.#after(time)]?.sent ?? this.trace.to;
   }
@@ -101,7 +105,9 @@ export class Scene {
     return low;
   }
 
-  /** Moments at which somebody begins or ceases to lead, crashes or comes back, or a link is cut or mended, in order. */
+  /**
+   * Returns the sorted times of all leadership changes, crashes, recoveries, link failures, and link repairs.
+   */
   changes(): number[] {
     const times = [...this.#spans.flat(), ...this.trace.cuts]
       .flatMap(({ from, to }) => [from, to])
@@ -109,7 +115,7 @@ export class Scene {
     return [...new Set(times)].sort((a, b) => a - b);
   }
 
-  /** What a process is at some time: `leads`, `down`, or nothing special. */
+  /** Returns the state of a process at `time`: "leads", "down", or "" for neither. */
   stateAt(process: number, time: number): State {
     let state: State = "";
     for (const { kind, from, to } of this.#spans[process]) {
@@ -120,13 +126,13 @@ export class Scene {
     return state;
   }
 
-  /** The links that carry nothing at some time. */
+  /** Returns the links that are cut at `time`. */
   cutAt(time: number): Link[] {
     const now = this.trace.cuts.filter(({ from, to, disturbed }) => !disturbed && from <= time && time < to);
     return now.flatMap(({ links }) => links.filter(([a, b]) => a < b));
   }
 
-  /** Where each process is drawn, and how large. */
+  /** Returns the position of each process on the canvas, and the radius to draw it with. */
   places(width: number, height: number): { readonly places: readonly Place[]; readonly radius: number } {
     const key = `${width} ${height}`;
     if (this.#places?.key === key) return this.#places;
@@ -145,7 +151,7 @@ export class Scene {
     return COLOURS[this.kinds.indexOf(kind) % COLOURS.length];
   }
 
-  /** What is under a point: a node, or a link between two; clients cannot be chosen. */
+  /** Returns the node or link at a point, or null. Clients cannot be selected. */
   at({ x, y }: Place, width: number, height: number): number | Link | null {
     const { places, radius } = this.places(width, height);
     const found = places.findIndex((place) => Math.hypot(place.x - x, place.y - y) < 1.4 * radius);
@@ -158,14 +164,14 @@ export class Scene {
   }
 }
 
-/** From a point to the line between two others. */
+/** Returns the distance from a point to the line segment between `a` and `b`. */
 function distanceTo({ x, y }: Place, a: Place, b: Place): number {
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   const share = Math.max(0, Math.min(1, ((x - a.x) * dx + (y - a.y) * dy) / (dx * dx + dy * dy || 1)));
   return Math.hypot(a.x + share * dx - x, a.y + share * dy - y);
 }
 
-/** Draws a moment. @param ink colour of lines and words, @param paper of what is behind them */
+/** Draws the frame at `time`, in the given foreground and background colors. */
 export function drawScene(
   to: CanvasRenderingContext2D,
   scene: Scene,
@@ -181,7 +187,7 @@ export function drawScene(
   if (places.length > MOST_WITH_LINES) {
     to.drawImage(keptProcesses(scene, time, [width, height], [ink, paper]), 0, 0, width, height);
     to.fillStyle = COLOURS[5];
-    // What waits is a bar then: so many words take longer than all messages.
+    // Draw queue lengths as bars. This many text labels would take longer to draw than all the messages.
     for (const [i, { x, y }] of places.entries()) {
       const length = Math.min(2 * radius, waiting[i]);
       if (length > 0) to.fillRect(x - radius, y + radius + 4, length, 4);
@@ -198,7 +204,10 @@ interface Kept {
 }
 const kept = new WeakMap<Scene, Kept>();
 
-/** Many processes, drawn when one of them begins or ceases to lead, falls or comes back. */
+/**
+ * Returns a cached image of all processes, for large systems. It is redrawn only when a state, the size, or
+ * the colors change.
+ */
 function keptProcesses(
   scene: Scene,
   time: number,
@@ -259,7 +268,7 @@ function cross(to: CanvasRenderingContext2D, x: number, y: number, size: number)
   to.lineTo(x - size, y + size);
 }
 
-/** Draws all messages on their way. @returns how many wait at each process */
+/** Draws the messages in flight. Returns the number of messages queued at each process. */
 function drawMessages(
   to: CanvasRenderingContext2D,
   scene: Scene,
@@ -267,7 +276,7 @@ function drawMessages(
   places: readonly Place[],
 ): readonly number[] {
   const waiting = places.map(() => 0);
-  /** Coordinates, x and y in turn, by colour. */
+  /** For each color, a flat array of x, y pairs. */
   const [flying, lost] = [COLOURS.map((): number[] => []), COLOURS.map((): number[] => [])];
   let count = 0;
   scene.each(time, ({ from, to: receiver, left, arrived, handled }, colour) => {
@@ -276,11 +285,11 @@ function drawMessages(
       return;
     }
     const [a, b] = [places[from], places[receiver]];
-    // One that is lost is shown until half of its way.
+    // A message that never arrives stops halfway.
     const share = Math.max(0, (time - left) / ((arrived ?? left + scene.flight) - left));
     const isLost = handled === null && share > (arrived === null ? 0.5 : 1);
     const along = Math.min(share, handled === null && arrived === null ? 0.5 : 1);
-    // Both directions of a pair keep to their side.
+    // Offset the message sideways, so that the two directions of a link do not overlap.
     const [dx, dy] = [b.x - a.x, b.y - a.y];
     const length = Math.sqrt(dx * dx + dy * dy) || 1;
     const side = DOT / length;
@@ -299,7 +308,7 @@ function drawMessages(
   return waiting;
 }
 
-/** Browsers take six times as long for a round dot as for a square one. */
+/** Draws messages as circles or squares. Browsers draw squares six times as fast. */
 function drawDots(to: CanvasRenderingContext2D, at: readonly number[], areSquare: boolean): void {
   for (let i = 0; i < at.length; i += 2) {
     if (areSquare) to.fillRect(at[i] - DOT + 1, at[i + 1] - DOT + 1, 2 * DOT - 2, 2 * DOT - 2);
@@ -315,7 +324,7 @@ interface Shown {
   readonly process: number;
   readonly place: Place;
   readonly radius: number;
-  /** Messages that have arrived and are not handled yet. */
+  /** The number of messages that have arrived but have not been handled yet. */
   readonly waits: number;
 }
 

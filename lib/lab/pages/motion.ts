@@ -1,4 +1,4 @@
-/** "Watch the messages": a run that is played, stopped, stepped through, and broken by a click. */
+/** The player for the message animation. The user can pause, step, seek, and click to inject faults. */
 import type { SpaceTime } from "../../core/trace.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { WatchedFault } from "../messages.ts";
@@ -7,9 +7,9 @@ import { element } from "./dom.ts";
 import { canFilm, film, saveGif, savePicture } from "./motion-files.ts";
 import { drawScene, isClient, Scene, shortName } from "./motion-scene.ts";
 
-/** Seconds that a message usually takes on the screen. */
+/** How long a typical message takes to cross the screen at normal speed, in seconds. */
 const FLIGHT = 0.8;
-/** Where nothing is on its way, time passes so many times as fast. */
+/** The factor by which playback speeds up while no messages are in flight. */
 const IDLE = 30;
 const HEIGHT = 420;
 const STEPS = 1000;
@@ -39,7 +39,7 @@ export class MotionView {
   );
   readonly #play = button("Play", () => this.#setPlaying(!this.#isPlaying));
   readonly #film = button("Save film", () => this.#record());
-  /** What a click means, for who uses no mouse. */
+  /** A keyboard-accessible alternative to clicking a node or link. */
   readonly #parts = element("select", { "aria-label": "Node or link" });
   readonly #shown: HTMLElement;
   #scene: Scene | undefined;
@@ -49,7 +49,9 @@ export class MotionView {
   #last = 0;
   #endFilm: (() => void) | undefined;
 
-  /** @param ask has a run made with these faults; it comes back by `show` */
+  /**
+   * @param requestRun requests a run with the given faults. The page passes the resulting trace to `show`.
+   */
   constructor(ask: (faults: readonly WatchedFault[]) => void) {
     this.#ask = ask;
     this.#play.className = "main";
@@ -92,7 +94,7 @@ export class MotionView {
     );
   }
 
-  /** Another system: nothing is shown until somebody asks. */
+  /** Discards the current run, and hides the player until the user starts it again. */
   hide(): void {
     this.#setPlaying(false);
     this.#scene = undefined;
@@ -151,7 +153,7 @@ export class MotionView {
     requestAnimationFrame((now) => this.#frame(now));
   }
 
-  /** The moment that is shown some seconds after another. */
+  /** Returns the simulated time after `seconds` of playback from `time`. */
   #after(scene: Scene, time: number, seconds: number): number {
     const passed = seconds * (scene.flight / FLIGHT) * Number(this.#speed.value);
     return scene.nextEnd(time) < Number.POSITIVE_INFINITY
@@ -171,7 +173,7 @@ export class MotionView {
     requestAnimationFrame((later) => this.#frame(later));
   }
 
-  /** Shows a moment. */
+  /** Seeks to a simulated time and redraws. */
   #jump(time: number): void {
     const scene = this.#scene;
     if (scene === undefined) return;
@@ -202,7 +204,7 @@ export class MotionView {
     drawScene(context, scene, this.#time, [width, HEIGHT], this.#colours);
   }
 
-  /** Who leads, and what is broken, in words. */
+  /** Returns the status line, which names the current leaders and faults. */
   #whatHolds(scene: Scene): string {
     const { processes, spans } = scene.trace;
     const states = processes.map((_, i) => scene.stateAt(i, this.#time));
@@ -224,7 +226,7 @@ export class MotionView {
     return `${first}Click a node to crash it or a link to cut it. A second click repairs it.`;
   }
 
-  /** To the next moment at which a message is handled or sent. */
+  /** Advances to the next time at which a message is sent or handled. */
   #step(): void {
     const scene = this.#scene;
     if (scene === undefined) return;
@@ -248,7 +250,7 @@ export class MotionView {
     this.#ask(this.#faults);
   }
 
-  /** From here until somebody pauses, or the run ends. */
+  /** Records a video until the user pauses or the run ends. */
   #record(): void {
     this.#endFilm ??= film(this.#canvas);
     this.#film.textContent = "Recording until you pause";

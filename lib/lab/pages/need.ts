@@ -1,15 +1,19 @@
-/** "How many do I need?": a rate, a limit, and the fewest servers or nodes that keep to it. */
+/** The sizing form, which finds the fewest servers or nodes that meet a latency target at a given rate. */
 import { crashing, type ExploreState, type Need, needOf } from "../explore-table.ts";
 import { element, reasonOf } from "./dom.ts";
 
 export interface NeedView {
   readonly box: HTMLElement;
-  /** Another system, or another target in the address. */
+  /** Clears the result and updates the form for a new state. */
   readonly show: (state: ExploreState) => void;
   readonly answer: (headline: string, reasons: readonly string[]) => void;
 }
 
-/** @param ask hears the target when the button is pressed */
+/**
+ * Creates the sizing form.
+ *
+ * @param onSubmit called with the target when the user submits the form
+ */
 export function needView(ask: (need: Need) => void): NeedView {
   const field = (id: string, value: string): HTMLInputElement =>
     element("input", { type: "text", id, value, autocomplete: "off", spellcheck: "false" });

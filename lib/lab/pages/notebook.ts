@@ -1,4 +1,7 @@
-/** The notebook's page: a list of cells over a kernel, saved into the file that it was read from. */
+/**
+ * The notebook editor page, which edits cells, runs them in the kernel, and saves them to the notebook's
+ * file.
+ */
 import { Freshness } from "../freshness.ts";
 import type { CellView, NotebookEvent, OpenedNotebook, WrittenCode } from "../messages.ts";
 import { Automatic } from "./automatic.ts";
@@ -45,7 +48,7 @@ function make(type: CellView["type"]): Cell {
   return new Cell({ id, type, source: "", html: "", count: null, tags: [] }, owner);
 }
 
-/** What runs: code that is not blank. */
+/** Returns the code cells that are not blank. */
 const codeOf = (cells: readonly Cell[]): readonly WrittenCode[] =>
   cells
     .filter(({ type, source }) => type === "code" && source.trim() !== "")
@@ -78,7 +81,7 @@ function hearKernel(event: Extract<NotebookEvent, { readonly kernel: string }>):
   markOld();
 }
 
-/** What the kernel, the cells and their files do, in whichever tab cells were run. */
+/** Handles an event from the server. It may have been caused by another tab. */
 function hear(event: NotebookEvent): void {
   if ("kernel" in event) hearKernel(event);
   else if ("files" in event) {
@@ -101,7 +104,7 @@ function hearCell(event: Extract<NotebookEvent, { readonly cell: string }>): voi
   }
 }
 
-/** Runs a cell, or shows a text as it reads. @returns whether it went well */
+/** Runs a code cell or renders a Markdown cell. Returns true on success. */
 async function run(cell: Cell): Promise<boolean> {
   try {
     if (cell.type !== "code") {
@@ -112,7 +115,7 @@ async function run(cell: Cell): Promise<boolean> {
     if (cell.source.trim() === "") return true;
     if (!(await mayRun(path, notice))) return false;
     const ok = await connection.ask<boolean>({ ask: "run", cell: cell.id, code: cell.source });
-    // Other tabs show the outputs too; only this one has them to save.
+    // All tabs show the new outputs, but only the tab that ran the cell marks them as unsaved.
     status.textContent = "Not saved";
     keepDraft(path, () => ({ seen, cells: written() }));
     return ok;
@@ -122,7 +125,12 @@ async function run(cell: Cell): Promise<boolean> {
   }
 }
 
-/** @param done said at the end; @param which ids of those that run; default: all */
+/**
+ * Runs code cells in order, and stops at the first failure.
+ *
+ * @param done the status message to show on success
+ * @param which the ids of the cells to run. Defaults to all.
+ */
 async function runAll(done: string, which?: ReadonlySet<string>): Promise<void> {
   for (const cell of list.cells) {
     if (cell.type !== "code" || which?.has(cell.id) === false) continue;
@@ -137,7 +145,7 @@ async function runAll(done: string, which?: ReadonlySet<string>): Promise<void> 
 const runOld = (): Promise<void> =>
   runAll("Everything is up to date", new Set(freshness.toRun(codeOf(list.cells))));
 
-/** Waits until somebody has typed a word to its end. */
+/** Reruns out-of-date cells when the user pauses typing. */
 const automatic = new Automatic(async () => {
   if (list.cells.some(({ outOfDate }) => outOfDate)) await runOld();
 }, 800);
@@ -149,7 +157,7 @@ isAutomatic.addEventListener("change", () => {
   automatic.ask();
 });
 
-/** Puts a sentence above the cells, with what can be done about it. */
+/** Shows a notice above the cells, with a button for each choice. */
 function say(text: string, ...choices: readonly (readonly [string, () => void])[]): void {
   const close = (): void => {
     notice.hidden = true;
@@ -165,7 +173,7 @@ function say(text: string, ...choices: readonly (readonly [string, () => void])[
   notice.hidden = false;
 }
 
-/** @returns whether the file now holds what the page shows */
+/** Saves the notebook. Returns true on success. */
 async function save(): Promise<boolean> {
   const cells = written();
   try {
@@ -186,9 +194,10 @@ async function save(): Promise<boolean> {
 }
 
 /**
- * Saves, and shows another page of the notebook. Its tab is opened at the click: browsers let no page open one some seconds later.
+ * Saves the notebook and opens a related page in a new tab. The tab is opened first, because popup blockers
+ * allow that only immediately after a click.
  *
- * @param page gives its address
+ * @param page returns the URL to open
  */
 async function inNewTab(page: () => Promise<string>): Promise<void> {
   const tab = window.open("", "_blank");
@@ -229,11 +238,15 @@ async function restart(): Promise<void> {
   }
 }
 
-/** Shows the file, with what this browser has kept of it. @param anew without that */
+/**
+ * Loads the notebook and applies any unsaved draft from this browser.
+ *
+ * @param discardDraft whether to discard the draft instead
+ */
 async function load(anew = false): Promise<void> {
   const draft = anew ? undefined : readDraft(path);
   const opened = await ask<OpenedNotebook>("GET", address("notebook")).catch((error) => {
-    // What was written outlives its file.
+    // Show the draft even if the file has been deleted.
     if (draft === undefined || !(error instanceof ServerError && error.status === 404)) throw error;
     return { path, seen: "", isShipped: false, cells: [], files: {} };
   });
@@ -253,7 +266,7 @@ async function load(anew = false): Promise<void> {
   status.textContent = draft === undefined ? "" : "Not saved";
 }
 
-/** Shows the file without what this browser has kept. */
+/** Discards the draft and reloads the file. */
 function loadAnew(): void {
   load(true).catch((error) => say(reasonOf(error)));
 }
@@ -298,7 +311,7 @@ const file = element("p", { class: "file" }, path, " · ", kernel);
 const main = element("main", {}, bar, element("div", { class: "notebook" }, file, notice, place));
 document.body.append(topLine("notebook"), main);
 list.listen({ run: owner.run, save: owner.save, make });
-// Its kernel starts when there is a notebook to run.
+// Connecting starts the kernel, so connect only if the notebook has loaded.
 load().then(
   () => connection.open(),
   (error) => main.replaceChildren(element("h1", { class: "problem", role: "alert" }, reasonOf(error))),

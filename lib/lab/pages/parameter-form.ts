@@ -1,21 +1,29 @@
-/** The cell tagged `parameters` as a form: a field for each `let`, which writes into the code. */
+/**
+ * Shows the cell tagged `parameters` as a form. Each `let` gets a field, and editing the field updates the
+ * code.
+ */
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import { element } from "./dom.ts";
 
-/** A text without its quotes, for the field; what was no text stays as it is. */
+/** Strips the quotes from a string literal for display. Other values are returned unchanged. */
 const shown = (value: string): string => /^"([^"\\]*)"$/.exec(value)?.[1] ?? value;
 const written = (text: string, old: string): string => (/^"/.test(old) ? JSON.stringify(text) : text);
 const isSwitch = (value: string): boolean => value === "true" || value === "false";
 
 export interface ParameterForm {
   readonly box: HTMLElement;
-  /** Shows the values that the code has now. @returns false where it declares other names: then another form is needed */
+  /**
+   * Refreshes the fields from the code. Returns false if the declarations have changed and the form must be
+   * rebuilt.
+   */
   update(): boolean;
 }
 
 /**
- * @param code gives the cell's text as it is now
- * @param write hears it with a new value
+ * Creates the form, or returns null if the code declares no parameters.
+ *
+ * @param code returns the cell's current source
+ * @param write called with the updated source when a field changes
  */
 export function parameterForm(code: () => string, write: (code: string) => void): ParameterForm | null {
   const declared = declaredIn(code());
@@ -36,7 +44,7 @@ export function parameterForm(code: () => string, write: (code: string) => void)
     if (now.length !== declared.length || !now.every(isSame)) return false;
     for (const [i, { value }] of now.entries()) {
       fields[i].checked = value === "true";
-      // Not the one that somebody writes in.
+      // Do not overwrite the field that the user is typing in.
       if (fields[i] !== document.activeElement) fields[i].value = shown(value);
     }
     return true;

@@ -1,15 +1,17 @@
-/** The parameters of a notebook as sliders, switches and fields. */
+/** Creates sliders, checkboxes, and text fields for the parameters of a notebook app. */
 import { type Declared, declaredIn, withValue } from "../cell-parameters.ts";
 import { labelOf, parameterKnob } from "../parameter-knobs.ts";
 import { element } from "./dom.ts";
 import { knobRow } from "./knob.ts";
 
-/** Where a notebook writes its files is nothing to play with. */
+/** Parameters that get no control. Readers should not change where a notebook writes files. */
 const HIDDEN = new Set(["reportFolder"]);
 
 /**
- * @param first as the notebook has it, which decides where a slider ends
- * @param take hears the value as the code has it
+ * Creates the control for one parameter.
+ *
+ * @param original the declaration as saved in the notebook, which determines the slider's range
+ * @param onChange called with the new value as source code
  */
 function row(first: Declared, value: string, take: (code: string) => void): HTMLElement {
   const { name, meaning } = first;
@@ -30,9 +32,11 @@ function row(first: Declared, value: string, take: (code: string) => void): HTML
 }
 
 /**
- * @param first the cell that declares them, as the notebook has it
- * @param code the same with the present values
- * @param change hears it with another value
+ * Creates a control for each parameter.
+ *
+ * @param original the source of the parameters cell as saved in the notebook
+ * @param code returns that source with the current values
+ * @param change called with the updated source when a value changes
  */
 export function parameterRows(
   first: string,

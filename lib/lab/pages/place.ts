@@ -1,11 +1,13 @@
 /**
- * Where a page lives: in the workbench, which has a server, or on a published site, where each page is one file and the code of its
- * workers is part of it. From a disk a browser lets no page load scripts, start workers from files or change its address before
- * the `#`; so a published page does none of this.
+ * Hides the differences between the workbench, which has a server, and a published site, which does not.
+ *
+ * A published page is a single file with its worker code inlined. It must work from a `file:` URL, where
+ * browsers do not let it load scripts, start workers from files, or change any part of its URL but the
+ * fragment.
  */
 import { element } from "./dom.ts";
 
-/** Id of the element that holds the code of a published page's workers. */
+/** The id of the element that contains the worker code of a published page. */
 export const WORKER_CODE = "worker-code";
 
 const code = document.getElementById(WORKER_CODE)?.textContent ?? null;
@@ -16,20 +18,20 @@ const workerAddress =
 
 export const newWorker = (): Worker => new Worker(workerAddress);
 
-/** What the address says of the page, without `?` or `#`. */
+/** Returns the URL's fragment or, if that is empty, its query string, without the leading `#` or `?`. */
 export const addressText = (): string =>
   (location.hash.length > 1 ? location.hash : location.search).slice(1);
 
-/** The address of Explore in some state. */
+/** Returns the URL of Explore for an encoded state. */
 export const exploreAddress = (state: string): string =>
   isPublished ? `explore.html#${state}` : `/explore?${state}`;
 
-/** Keeps the state in the address, so that the link shows the same. */
+/** Stores the state in the URL, so that a copied link shows the same view. */
 export function keepInAddress(state: string): void {
   history.replaceState(null, "", isPublished ? `#${state}` : `/explore?${state}`);
 }
 
-/** The line on top of every page. */
+/** Creates the navigation bar at the top of each page. */
 export function topLine(here: "home" | "explore" | "notebook"): HTMLElement {
   const [home, explore] = isPublished ? ["index.html", "explore.html"] : ["/", "/explore"];
   const link = (to: string, text: string, current: boolean) =>

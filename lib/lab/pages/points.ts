@@ -1,11 +1,11 @@
-/** The simulated points in words: one line for all, and a table for those who do not see the chart or want its numbers. */
+/** Presents the simulated points as a summary sentence and a table. The table also serves screen readers. */
 import { formatQuantity } from "../../core/units.ts";
 import { mergeWarnings, warningSentences } from "../../study/diagnosis/warning-text.ts";
 import { type ExploreState, measureOf, TOLERANCE } from "../explore-table.ts";
 import type { ExploredPoint } from "../messages.ts";
 import { element } from "./dom.ts";
 
-/** `The formula agrees with the simulation at 7 of 8 rates, within 10 %.` */
+/** Returns a summary such as "Model and simulation agree at 7 of 8 rates, within 10%." */
 export function verdictLine(points: readonly ExploredPoint[], count: number): string {
   const within = `within ${100 * TOLERANCE} %`;
   if (points.length === 0) return "The formula's curve. Simulating…";
@@ -28,7 +28,11 @@ function percent(share: number): string {
   return `${rounded > 0 ? "+" : ""}${rounded === 0 ? "0" : rounded.toFixed(1)} %`;
 }
 
-/** @param messages shows the messages of a rate; absent where a system sends none */
+/**
+ * Creates the table of simulated points.
+ *
+ * @param messages shows the message diagram for a rate. Omitted for systems whose nodes exchange no messages.
+ */
 export function pointTable(
   state: ExploreState,
   points: readonly ExploredPoint[],
@@ -36,7 +40,7 @@ export function pointTable(
 ): HTMLElement {
   if (points.length === 0) return element("div");
   const head = ["rate", "simulated", "formula", "error", "verdict", "95 % interval"];
-  // Three digits each, so that they stand under one another.
+  // Use three significant digits, so that the numbers line up.
   const time = (value: number): string =>
     formatQuantity(value, "time").replace(/^\S+/, (number) => Number(number).toPrecision(3));
   const rows = points.map(({ rate, simulated, model, error, verdict }) => {
@@ -54,7 +58,7 @@ export function pointTable(
       "tr",
       {},
       element("th", { scope: "row" }, at),
-      // Where the page is narrow each row is a card, whose values are named.
+      // On narrow screens, each row becomes a card and `data-name` labels its values.
       ...texts.map((text, i) =>
         element("td", { "data-name": head[i + 1], class: text === verdict ? text : undefined }, text),
       ),

@@ -1,6 +1,6 @@
-/** A drawing as a file of the user's. */
+/** Downloads charts as SVG or PNG files. */
 
-/** Has the browser save a file. */
+/** Starts a browser download of `content`. */
 export function download(content: Blob, name: string): void {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(content);
@@ -13,10 +13,14 @@ export function saveSvg(svg: string, name: string): void {
   download(new Blob([svg], { type: "image/svg+xml" }), `${name}.svg`);
 }
 
-/** Twice the pixels, for screens that have them. */
+/** PNGs are rendered at twice the size, for high-density screens. */
 const SCALE = 2;
 
-/** @throws Error where the browser cannot draw it */
+/**
+ * Rasterizes an SVG and downloads it as a PNG.
+ *
+ * @throws Error if the browser cannot render it
+ */
 export async function savePng(svg: string, name: string): Promise<void> {
   const image = new Image();
   image.src = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg)}`;

@@ -1,4 +1,7 @@
-/** "What if all servers stop for a moment?": load and retries as sliders, one run, and the formula's threshold. */
+/**
+ * The retry storm section of Explore: sliders for load and retries, one simulated run, and the model's
+ * threshold.
+ */
 import { formatQuantity } from "../../core/units.ts";
 import { canStorm, type ExploreState, numberOf, STORM, stateText, type Values } from "../explore-table.ts";
 import type { Answer, Storm } from "../messages.ts";
@@ -17,13 +20,13 @@ export class StormView {
   readonly #figure = element("div", { class: "figure" });
   readonly #shown = element("div", {}, this.#knobs, this.#said, this.#figure);
   #values: Values | null = null;
-  /** A separate worker: the curve does not wait for a storm of many servers. */
+  /** Storms have their own worker, so that a large one does not delay the curve. */
   #ask: ReturnType<typeof startWorker> | undefined;
   #isAsked = false;
-  /** The state to simulate when the worker is free; those before it are skipped. */
+  /** The state to simulate once the worker is free. A newer state replaces it. */
   #next: ExploreState | undefined;
 
-  /** @param change is called with the sliders' values; null: the servers do not stop */
+  /** @param change called with the slider values, or with null when the user turns the storm off */
   constructor(change: (values: Values | null) => void) {
     this.#change = change;
     this.#button.addEventListener("click", () => change(this.#values === null ? FIRST : null));
@@ -31,7 +34,7 @@ export class StormView {
     this.box = element("section", { class: "storm" }, heading, this.#button, this.#shown);
   }
 
-  /** Shows the sliders of a state. */
+  /** Rebuilds the section for a state. */
   fill({ system, storm }: ExploreState): void {
     this.#values = storm;
     this.box.hidden = !canStorm(system);
@@ -48,13 +51,13 @@ export class StormView {
     this.#knobs.replaceChildren(...rows);
   }
 
-  /** Marks the result as out of date: a slider has moved. */
+  /** Marks the result as out of date after a slider moves. */
   outdate(): void {
     this.#said.textContent = "Simulating…";
     this.#figure.style.opacity = "0.3";
   }
 
-  /** Simulates a state, if its servers stop. */
+  /** Simulates the state's retry storm, if it has one. */
   follow(state: ExploreState): void {
     if ((state.storm === null) !== (this.#values === null)) this.fill(state);
     this.outdate();

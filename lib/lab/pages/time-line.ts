@@ -1,9 +1,9 @@
-/** A crash by a click: latencies over time, with the first nodes down from where somebody has clicked. */
+/** The crash section of Explore: a chart of latency over time, where a click sets the time of the crash. */
 import { formatQuantity } from "../../core/units.ts";
 import type { CrashRun, TimeLine } from "../messages.ts";
 import { element, showDrawing } from "./dom.ts";
 
-/** Where a node crashes first. */
+/** The default time of the crash. */
 const FIRST = "4 s";
 
 export class TimeLineView {
@@ -33,8 +33,8 @@ export class TimeLineView {
   #line: TimeLine | undefined;
 
   /**
-   * @param crash is called with the time of the crash; null: no crash
-   * @param down is called with the number of nodes that crash
+   * @param crash called with the time of the crash, or with null to remove the crash
+   * @param down called with the number of nodes that crash
    */
   constructor(crash: (at: string | null) => void, down: (count: number) => void) {
     this.#crash = crash;
@@ -56,12 +56,12 @@ export class TimeLineView {
     this.#crash(`${Math.max(0, Math.min(seconds, at)).toFixed(1)} s`);
   }
 
-  /** The run that is shown; null where nothing crashes, or where it is not there yet. */
+  /** The run that is shown, or null if there is no crash or the run has not finished. */
   get run(): CrashRun | null {
     return this.#line?.run ?? null;
   }
 
-  /** @param what crashes: a node, a server */
+  /** Updates the labels with the kind of component that crashes: "node" or "server". */
   name(what: string): void {
     this.#what = what;
     this.#heading.textContent = `What if a ${what} crashes?`;
@@ -69,7 +69,7 @@ export class TimeLineView {
     this.#label();
   }
 
-  /** Offers from one to `most` crashes. */
+  /** Fills the drop-down list with crash counts from 1 to `max`. */
   offer(most: number, chosen: number): void {
     const option = (count: number): HTMLElement =>
       element("option", { value: String(count), selected: count === chosen }, `${count} of ${most + 1}`);
@@ -81,7 +81,7 @@ export class TimeLineView {
       this.#line === undefined ? `Crash the first ${this.#what}` : "Without the crash";
   }
 
-  /** @param line undefined: nothing crashes */
+  /** Shows a timeline, or hides the chart if `line` is undefined. */
   show(line: TimeLine | undefined): void {
     this.#line = line;
     this.#shown.hidden = line === undefined;

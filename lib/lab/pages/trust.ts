@@ -1,14 +1,21 @@
-/** A word before the cells of a notebook run that this browser has not run before: they may do whatever their user may. */
+/**
+ * Confirms with the user before a notebook first runs in this browser, because cells have the user's full
+ * permissions.
+ */
 import { element } from "./dom.ts";
 
 const nameOf = (path: string): string => `trusted ${path}`;
 
-/** Notes that a notebook was made here. */
+/** Marks a notebook as trusted in this browser. */
 export function trust(path: string): void {
   localStorage.setItem(nameOf(path), "yes");
 }
 
-/** Asks once for each notebook. @param place where the question is put */
+/**
+ * Resolves to true if the notebook is trusted. Otherwise, prompts the user and remembers a confirmation.
+ *
+ * @param container the element in which to show the prompt
+ */
 export function mayRun(path: string, place: HTMLElement): Promise<boolean> {
   if (localStorage.getItem(nameOf(path)) !== null) return Promise.resolve(true);
   return new Promise((resolve) => {
