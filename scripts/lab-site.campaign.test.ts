@@ -84,17 +84,17 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     );
   };
 
-  test("from the disk: a story from start to end, and the next one", async () => {
+  test("from disk, a story works and links to the next one", async () => {
     const page = await open(pathToFileURL(join(folder, "index.html")).href);
     assert.deepEqual(await complaints(page), []);
     await page.click(`text=${STORIES[0].question}`);
     await page.waitForSelector(CURVE);
-    assert.match((await page.textContent(".story")) ?? "", /100 ms at 90 %/);
+    assert.match((await page.textContent(".story")) ?? "", /100 ms at 90%/);
     const before = page.url();
     await page.focus('input[aria-label="Servers"]');
     await page.keyboard.press("ArrowRight");
     await page.waitForSelector(".points tbody tr:nth-child(8)");
-    assert.notEqual(page.url(), before, "the address holds what was moved");
+    assert.notEqual(page.url(), before, "the URL reflects the moved slider");
     assert.match((await page.textContent(".verdict")) ?? "", /agree at [678] of 8 rates/);
     await page.click(`text=${STORIES[1].question}`);
     await page.waitForSelector(`h1:text-is(${JSON.stringify(STORIES[1].question)})`);
@@ -103,7 +103,7 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     await page.close();
   });
 
-  test("from a subfolder: a link restores the whole state, and a notebook is saved without a server", async () => {
+  test("from a subdirectory, a link restores the full state and a notebook downloads without a server", async () => {
     const state = "system=mmc&servers=3&serviceTime=20ms&seed=9&v=1";
     const page = await open(`${host}explore.html#${state}`);
     await page.waitForSelector(".points tbody tr");
@@ -117,35 +117,38 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     await page.close();
   });
 
-  test("messages move, and a click crashes the node that leads", async () => {
+  test("the animation plays, and a click crashes the leader", async () => {
     const page = await open(`${host}explore.html#system=raft&nodes=3`);
     await page.waitForSelector(CURVE);
     await page.click("text=Watch the messages");
-    await page.click("text=Pause");
+    await page.click('text="Pause"');
     const canvas = page.locator(".motion canvas");
     const early = await canvas.boundingBox();
     await page.waitForSelector(".points tbody tr:nth-child(8)");
     const late = await canvas.boundingBox();
     assert.ok(early !== null && late !== null);
-    assert.ok(Math.abs(late.y - early.y) < 8, `the table above moved the picture by ${late.y - early.y} px`);
+    assert.ok(
+      Math.abs(late.y - early.y) < 8,
+      `the table above moved the animation by ${late.y - early.y} px`,
+    );
     const says = (words: RegExp): Promise<void> =>
       page.locator(".motion [role=status]", { hasText: words }).waitFor();
     await page.click("text=Next change");
-    await says(/^Node 0 leads\./);
+    await says(/^Node 0 is the leader\./);
     await canvas.click({ position: { x: late.width / 2, y: 48 } });
     await says(/node 0 is down/);
     await page.click("text=Next change");
-    await says(/^Node [12] leads, node 0 is down\./);
+    await says(/^Node [12] is the leader, node 0 is down\./);
     await page.selectOption('select[aria-label="Node or link"]', { label: "Link 1 – 2" });
-    await page.click("text=Break or repair");
-    await says(/link 1 – 2 cut/);
+    await page.click("text=Fail or restore");
+    await says(/link 1 – 2 is cut/);
     // Node 1 is on the right of the ring and node 2 is at the bottom. Clicking between them restores the
     // link.
     const across = late.width / 2 - 57.6;
     await canvas.click({ position: { x: late.width / 2 + across / 2, y: 210 + 81 } });
-    await says(/^Node [12] leads, node 0 is down\./);
+    await says(/^Node [12] is the leader, node 0 is down\./);
     const saved = async (button: string, start: string): Promise<void> => {
-      const [download] = await Promise.all([page.waitForEvent("download"), page.click(`text=${button}`)]);
+      const [download] = await Promise.all([page.waitForEvent("download"), page.click(`text="${button}"`)]);
       assert.equal(
         readFileSync(await download.path())
           .toString("latin1")
@@ -153,19 +156,19 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
         start,
       );
     };
-    await saved("Save picture", "\x89PNG");
+    await saved("Save frame", "\x89PNG");
     await saved("Save GIF", "GIF89a");
-    await page.click("text=Save film");
+    await page.click("text=Record video");
     await page.waitForTimeout(1000);
     await saved("Pause", "\x1aE\xdf\xa3");
     assert.deepEqual(await complaints(page), []);
     await page.close();
   });
 
-  test("a slider adds one retry too many, and the link keeps it", async () => {
+  test("one more retry keeps the service down, and the URL records the setting", async () => {
     const page = await open(`${host}index.html`);
-    await page.click("text=What does one retry too many do?");
-    await page.waitForSelector('.storm [role=status]:text("the service is back after")');
+    await page.click("text=What happens with one retry too many?");
+    await page.waitForSelector('.storm [role=status]:text("the service recovers after")');
     // Move the slider and read the status in the same task, before the worker can reply.
     const atOnce = await page.evaluate(`{
       const slider = document.querySelector('input[aria-label="Retries"]');
@@ -173,33 +176,33 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
       slider.dispatchEvent(new Event("input"));
       document.querySelector(".storm [role=status]").textContent;
     }`);
-    assert.equal(atOnce, "Simulating…", "the result of two retries is not shown for three");
+    assert.equal(atOnce, "Simulating…", "the result for two retries is not shown for three");
     await page.waitForSelector('.storm [role=status]:text("is still down")');
-    assert.match((await page.textContent(".storm [role=status]")) ?? "", /at 25 % load or more/);
+    assert.match((await page.textContent(".storm [role=status]")) ?? "", /at 25% load or more/);
     assert.match(page.url(), /&load=30&retries=3&/);
     assert.deepEqual(await complaints(page), []);
     await page.close();
   });
 
-  test("a figure stands in a frame of another page", async () => {
+  test("an embedded page shows the chart without controls", async () => {
     const page = await open(`${host}explore.html#system=raft&nodes=3&embed`);
     await page.waitForSelector(CURVE);
     assert.equal(await page.locator("input").count(), 0);
     await page.close();
   });
 
-  test("the sliders of a notebook compute: only what depends on them, and a link restores them", async () => {
+  test("a notebook's sliders recompute only dependent cells, and a link restores their values", async () => {
     const page = await open(`${host}notebooks/start-here.html`);
     assert.match((await page.textContent("h1")) ?? "", /How long does a write take/);
     assert.match((await page.textContent('[data-cell="c06"] table')) ?? "", /500.*1000.*2000.*4000/s);
     assert.deepEqual(await complaints(page), []);
     await page.fill("#rate", "3000");
     await page.keyboard.press("Tab");
-    assert.equal(await page.locator("section.old").count(), 3, "marked at once");
+    assert.equal(await page.locator("section.old").count(), 3, "results are marked immediately");
     await page.waitForSelector('.verdict:text-is("All results are up to date.")');
     assert.match((await page.textContent('[data-cell="c06"] table')) ?? "", /750.*1500.*3000.*6000/s);
     assert.match((await page.textContent('[data-cell="c09"]')) ?? "", /at 3000 operations a second/);
-    assert.match((await page.textContent(".written-for")) ?? "", /written for rate = 2000/);
+    assert.match((await page.textContent(".written-for")) ?? "", /results for rate = 2000/);
     assert.equal(await page.locator("section.old").count(), 0);
     assert.deepEqual(await complaints(page), []);
     const link = page.url();
@@ -209,14 +212,14 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     await again.close();
   });
 
-  test("a notebook that needs Node shows its results, and the command that runs it", async () => {
+  test("a notebook that requires Node shows its saved results and the command to run it", async () => {
     const page = await open(`${host}notebooks/threads.html`);
     assert.match((await page.textContent(".old-note")) ?? "", /npx protolab lab threads\.ipynb --app/);
     assert.equal(await page.locator("input").count(), 0);
     await page.close();
   });
 
-  test("Explore is small", () => {
+  test("the Explore page is under 400 kB compressed", () => {
     assert.ok(gzipSync(readFileSync(join(folder, "explore.html"))).length < 400e3);
   });
 });

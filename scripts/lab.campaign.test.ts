@@ -47,10 +47,10 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       page = first;
     });
 
-    test("the printed address opens Home: questions with answers, a curve, a filter", async () => {
+    test("the printed URL opens Home, with notebook summaries, a chart, and a search field", async () => {
       await page.waitForSelector(".questions li");
       await page.waitForSelector(".figure svg");
-      assert.equal(page.url(), `${lab.origin}/`, "the token is gone from the address");
+      assert.equal(page.url(), `${lab.origin}/`, "the token is removed from the URL");
       await page.fill("#filter", "two choices");
       assert.match(await textOf(page, ".questions"), /Why does round robin beat random/);
       assert.doesNotMatch(await textOf(page, ".questions"), /rumour/);
@@ -60,7 +60,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       }
     });
 
-    test("a slider moves the curve and the address; intervals and verdicts follow; a figure is saved", async () => {
+    test("a slider updates the curve, the URL, and the verdicts, and the chart can be saved", async () => {
       await page.goto(`${lab.origin}/explore?system=mmc&servers=2`);
       await page.waitForSelector(".points tbody tr");
       const before = await page.innerHTML(".figure");
@@ -71,16 +71,16 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await page.waitForSelector(".points tbody tr:nth-child(8)");
       assert.match(
         await textOf(page, ".verdict"),
-        /^Formula and simulation agree at [678] of 8 rates, within 10 %/,
+        /^Model and simulation agree at [678] of 8 rates, within 10%/,
       );
       const [download] = await Promise.all([page.waitForEvent("download"), page.click("text=Save SVG")]);
-      assert.match(readFileSync(await download.path(), "utf8"), /^<svg [\s\S]*95 % interval/);
-      await page.fill("#service", "5 kB");
+      assert.match(readFileSync(await download.path(), "utf8"), /^<svg [\s\S]*95% interval/);
+      await page.fill("#serviceTime", "5 kB");
       await page.keyboard.press("Tab");
       assert.match(await textOf(page, ".wrong:not(:empty)"), /must be a time, got "5 kB" which is a size/);
     });
 
-    test("a node crashes where somebody clicks; the messages of a moment are drawn", async () => {
+    test("a click sets the time of the crash, and a button draws the message diagram", async () => {
       const tab = await lab.open("/explore?system=raft&place=europe&nodes=3");
       await tab.waitForSelector(".points tbody tr");
       await tab.click("text=Crash the first node");
@@ -89,7 +89,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await tab.waitForURL(/crash=(?!4s)[\d.]+s/);
       assert.match(
         await textOf(tab, ".time-line [role=status]"),
-        /^Another node leads .* after the crash\. The slowest/,
+        /^A new leader takes over .* after the crash\. The slowest/,
       );
       await tab.click('button[aria-label^="Messages at"]');
       await tab.waitForSelector(".wide svg");
@@ -98,14 +98,14 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await tab.close();
     });
 
-    test("a notebook that is not there is told in one line", async () => {
+    test("a missing notebook gives a one-line error", async () => {
       const tab = await lab.open("/notebook?path=gone.ipynb");
       await tab.waitForSelector(".problem");
       assert.equal(await textOf(tab, "main"), `There is no notebook gone.ipynb in ${lab.folder}.`);
       await tab.close();
     });
 
-    test("a page makes no code of text and reaches no other server", async () => {
+    test("a page cannot use eval or reach other servers", async () => {
       let hits = 0;
       const other = createServer((_request, response) => {
         hits++;
@@ -125,9 +125,9 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
   describe("a notebook", { concurrency: false }, () => {
     let page: Page;
 
-    test("the sliders become a notebook, which is changed, run, saved and reported; a full disk loses nothing", async (t) => {
+    test("a notebook from Explore can be edited, run, saved, and reported, and a full disk loses no edits", async (t) => {
       page = await lab.open("/explore?system=mmc&servers=3");
-      await page.click("text=To notebook");
+      await page.click("text=Open as notebook");
       await page.waitForURL(/path=mmc\.ipynb/);
       await page.click('[data-cell="parameters"] .cm-content');
       await page.keyboard.press("Control+End");
@@ -149,7 +149,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       syncBuiltinESMExports();
       assert.match(
         await textOf(page, ".notice span"),
-        /^Not saved: mmc\.ipynb cannot be written \(ENOSPC.*stays in this page/,
+        /^Not saved: mmc\.ipynb cannot be written \(ENOSPC.*still in this page/,
       );
       assert.match(await textOf(page, '[data-cell="parameters"] .source'), /let mine/);
       await page.click(".notice >> text=Close");
@@ -162,7 +162,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await report.close();
     });
 
-    test("a changed parameter marks what is below until it has run, on the report, too; fields keep the focus", async () => {
+    test("a changed parameter marks dependent cells in the editor and the report, and fields keep the focus", async () => {
       const old = (): Promise<unknown> =>
         page.evaluate(
           "[...document.querySelectorAll('.old-note:not([hidden])')].map((note) => note.closest('.cell').dataset.cell)",
@@ -176,7 +176,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await page.waitForSelector('[data-cell="parameters"]:not(.old):not(.running)');
       assert.match(
         await textOf(page, '[data-cell="parameters"] .source'),
-        /servers = 4;[\s\S]*service = "20 ms"/,
+        /servers = 4;[\s\S]*serviceTime = "20 ms"/,
       );
       assert.deepEqual(await old(), ["study", "picture"]);
       const [report] = await Promise.all([lab.context.waitForEvent("page"), page.click("text=Report")]);
@@ -188,7 +188,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       assert.deepEqual(await old(), []);
     });
 
-    test("three tabs share a kernel; a cell is stopped; a kernel that died is told, and Restart begins another", async () => {
+    test("three tabs share a kernel, and can stop a cell, see a kernel crash, and restart", async () => {
       const others = [await lab.open("/notebook?path=mmc.ipynb"), await lab.open("/notebook?path=mmc.ipynb")];
       const [second] = others;
       const run = async (code: string, gives: string): Promise<void> => {
@@ -208,27 +208,30 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await second.waitForSelector(`${count}:text-matches("^.[0-9]+.$"):not(:text-is("${before}"))`);
       await run(
         'process.kill(process.pid, "SIGKILL")',
-        '.selected .error:has-text("the kernel ended (SIGKILL)")',
+        '.selected .error:has-text("the kernel exited (SIGKILL)")',
       );
-      assert.match(await textOf(second, ".kernel"), /^Kernel ended: .* The next cell starts a new one/);
+      assert.match(
+        await textOf(second, ".kernel"),
+        /^Kernel not running: .* Running a cell starts a new kernel/,
+      );
       await second.click("text=Restart");
       await second.waitForSelector('.kernel:text-is("Kernel ready")', { timeout: LONG });
       await run("mine", '.selected .error:has-text("mine")');
       for (const tab of others) await tab.close();
     });
 
-    test("a file that has changed is not written over, and what was written is still there after a reload", async () => {
+    test("saving does not overwrite a changed file, and unsaved edits survive a reload", async () => {
       copyFileSync(join("notebooks", "start-here.ipynb"), join(lab.folder, "mmc.ipynb"));
       await page.click("text=Save");
       assert.match(await textOf(page, ".notice:not([hidden])"), /the file has changed/);
       await page.reload();
       await page.waitForSelector(".cell");
       assert.match(await textOf(page, ".cells"), /let mine = 6/);
-      await page.click("text=Load the file instead");
+      await page.click("text=Discard changes and reload");
       await page.waitForSelector('h1:text("How long does a write take in a replicated log?")');
     });
 
-    test("a notebook that this browser does not know runs when its user says so", async () => {
+    test("an untrusted notebook does not run without confirmation", async () => {
       const other = await lab.browser.newContext();
       const tab = await other.newPage();
       await tab.goto(lab.address);

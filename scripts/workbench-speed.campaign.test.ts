@@ -13,7 +13,7 @@ const STEPS = 20;
 /** Limits on the CPU time per slider step, in milliseconds, and on Explore's compressed code size, in kB. */
 const MOST = { slide: 60, size: 250 };
 
-describe("how quick the workbench is", { skip }, () => {
+describe("workbench responsiveness", { skip }, () => {
   let lab: LabInBrowser;
   let devtools: CDPSession;
   before(async () => {
@@ -33,10 +33,10 @@ describe("how quick the workbench is", { skip }, () => {
   const timed = async (act: () => Promise<unknown>): Promise<string> => {
     const [begun, before] = [performance.now(), await computed()];
     await act();
-    return `${Math.round(performance.now() - begun)} ms, ${Math.round((await computed()) - before)} ms of processor time`;
+    return `${Math.round(performance.now() - begun)} ms, ${Math.round((await computed()) - before)} ms of CPU time`;
   };
 
-  test("size of Explore's code", (t) => {
+  test("Explore's code is within its size limit", (t) => {
     const sizes = ["explore.js", "explore-worker.js"].map((name) => gzipSync(lab.pages[name]).length / 1000);
     const size = Math.round(sizes[0] + sizes[1]);
     t.diagnostic(`${size} kB compressed`);
@@ -44,7 +44,7 @@ describe("how quick the workbench is", { skip }, () => {
   });
 
   for (const system of ["raft", "zab", "mencius", "mmc"])
-    test(`${system}: first curve, slider to curve, first interval`, async (t) => {
+    test(`${system}: time to the first curve, to a redraw, and to the first simulated point`, async (t) => {
       let tab: Page | undefined;
       const first = await timed(async () => {
         tab = await lab.open(`/explore?system=${system}`);
@@ -59,8 +59,8 @@ describe("how quick the workbench is", { skip }, () => {
       const interval = await timed(() => page.waitForSelector(".points tbody tr"));
       await page.close();
       t.diagnostic(`first curve: ${first}`);
-      t.diagnostic(`slider to curve: ${Math.round(median)} ms, ${Math.round(each)} ms of processor time`);
-      t.diagnostic(`first interval after rest: ${interval}`);
-      assert.ok(each < MOST.slide, `a slider's curve took ${each} ms of processor time`);
+      t.diagnostic(`slider to curve: ${Math.round(median)} ms, ${Math.round(each)} ms of CPU time`);
+      t.diagnostic(`first simulated point after the slider stops: ${interval}`);
+      assert.ok(each < MOST.slide, `redrawing the curve took ${each} ms of CPU time`);
     });
 });

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { LONG, ran, skip, textOf, withLab } from "./lab.fixture.ts";
 
 test(
-  "eight tabs show what one computes; after a kernel has died the next cell begins another; Restart forgets all variables",
+  "eight tabs show the same outputs, the next cell replaces a crashed kernel, and Restart clears variables",
   { skip },
   () =>
     withLab(async (lab) => {
@@ -28,14 +28,17 @@ test(
       await ran(page);
       for (const tab of others) await tab.waitForSelector('.count:text-is("[3]")');
       await run('process.kill(process.pid, "SIGKILL")');
-      await page.waitForSelector('.selected .error:has-text("the kernel ended (SIGKILL)")');
-      assert.match(await textOf(page, ".kernel"), /^Kernel ended: .* The next cell begins another/);
+      await page.waitForSelector('.selected .error:has-text("the kernel exited (SIGKILL)")');
+      assert.match(
+        await textOf(page, ".kernel"),
+        /^Kernel not running: .* Running a cell starts a new kernel/,
+      );
       await run("6 * 7");
       await page.waitForSelector('.selected .outputs:has-text("42")', { timeout: LONG });
       await run("while (true) {}");
       await page.waitForSelector(".running");
       await others[0].click("text=Restart");
-      await page.waitForSelector('.selected .error:has-text("the kernel ended")');
+      await page.waitForSelector('.selected .error:has-text("the kernel exited")');
       await page.waitForSelector('.kernel:text-is("Kernel ready")', { timeout: LONG });
       await run("nodes");
       await page.waitForSelector('.selected .error:has-text("nodes")', { timeout: LONG });

@@ -26,7 +26,7 @@ export async function firstCurve(lab: LabInBrowser, system: string): Promise<num
  */
 export function slide(page: Page, steps: number, until: "curve" | "interval"): Promise<number[]> {
   return page.evaluate(`(async () => {
-    const slider = document.querySelector('input[aria-label="Payload"], input[aria-label="Mean service"]');
+    const slider = document.querySelector('input[aria-label="Payload"], input[aria-label="Mean service time"]');
     const changed = (place, isThere) => new Promise((resolve) => {
       const observer = new MutationObserver(() => {
         if (!isThere()) return;

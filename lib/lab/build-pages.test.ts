@@ -5,7 +5,7 @@ import { createContext, runInContext } from "node:vm";
 import { makePages } from "./build-pages.ts";
 import type { Answer, Question } from "./messages.ts";
 
-test("the worker draws and simulates where no code may be made of text", async () => {
+test("the worker draws and simulates with eval disabled", async () => {
   const { pages } = await makePages(["explore-worker.ts"]);
   const answers: Answer[] = [];
   const self: {

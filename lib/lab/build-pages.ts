@@ -36,7 +36,7 @@ const UNEXPLORED_CONDITIONS =
 /** Returns a stub module with the same export names as `source`. Each export throws when called. */
 function emptied(source: string): string {
   const names = source.matchAll(/^export (?:async )?(?:function\*?|class|const) (\w+)/gm);
-  const none = 'function none() { throw new Error("left out of the page"); }';
+  const none = 'function none() { throw new Error("this function is not included in the page bundle"); }';
   return [none, ...[...names].map(([, name]) => `export { none as ${name} };`)].join("\n");
 }
 
@@ -67,7 +67,8 @@ function withPreparedParts(build: PluginBuild): void {
     loader: "js",
   }));
   build.onLoad({ filter: /formula[\\/]mathjs\.ts$/ }, () => ({
-    contents: 'export const loadMathjs = () => { throw new Error("a page reads no formulas"); };',
+    contents:
+      'export const loadMathjs = () => { throw new Error("formulas cannot be compiled in a page"); };',
     loader: "js",
   }));
 }
@@ -114,7 +115,9 @@ export async function makePages(
     })
     .catch((error: Error) => {
       const [, reason = error.message] = error.message.split("\n");
-      throw new DataError(`lab: pages must bundle, got ${reason.trim()} (npm ci installs what they need)`);
+      throw new DataError(
+        `lab: cannot bundle the pages: ${reason.trim()} (run npm ci to install their dependencies)`,
+      );
     })) as Awaited<ReturnType<ReturnType<typeof loadEsbuild>["build"]>> & {
     readonly metafile: { readonly inputs: object };
   };

@@ -8,7 +8,7 @@ let rtt: string = "0.5 ms";
 const fixed = 3;
 let full = false`;
 
-test("a form has a field for each let, and writes into its line alone", () => {
+test("finds each let declaration, and changes only the value of the named one", () => {
   assert.deepEqual(declaredIn(CODE), [
     { name: "nodes", value: "5", meaning: "servers of the group" },
     { name: "rtt", value: '"0.5 ms"', meaning: "" },

@@ -14,7 +14,7 @@ const MOST_SERVERS = 200;
 /** Finds the smallest number of servers or nodes that meets the target in `state.need`. */
 export function sized(state: ExploreState, signal: AbortSignal): Promise<SizingAnswer> {
   const { system, values, seed, need } = state;
-  if (need === null) throw new Error("explore: nothing is asked for");
+  if (need === null) throw new Error("explore: the state has no sizing target");
   const name = values["servers"] === undefined ? "nodes" : "servers";
   const knob = system.knobs.find((one) => one.name === name);
   const at = (point: PointShape): Stated => stated(system, { ...values, [name]: String(point[name]) });

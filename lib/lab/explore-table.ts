@@ -83,10 +83,10 @@ const MACHINES: readonly Knob[] = [
   { name: "rtt", label: "Round trip within a site", dimension: "time", min: 1e-5, max: 0.3, start: "0.5 ms" },
   { name: "bandwidth", label: "Bandwidth", dimension: "bandwidth", min: 1e7, max: 1e11, start: "1 Gbit/s" },
   { name: "payload", label: "Payload", dimension: "size", min: 1, max: 1e6, start: "1 kB" },
-  { name: "fsync", label: "Disk write", dimension: "time", min: 1e-5, max: 0.03, start: "1 ms" },
+  { name: "fsync", label: "Disk write time", dimension: "time", min: 1e-5, max: 0.03, start: "1 ms" },
   {
     name: "cpuReceive",
-    label: "Processor, per message",
+    label: "CPU time per message",
     dimension: "time",
     min: 1e-6,
     max: 1e-3,
@@ -96,7 +96,7 @@ const MACHINES: readonly Knob[] = [
 
 const QUEUE: readonly Knob[] = [
   { name: "servers", label: "Servers", dimension: "one", min: 1, max: 32, start: "4", whole: true },
-  { name: "serviceTime", label: "Mean service", dimension: "time", min: 1e-5, max: 1, start: "10 ms" },
+  { name: "serviceTime", label: "Mean service time", dimension: "time", min: 1e-5, max: 1, start: "10 ms" },
 ];
 
 const [SERVERS, SERVICE] = QUEUE;
@@ -111,7 +111,7 @@ const BALANCER: readonly Knob[] = [
     choices: {
       random: "Random",
       "round-robin": "Round robin",
-      "d-choices": "Shorter of two queues",
+      "d-choices": "Power of two choices",
       "least-connections": "Least connections",
     },
   },
@@ -119,15 +119,15 @@ const BALANCER: readonly Knob[] = [
   SERVICE,
   {
     name: "serviceScv",
-    label: "Service times",
+    label: "Service time distribution",
     dimension: "one",
     min: 0,
     max: 0,
     start: "1",
     choices: {
-      0: "All the same",
+      0: "Constant",
       1: "Exponential",
-      10: "Long tail (lognormal)",
+      10: "Long-tailed (lognormal)",
     },
   },
   {
@@ -164,7 +164,7 @@ export function crashedNodes({ system, values, down }: ExploreState): number[] {
 
 /** The sliders of the retry storm section, which is available only for load balancers. */
 export const STORM: readonly Knob[] = [
-  { name: "load", label: "Load in %", dimension: "one", min: 10, max: 95, start: "30", whole: true },
+  { name: "load", label: "Load (%)", dimension: "one", min: 10, max: 95, start: "30", whole: true },
   { name: "retries", label: "Retries", dimension: "one", min: 0, max: 5, start: "2", whole: true },
   {
     name: "budget",
@@ -209,7 +209,7 @@ export const EXPLORED: readonly ExploredSystem[] = [
     builder: "station",
     model: "mmc",
     knobs: QUEUE,
-    question: "How long does a request take at several servers?",
+    question: "How long does a request take when servers share a queue?",
     measure: "response time",
   },
   {
@@ -240,8 +240,8 @@ const OLD_NAMES = new Map([
   ["spread", "serviceScv"],
 ]);
 
-const MOMENT = { dimension: "time", min: 0, max: 1000, meaning: "when the first node crashes" } as const;
-const DOWN = { dimension: "one", min: 1, integer: true, meaning: "how many crash" } as const;
+const MOMENT = { dimension: "time", min: 0, max: 1000, meaning: "time of the crash" } as const;
+const DOWN = { dimension: "one", min: 1, integer: true, meaning: "number of nodes that crash" } as const;
 const SEED = {
   dimension: "one",
   min: 0,

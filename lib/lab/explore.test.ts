@@ -14,7 +14,7 @@ import { exploredNotebook, studyCode } from "./explored-notebook.ts";
 import { timeLine } from "./single-run.ts";
 import { answered, storm } from "./storm.ts";
 
-test("the address holds the whole state, and reads as it is written", () => {
+test("the full state round-trips through the URL", () => {
   const text =
     "system=raft&place=world&nodes=7&rtt=2ms&bandwidth=10Gbit/s&payload=4kB&fsync=1ms&cpuReceive=5us&seed=3&v=1";
   const state = readState(text);
@@ -29,7 +29,7 @@ test("the address holds the whole state, and reads as it is written", () => {
   }
 });
 
-test("an address that cannot be is refused with what there is", () => {
+test("an invalid URL is rejected with a message that lists the valid choices", () => {
   const refused: readonly (readonly [string, RegExp])[] = [
     ["system=rafd", /unknown system "rafd" \(known: raft, .*did you mean raft\?/],
     ["nodez=5", /unknown value "nodez" \(known: place, nodes, .*did you mean nodes\?/],
@@ -45,7 +45,7 @@ test("an address that cannot be is refused with what there is", () => {
   for (const [query, message] of refused) assert.throws(() => readState(query), message, query);
 });
 
-test("a slider's text is read back to the slider's place", () => {
+test("a slider's displayed value maps back to its position", () => {
   for (const knob of EXPLORED.flatMap(({ knobs }) => knobs)) {
     if (knob.choices !== undefined) continue;
     const system = EXPLORED.find(({ knobs }) => knobs.includes(knob)) as (typeof EXPLORED)[number];
@@ -59,7 +59,7 @@ test("a slider's text is read back to the slider's place", () => {
   }
 });
 
-test("M/M/c: the curve ends at the servers' capacity and goes through the published values", () => {
+test("the M/M/c curve ends at the servers' capacity and matches published values", () => {
   const explored = new Explored(readState("system=mmc&servers=2&serviceTime=1s"));
   assert.ok(Math.abs(explored.limit() - 2) < 1e-9);
   // For two servers at ρ = 0.5, Erlang C is 1/3, so the response time is 4/3 of the service time.
@@ -70,7 +70,7 @@ test("M/M/c: the curve ends at the servers' capacity and goes through the publis
   assert.equal(explored.ask(2.1).latency, null);
 });
 
-test("the sketch that follows a slider is the formula's curve within 3 %", () => {
+test("the sketched curve is within 3% of the exact curve", () => {
   for (const query of few([
     "system=raft&payload=100kB&rtt=30ms",
     "system=raft",
@@ -82,13 +82,16 @@ test("the sketch that follows a slider is the formula's curve within 3 %", () =>
     assert.ok(sketch.points.length > 10);
     for (const { rate, latency } of sketch.points) {
       const exact = explored.ask(rate).latency ?? 0;
-      assert.ok(Math.abs((latency ?? 0) / exact - 1) < 0.03, `${query}, ${rate}: ${latency} for ${exact}`);
+      assert.ok(
+        Math.abs((latency ?? 0) / exact - 1) < 0.03,
+        `${query}, ${rate}: got ${latency}, expected ${exact}`,
+      );
     }
   }
 });
 
 for (const { id } of few(EXPLORED, 3))
-  test(`${id}: formula and simulation agree where the load is light`, async () => {
+  test(`${id}: the model agrees with the simulation at light load`, async () => {
     const explored = new Explored(readState(`system=${id}`));
     const limit = explored.limit();
     const rates = ratesUpTo(limit);
@@ -108,7 +111,7 @@ for (const query of few(
   ],
   2,
 ))
-  test(`${query}: the notebook's study is the page's, to the bit`, async () => {
+  test(`${query}: the generated notebook reproduces the page's study exactly`, async () => {
     const state = readState(query);
     const explored = new Explored(state);
     const rates = [ratesUpTo(explored.limit())[1]];
@@ -128,7 +131,7 @@ for (const query of few(
   ],
   2,
 ))
-  test(`${query}: the notebook's crash is the page's`, async () => {
+  test(`${query}: the generated notebook reproduces the page's crash run`, async () => {
     const state = readState(query);
     const { run, worst } = timeLine(state, 800);
     const { cells } = exploredNotebook(state, [1000], run);
@@ -145,7 +148,7 @@ for (const query of few(
     assert.equal(Math.max(...(rows as { y: number }[]).map(({ y }) => y)), worst);
   });
 
-test("the notebook draws its chart also when the crash is moved past the end of the run", async () => {
+test("the generated notebook draws its chart even if the crash is after the end of the run", async () => {
   const state = readState("system=raft&nodes=3&crash=60s");
   const { cells } = exploredNotebook(state, [1000], { seconds: 1, rate: 100, lasts: 1, retry: null });
   const [, parameters, study, , crash] = cells.flatMap(({ cell_type, source }) =>
@@ -159,7 +162,7 @@ test("the notebook draws its chart also when the crash is moved past the end of 
   assert.match(String(rows), /client latency/);
 });
 
-test("a storm's chart shows the percentage of requests that were answered, by when they began", () => {
+test("the retry storm chart shows the percentage of successful requests by start time", () => {
   const ok = (invoked: number) => ({ invoked, outcome: "ok" }) as const;
   const history = [ok(0.1), ok(2.1), ok(2.2), ok(2.3), { invoked: 2.4, outcome: "failed" }, ok(81)] as const;
   assert.deepEqual(answered(history, 80), [
@@ -168,7 +171,7 @@ test("a storm's chart shows the percentage of requests that were answered, by wh
   ]);
 });
 
-test("the notebook's retry storm is the page's", async () => {
+test("the generated notebook reproduces the page's retry storm", async () => {
   const state = readState("system=balancer&servers=3&serviceTime=20ms&load=40&retries=3&budget=0.1");
   const [imports, parameters, study, , stop] = exploredNotebook(state, [100]).cells.flatMap(
     ({ cell_type, source }) => (cell_type === "code" ? [joined(source)] : []),
@@ -179,7 +182,7 @@ test("the notebook's retry storm is the page's", async () => {
     `${parameters}\n${system}${stop.replace(/\n(own.*)$/, "\nreturn { rows: $1 };")}`,
   );
   const { recovered } = storm(state, 800);
-  assert.ok(recovered > 1 && recovered < 10, `${recovered} s after a stop of 1 s`);
+  assert.ok(recovered > 1 && recovered < 10, `${recovered} s after a pause of 1 s`);
   assert.equal(rows, recovered);
 });
 
@@ -198,7 +201,7 @@ function runCells(code: string): Promise<{ readonly rows: unknown }> {
   return run(...Object.values(library)) as Promise<{ readonly rows: unknown }>;
 }
 
-test("the target of how many are needed is in the address, and a wrong one is refused", () => {
+test("the sizing target round-trips through the URL, and an invalid one is rejected", () => {
   const asked = "system=balancer&need=p99,60ms,900/s,1";
   const { need } = readState(asked);
   assert.deepEqual(need, { rate: 900, limit: "60 ms", isTail: true, survives: true });
@@ -207,7 +210,7 @@ test("the target of how many are needed is in the address, and a wrong one is re
   assert.throws(() => readState("need=p99,60,900/s"), /need needs a unit/);
 });
 
-test("the fewest servers of the sliders' queue are Erlang's", async () => {
+test("sizing an M/M/c queue gives the same server count as Erlang C", async () => {
   const state = readState("system=mmc&serviceTime=10ms&need=mean,12ms,450/s");
   const { answer } = await sized(state, new AbortController().signal);
   let servers = 5;

@@ -77,17 +77,17 @@ export function crashCode(state: ExploreState, { seconds, rate, lasts, retry }: 
   const payload = state.values["payload"] === undefined ? "" : "payload, ";
   const patience = retry === null ? "" : `, retry: ${retry}`;
   return `const crashes = [${crashedNodes(state).join(", ")}].map((node) => fault.crash({ node, at: crash, lasts: ${lasts} }));
-const broken = { ...system, ${settings}faults: crashes };
-const asked = workload.poisson(${rate}, { ${payload}timeout: ${seconds}${patience} });
+const withCrashes = { ...system, ${settings}faults: crashes };
+const clients = workload.poisson(${rate}, { ${payload}timeout: ${seconds}${patience} });
 const options = { seed, operations: ${Math.ceil(rate * seconds)}, history: "keep" } as const;
-const { history, faults } = simulateRun(protocolNamed(system.protocol), broken, asked, options);
+const { history, faults } = simulateRun(protocolNamed(system.protocol), withCrashes, clients, options);
 const slowest = Array.from({ length: ${PARTS} }, (_, part) => {
-  const begun = history.filter((one) => Math.floor((one.invoked / ${seconds}) * ${PARTS}) === part);
-  const latencies = begun.map((one) => one.completed - one.invoked).filter(Number.isFinite);
+  const started = history.filter((one) => Math.floor((one.invoked / ${seconds}) * ${PARTS}) === part);
+  const latencies = started.map((one) => one.completed - one.invoked).filter(Number.isFinite);
   return { x: ((part + 0.5) * ${seconds}) / ${PARTS}, y: Math.max(0, ...latencies) };
 }).filter(({ y }) => y > 0);
 seriesFigure({
-  title: "The slowest operations around a crash",
+  title: "Maximum latency around a crash",
   x: { name: "time", dimension: "time" },
   y: { name: "client latency", dimension: "time", scale: "log" },
   series: [{ simulated: slowest }],
@@ -99,14 +99,14 @@ seriesFigure({
 export function stormCode(state: ExploreState): string {
   const { settings, at, lasts, rate, operations } = stormRun(state);
   const retrying = Object.entries(settings).map(([name, value]) => `${name}: ${value}`);
-  return `const stops = Array.from({ length: servers }, (_, i) => fault.pause({ node: i + 1, at: ${at}, lasts: ${lasts} }));
-const stopped = { ...system, settings: { ...system.settings, ${retrying.join(", ")} }, faults: stops };
-const { own } = simulateRun(protocolNamed(system.protocol), stopped, workload.poisson(${rate}), {
+  return `const pauses = Array.from({ length: servers }, (_, i) => fault.pause({ node: i + 1, at: ${at}, lasts: ${lasts} }));
+const withPauses = { ...system, settings: { ...system.settings, ${retrying.join(", ")} }, faults: pauses };
+const { own } = simulateRun(protocolNamed(system.protocol), withPauses, workload.poisson(${rate}), {
   seed,
   operations: ${operations},
   moments: ["recoveredAfterPause"],
 });
-// Seconds until clients were served as before; Infinity: not in this run.
+// Seconds until the service recovered, or Infinity if it did not recover in this run.
 own["recoveredAfterPause"]`;
 }
 
@@ -158,18 +158,18 @@ export function exploredNotebook(
   const stormed =
     state.storm === null
       ? []
-      : [text("what-if-all", "## What if all servers stop for a moment?"), code("storm", stormCode(state))];
+      : [text("what-if-all", "## What if all servers pause briefly?"), code("storm", stormCode(state))];
   return newNotebook([
     text(
       "question",
-      `# ${question}\n\n**Answer.** Run all cells: the table says what was simulated, what the formula says, and whether they agree.`,
+      `# ${question}\n\n**Answer.** Run all cells. The table shows the simulated results, the model's predictions, and whether they agree.`,
     ),
     code("import", `import { ${names.join(", ")} } from "protolab";`),
     code("parameters", parameters(crash === null ? { ...state, crash } : state), ["parameters"]),
     code("study", studyCode(state, rates)),
     code(
       "picture",
-      `result.plot({ x: "rate",${state.values["shows"] === "p99" ? ' quantiles: ["p99"],' : ""} title: ${JSON.stringify(`The ${measure} over the rate`)} })`,
+      `result.plot({ x: "rate",${state.values["shows"] === "p99" ? ' quantiles: ["p99"],' : ""} title: ${JSON.stringify(`The ${measure} at each request rate`)} })`,
     ),
     ...crashed,
     ...stormed,

@@ -49,7 +49,7 @@ export class Folder {
 
   #checkInside(path: string, given: string): void {
     const begin = this.root.endsWith(sep) ? this.root : this.root + sep;
-    if (!path.startsWith(begin)) throw new Refusal(403, `path must lie in ${this.root}, got ${given}`);
+    if (!path.startsWith(begin)) throw new Refusal(403, `path must be inside ${this.root}, got ${given}`);
   }
 
   /** Returns the path as pages use it: relative to the folder, with forward slashes. */

@@ -10,7 +10,7 @@ const notebook = (...sources: readonly string[]): WrittenCode[] =>
 const opened = (cells: readonly WrittenCode[], old: readonly string[] = []): Freshness =>
   new Freshness(cells.map((cell) => ({ ...cell, outOfDate: old.includes(cell.id) })));
 
-test("a changed parameter makes what depends on it out of date, until that has run in order or the change is taken back", () => {
+test("editing a parameter invalidates dependent cells until they rerun in order or the edit is undone", () => {
   const before = notebook("let nodes = 5", "const r = run(nodes)", "r.plot()");
   const after = notebook("let nodes = 21", "const r = run(nodes)", "r.plot()");
   const known = opened(before);
@@ -30,7 +30,7 @@ test("a changed parameter makes what depends on it out of date, until that has r
   assert.deepEqual([...known.outOfDate(before)], ["c0", "c1", "c2"]);
 });
 
-test("a cell that runs unchanged leaves the others fresh; so does a new one before it runs", () => {
+test("rerunning an unchanged cell invalidates nothing, nor does a new cell until it runs", () => {
   const cells = notebook("let a = 1", "a + 1", "2");
   const known = opened(cells);
   known.ran(cells, cells[0]);
@@ -39,11 +39,11 @@ test("a cell that runs unchanged leaves the others fresh; so does a new one befo
   assert.deepEqual([...known.outOfDate(more)], []);
   known.ran(more, more[1]);
   assert.deepEqual([...known.outOfDate(more)], ["c1"]);
-  assert.deepEqual([...known.outOfDate(cells)], [], "and removed again");
+  assert.deepEqual([...known.outOfDate(cells)], [], "after the new cell is removed");
   assert.deepEqual([...known.outOfDate([cells[1], cells[0], cells[2]])], ["c1"]);
 });
 
-test("a text that was changed while it ran, and cells that were out of date when they were saved", () => {
+test("a cell stays out of date if it was saved that way or was edited while it ran", () => {
   const cells = notebook("const a = 1", "const b = a", "b");
   const known = opened(cells, ["c1"]);
   assert.deepEqual([...known.outOfDate(cells)], ["c1"]);
@@ -122,7 +122,7 @@ const written = (cells: readonly RandomCell[], each: number): WrittenCode[] =>
     ),
   );
 
-test("a changed constant marks exactly the cells that show something else when all run again", () => {
+test("changing a constant invalidates exactly the cells whose outputs would change", () => {
   let marked = 0;
   for (let seed = 0; seed < cases(200); seed++) {
     const each = 1 + (seed % 3);
@@ -144,7 +144,7 @@ function runIn(scope: object, { code, shown }: RandomCell): unknown {
   return new Function("scope", body)(scope);
 }
 
-test("running what is out of date shows the same as running all cells, also where a cell changes what another has made", () => {
+test("running out-of-date cells gives the same outputs as running all cells, even with mutation", () => {
   let ran = 0;
   for (let seed = 0; seed < cases(200); seed++) {
     let cells = randomNotebook(seed);
@@ -166,10 +166,10 @@ test("running what is out of date shows the same as running all cells, also wher
       assert.deepEqual(known.toRun(now), [], "nothing is left to run");
     }
   }
-  assert.ok(ran < 3 * 12 * cases(200), `${ran}: others stay as they are`);
+  assert.ok(ran < 3 * 12 * cases(200), `${ran} cells ran; unaffected cells must not rerun`);
 });
 
-test("a changed file marks the cells that have read it, and what rests on them", () => {
+test("a changed file invalidates the cells that read it and their dependents", () => {
   const cells = notebook('const rows = read("a.csv")', "rows.length", "const b = 2");
   const files = { "a.csv": "1" };
   const known = new Freshness(cells.map((cell, i) => (i === 0 ? { ...cell, files } : cell)));
@@ -183,11 +183,11 @@ test("a changed file marks the cells that have read it, and what rests on them",
   assert.deepEqual(
     [...known.outOfDate(cells)],
     ["c0", "c1"],
-    "the file as it was before is another state again",
+    "restoring the file's old contents counts as another change",
   );
 });
 
-test("one line of the parameters marks what reads it, not what reads its neighbours", () => {
+test("editing one parameter does not invalidate cells that read only the others", () => {
   const before = notebook("let nodes = 5; // how many\nlet rate = 10;", "nodes", "rate");
   const after = notebook("let nodes = 5; // so many\nlet rate = 20;", "nodes", "rate");
   assert.deepEqual([...opened(before).outOfDate(after)], ["c0", "c2"]);

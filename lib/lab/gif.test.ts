@@ -4,7 +4,7 @@ import { GifReader } from "omggif";
 import { randomStreams } from "../core/random.ts";
 import { gif } from "./gif.ts";
 
-test("a GIF has the pictures that it was made of, where pixels change and where they stay", () => {
+test("a GIF decodes to its original frames, including unchanged pixels", () => {
   const random = randomStreams(1).stream("pictures");
   const [width, height] = [120, 90];
   const colours = Array.from({ length: 60 }, (_, i) => [8 * (i % 32), 8 * ((7 * i) % 32), 255, 255]);
@@ -26,6 +26,6 @@ test("a GIF has the pictures that it was made of, where pixels change and where 
   for (const [i, picture] of pictures.entries()) {
     assert.equal(file.frameInfo(i).delay, 8);
     file.decodeAndBlitFrameRGBA(i, shown);
-    assert.deepEqual(shown, picture, `picture ${i}`);
+    assert.deepEqual(shown, picture, `frame ${i}`);
   }
 });

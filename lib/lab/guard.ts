@@ -42,7 +42,11 @@ export class Guard {
   opens(url: URL): boolean {
     const given = url.searchParams.get("token");
     if (given === null) return false;
-    if (!this.#isToken(given)) throw new Refusal(401, "this address belongs to a workbench that has ended");
+    if (!this.#isToken(given))
+      throw new Refusal(
+        401,
+        "this token is invalid or has expired; open the URL that `protolab lab` printed",
+      );
     return true;
   }
 
@@ -63,7 +67,7 @@ export class Guard {
     const cookies = (headers.cookie ?? "").split(/;\s*/);
     const mine = cookies.find((cookie) => cookie.startsWith(`${this.#cookie}=`));
     if (mine === undefined || !this.#isToken(mine.slice(this.#cookie.length + 1)))
-      throw new Refusal(401, "open the address that `protolab lab` has printed, to get access");
+      throw new Refusal(401, "access denied; open the URL that `protolab lab` printed");
   }
 
   #isToken(given: string): boolean {

@@ -12,7 +12,7 @@ import { SHIPPED } from "./questions.ts";
 const folder = mkdtempSync(join(tmpdir(), "protolab-live-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-test("a kernel helps with code and runs cells that wait for one that fails", {
+test("the kernel provides completions and help, and runs queued cells after a failure but not after a stop", {
   timeout: 120_000,
 }, async () => {
   const file = join(folder, "emoji.ipynb");
@@ -44,7 +44,11 @@ test("a kernel helps with code and runs cells that wait for one that fails", {
     await new Promise((done) => setTimeout(done, 300));
     assert.equal(await live.stop(), true);
     assert.deepEqual(await Promise.all(waits), [false, false]);
-    assert.deepEqual(events.at(-1), { cell: "waits", is: "finished", ok: false }, "a Stop leaves it out");
+    assert.deepEqual(
+      events.at(-1),
+      { cell: "waits", is: "finished", ok: false },
+      "stopping cancels the queued cell",
+    );
   } finally {
     await live.end();
   }

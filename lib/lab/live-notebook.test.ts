@@ -12,7 +12,7 @@ import { SHIPPED } from "./questions.ts";
 const folder = mkdtempSync(join(tmpdir(), "protolab-live-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-test("every shipped notebook is saved without a difference, and whole when a cell was removed and came back", () => {
+test("every shipped notebook is saved unchanged, even after a cell is deleted and restored", () => {
   const shipped = notebooksIn(SHIPPED ?? "");
   assert.ok(shipped.length > 20);
   for (const path of shipped) {
@@ -34,7 +34,7 @@ test("every shipped notebook is saved without a difference, and whole when a cel
   }
 });
 
-test("a cell that is out of date is marked in the file until it is saved without", () => {
+test("the out-of-date flag is saved in the file, and removed by a later save without it", () => {
   const file = join(folder, "old.ipynb");
   copyFileSync(notebooksIn(SHIPPED ?? "")[0], file);
   const before = readFileSync(file, "utf8");

@@ -115,7 +115,10 @@ export class LiveNotebook {
   save(cells: readonly WrittenCell[], seen: string | null): string {
     const isThere = existsSync(this.file);
     if (seen !== null && seen !== this.#seen())
-      throw new Refusal(409, `the file ${isThere ? "has changed since this page read it" : "is gone"}`);
+      throw new Refusal(
+        409,
+        `the file ${isThere ? "has changed since this page read it" : "no longer exists"}`,
+      );
     const before = isThere ? readNotebook(this.file) : newNotebook([]);
     for (const cell of before.cells) if (!this.#known.has(cell.id)) this.#known.set(cell.id, cell);
     const after = { ...before, cells: cells.map((cell) => this.#cell(cell)) };

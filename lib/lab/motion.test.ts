@@ -5,7 +5,7 @@ import { readState } from "./explore-table.ts";
 import { motion } from "./motion.ts";
 import { linkOf, toggled } from "./motion-faults.ts";
 
-test("a crash changes nothing before it, and another node leads after it", () => {
+test("a crash does not affect earlier events, and another node becomes leader after it", () => {
   const state = readState("system=raft&nodes=5&place=europe");
   const at = 0.2;
   const [whole, broken] = [motion(state, []), motion(state, [{ what: 0, at, until: null }])];
@@ -18,11 +18,11 @@ test("a crash changes nothing before it, and another node leads after it", () =>
   assert.ok(next !== undefined && next.process !== 0);
 });
 
-test("a link that is cut carries nothing until a second click", () => {
+test("a cut link drops all messages until a second click restores it", () => {
   const [at, until] = [0.2, 0.3];
   const cut = toggled([], linkOf(2, 0), at);
   assert.deepEqual(cut, [{ what: [0, 2], at, until: null }]);
-  assert.deepEqual(toggled(cut, linkOf(0, 2), at), [], "a second click at the same moment takes it back");
+  assert.deepEqual(toggled(cut, linkOf(0, 2), at), [], "a second click at the same instant undoes the first");
   const mended = toggled(cut, linkOf(0, 2), until);
   const { messages, cuts } = motion(readState("system=raft&nodes=5&place=europe"), mended);
   const between = messages.filter(({ from, to }) => from + to === 2 && from !== to);
@@ -39,7 +39,7 @@ test("a link that is cut carries nothing until a second click", () => {
   ]);
 });
 
-test("every system of nodes can be watched for as long as its distances need", () => {
+test("animations work for different systems, and last longer with long round trips", () => {
   for (const id of ["balancer", "epaxos", "chain"]) {
     const { messages, to } = motion(readState(`system=${id}`), []);
     assert.ok(messages.length > 50 && messages.length < 20_000 && to >= 1, `${id}: ${messages.length}`);

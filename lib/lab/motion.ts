@@ -52,6 +52,6 @@ export function motion(state: ExploreState, broken: readonly WatchedFault[]): Sp
       record: { from: 0, to },
     },
   );
-  if (trace === null) throw new Error("a recorded run has a trace");
+  if (trace === null) throw new Error("explore: the recorded run returned no trace");
   return trace;
 }

@@ -5,7 +5,7 @@ import { parameterKnob } from "./parameter-knobs.ts";
 
 const knobOf = (line: string) => parameterKnob(declaredIn(line)[0]);
 
-test("a slider ends where a comment says, else around the value; what it writes keeps the unit of the code", () => {
+test("a slider's range comes from the comment or the value, and edits keep the code's unit", () => {
   const ends = (line: string): unknown => {
     const found = knobOf(line);
     return found === null ? null : [found.text, found.knob.min, found.knob.max, found.knob.whole ?? false];

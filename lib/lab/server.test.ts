@@ -76,7 +76,7 @@ function ask(path: string, { method = "GET", headers = {}, body }: Asked = {}): 
 const open = async (path: string): Promise<OpenedNotebook> =>
   JSON.parse((await ask(`/api/notebook?path=${path}`)).text) as OpenedNotebook;
 
-test("a browser is let in by the printed address and by nothing else", async () => {
+test("only the printed URL grants access", async () => {
   assert.equal((await ask("/")).status, 401);
   assert.equal((await ask("/?token=guess")).status, 401);
   const { pathname, search, host } = new URL(lab.address);
@@ -87,15 +87,15 @@ test("a browser is let in by the printed address and by nothing else", async () 
   cookie = set.split(";")[0];
   assert.equal((await ask("/")).status, 200);
   const refused: readonly (readonly [string, Asked])[] = [
-    ["a name that was made to point here", { headers: { host: `evil.example:${host.split(":")[1]}` } }],
-    ["another page", { headers: { origin: "http://evil.example" } }],
-    ["another server of this machine", { headers: { origin: "http://127.0.0.1:1" } }],
-    ["a change from nowhere", { method: "POST", headers: { origin: "" } }],
+    ["DNS rebinding", { headers: { host: `evil.example:${host.split(":")[1]}` } }],
+    ["another site", { headers: { origin: "http://evil.example" } }],
+    ["another local server", { headers: { origin: "http://127.0.0.1:1" } }],
+    ["a POST with an empty Origin", { method: "POST", headers: { origin: "" } }],
   ];
   for (const [what, asked] of refused) assert.equal((await ask("/", asked)).status, 403, what);
 });
 
-test("pages run their own scripts, load nothing from elsewhere and stand in no frame", async () => {
+test("pages run only their own scripts, load nothing from other origins, and cannot be framed", async () => {
   const { headers, text } = await ask("/explore");
   const policy = String(headers["content-security-policy"]);
   for (const rule of ["default-src 'none'", "script-src 'self'", "frame-ancestors 'none'"])
@@ -106,7 +106,7 @@ test("pages run their own scripts, load nothing from elsewhere and stand in no f
   assert.equal((await ask("/server.ts")).status, 404);
 });
 
-test("a tab with an old cookie that drops its connection while it is refused leaves the server running", async () => {
+test("the server survives clients that drop the connection while being rejected", async () => {
   const { port, host } = new URL(lab.address);
   const upgrade = [
     "GET /api/live?path=queue.ipynb HTTP/1.1",
@@ -132,7 +132,7 @@ test("a tab with an old cookie that drops its connection while it is refused lea
   assert.equal((await ask("/")).status, 200);
 });
 
-test("no path leads out of the folder", async () => {
+test("paths outside the folder are rejected", async () => {
   const refused = {
     "../secret.ipynb": 403,
     "link/secret.ipynb": 403,
@@ -149,14 +149,14 @@ test("no path leads out of the folder", async () => {
   assert.equal(readFileSync(join(outside, "secret.ipynb"), "utf8"), notebookText(notebook));
 });
 
-test("Home lists notebooks as questions, and says why one cannot be opened", async () => {
+test("Home lists notebooks by title, and explains why one cannot be opened", async () => {
   const { notebooks } = JSON.parse((await ask("/api/notebooks")).text) as { notebooks: ListedNotebook[] };
   const own = notebooks.filter(({ shipped }) => !shipped);
   assert.deepEqual(
     own.map(({ path, title, broken }) => [path, title, broken]),
     [
       ["broken.ipynb", "broken.ipynb", true],
-      ["queue.ipynb", "How long does a request take at several servers?", false],
+      ["queue.ipynb", "How long does a request take when servers share a queue?", false],
     ],
   );
   assert.match(own[0].answer, /^line 1: must be JSON/);
@@ -171,7 +171,7 @@ test("Home lists notebooks as questions, and says why one cannot be opened", asy
   );
 });
 
-test("a notebook is written where something has changed, and not over what others wrote", async () => {
+test("saving writes a notebook only if it changed, and detects conflicting edits", async () => {
   const file = join(folder, "queue.ipynb");
   const old = new Date(Date.now() - 60_000);
   utimesSync(file, old, old);
@@ -182,7 +182,7 @@ test("a notebook is written where something has changed, and not over what other
   assert.equal(
     Math.round(statSync(file).mtimeMs),
     Math.round(old.getTime()),
-    "an unchanged one is not written",
+    "an unchanged notebook is not rewritten",
   );
   const edited = cells.map((cell) =>
     cell.id === "parameters" ? { ...cell, source: "let servers = 9;" } : cell,
@@ -195,14 +195,14 @@ test("a notebook is written where something has changed, and not over what other
   assert.equal(late.status, 409);
   assert.match(late.text, /the file has changed since this page read it/);
   assert.equal((await put({ seen: null })).status, 200);
-  assert.equal(readFileSync(file, "utf8"), notebookText(notebook), "a removed cell comes back whole");
+  assert.equal(readFileSync(file, "utf8"), notebookText(notebook), "a deleted cell is fully restored");
   rmSync(file);
-  assert.match((await put({})).text, /the file is gone/);
+  assert.match((await put({})).text, /the file no longer exists/);
   assert.equal((await put({ seen: null })).status, 200);
-  assert.equal(readFileSync(file, "utf8"), notebookText(notebook), "a removed file comes back whole");
+  assert.equal(readFileSync(file, "utf8"), notebookText(notebook), "a deleted file is fully restored");
 });
 
-test("Explore's sliders become a notebook under a free name, and a report a page in its sandbox", async () => {
+test("Explore saves notebooks under unused names, and reports are served in a sandbox", async () => {
   const body = { state: "system=mmc&servers=2", rates: [10] };
   for (const path of ["mmc.ipynb", "mmc-2.ipynb"])
     assert.deepEqual(JSON.parse((await ask("/api/explored", { method: "POST", body })).text), { path });
@@ -219,7 +219,7 @@ test("Explore's sliders become a notebook under a free name, and a report a page
   assert.equal((await ask("/report?path=other/page.html")).status, 404);
 });
 
-test("a notebook as an app shows texts and results at once, with its code as data", async () => {
+test("an app page contains the prose and results, and embeds the code as data", async () => {
   const { status, text } = await ask("/app?path=queue.ipynb");
   assert.equal(status, 200);
   assert.match(text, /<main class="app">[\s\S]*data-cell="parameters"/);
@@ -228,7 +228,7 @@ test("a notebook as an app shows texts and results at once, with its code as dat
   assert.equal(cells.filter(({ isParameters }) => isParameters).length, 1);
 });
 
-test("a notebook that is not there gets one line and no kernel", async () => {
+test("a missing notebook gives a one-line error and starts no kernel", async () => {
   const message = `There is no notebook gone.ipynb in ${folder}.`;
   const opened = await ask("/api/notebook?path=gone.ipynb");
   assert.deepEqual([opened.status, JSON.parse(opened.text)], [404, { error: message }]);
@@ -237,11 +237,11 @@ test("a notebook that is not there gets one line and no kernel", async () => {
   assert.equal(live.status, 404);
 });
 
-test("what cannot be served is told in one line", async () => {
+test("a port in use or a missing folder gives a one-line error", async () => {
   const port = Number(new URL(lab.address).port);
   await assert.rejects(startLab({ folder, port, pages }), {
     name: "DataError",
-    message: `lab: --port must be a free port, got ${port} (one in use); 0 takes any`,
+    message: `lab: --port must be a free port, got ${port} (already in use); use 0 to pick any free port`,
   });
   const nowhere = join(folder, "nowhere");
   await assert.rejects(startLab({ folder: nowhere, pages }), {

@@ -107,8 +107,12 @@ function portOf({ root }: Folder): number {
 async function listen(server: Server, port: number): Promise<number> {
   await new Promise<void>((resolve, reject) => {
     server.once("error", ({ code }: NodeJS.ErrnoException) => {
-      const reason = code === "EADDRINUSE" ? "one in use" : code;
-      reject(new DataError(`lab: --port must be a free port, got ${port} (${reason}); 0 takes any`));
+      const reason = code === "EADDRINUSE" ? "already in use" : code;
+      reject(
+        new DataError(
+          `lab: --port must be a free port, got ${port} (${reason}); use 0 to pick any free port`,
+        ),
+      );
     });
     server.listen(port, "127.0.0.1", resolve);
   });
@@ -194,7 +198,7 @@ const shell = (name: string, body = ""): Served => ({
 <link rel="stylesheet" href="/lab.css">
 ${["notebook", "app"].includes(name) ? '<link rel="stylesheet" href="/formulas.css">\n' : ""}<script type="module" src="/${name}.js"></script>
 </head>
-<body><noscript>The workbench needs scripts to be allowed for this address.</noscript>${body}</body>
+<body><noscript>The workbench requires JavaScript.</noscript>${body}</body>
 </html>
 `,
 });
@@ -295,7 +299,7 @@ class Routes {
   #copy(body: unknown): object {
     const { path } = body as { readonly path: string };
     const shipped = shippedNotebook(path);
-    if (shipped === undefined) throw new Refusal(404, `no notebook ${path} comes with Protolab`);
+    if (shipped === undefined) throw new Refusal(404, `Protolab does not include a notebook named ${path}`);
     const file = this.#folder.free(basename(path, ".ipynb"), ".ipynb");
     writeNotebook(file, readNotebook(shipped));
     return { path: this.#folder.nameOf(file) };
@@ -317,7 +321,7 @@ class Routes {
   #page(path: string | null): string {
     const file = this.#folder.file(path, ".html");
     if (!this.#folder.nameOf(file).startsWith("report/") || !existsSync(file))
-      throw new Refusal(404, `no report ${path}`);
+      throw new Refusal(404, `report ${path} does not exist`);
     return readFileSync(file, "utf8");
   }
 }

@@ -61,7 +61,7 @@ export function timeLine(state: ExploreState, width: number): TimeLine {
     ],
     knees: [
       { x: at, label: "crash" },
-      { x: Math.min(seconds, at + lasts), label: "back" },
+      { x: Math.min(seconds, at + lasts), label: "recovery" },
     ],
     width,
     height: 300,

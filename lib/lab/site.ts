@@ -56,7 +56,8 @@ export async function writeSite(
   const reports: Report[] = [];
   for (const file of notebooks) reports.push(await reportOf(file, pages));
   const twice = reports.find(({ name }, i) => reports.findIndex((other) => other.name === name) !== i);
-  if (twice !== undefined) throw new UsageError(`site: two notebooks would become ${twice.name}: rename one`);
+  if (twice !== undefined)
+    throw new UsageError(`site: two notebooks would be written to ${twice.name}; rename one of them`);
   const files: Readonly<Record<string, string>> = {
     "index.html": indexPage(pages["lab.css"], reports),
     "explore.html": explorePage(pages),
@@ -102,7 +103,7 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
     return { ...about, page };
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    const note = `<p class="old-note">The results on this page are fixed. To change the values, run this in a project that has Protolab installed: <code>${command}</code></p>`;
+    const note = `<p class="old-note">This page shows saved results. To change the parameters, run this in a project that has Protolab installed: <code>${command}</code></p>`;
     const report = notebookReport(notebook, { folder: dirname(file), provenance: from });
     return { ...about, page: report.replace("<main>", `<main>\n${note}`), fixed: { notebook: file, why } };
   }
@@ -129,7 +130,7 @@ const inElement = (code: string): string => code.replace(/<(?=\/script|!--)/gi, 
 
 /** Returns the elements that embed a page's script and its worker's script. */
 const scripts = (worker: string, page: string): string =>
-  `<noscript>This page computes in your browser: it needs scripts.</noscript>
+  `<noscript>This page runs simulations in your browser and requires JavaScript.</noscript>
 <script type="text/plain" id="worker-code">${inElement(worker)}</script>
 <script type="module">${inElement(page)}</script>`;
 
@@ -174,8 +175,8 @@ function indexPage(style: string, reports: readonly Report[]): string {
     style,
     `${topLine("", true)}
 <main class="gallery">
-<h1>How fast is this distributed system, and how good is the formula for it?</h1>
-<p>Each question opens a system with sliders. The curve is the formula's; points with intervals are simulated in your browser.</p>
+<h1>How fast is this distributed system, and how well does a model predict it?</h1>
+<p>Each question opens a system with sliders. The curve is the model's prediction. The points and their confidence intervals are simulated in your browser.</p>
 <ul class="stories">
 ${STORIES.map(card).join("\n")}
 </ul>

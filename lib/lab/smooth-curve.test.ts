@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { smoothCurve } from "./smooth-curve.ts";
 
-test("it goes through its points, is exact for lines, and rises where they do", () => {
+test("the curve passes through its points, preserves monotonicity, and is exact for straight lines", () => {
   const xs = [0, 1, 3, 4, 9];
   const ys = [2, 2.1, 5, 5, 40];
   const curve = smoothCurve(xs, ys);
@@ -10,7 +10,7 @@ test("it goes through its points, is exact for lines, and rises where they do", 
   let before = curve(0);
   for (let x = 0.05; x <= 9; x += 0.05) {
     const now = curve(x);
-    assert.ok(now >= before - 1e-12, `it falls before ${x}`);
+    assert.ok(now >= before - 1e-12, `the curve decreases before ${x}`);
     before = now;
   }
   const line = smoothCurve([0, 1, 5], [1, 3, 11]);

@@ -22,7 +22,7 @@ function stateOf(id: string, moved: Readonly<Record<string, string>> = {}): Expl
 
 const story = (...given: Parameters<typeof stateOf>): Explored => new Explored(stateOf(...given));
 
-test("every story has a state that Explore reads, and a curve while its sliders move", () => {
+test("every story has a valid state and a curve that can be sketched", () => {
   assert.equal(new Set(STORIES.map(({ id }) => id)).size, STORIES.length);
   for (const { id, state } of STORIES) {
     assert.equal(stateText(readState(stateText(readState(state)))), stateText(readState(state)), id);
@@ -31,7 +31,7 @@ test("every story has a state that Explore reads, and a curve while its sliders 
   }
 });
 
-test("the numbers of the stories", () => {
+test("the numbers in the stories match the models", () => {
   const near = (actual: number, said: number, within: number): void =>
     assert.ok(Math.abs(actual / said - 1) <= within, `${actual}, ${said}`);
   const queue = story("load");
@@ -60,18 +60,18 @@ test("the numbers of the stories", () => {
   assert.ok(latency(story("distance", { place: "europe" }), 0.1) < latency(story("distance"), 0.1) / 4);
 });
 
-test("one retry too many keeps the service down, and a budget brings it back", () => {
+test("one retry too many keeps the service down, and a retry budget lets it recover", () => {
   const [two, three, limited] = [{}, { retries: "3" }, { retries: "3", budget: "0.1" }].map((moved) =>
     storm(stateOf("retries", moved), 800),
   );
   assert.deepEqual([two.threshold, three.threshold, limited.threshold], [1 / 3, 1 / 4, 1 / 1.1]);
   assert.equal(two.stop, 0.5);
-  assert.notEqual(two.svg, three.svg, "the answers are drawn");
+  assert.notEqual(two.svg, three.svg, "the chart reflects the number of retries");
   assert.ok(two.stop < limited.recovered && limited.recovered < two.recovered && two.recovered < 10);
   assert.equal(three.recovered, Number.POSITIVE_INFINITY);
 });
 
-test("three of five regions elect a leader and wait for Tokyo; two of five wait for the others", () => {
+test("three of five regions elect a leader and wait for Tokyo, but two of five must wait for a recovery", () => {
   const [two, three] = ["2", "3"].map((down) => timeLine(stateOf("regions", { down }), 800));
   assert.ok(two.successor !== null && two.worst < two.run.lasts, `${two.worst} s`);
   assert.ok(three.successor !== null && three.successor > three.run.lasts, `${three.successor} s`);

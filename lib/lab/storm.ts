@@ -32,7 +32,7 @@ export interface StormRun {
 }
 
 export function stormRun({ values, storm }: ExploreState): StormRun {
-  if (storm === null) throw new Error("explore: the state has no storm");
+  if (storm === null) throw new Error("explore: the state has no retry storm settings");
   const service = parseQuantity("explore: service", values["serviceTime"], "time");
   // Round, because these numbers appear in generated notebooks.
   const short = (value: number): number => Number(value.toPrecision(6));
@@ -56,9 +56,9 @@ export function storm(state: ExploreState, width: number): Storm {
   const figure = seriesFigure({
     title: false,
     x: { name: "time", dimension: "time" },
-    y: { name: "requests answered [%]" },
+    y: { name: "successful requests [%]" },
     series: [{ measure: "answered", simulated: answered(run.history, seconds) }],
-    knees: [{ x: at, label: "stop begins" }],
+    knees: [{ x: at, label: "pause starts" }],
     width,
     height: 300,
   });

@@ -98,7 +98,7 @@ export async function neededBy(file: string): Promise<Needed> {
   for (const code of codeOf(start)) {
     const found = await importsOf(code, start).catch((error: Error) => {
       throw new DataError(
-        `${file}: its imports cannot be read (${error.message.split("\n")[1] ?? error.message})`,
+        `${file}: cannot resolve its imports (${error.message.split("\n")[1] ?? error.message})`,
       );
     });
     for (const path of found.packages) packages.add(path.split("/", path.startsWith("@") ? 2 : 1).join("/"));

@@ -36,7 +36,8 @@ export function readParameters(texts: readonly string[]): GivenParameters {
   const isTable = (text: string): boolean =>
     !text.includes("=") && (existsSync(text) || /\.(?:csv|tsv|txt|json)$/i.test(text));
   const [table, second] = texts.filter(isTable);
-  if (second !== undefined) throw new UsageError(`notebook: -p must name one table, got ${second} too`);
+  if (second !== undefined)
+    throw new UsageError(`notebook: -p must name at most one table, got ${table} and ${second}`);
   const given = readSettings(
     "notebook",
     "-p",
@@ -46,7 +47,9 @@ export function readParameters(texts: readonly string[]): GivenParameters {
   const { rows, separator } = readSheet(table);
   const [header, ...values] = rows;
   if (header === undefined || values.length === 0)
-    throw new DataError(`${table}:1: table must have names of parameters and rows of values, got no rows`);
+    throw new DataError(
+      `${table}:1: table must have a header with parameter names and at least one row of values, got no rows`,
+    );
   const twice = header.cells.find((name) => Object.hasOwn(given, name.trim()));
   if (twice !== undefined)
     throw new UsageError(`notebook: ${twice} must be set once, got it by -p and in ${table}`);

@@ -55,7 +55,8 @@ export function appBody(notebook: Notebook, folder: string, { command, after = "
     if (cell.cell_type === "markdown") return `<section class="text">${markdown.render(cell)}</section>`;
     const source = joined(cell.source);
     if (cell.cell_type !== "code" || source.trim() === "") return "";
-    if (WRITES.test(source)) return '<p class="note">A part that writes files runs in the notebook only.</p>';
+    if (WRITES.test(source))
+      return '<p class="note">A cell that writes files is skipped here. Open the notebook to run it.</p>';
     return `<section class="result" data-cell="${escapeHtml(cell.id)}">
 <pre class="code" hidden><code>${highlight(source)}</code></pre>
 <p class="old-note" hidden></p>

@@ -137,7 +137,7 @@ export async function bundleNotebook(
     const own = module.replace(/^node:/, "");
     const missing = [...(names ?? [])].find((name) => !isInPage(own, name));
     if (BUILT_IN.has(own) && (missing !== undefined || !["fs", "path"].includes(own)))
-      throw new Error(`a cell imports ${missing ?? "all"} of ${module}`);
+      throw new Error(`a cell imports ${missing ?? "everything"} from ${module}`);
   }
   const code = cells.map(({ source }) => source).join("\n");
   const [, call] = NEEDS_NODE.exec(code) ?? [];

@@ -56,7 +56,7 @@ export function writtenValue(text: string): unknown {
   try {
     return JSON.parse(json);
   } catch {
-    throw new Error(`must be a number, a text or a list on this page, got ${text}`);
+    throw new Error(`must be a number, a string, a boolean, or an array on this page, got ${text}`);
   }
 }
 

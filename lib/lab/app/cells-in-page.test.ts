@@ -8,7 +8,7 @@ import { pageCells } from "./page-cells.ts";
 const { log, info, error, warn } = console;
 after(() => void Object.assign(console, { log, info, error, warn }));
 
-test("one variable for each name, parameters from the page, results as HTML", async () => {
+test("cells share variables, take parameters from the page, and render their outputs as HTML", async () => {
   const sources = {
     values: 'let nodes = __tslab__.given("nodes", 5);\nlet rate = __tslab__.given("rate", 2);',
     define: "let count = 0;\nfunction next(by: number): number { count += by; return count + nodes; }",
@@ -49,8 +49,10 @@ test("one variable for each name, parameters from the page, results as HTML", as
   ]);
 });
 
-test("reads the values that parameters have in code, and no other code", () => {
+test("parses literal parameter values and rejects other code", () => {
   const values = ["ms(2)", "[ms(150), 1]", '"a 1_0"', "-2.5e-3", "true", "10_000"].map(writtenValue);
   assert.deepEqual(values, [0.002, [0.15, 1], "a 1_0", -0.0025, true, 10000]);
-  assert.throws(() => writtenValue("alert(1)"), { message: /must be a number, a text or a list/ });
+  assert.throws(() => writtenValue("alert(1)"), {
+    message: /must be a number, a string, a boolean, or an array/,
+  });
 });

@@ -12,7 +12,7 @@ const found = (path: unknown): string | undefined => PAGE_FILES[tidy(path)];
 
 function readFileSync(path: unknown, how?: string | { readonly encoding?: string }): string | Uint8Array {
   const text = found(path);
-  if (text === undefined) throw new UsageError(`${tidy(path)}: this page has no such file`);
+  if (text === undefined) throw new UsageError(`${tidy(path)}: this file is not embedded in the page`);
   return how === undefined ? new TextEncoder().encode(text) : text;
 }
 
@@ -61,7 +61,7 @@ export function nodeModule(name: string): object {
       if (key in own) return Reflect.get(own, key);
       if (typeof key === "symbol" || key === "__esModule" || key === "then") return undefined;
       return function missing() {
-        throw new UsageError(`${name}.${key}: a browser's page cannot do this; run it in Node`);
+        throw new UsageError(`${name}.${key}: not available in a browser; run it in Node`);
       };
     },
   });

@@ -57,7 +57,7 @@ export function actions(taken: Taken): { readonly bar: HTMLElement; readonly tak
           made.textContent = name;
         }, 1500);
       },
-      () => complain(`the browser does not allow copying: copy this by hand: ${text()}`),
+      () => complain(`The browser blocked clipboard access. Copy this manually: ${text()}`),
     );
   };
   const frame = (): string =>
@@ -65,12 +65,12 @@ export function actions(taken: Taken): { readonly bar: HTMLElement; readonly tak
   const bar = element(
     "div",
     { class: "actions" },
-    button(isPublished ? "Save notebook" : "To notebook", toNotebook, "main"),
+    button(isPublished ? "Save notebook" : "Open as notebook", toNotebook, "main"),
     button(
       "Copy link",
       copy(() => location.href),
     ),
-    isPublished ? button("Copy for a blog", copy(frame)) : null,
+    isPublished ? button("Copy embed code", copy(frame)) : null,
     button("Save SVG", save("svg")),
     button("Save PNG", save("png")),
   );

@@ -68,7 +68,7 @@ function mark(): void {
     section?.classList.toggle("old", isOld);
     if (note == null) continue;
     note.hidden = !isOld;
-    note.textContent = "Out of date: computed with other values.";
+    note.textContent = "Out of date: this result was computed with different parameter values.";
   }
 }
 
@@ -87,10 +87,10 @@ async function run(cell: AppCell): Promise<boolean> {
   if (outputs != null) outputs.innerHTML = latest.get(cell.id) ?? "";
   mark();
   if (ran.ok !== false) return true;
-  status.textContent = "Stopped at a part that failed.";
+  status.textContent = "Stopped because a cell failed.";
   if (isPublished)
     complain(
-      `A part of this notebook may need more than a browser. Run it in a project that has Protolab installed: ${data.command}`,
+      `This notebook may need features that browsers lack. Run this in a project that has Protolab installed: ${data.command}`,
     );
   section?.scrollIntoView({ block: "nearest" });
   return false;
@@ -114,7 +114,7 @@ function tellValues(): void {
   const now = new Map(declaredIn(codeOf()).map(({ name, value }) => [name, value]));
   const changed = declaredIn(original).filter(({ name, value }) => now.get(name) !== value);
   const values = changed.map(({ name, value }) => `${name} = ${value}`).join(", ");
-  writtenFor.textContent = `The text was written for ${values}. Tables, charts and findings follow the sliders.`;
+  writtenFor.textContent = `The text describes the results for ${values}. Tables, charts, and findings use the current values.`;
   writtenFor.hidden = changed.length === 0;
   const state = changed.map(({ name }) => `${name}=${encodeURIComponent(now.get(name) ?? "")}`).join("&");
   history.replaceState(null, "", `${location.pathname}${location.search}${state === "" ? "" : `#${state}`}`);
@@ -152,8 +152,8 @@ form.append(
   element(
     "div",
     { class: "actions" },
-    ...(original === "" ? [] : [button("First values", reset)]),
-    element("label", { class: "switch", for: "show-code" }, showCode, "Show the code"),
+    ...(original === "" ? [] : [button("Reset to defaults", reset)]),
+    element("label", { class: "switch", for: "show-code" }, showCode, "Show code"),
   ),
 );
 article.prepend(status, notice, writtenFor);

@@ -32,7 +32,7 @@ export class Cell {
   readonly #old = element(
     "p",
     { class: "old-note", hidden: true },
-    "Out of date: computed before this code, code above it or a file that it reads was changed.",
+    "Out of date: this cell, a cell above it, or a file that it reads has changed since this output was computed.",
   );
   readonly #form = element("div");
   #fields: ParameterForm | null = null;
@@ -68,7 +68,7 @@ export class Cell {
   #tools(): HTMLElement {
     const tool = (name: string, sign: string, act: () => void): HTMLElement =>
       element("button", { type: "button", title: name, "aria-label": name, on: { click: act } }, sign);
-    const run = this.type === "code" ? "Run this cell" : "Show as text";
+    const run = this.type === "code" ? "Run this cell" : "Render this text";
     return element(
       "div",
       { class: "tools" },
@@ -76,7 +76,7 @@ export class Cell {
       ...(this.type === "markdown" ? [tool("Edit this text", "✎", () => this.edit())] : []),
       tool("Move up", "↑", () => this.#owner.move(this, -1)),
       tool("Move down", "↓", () => this.#owner.move(this, 1)),
-      tool("Remove this cell", "✕", () => this.#owner.remove(this)),
+      tool("Delete this cell", "✕", () => this.#owner.remove(this)),
     );
   }
 
@@ -84,7 +84,7 @@ export class Cell {
     const owner = this.#owner;
     this.#editor ??= makeEditor({
       text: this.source,
-      label: this.type === "code" ? "Code" : "Text in Markdown",
+      label: this.type === "code" ? "Code" : "Markdown text",
       isCode: this.type === "code",
       connection: owner.connection,
       above: () => owner.above(this),

@@ -39,7 +39,7 @@ export function workerComputer(parameters: () => string, hearing: Hearing): Comp
       } else end(isStopped ? null : data.ended);
     };
     made.onerror = (event) => {
-      hearing.lost(event.message || "the worker did not load");
+      hearing.lost(event.message || "the worker failed to load");
       end(false);
     };
     return made;
@@ -81,12 +81,13 @@ export function kernelComputer(path: string, hearing: Hearing): Computer {
   const hear = (event: NotebookEvent): void => {
     if ("kernel" in event) {
       if (event.kernel !== "ready" || event.ran !== undefined) hearing.began(event.ran ?? []);
-      if (event.kernel === "ended" && event.why !== undefined) hearing.lost(`Kernel ended: ${event.why}`);
+      if (event.kernel === "ended" && event.why !== undefined)
+        hearing.lost(`Kernel not running: ${event.why}`);
     } else if (!("cell" in event)) return;
     else if (event.is === "shown") hearing.shown(event.cell, event.html);
     else if (event.is === "finished") ran = event.ran;
   };
-  const connection = new Connection(path, hear, () => hearing.lost("The workbench does not answer."));
+  const connection = new Connection(path, hear, () => hearing.lost("The workbench is not responding."));
   connection.open();
   return {
     run: async ({ id, source }) => {

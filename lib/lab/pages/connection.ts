@@ -38,7 +38,7 @@ export class Connection {
     socket.onclose = () => {
       this.#lost();
       this.#unsent = [];
-      for (const { reject } of this.#waiting.values()) reject(new Error("the workbench does not answer"));
+      for (const { reject } of this.#waiting.values()) reject(new Error("the workbench is not responding"));
       this.#waiting.clear();
       setTimeout(() => this.open(), AGAIN);
     };

@@ -60,7 +60,7 @@ export async function ask<Reply>(method: string, address: string, body?: unknown
   try {
     reply = await fetch(address, { method, ...(body === undefined ? {} : { body: JSON.stringify(body) }) });
   } catch {
-    throw new Error("the workbench does not answer: start it again with npx protolab lab");
+    throw new Error("the workbench is not responding; restart it with npx protolab lab");
   }
   const value = (await reply.json()) as Reply & { readonly error?: string };
   if (!reply.ok) throw new ServerError(reply.status, value.error ?? reply.statusText);

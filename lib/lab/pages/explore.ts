@@ -238,7 +238,7 @@ function showMessages(rate: number): void {
   draw({ ask: "messages", id: curve.id, state: stateText(state), rate, width: widthOf(messages) });
 }
 
-const told = (): string => `${measureOf(state)} over the rate. ${status.textContent}`;
+const told = (): string => `Chart of ${measureOf(state)} against request rate. ${status.textContent}`;
 
 function tell(): void {
   // The table grows with each point. Keep the section under the pointer from moving.
@@ -258,12 +258,12 @@ function fill(): void {
   fillControls(controls, () => state, change, complain);
 }
 
-const diskNote = element("span", {}, "The time of a disk write varies (standard deviation: half the mean). ");
+const diskNote = element("span", {}, "Disk write times vary, with a standard deviation of half the mean. ");
 const note = element(
   "p",
   { class: "note" },
   diskNote,
-  "The last digits can differ from Node's. Compute numbers that you publish in a notebook or with ",
+  "Browser results can differ from Node's in the last digits. To compute numbers for publication, use a notebook or ",
   element("code", {}, "npx protolab sweep"),
   ".",
 );

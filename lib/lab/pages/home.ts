@@ -11,7 +11,7 @@ import { startWorker } from "./workers.ts";
 
 const questions = element("div", { class: "questions" });
 const problem = element("p", { class: "problem", role: "alert", hidden: true });
-const filter = element("input", { type: "search", id: "filter", placeholder: "raft, knee, retry" });
+const filter = element("input", { type: "search", id: "filter", placeholder: "raft, latency, retry" });
 const figure = element("div", { class: "figure" });
 let notebooks: readonly ListedNotebook[] = [];
 
@@ -37,7 +37,7 @@ function item(notebook: ListedNotebook): HTMLElement {
     "a",
     {
       href: `/notebook?path=${encodeURIComponent(path)}`,
-      title: shipped ? "Shipped with Protolab: opens a copy in your folder" : undefined,
+      title: shipped ? "Included with Protolab. Opens a copy in your folder." : undefined,
     },
     title,
   );
@@ -61,7 +61,7 @@ function item(notebook: ListedNotebook): HTMLElement {
  */
 function groupOf({ topic, shipped }: ListedNotebook): string {
   if (!shipped && notebooks.some((other) => other.shipped)) return "In your folder";
-  return topic === "" ? "Begin here" : topic[0].toUpperCase() + topic.slice(1);
+  return topic === "" ? "Start here" : topic[0].toUpperCase() + topic.slice(1);
 }
 
 function list(): void {
@@ -74,7 +74,7 @@ function list(): void {
     const items = shown.filter((notebook) => groupOf(notebook) === name).map(item);
     return element("section", {}, element("h2", {}, name), element("ul", {}, ...items));
   });
-  const none = element("p", {}, notebooks.length === 0 ? "" : "No notebook matches these words.");
+  const none = element("p", {}, notebooks.length === 0 ? "" : "No notebooks match your search.");
   questions.replaceChildren(...(groups.length === 0 ? [none] : groups));
 }
 
@@ -84,7 +84,7 @@ const first = state.system;
 const explore = element("a", { class: "button main" }, "Compare with a simulation");
 const draw = startWorker((answer) => {
   if (answer.is === "curve" && answer.id === curve.id) {
-    showDrawing(figure, answer.svg, `${first.measure} over the rate`);
+    showDrawing(figure, answer.svg, `Chart of ${first.measure} against request rate`);
     curve.drawn();
   } else if (answer.is === "wrong") {
     curve.failed();
@@ -118,13 +118,13 @@ document.body.append(
     element(
       "p",
       { class: "lead" },
-      "How fast is a distributed system, and how good is the formula for it? Explore one with sliders, or open a notebook that has measured the answer.",
+      "How fast is a distributed system, and how well does a model predict it? Explore a system with sliders, or open a notebook for a complete study.",
     ),
     element(
       "section",
       { class: "live" },
       element("h1", {}, first.question),
-      element("p", {}, "The formula's answer for five nodes in one place. Move a slider."),
+      element("p", {}, "The model's prediction for five nodes at one site. Move a slider to update it."),
       figure,
       element("div", { class: "controls" }, ...sliders),
       element("p", {}, explore),
@@ -134,7 +134,7 @@ document.body.append(
     element(
       "section",
       { class: "all" },
-      element("div", { class: "filter" }, element("label", { for: "filter" }, "Find a question"), filter),
+      element("div", { class: "filter" }, element("label", { for: "filter" }, "Search notebooks"), filter),
       problem,
       questions,
     ),

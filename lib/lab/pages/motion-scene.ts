@@ -354,6 +354,6 @@ function drawProcess(
   to.fillText(shortName(name), x, y + 5);
   to.globalAlpha = 1;
   const place = /\((.*)\)/.exec(name)?.[1];
-  const words = [state, place, waits > 1 ? `${waits} wait` : undefined].filter((word) => word);
+  const words = [state, place, waits > 1 ? `${waits} queued` : undefined].filter((word) => word);
   if (words.length > 0) to.fillText(words.join(", "), x, y + radius + 17);
 }

@@ -38,7 +38,7 @@ export class MotionView {
     button("Watch the messages", () => this.#restart()),
   );
   readonly #play = button("Play", () => this.#setPlaying(!this.#isPlaying));
-  readonly #film = button("Save film", () => this.#record());
+  readonly #film = button("Record video", () => this.#record());
   /** A keyboard-accessible alternative to clicking a node or link. */
   readonly #parts = element("select", { "aria-label": "Node or link" });
   readonly #shown: HTMLElement;
@@ -72,23 +72,23 @@ export class MotionView {
         this.#play,
         button("Step", () => this.#step()),
         button("Next change", () => this.#nextChange()),
-        button("Start again", () => this.#restart()),
+        button("Restart", () => this.#restart()),
         this.#speed,
         this.#clock,
       ),
       this.#seek,
       row(
         this.#parts,
-        button("Break or repair", () => this.#toggle(JSON.parse(this.#parts.value) as WatchedFault["what"])),
+        button("Fail or restore", () => this.#toggle(JSON.parse(this.#parts.value) as WatchedFault["what"])),
         ...(canFilm() ? [this.#film] : []),
         button("Save GIF", () => void this.#saveGif()),
-        button("Save picture", () => savePicture(this.#canvas)),
+        button("Save frame", () => savePicture(this.#canvas)),
       ),
     );
     this.box = element(
       "section",
       { class: "motion" },
-      element("h2", {}, "What do the nodes say?"),
+      element("h2", {}, "Message animation"),
       this.#begin,
       this.#shown,
     );
@@ -146,7 +146,7 @@ export class MotionView {
     if (!plays && this.#endFilm !== undefined) {
       this.#endFilm();
       this.#endFilm = undefined;
-      this.#film.textContent = "Save film";
+      this.#film.textContent = "Record video";
     }
     if (!begins) return;
     this.#last = performance.now();
@@ -214,16 +214,18 @@ export class MotionView {
     const cut = scene.cutAt(this.#time).map((link) => link.map((i) => shortName(processes[i])).join(" – "));
     const parts = [
       leads.length > 0
-        ? `${leads.join(" and ")} leads`
+        ? `${leads.join(" and ")} ${leads.length > 1 ? "are leaders" : "is the leader"}`
         : spans.some(({ kind }) => kind === "leads")
-          ? "nobody leads"
+          ? "there is no leader"
           : "",
       down.length > 0 ? `${down.join(" and ")} ${down.length > 1 ? "are" : "is"} down` : "",
-      cut.length > 0 ? `${cut.length > 1 ? "links" : "link"} ${cut.join(", ")} cut` : "",
+      cut.length > 0
+        ? `${cut.length > 1 ? "links" : "link"} ${cut.join(", ")} ${cut.length > 1 ? "are" : "is"} cut`
+        : "",
     ].filter((part) => part !== "");
     const said = parts.join(", ");
     const first = said === "" ? "" : `${said[0].toUpperCase()}${said.slice(1)}. `;
-    return `${first}Click a node to crash it or a link to cut it. A second click repairs it.`;
+    return `${first}Click a node to crash it or a link to cut it. Click again to restore it.`;
   }
 
   /** Advances to the next time at which a message is sent or handled. */

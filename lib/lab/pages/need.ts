@@ -34,7 +34,7 @@ export function needView(ask: (need: Need) => void): NeedView {
     wrong.hidden = true;
     try {
       const need = needOf([statistic.value, limit.value, rate.value, survives.checked ? "1" : "0"].join(","));
-      answer.textContent = "Simulating the numbers near the answer…";
+      answer.textContent = "Simulating candidate sizes…";
       reasons.replaceChildren();
       ask(need);
     } catch (error) {
@@ -45,7 +45,7 @@ export function needView(ask: (need: Need) => void): NeedView {
   const box = element(
     "section",
     {},
-    element("h2", {}, "How many do I need?"),
+    element("h2", {}, "How many machines do I need?"),
     element(
       "form",
       { class: "need", on: { submit: begin } },
@@ -55,7 +55,7 @@ export function needView(ask: (need: Need) => void): NeedView {
       element("label", { for: "need-limit" }, "at most"),
       limit,
       element("span", {}, survives, survivesWords),
-      element("button", { type: "submit", class: "main" }, "How many?"),
+      element("button", { type: "submit", class: "main" }, "Find the minimum"),
     ),
     wrong,
     answer,
@@ -67,7 +67,7 @@ export function needView(ask: (need: Need) => void): NeedView {
       answer.textContent = "";
       reasons.replaceChildren();
       const what = crashing(system)?.what;
-      survivesWords.textContent = what === undefined ? "" : ` also while one ${what} is down`;
+      survivesWords.textContent = what === undefined ? "" : ` even with one ${what} down`;
       survives.hidden = what === undefined;
       if (need === null) return;
       [rate.value, limit.value] = [`${need.rate} 1/s`, need.limit];

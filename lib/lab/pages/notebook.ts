@@ -17,7 +17,7 @@ const path = new URLSearchParams(location.search).get("path") ?? "";
 const address = (what: string): string => `/api/${what}?path=${encodeURIComponent(path)}`;
 
 const status = element("p", { role: "status", class: "state" });
-const kernel = element("span", { class: "kernel" }, "Kernel starts…");
+const kernel = element("span", { class: "kernel" }, "Starting kernel…");
 const notice = element("div", { class: "notice", role: "alert", hidden: true });
 const place = element("div", { class: "cells" });
 
@@ -25,7 +25,7 @@ let seen: string | null = "";
 let freshness = new Freshness([]);
 
 const connection = new Connection(path, hear, () => {
-  kernel.textContent = "The workbench does not answer. Your changes are kept in this browser.";
+  kernel.textContent = "The workbench is not responding. Your changes are kept in this browser.";
 });
 
 const owner: CellOwner = {
@@ -71,9 +71,9 @@ function changed(): void {
 
 function hearKernel(event: Extract<NotebookEvent, { readonly kernel: string }>): void {
   const words = {
-    starting: "Kernel starts…",
+    starting: "Starting kernel…",
     ready: "Kernel ready",
-    ended: `Kernel ended: ${event.why ?? ""}. The next cell starts a new one, without the variables.`,
+    ended: `Kernel not running: ${event.why ?? "not started yet"}. Running a cell starts a new kernel with no variables.`,
   };
   kernel.textContent = words[event.kernel];
   if (event.kernel !== "ready" || event.ran !== undefined) freshness.kernelBegan();
@@ -136,7 +136,7 @@ async function runAll(done: string, which?: ReadonlySet<string>): Promise<void> 
     if (cell.type !== "code" || which?.has(cell.id) === false) continue;
     if (await run(cell)) continue;
     cell.box.scrollIntoView({ block: "center" });
-    status.textContent = "Stopped at a cell that failed or was cancelled";
+    status.textContent = "Stopped at a cell that failed or was canceled";
     return;
   }
   status.textContent = done;
@@ -184,8 +184,8 @@ async function save(): Promise<boolean> {
       void save();
     };
     if (error instanceof ServerError && error.status === 409)
-      say(`Not saved: ${error.message}.`, ["Save anyway", over], ["Load the file", loadAnew]);
-    else say(`Not saved: ${reasonOf(error)}. The text stays in this page.`);
+      say(`Not saved: ${error.message}.`, ["Save anyway", over], ["Discard changes and reload", loadAnew]);
+    else say(`Not saved: ${reasonOf(error)}. Your changes are still in this page.`);
     return false;
   }
   status.textContent = "Saved";
@@ -214,14 +214,14 @@ async function inNewTab(page: () => Promise<string>): Promise<void> {
 
 async function report(): Promise<string> {
   const { path: page } = await ask<{ path: string }>("POST", address("report"));
-  status.textContent = `Written: ${page}`;
+  status.textContent = `Report saved to ${page}`;
   return `/report?path=${encodeURIComponent(page)}`;
 }
 
 async function stop(): Promise<void> {
   try {
     if (!(await connection.ask<boolean>({ ask: "stop" })))
-      say("The cell does not stop. Restart the kernel to end it; all variables are lost.", [
+      say("The cell did not stop. You can restart the kernel to end it, but all variables will be lost.", [
         "Restart",
         () => void restart(),
       ]);
@@ -262,7 +262,7 @@ async function load(anew = false): Promise<void> {
   );
   freshness.filesChanged(opened.files);
   markOld();
-  if (draft !== undefined) say("These are your unsaved changes.", ["Load the file instead", loadAnew]);
+  if (draft !== undefined) say("Restored your unsaved changes.", ["Discard changes and reload", loadAnew]);
   status.textContent = draft === undefined ? "" : "Not saved";
 }
 
@@ -275,7 +275,7 @@ function find(): void {
   const text = field.value;
   if (text === "") return;
   const found = list.findNext(text);
-  status.textContent = found === 0 ? "Not found" : `In ${found} ${found === 1 ? "cell" : "cells"}`;
+  status.textContent = found === 0 ? "Not found" : `Found in ${found} ${found === 1 ? "cell" : "cells"}`;
 }
 
 const field = element("input", {
@@ -294,8 +294,8 @@ const bar = element(
   "div",
   { class: "bar", role: "toolbar", "aria-label": "Notebook" },
   button("Run all", () => void runAll("All cells ran"), "main"),
-  button("Run what is out of date", () => void runOld()),
-  element("label", { class: "switch", for: "automatic" }, isAutomatic, "automatically"),
+  button("Run out-of-date cells", () => void runOld()),
+  element("label", { class: "switch", for: "automatic" }, isAutomatic, "Auto-run"),
   button("Stop", () => void stop()),
   button("Restart", () => void restart()),
   button("+ Code", () => list.add(make("code"))),
@@ -303,7 +303,7 @@ const bar = element(
   button("Undo", () => list.undo()),
   button("Save", () => void save()),
   button("Report", () => void inNewTab(report)),
-  button("As an app", () => void inNewTab(async () => `/app?path=${encodeURIComponent(path)}`)),
+  button("Open as app", () => void inNewTab(async () => `/app?path=${encodeURIComponent(path)}`)),
   field,
   status,
 );

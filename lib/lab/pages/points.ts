@@ -7,8 +7,8 @@ import { element } from "./dom.ts";
 
 /** Returns a summary such as "Model and simulation agree at 7 of 8 rates, within 10%." */
 export function verdictLine(points: readonly ExploredPoint[], count: number): string {
-  const within = `within ${100 * TOLERANCE} %`;
-  if (points.length === 0) return "The formula's curve. Simulating…";
+  const within = `within ${100 * TOLERANCE}%`;
+  if (points.length === 0) return "Showing the model's prediction. Simulating…";
   const agreeing = points.filter(({ verdict }) => verdict === "agrees").length;
   const others = (["differs", "undecided"] as const).flatMap((verdict) => {
     const found = points.filter((point) => point.verdict === verdict).length;
@@ -18,7 +18,7 @@ export function verdictLine(points: readonly ExploredPoint[], count: number): st
   const under = points.length < count ? `, ${count - points.length} still running` : "";
   const labeled = points.map(({ rate, warnings = [] }) => ({ label: rateText(rate), warnings }));
   const warnings = ["", ...warningSentences(mergeWarnings(labeled), 1)].join(" ");
-  return `Formula and simulation agree at ${agreeing} of ${points.length} rates, ${within}${rest}${under}.${warnings}`;
+  return `Model and simulation agree at ${agreeing} of ${points.length} rates, ${within}${rest}${under}.${warnings}`;
 }
 
 export const rateText = (rate: number): string => `${rate.toLocaleString("en")} 1/s`;
@@ -39,14 +39,14 @@ export function pointTable(
   messages?: (rate: number) => void,
 ): HTMLElement {
   if (points.length === 0) return element("div");
-  const head = ["rate", "simulated", "formula", "error", "verdict", "95 % interval"];
+  const head = ["rate", "simulated", "model", "error", "verdict", "95% confidence interval"];
   // Use three significant digits, so that the numbers line up.
   const time = (value: number): string =>
     formatQuantity(value, "time").replace(/^\S+/, (number) => Number(number).toPrecision(3));
   const rows = points.map(({ rate, simulated, model, error, verdict }) => {
     const at = rateText(rate);
     const texts = [
-      simulated === null ? "no steady state seen" : time(simulated.mean),
+      simulated === null ? "no steady state reached" : time(simulated.mean),
       model === null ? "no steady state" : time(model),
       error === null ? "" : percent(error),
       verdict ?? "",

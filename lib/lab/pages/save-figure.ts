@@ -30,6 +30,7 @@ export async function savePng(svg: string, name: string): Promise<void> {
   canvas.height = image.naturalHeight * SCALE;
   canvas.getContext("2d")?.drawImage(image, 0, 0, canvas.width, canvas.height);
   const content = await new Promise<Blob | null>((resolve) => canvas.toBlob(resolve, "image/png"));
-  if (content === null) throw new Error("the browser could not write the picture; SVG works");
+  if (content === null)
+    throw new Error("the browser could not create the PNG; save the chart as SVG instead");
   download(content, `${name}.png`);
 }

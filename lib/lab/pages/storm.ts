@@ -30,7 +30,7 @@ export class StormView {
   constructor(change: (values: Values | null) => void) {
     this.#change = change;
     this.#button.addEventListener("click", () => change(this.#values === null ? FIRST : null));
-    const heading = element("h2", {}, "What if all servers stop for a moment?");
+    const heading = element("h2", {}, "What if all servers pause briefly?");
     this.box = element("section", { class: "storm" }, heading, this.#button, this.#shown);
   }
 
@@ -39,7 +39,7 @@ export class StormView {
     this.#values = storm;
     this.box.hidden = !canStorm(system);
     this.#shown.hidden = storm === null;
-    this.#button.textContent = storm === null ? "Stop all servers" : "Without the stop";
+    this.#button.textContent = storm === null ? "Pause all servers" : "Remove the pause";
     this.outdate();
     this.#figure.replaceChildren();
     const rows = STORM.map((knob) =>
@@ -79,7 +79,11 @@ export class StormView {
     else if (answer.is === "storm" && this.#next === undefined) {
       this.#figure.style.opacity = "";
       this.#said.textContent = inWords(answer.storm);
-      showDrawing(this.#figure, answer.storm.svg, `Requests answered over time. ${this.#said.textContent}`);
+      showDrawing(
+        this.#figure,
+        answer.storm.svg,
+        `Chart of successful requests over time. ${this.#said.textContent}`,
+      );
     }
     this.#askNext();
   }
@@ -87,9 +91,9 @@ export class StormView {
 
 function inWords({ threshold, recovered, stop, seconds }: Storm): string {
   const time = (value: number): string => formatQuantity(value, "time");
-  const back = recovered === 0 ? "few requests are late" : `the service is back after ${time(recovered)}`;
+  const back = recovered === 0 ? "few requests are delayed" : `the service recovers after ${time(recovered)}`;
   const end = Number.isFinite(recovered)
     ? back
     : `the service is still down when the run ends at ${time(seconds)}`;
-  return `The formula says that retries sustain an overload at ${Math.round(100 * threshold)} % load or more. In this run the servers stop for ${time(stop)}, and ${end}.`;
+  return `The model predicts that retries sustain an overload at ${Math.round(100 * threshold)}% load or more. In this run, the servers pause for ${time(stop)}, and ${end}.`;
 }

@@ -14,7 +14,7 @@ export class TimeLineView {
     type: "range",
     min: "0",
     step: "0.1",
-    "aria-label": "When it crashes",
+    "aria-label": "Time of the crash",
   });
   readonly #said = element("p", { role: "status" });
   readonly #down = element("select", { id: "down" });
@@ -78,7 +78,7 @@ export class TimeLineView {
 
   #label(): void {
     this.#button.textContent =
-      this.#line === undefined ? `Crash the first ${this.#what}` : "Without the crash";
+      this.#line === undefined ? `Crash the first ${this.#what}` : "Remove the crash";
   }
 
   /** Shows a timeline, or hides the chart if `line` is undefined. */
@@ -91,8 +91,10 @@ export class TimeLineView {
     this.#slider.max = String(run.seconds);
     this.#slider.value = String(at);
     const next =
-      successor === null ? "" : `Another node leads ${formatQuantity(successor, "time")} after the crash. `;
-    this.#said.textContent = `${next}The slowest operation took ${formatQuantity(worst, "time")}. Click in the chart to move the crash.`;
+      successor === null
+        ? ""
+        : `A new leader takes over ${formatQuantity(successor, "time")} after the crash. `;
+    this.#said.textContent = `${next}The slowest operation took ${formatQuantity(worst, "time")}. Click the chart to move the crash.`;
     showDrawing(this.#figure, svg, `Latency over time. ${next}`);
     this.#slider.setAttribute("aria-valuetext", formatQuantity(at, "time"));
   }

@@ -13,6 +13,6 @@ export function startWorker(told: Told): (question: Question) => void {
   const worker = newWorker();
   worker.onmessage = ({ data }: MessageEvent<Answer>) => told(data);
   worker.onerror = (event) =>
-    told({ is: "wrong", id: -1, message: event.message || "the worker did not load" });
+    told({ is: "wrong", id: -1, message: event.message || "the worker failed to load" });
   return (question) => worker.postMessage(question);
 }
