@@ -24,7 +24,7 @@ const ENTRIES = [
 const STYLE = join(HERE, "pages", "lab.css");
 
 /** Modules that Explore never calls: history checkers, result tables and figures, and derivatives. */
-const LEFT_OUT =
+const UNUSED_MODULES =
   /lib[\\/](?:checkers[\\/].+|study[\\/](?:results[\\/](?:comparison-figures|knee|replay|result-(?:figures|tables?))|(?:paired|day|sensitivity)[\\/].+)|scenario[\\/]source|formula[\\/]model-slope)\.ts$/;
 
 /**
@@ -34,7 +34,7 @@ const UNEXPLORED_CONDITIONS =
   /lib[\\/]protocols[\\/]conditions[\\/](?:applications|clocks|ledger|locks|service.+|sharding|transactions)\.ts$/;
 
 /** Returns a stub module with the same export names as `source`. Each export throws when called. */
-function emptied(source: string): string {
+function stubModule(source: string): string {
   const names = source.matchAll(/^export (?:async )?(?:function\*?|class|const) (\w+)/gm);
   const none = 'function none() { throw new Error("this function is not included in the page bundle"); }';
   return [none, ...[...names].map(([, name]) => `export { none as ${name} };`)].join("\n");
@@ -44,7 +44,7 @@ function emptied(source: string): string {
  * Replaces modules that cannot work in a page. Pages forbid `eval`, so models are precompiled and mathjs is
  * omitted. Pages have no file system, so the measured round-trip times are inlined.
  */
-function withPreparedParts(build: PluginBuild): void {
+function replaceModules(build: PluginBuild): void {
   build.onResolve({ filter: /^\.\/files\.ts$/ }, ({ resolveDir }) =>
     basename(resolveDir) === "scenario" ? { path: join(HERE, "page-files.ts") } : undefined,
   );
@@ -56,9 +56,9 @@ function withPreparedParts(build: PluginBuild): void {
     contents: onlyExplored(readFileSync(path, "utf8")),
     loader: "ts",
   }));
-  for (const filter of [LEFT_OUT, UNEXPLORED_CONDITIONS])
+  for (const filter of [UNUSED_MODULES, UNEXPLORED_CONDITIONS])
     build.onLoad({ filter }, ({ path }) => ({
-      contents: emptied(readFileSync(path, "utf8")),
+      contents: stubModule(readFileSync(path, "utf8")),
       loader: "js",
     }));
   const definitions = EXPLORED_MODELS as unknown as AnyDefinition[];
@@ -111,7 +111,7 @@ export async function makePages(
       write: false,
       logLevel: "silent",
       legalComments: "none",
-      plugins: [{ name: "prepared-parts", setup: withPreparedParts }],
+      plugins: [{ name: "prepared-parts", setup: replaceModules }],
     })
     .catch((error: Error) => {
       const [, reason = error.message] = error.message.split("\n");

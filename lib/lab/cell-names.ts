@@ -19,13 +19,13 @@ type Node = ReturnType<typeof typescript.parse>["topNode"];
 /** Syntax nodes that introduce a scope. */
 const SCOPES =
   /^(?:Function(?:Declaration|Expression)|ArrowFunction|MethodDeclaration|Block|ForStatement|CatchClause|ClassBody)$/;
-const CHANGING =
+const MUTATING_METHODS =
   /^(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|set|add|delete|clear|append)$/;
 const FUNCTIONS = /^(?:Function(?:Declaration|Expression)|ArrowFunction|MethodDeclaration|ClassBody)$/;
 /** Parent nodes in which a variable is captured by reference, rather than used to compute a new value. */
-const AS_IT_IS = /^(?:VariableDeclaration|ArrayExpression|Property|SpreadElement|ArgList)$/;
+const ALIASING_CONTEXTS = /^(?:VariableDeclaration|ArrayExpression|Property|SpreadElement|ArgList)$/;
 /** Globals whose methods are assumed not to mutate notebook variables. */
-const HARMLESS = new Set(["console", "Math", "JSON", "Object"]);
+const NON_MUTATING_GLOBALS = new Set(["console", "Math", "JSON", "Object"]);
 
 function children(node: Node): Node[] {
   const found: Node[] = [];
@@ -64,7 +64,7 @@ function rootOf(node: Node | null): Node | null {
  * Returns true if a call's result is discarded. The last statement of a cell does not count, because the
  * notebook displays its value.
  */
-function isForItsEffect(call: Node): boolean {
+function isResultDiscarded(call: Node): boolean {
   let at = call.parent;
   while (at?.name === "AwaitExpression") at = at.parent;
   return at?.name === "ExpressionStatement" && !(at.parent?.name === "Script" && at.nextSibling === null);
@@ -83,10 +83,12 @@ function changedBy(node: Node, source: string): (Node | null)[] {
   if (node.name !== "CallExpression") return [];
   const called = node.firstChild;
   const receiver = called?.name === "MemberExpression" ? rootOf(called) : null;
-  if (receiver !== null && HARMLESS.has(source.slice(receiver.from, receiver.to))) return [];
+  if (receiver !== null && NON_MUTATING_GLOBALS.has(source.slice(receiver.from, receiver.to))) return [];
   const property = called?.getChild("PropertyName") ?? null;
-  if (isForItsEffect(node)) return [receiver, ...children(node.getChild("ArgList") ?? node).map(rootOf)];
-  return property !== null && CHANGING.test(source.slice(property.from, property.to)) ? [receiver] : [];
+  if (isResultDiscarded(node)) return [receiver, ...children(node.getChild("ArgList") ?? node).map(rootOf)];
+  return property !== null && MUTATING_METHODS.test(source.slice(property.from, property.to))
+    ? [receiver]
+    : [];
 }
 
 /** Returns the names that a top-level statement declares for later cells. */
@@ -101,25 +103,25 @@ function definedBy(statement: Node, source: string): ReadonlySet<string> {
 function namesOf(statement: Node, source: string): CellNames {
   const reads = new Set<string>();
   const changes = new Set<string>();
-  const keeps = new Set<string>();
-  const visit = (node: Node, inner: readonly ReadonlySet<string>[], isLater: boolean): void => {
+  const captures = new Set<string>();
+  const visit = (node: Node, inner: readonly ReadonlySet<string>[], isDeferred: boolean): void => {
     const free = ({ from, to }: Node, into: Set<string>): void => {
       const name = source.slice(from, to);
       if (!inner.some((scope) => scope.has(name))) into.add(name);
     };
     // The shorthand `{ a }` reads `a`, but `{ a: b }` does not.
-    const isShort =
+    const isShorthand =
       node.name === "PropertyDefinition" && node.parent?.name === "Property" && node.nextSibling === null;
-    if (node.name === "VariableName" || isShort) {
+    if (node.name === "VariableName" || isShorthand) {
       free(node, reads);
-      if (isLater || AS_IT_IS.test(node.parent?.name ?? "")) free(node, keeps);
+      if (isDeferred || ALIASING_CONTEXTS.test(node.parent?.name ?? "")) free(node, captures);
     }
     for (const variable of changedBy(node, source)) if (variable !== null) free(variable, changes);
     const scopes = SCOPES.test(node.name) ? [definitions(node, source), ...inner] : inner;
-    for (const child of children(node)) visit(child, scopes, isLater || FUNCTIONS.test(node.name));
+    for (const child of children(node)) visit(child, scopes, isDeferred || FUNCTIONS.test(node.name));
   };
   visit(statement, [], false);
-  return { defines: definedBy(statement, source), reads, changes, keeps };
+  return { defines: definedBy(statement, source), reads, changes, captures };
 }
 
 /**

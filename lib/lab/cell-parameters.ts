@@ -1,7 +1,7 @@
 /** Reads and edits the `let` declarations in the cell tagged `parameters`. */
 
 /** Matches a line such as `let nodes = 5; // cluster size`, and captures its name, value, and comment. */
-const DECLARED = /^([ \t]*let\s+([\w$]+)(?:\s*:[^=\n]+)?\s*=\s*)([^;\n]+)(;?[ \t]*(?:\/\/[ \t]*(.*))?)$/gm;
+const DECLARATION = /^([ \t]*let\s+([\w$]+)(?:\s*:[^=\n]+)?\s*=\s*)([^;\n]+)(;?[ \t]*(?:\/\/[ \t]*(.*))?)$/gm;
 
 export interface Declared {
   readonly name: string;
@@ -11,7 +11,7 @@ export interface Declared {
 
 /** Returns the parameters that the code declares, in order. */
 export function declaredIn(code: string): Declared[] {
-  return [...code.matchAll(DECLARED)].map(([, , name, value, , meaning = ""]) => ({
+  return [...code.matchAll(DECLARATION)].map(([, , name, value, , meaning = ""]) => ({
     name,
     value: value.trim(),
     meaning,
@@ -20,7 +20,7 @@ export function declaredIn(code: string): Declared[] {
 
 /** Replaces the value of one parameter, and leaves the rest of the code unchanged. */
 export function withValue(code: string, name: string, value: string): string {
-  return code.replace(DECLARED, (line, before: string, found: string, _old, after: string) =>
+  return code.replace(DECLARATION, (line, before: string, found: string, _old, after: string) =>
     found === name ? `${before}${value}${after}` : line,
   );
 }

@@ -8,7 +8,7 @@ export interface CellNames {
    * The subset of `reads` that is captured by reference, for example in a closure. Later changes to these
    * names affect the values defined here.
    */
-  readonly keeps: ReadonlySet<string>;
+  readonly captures: ReadonlySet<string>;
 }
 
 /** One statement of a cell, or the whole cell if it cannot be split. */
@@ -24,14 +24,14 @@ export function joinedNames(parts: readonly CellPart[]): CellNames {
   const defines = all("defines");
   const fromAbove = (which: keyof CellNames): Set<string> =>
     new Set([...all(which)].filter((name) => !defines.has(name)));
-  return { defines, reads: fromAbove("reads"), changes: fromAbove("changes"), keeps: all("keeps") };
+  return { defines, reads: fromAbove("reads"), changes: fromAbove("changes"), captures: all("captures") };
 }
 
 /**
  * Maps each name that a part uses to the indexes of the earlier parts that produced its value: the last
  * definition and all later mutations, in order. Follows names captured by closures and objects transitively.
  */
-export function makers(
+export function writersByName(
   above: readonly CellNames[],
   { reads, changes }: CellNames,
 ): ReadonlyMap<string, readonly number[]> {
@@ -43,13 +43,13 @@ export function makers(
     seen.add(key);
     let from = before - 1;
     while (from >= 0 && !above[from].defines.has(name)) from--;
-    const places = from < 0 ? [] : [from];
-    for (let i = from + 1; i < above.length; i++) if (above[i].changes.has(name)) places.push(i);
+    const writers = from < 0 ? [] : [from];
+    for (let i = from + 1; i < above.length; i++) if (above[i].changes.has(name)) writers.push(i);
     found.set(
       name,
-      [...new Set([...(found.get(name) ?? []), ...places])].sort((a, b) => a - b),
+      [...new Set([...(found.get(name) ?? []), ...writers])].sort((a, b) => a - b),
     );
-    if (from >= 0) for (const other of above[from].keeps) follow(other, from + 1);
+    if (from >= 0) for (const other of above[from].captures) follow(other, from + 1);
   };
   for (const name of [...reads, ...changes]) follow(name, above.length);
   return found;
@@ -57,4 +57,4 @@ export function makers(
 
 /** Returns the sorted indexes of the earlier parts that a part depends on. */
 export const dependencies = (above: readonly CellNames[], names: CellNames): number[] =>
-  [...new Set([...makers(above, names).values()].flat())].sort((a, b) => a - b);
+  [...new Set([...writersByName(above, names).values()].flat())].sort((a, b) => a - b);

@@ -7,7 +7,7 @@ import { type ExploreState, measureOf } from "./explore-table.ts";
 import type { ExploredPoint } from "./messages.ts";
 
 /** A state of the sliders and the model's curve for it. */
-export interface Explained {
+export interface StateWithCurve {
   readonly state: ExploreState;
   readonly curve: Curve;
 }
@@ -18,7 +18,7 @@ export interface Explained {
  * @param titled whether to add a title, the settings, and warnings, for a chart that is saved as a file
  */
 export function exploreFigure(
-  { state, curve }: Explained,
+  { state, curve }: StateWithCurve,
   points: readonly ExploredPoint[],
   width: number,
   titled = false,
@@ -30,16 +30,16 @@ export function exploreFigure(
   const model = curve.points.map(({ rate: x, latency: y, reason }) =>
     y === null ? { x, unstable: reason } : { x, y },
   );
-  const told = system.knobs.map(
+  const settings = system.knobs.map(
     ({ name, label, choices }) => choices?.[values[name]] ?? `${label.toLowerCase()} ${values[name]}`,
   );
   const labeled = points.map(({ rate, warnings = [] }) => ({ label: `${rate}/s`, warnings }));
-  const words = titled
-    ? { title: system.question, subtitle: told.join(", "), note: `seed ${seed}; drawn by Protolab` }
+  const captions = titled
+    ? { title: system.question, subtitle: settings.join(", "), note: `seed ${seed}; drawn by Protolab` }
     : { title: false as const };
   return svgWithTips(
     seriesFigure({
-      ...words,
+      ...captions,
       ...(titled ? { warning: warningMessages(mergeWarnings(labeled), 1) } : {}),
       x: { name: "rate", dimension: "rate" },
       y: { name: measureOf(state), dimension: "time" },

@@ -2,24 +2,25 @@ import type { PointShape } from "../study/points.ts";
 import type { SizingAnswer } from "../study/sizing/answer.ts";
 import { findSmallest } from "../study/sizing/smallest.ts";
 import { study } from "../study/study.ts";
-import { type Stated, stated } from "./explore-systems.ts";
-import { crashing, type ExploreState } from "./explore-table.ts";
+import { type ModeledSystem, modeledSystem } from "./explore-systems.ts";
+import { crashTarget, type ExploreState } from "./explore-table.ts";
 
 /**
  * Upper bound of the search for servers. For replicated systems, the bound is the maximum of the Nodes
  * slider.
  */
-const MOST_SERVERS = 200;
+const MAX_SERVERS = 200;
 
 /** Finds the smallest number of servers or nodes that meets the target in `state.need`. */
-export function sized(state: ExploreState, signal: AbortSignal): Promise<SizingAnswer> {
+export function findSmallestSize(state: ExploreState, signal: AbortSignal): Promise<SizingAnswer> {
   const { system, values, seed, need } = state;
   if (need === null) throw new Error("explore: the state has no sizing target");
   const name = values["servers"] === undefined ? "nodes" : "servers";
   const knob = system.knobs.find((one) => one.name === name);
-  const at = (point: PointShape): Stated => stated(system, { ...values, [name]: String(point[name]) });
+  const at = (point: PointShape): ModeledSystem =>
+    modeledSystem(system, { ...values, [name]: String(point[name]) });
   const { described, model, options } = at({ [name]: knob?.min ?? 1 });
-  const asked = study<PointShape>({
+  const sizingStudy = study<PointShape>({
     system: (point) => at(point).system,
     workload: study(described).workloadAt({ rate: need.rate }),
   }).compareWith(model, {
@@ -28,15 +29,15 @@ export function sized(state: ExploreState, signal: AbortSignal): Promise<SizingA
       (at(point).options.inputs?.({ ...point, rate: need.rate }, spec, load) ??
         model.fromSystem?.(spec, load)) as object,
   });
-  const range = [knob?.min ?? 1, name === "servers" ? MOST_SERVERS : (knob?.max ?? 15)] as const;
-  const what = crashing(system)?.what;
+  const range = [knob?.min ?? 1, name === "servers" ? MAX_SERVERS : (knob?.max ?? 15)] as const;
+  const component = crashTarget(system)?.what;
   return findSmallest(
     "explore",
-    asked as never,
+    sizingStudy as never,
     { [name]: range },
     {
       meet: `responseTime${need.isTail ? ".p99" : ""} <= ${need.limit}`,
-      ...(need.survives && what !== undefined ? { survive: `1 ${what}` } : {}),
+      ...(need.survives && component !== undefined ? { survive: `1 ${component}` } : {}),
       seed,
       signal,
       progress: false,

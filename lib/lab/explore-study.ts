@@ -4,36 +4,36 @@ import { coarsely } from "../models/consensus/atoms.ts";
 import { atOnce } from "../runs/turns.ts";
 import type { PointShape } from "../study/points.ts";
 import { type Study, study } from "../study/study.ts";
-import { type Stated, stated } from "./explore-systems.ts";
+import { type ModeledSystem, modeledSystem } from "./explore-systems.ts";
 import { type ExploreState, TOLERANCE } from "./explore-table.ts";
 import { smoothCurve } from "./smooth-curve.ts";
 
 /** The model's prediction at one request rate. */
-export interface ModelAnswer {
+export interface Prediction {
   readonly rate: number;
   /** Latency in seconds, or null if the system is overloaded. */
   readonly latency: number | null;
   readonly reason: string;
   /** Utilization of the bottleneck resource. Disks are ignored. */
-  readonly busy: number;
+  readonly utilization: number;
 }
 
 /** A request rate, per second, at which almost no system has queueing. */
-const LIGHT = 1;
+const LIGHT_RATE = 1;
 
 /** The system that the sliders describe, with its analytical model. */
 export class Explored {
   readonly system: SystemSpec;
-  readonly #stated: Stated;
+  readonly #modeled: ModeledSystem;
   readonly #load: WorkloadSpec;
   readonly #seed: number;
   /** The metric that is plotted and that the precision target applies to. */
   readonly measure: "commitLatency" | "commitLatency.p99";
 
   constructor({ system, values, seed }: ExploreState) {
-    this.#stated = stated(system, values);
-    this.system = this.#stated.system;
-    this.#load = study(this.#stated.described).workloadAt({});
+    this.#modeled = modeledSystem(system, values);
+    this.system = this.#modeled.system;
+    this.#load = study(this.#modeled.described).workloadAt({});
     this.#seed = seed;
     this.measure = values["shows"] === "p99" ? "commitLatency.p99" : "commitLatency";
   }
@@ -43,9 +43,9 @@ export class Explored {
    * alone as in a sweep.
    */
   study(rates: readonly number[]): Study<PointShape> {
-    return study(this.#stated.described)
+    return study(this.#modeled.described)
       .sweep({ rate: [...rates] })
-      .compareWith(this.#stated.model, this.#stated.options);
+      .compareWith(this.#modeled.model, this.#modeled.options);
   }
 
   /** The options for running the study. The generated notebook uses the same ones. */
@@ -54,26 +54,26 @@ export class Explored {
     return this.measure === "commitLatency" ? run : { ...run, measure: this.measure };
   }
 
-  ask(rate: number): ModelAnswer {
-    const { model, options, output, capacity } = this.#stated;
+  predict(rate: number): Prediction {
+    const { model, options, output, capacity } = this.#modeled;
     const load = this.load(rate);
     const inputs = options.inputs?.({ rate }, this.system, load) ?? model.fromSystem?.(this.system, load);
     const answer = model.evaluate(inputs as never);
-    if (!answer.stable) return { rate, latency: null, reason: answer.reason, busy: 1 };
+    if (!answer.stable) return { rate, latency: null, reason: answer.reason, utilization: 1 };
     const stations = Object.entries(answer.outputs)
       // Ignore the disk. With group commit, it is busy most of the time long before it saturates.
       .filter(([name]) => /utilisation$/i.test(name) && name !== "diskUtilisation")
       .map(([, share]) => share);
-    const busy = capacity === null ? Math.max(0, ...stations) : rate / capacity;
-    return { rate, latency: answer.outputs[output], reason: "", busy };
+    const utilization = capacity === null ? Math.max(0, ...stations) : rate / capacity;
+    return { rate, latency: answer.outputs[output], reason: "", utilization };
   }
 
   /**
    * Estimates the saturation rate from one evaluation at light load, assuming that utilization is linear in
    * the rate.
    */
-  guess(light = this.ask(LIGHT)): number {
-    return this.#stated.capacity ?? 1 / light.busy;
+  guess(light = this.predict(LIGHT_RATE)): number {
+    return this.#modeled.capacity ?? 1 / light.utilization;
   }
 
   /** Returns the saturation rate, above which the model has no steady state. */
@@ -83,7 +83,7 @@ export class Explored {
   }
 
   #limit(): number {
-    const isSteady = (rate: number): boolean => this.ask(rate).latency !== null;
+    const isSteady = (rate: number): boolean => this.predict(rate).latency !== null;
     const guess = this.guess();
     if (Number.isFinite(guess) && isSteady(0.995 * guess) && !isSteady(1.005 * guess)) return guess;
     let [low, high] = [1e-3, 1e9];
@@ -102,12 +102,12 @@ export class Explored {
 }
 
 /** Fractions of the saturation rate at which the curve is evaluated. They are denser where it bends. */
-const DRAWN = [
+const CURVE_LOADS = [
   0.002, 0.01, 0.03, 0.06, 0.1, 0.2, 0.3, 0.4, 0.5, 0.58, 0.65, 0.71, 0.76, 0.8, 0.84, 0.87, 0.9, 0.92, 0.94,
   0.955, 0.97,
 ];
 /** Fractions of the saturation rate at which the system is simulated. */
-const SIMULATED = [0.1, 0.3, 0.5, 0.65, 0.77, 0.85, 0.9, 0.94];
+const SIMULATED_LOADS = [0.1, 0.3, 0.5, 0.65, 0.77, 0.85, 0.9, 0.94];
 
 /**
  * Rounds to two significant digits. Rates are written into notebooks, and a point's seed depends on its rate
@@ -116,19 +116,19 @@ const SIMULATED = [0.1, 0.3, 0.5, 0.65, 0.77, 0.85, 0.9, 0.94];
 const rounded = (rate: number): number => Number(rate.toPrecision(2));
 
 /** Returns the rates to simulate for a system that saturates at `limit`. */
-export const ratesUpTo = (limit: number): number[] => SIMULATED.map((share) => rounded(share * limit));
+export const ratesUpTo = (limit: number): number[] => SIMULATED_LOADS.map((share) => rounded(share * limit));
 
 /** The model's latency curve, up to the saturation rate `limit`. */
 export interface Curve {
   readonly limit: number;
-  readonly points: readonly ModelAnswer[];
+  readonly points: readonly Prediction[];
 }
 
 /** Computes the curve. Yields after each point, so that the caller can abandon it when a slider moves. */
 export function* curveOf(explored: Explored, limit = explored.limit()): Generator<void, Curve> {
-  const points: ModelAnswer[] = [];
-  for (const share of DRAWN) {
-    points.push(explored.ask(share * limit));
+  const points: Prediction[] = [];
+  for (const share of CURVE_LOADS) {
+    points.push(explored.predict(share * limit));
     yield;
   }
   return { limit, points };
@@ -138,7 +138,7 @@ export function* curveOf(explored: Explored, limit = explored.limit()): Generato
  * Fractions of the saturation rate at which a sketch evaluates the model. Group commit sets in below the
  * first.
  */
-const ASKED = [0.01, 0.03, 0.1, 0.4, 0.8, 0.97];
+const SKETCH_LOADS = [0.01, 0.03, 0.1, 0.4, 0.8, 0.97];
 
 /**
  * Approximates the curve quickly while a slider is dragged. Evaluates the model at seven loads with coarse
@@ -146,24 +146,27 @@ const ASKED = [0.01, 0.03, 0.1, 0.4, 0.8, 0.97];
  */
 export function sketchOf(explored: Explored): Curve {
   return coarsely(() => {
-    const light = explored.ask(LIGHT);
+    const light = explored.predict(LIGHT_RATE);
     const limit = explored.guess(light);
-    const asked = [light, ...ASKED.map((share) => explored.ask(share * limit))].filter(isSteady);
+    const samples = [light, ...SKETCH_LOADS.map((share) => explored.predict(share * limit))].filter(isSteady);
     // Tolerate one unstable point, because the estimated limit may be slightly too high.
-    if (asked.length < ASKED.length || LIGHT >= ASKED[0] * limit) return atOnce(curveOf(explored));
-    const last = asked[asked.length - 1].rate;
-    const drawn = DRAWN.map((share) => share * limit).filter((rate) => rate >= asked[1].rate && rate <= last);
+    if (samples.length < SKETCH_LOADS.length || LIGHT_RATE >= SKETCH_LOADS[0] * limit)
+      return atOnce(curveOf(explored));
+    const last = samples[samples.length - 1].rate;
+    const drawn = CURVE_LOADS.map((share) => share * limit).filter(
+      (rate) => rate >= samples[1].rate && rate <= last,
+    );
     const growth = (rate: number): number => 1 / (1 - rate / limit);
     const curve = smoothCurve(
-      asked.map(({ rate }) => growth(rate)),
-      asked.map(({ latency }) => latency),
+      samples.map(({ rate }) => growth(rate)),
+      samples.map(({ latency }) => latency),
     );
-    const points = [LIGHT, ...drawn].map((rate) => {
-      return { rate, latency: curve(growth(rate)), reason: "", busy: rate / limit };
+    const points = [LIGHT_RATE, ...drawn].map((rate) => {
+      return { rate, latency: curve(growth(rate)), reason: "", utilization: rate / limit };
     });
     return { limit, points };
   });
 }
 
-const isSteady = (answer: ModelAnswer): answer is ModelAnswer & { readonly latency: number } =>
+const isSteady = (answer: Prediction): answer is Prediction & { readonly latency: number } =>
   answer.latency !== null;

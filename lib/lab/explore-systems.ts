@@ -38,7 +38,7 @@ export const EXPLORED_MODELS: readonly ComparableModel[] = [
 ];
 
 /** A system, its model, and the options for comparing the two. */
-export interface Stated {
+export interface ModeledSystem {
   readonly described: StudyDefinition<PointShape>;
   readonly system: SystemSpec;
   readonly model: ComparableModel;
@@ -53,7 +53,7 @@ export interface Stated {
 }
 
 /** Returns the system that the sliders describe, and how it is compared with its model. */
-export function stated(explored: ExploredSystem, values: Values): Stated {
+export function modeledSystem(explored: ExploredSystem, values: Values): ModeledSystem {
   const described = scenario(protocolName(explored), settingsOf(explored, values));
   const system = study(described).systemAt({});
   const model = EXPLORED_MODELS.find(({ id }) => id === explored.model) as ComparableModel;

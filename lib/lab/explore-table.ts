@@ -49,7 +49,7 @@ export const DISK_SCV = 0.25;
 export const REGIONS_TABLE = "ibm-cloud-regions-2026";
 
 /** The choices of the Location control. Nodes are assigned to the regions round-robin. */
-export const PLACES = {
+export const LOCATIONS = {
   here: { label: "One site", regions: [] },
   europe: { label: "Frankfurt, London, Madrid", regions: ["Frankfurt", "London", "Madrid"] },
   world: { label: "Frankfurt, Washington DC, Tokyo", regions: ["Frankfurt", "Washington DC", "Tokyo"] },
@@ -63,13 +63,13 @@ export const PLACES = {
 
 /** Returns the number of nodes in each region, or null if all nodes are at one site. */
 export function placement({ place, nodes }: Values): Readonly<Record<string, number>> | null {
-  const { regions } = PLACES[place as keyof typeof PLACES];
+  const { regions } = LOCATIONS[place as keyof typeof LOCATIONS];
   if (regions.length === 0) return null;
   const count = (i: number): number => Math.ceil((Number(nodes) - i) / regions.length);
   return Object.fromEntries(regions.slice(0, Number(nodes)).map((region, i) => [region, count(i)]));
 }
 
-const MACHINES: readonly Knob[] = [
+const CLUSTER_KNOBS: readonly Knob[] = [
   {
     name: "place",
     label: "Location",
@@ -77,7 +77,7 @@ const MACHINES: readonly Knob[] = [
     min: 0,
     max: 0,
     start: "here",
-    choices: Object.fromEntries(Object.entries(PLACES).map(([id, { label }]) => [id, label])),
+    choices: Object.fromEntries(Object.entries(LOCATIONS).map(([id, { label }]) => [id, label])),
   },
   { name: "nodes", label: "Nodes", dimension: "one", min: 3, max: 15, start: "5", whole: true },
   { name: "rtt", label: "Round trip within a site", dimension: "time", min: 1e-5, max: 0.3, start: "0.5 ms" },
@@ -146,7 +146,7 @@ export const measureOf = ({ system, values }: Pick<ExploreState, "system" | "val
   values["shows"] === "p99" ? `99th percentile of ${system.measure}` : system.measure;
 
 /** Returns the kind of component that can crash and the id of the first one, or null if nothing can crash. */
-export function crashing({
+export function crashTarget({
   builder,
 }: ExploredSystem): { readonly what: string; readonly node: number } | null {
   if (builder === "station") return null;
@@ -154,12 +154,12 @@ export function crashing({
 }
 
 /** Returns the maximum number of simultaneous crashes: all nodes or servers but one. */
-export const mostDown = ({ nodes, servers }: Values): number => Number(nodes ?? servers) - 1;
+export const maxDown = ({ nodes, servers }: Values): number => Number(nodes ?? servers) - 1;
 
 /** Returns the ids of the nodes that crash in the timeline, starting from the lowest. */
 export function crashedNodes({ system, values, down }: ExploreState): number[] {
-  const first = crashing(system)?.node ?? 0;
-  return Array.from({ length: Math.min(down, mostDown(values)) }, (_, i) => first + i);
+  const first = crashTarget(system)?.node ?? 0;
+  return Array.from({ length: Math.min(down, maxDown(values)) }, (_, i) => first + i);
 }
 
 /** The sliders of the retry storm section, which is available only for load balancers. */
@@ -196,7 +196,7 @@ const replicated = (id: string, title: string, builder: string, model: string): 
   title,
   builder,
   model,
-  knobs: MACHINES,
+  knobs: CLUSTER_KNOBS,
   measure: "commit latency",
   question: `How long does a write take in ${title}?`,
 });
@@ -240,7 +240,7 @@ const OLD_NAMES = new Map([
   ["spread", "serviceScv"],
 ]);
 
-const MOMENT = { dimension: "time", min: 0, max: 1000, meaning: "time of the crash" } as const;
+const CRASH_TIME = { dimension: "time", min: 0, max: 1000, meaning: "time of the crash" } as const;
 const DOWN = { dimension: "one", min: 1, integer: true, meaning: "number of nodes that crash" } as const;
 const SEED = {
   dimension: "one",
@@ -262,11 +262,11 @@ export interface ExploreState {
   /** The values of the {@link STORM} sliders, or null if the retry storm is off. */
   readonly storm: Values | null;
   /** The sizing target, or null if the user has not set one. */
-  readonly need: Need | null;
+  readonly need: SizingTarget | null;
 }
 
 /** A sizing target: a response time limit to meet at a given number of requests per second. */
-export interface Need {
+export interface SizingTarget {
   readonly rate: number;
   /** The response time limit with its unit, such as "100 ms". */
   readonly limit: string;
@@ -280,7 +280,7 @@ export interface Need {
  *
  * @throws DomainError or UsageError if a field is invalid
  */
-export function needOf(text: string): Need {
+export function parseTarget(text: string): SizingTarget {
   const [statistic, limit = "", rate = "", survives = "0"] = text.split(",").map(spaced);
   refuseUnknown("address", "statistic", [statistic], ["mean", "p99"]);
   const above = { above: 0, meaning: "target" } as const;
@@ -309,7 +309,7 @@ export function numberOf(system: ExploredSystem, knob: Knob, text: string): numb
 }
 
 /** The units in which sliders display values, largest first. */
-const WRITTEN: Readonly<Partial<Record<Dimension, readonly (readonly [string, number])[]>>> = {
+const DISPLAY_UNITS: Readonly<Partial<Record<Dimension, readonly (readonly [string, number])[]>>> = {
   time: [
     ["s", 1],
     ["ms", 1e-3],
@@ -329,17 +329,17 @@ const WRITTEN: Readonly<Partial<Record<Dimension, readonly (readonly [string, nu
 export const SLIDER_STEPS = 200;
 
 /** Returns the value at a slider position, with two significant digits and a unit. */
-export function textAt(knob: Knob, place: number): string {
+export function textAt(knob: Knob, position: number): string {
   const { min, max, dimension, whole } = knob;
-  if (whole) return String(place);
-  const value = Number((min * (max / min) ** (place / SLIDER_STEPS)).toPrecision(2));
-  const units = WRITTEN[dimension] ?? [["", 1]];
+  if (whole) return String(position);
+  const value = Number((min * (max / min) ** (position / SLIDER_STEPS)).toPrecision(2));
+  const units = DISPLAY_UNITS[dimension] ?? [["", 1]];
   const [unit, factor] = units.find(([, size]) => value >= 0.9999 * size) ?? units[units.length - 1];
   return `${Number((value / factor).toPrecision(2))} ${unit}`.trimEnd();
 }
 
 /** Returns the slider position for a value in SI units. */
-export function placeOf({ min, max, whole }: Knob, value: number): number {
+export function positionOf({ min, max, whole }: Knob, value: number): number {
   return whole ? value : Math.round((SLIDER_STEPS * Math.log(value / min)) / Math.log(max / min));
 }
 
@@ -371,8 +371,9 @@ export function readState(query: string): ExploreState {
   const seed = Number(given.get("seed") ?? 7);
   checkNumber("address", "seed", seed, SEED);
   const crash = given.has("crash") ? spaced(given.get("crash") as string) : null;
-  if (crash !== null) checkNumber("address", "crash", parseQuantity("address: crash", crash, "time"), MOMENT);
-  const need = given.has("need") ? needOf(given.get("need") as string) : null;
+  if (crash !== null)
+    checkNumber("address", "crash", parseQuantity("address: crash", crash, "time"), CRASH_TIME);
+  const need = given.has("need") ? parseTarget(given.get("need") as string) : null;
   const down = checkNumber("address", "down", Number(given.get("down") ?? 1), DOWN);
   for (const name of ["system", "seed", "crash", "down", "need", "v"]) given.delete(name);
   refuseUnknown(
@@ -406,14 +407,14 @@ export function stateText({ system, values, seed, crash, down, storm, need }: Ex
   const written = system.knobs.map(
     ({ name }) => `${name}=${encodeURIComponent(values[name].replaceAll(" ", "")).replaceAll("%2F", "/")}`,
   );
-  const broken = [
+  const faults = [
     ...(crash === null ? [] : [`crash=${crash.replaceAll(" ", "")}`]),
     ...(down === 1 ? [] : [`down=${down}`]),
     ...Object.entries(storm ?? {}).map(([name, value]) => `${name}=${value}`),
   ];
-  const asked = need === null ? [] : [`need=${needText(need)}`];
-  return [`system=${system.id}`, ...written, `seed=${seed}`, ...broken, ...asked, "v=1"].join("&");
+  const target = need === null ? [] : [`need=${targetText(need)}`];
+  return [`system=${system.id}`, ...written, `seed=${seed}`, ...faults, ...target, "v=1"].join("&");
 }
 
-const needText = ({ rate, limit, isTail, survives }: Need): string =>
+const targetText = ({ rate, limit, isTail, survives }: SizingTarget): string =>
   [isTail ? "p99" : "mean", limit.replaceAll(" ", ""), `${rate}/s`, survives ? "1" : "0"].join(",");

@@ -3,8 +3,8 @@
  * instances, so that the sliders never wait for a simulation.
  */
 import { nextTurn } from "../runs/turns.ts";
-import { type Explained, exploreFigure } from "./explore-figure.ts";
-import { sized } from "./explore-sizing.ts";
+import { exploreFigure, type StateWithCurve } from "./explore-figure.ts";
+import { findSmallestSize } from "./explore-sizing.ts";
 import { curveOf, Explored, ratesUpTo, sketchOf } from "./explore-study.ts";
 import { type ExploreState, readState, TOLERANCE } from "./explore-table.ts";
 import { exploredNotebook } from "./explored-notebook.ts";
@@ -19,19 +19,19 @@ declare const self: {
   postMessage(answer: Answer): void;
 };
 
-let shown: Explained | undefined;
+let shown: StateWithCurve | undefined;
 let running = new AbortController();
 let sizing = new AbortController();
 /** The id of the most recently requested curve. */
 let latest = 0;
 /** Options for a quick preview at the lowest rate. Its result is shown until the full runs finish. */
-const SHORT = {
+const PREVIEW_OPTIONS = {
   operations: 200,
   warmUp: { rule: "fixed", operations: 40 },
   precision: TOLERANCE,
 } as const;
 
-const drawn = (points: readonly ExploredPoint[], width: number, titled: boolean): string =>
+const renderChart = (points: readonly ExploredPoint[], width: number, titled: boolean): string =>
   shown === undefined ? "" : exploreFigure(shown, points, width, titled);
 
 async function simulate(id: number, state: ExploreState): Promise<void> {
@@ -43,7 +43,7 @@ async function simulate(id: number, state: ExploreState): Promise<void> {
   for (const [i, rate] of [rates[0], ...rates].entries()) {
     // Skip the preview for percentiles, which need full-length runs.
     if (i === 0 && explored.measure !== "commitLatency") continue;
-    const result = await explored.study([rate]).run(i === 0 ? { ...run, ...SHORT } : run);
+    const result = await explored.study([rate]).run(i === 0 ? { ...run, ...PREVIEW_OPTIONS } : run);
     const [row] = result.rows;
     if (signal.aborted || row === undefined) return;
     const estimate = row.measures.commitLatency;
@@ -76,51 +76,50 @@ async function drawCurve(id: number, state: ExploreState, width: number, sketch:
     }
     shown = { state, curve: step.value };
   }
-  self.postMessage({ is: "curve", id, svg: drawn([], width, false) });
+  self.postMessage({ is: "curve", id, svg: renderChart([], width, false) });
 }
 
-async function answer(question: Question): Promise<void> {
-  const { id } = question;
-  if (question.ask === "draw") {
-    const { points, width, titled } = question;
-    self.postMessage({ is: "drawn", id, svg: drawn(points, width, titled), titled });
+async function handleRequest(request: Question): Promise<void> {
+  const { id } = request;
+  if (request.ask === "draw") {
+    const { points, width, titled } = request;
+    self.postMessage({ is: "drawn", id, svg: renderChart(points, width, titled), titled });
     return;
   }
-  if (question.ask === "simulate") {
+  if (request.ask === "simulate") {
     running.abort();
     running = new AbortController();
-    if (question.state !== null) await simulate(id, readState(question.state));
+    if (request.state !== null) await simulate(id, readState(request.state));
     return;
   }
-  if (question.ask === "notebook") {
-    const { state, rates, crash } = question.study;
+  if (request.ask === "notebook") {
+    const { state, rates, crash } = request.study;
     const text = `${JSON.stringify(exploredNotebook(readState(state), rates, crash), null, 1)}\n`;
     self.postMessage({ is: "notebook", id, text });
     return;
   }
-  const state = readState(question.state);
-  if (question.ask === "size") {
+  const state = readState(request.state);
+  if (request.ask === "size") {
     sizing.abort();
     sizing = new AbortController();
-    const { headline, reasons } = await sized(state, sizing.signal);
+    const { headline, reasons } = await findSmallestSize(state, sizing.signal);
     self.postMessage({ is: "sized", id, headline, reasons });
     return;
   }
-  if (question.ask === "motion") {
-    self.postMessage({ is: "motion", id, trace: motion(state, question.faults) });
+  if (request.ask === "motion") {
+    self.postMessage({ is: "motion", id, trace: motion(state, request.faults) });
     return;
   }
-  const { width } = question;
-  if (question.ask === "curve") await drawCurve(id, state, width, question.sketch);
-  else if (question.ask === "timeLine")
-    self.postMessage({ is: "timeLine", id, line: timeLine(state, width) });
-  else if (question.ask === "messages")
-    self.postMessage({ is: "messages", id, svg: messagesAt(state, question.rate, width) });
+  const { width } = request;
+  if (request.ask === "curve") await drawCurve(id, state, width, request.sketch);
+  else if (request.ask === "timeLine") self.postMessage({ is: "timeLine", id, line: timeLine(state, width) });
+  else if (request.ask === "messages")
+    self.postMessage({ is: "messages", id, svg: messagesAt(state, request.rate, width) });
   else self.postMessage({ is: "storm", id, storm: storm(state, width) });
 }
 
 self.onmessage = ({ data }) => {
-  answer(data).catch((error: unknown) => {
+  handleRequest(data).catch((error: unknown) => {
     const message = error instanceof Error ? error.message : String(error);
     self.postMessage({ is: "wrong", id: data.id, message });
   });

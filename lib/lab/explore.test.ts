@@ -7,12 +7,20 @@ import * as library from "../index.ts";
 import { mmc } from "../models/queueing/mmc.ts";
 import { joined } from "../notebook/notebook-file.ts";
 import { atOnce } from "../runs/turns.ts";
-import { sized } from "./explore-sizing.ts";
+import { findSmallestSize } from "./explore-sizing.ts";
 import { curveOf, Explored, ratesUpTo, sketchOf } from "./explore-study.ts";
-import { EXPLORED, numberOf, placeOf, readState, SLIDER_STEPS, stateText, textAt } from "./explore-table.ts";
+import {
+  EXPLORED,
+  numberOf,
+  positionOf,
+  readState,
+  SLIDER_STEPS,
+  stateText,
+  textAt,
+} from "./explore-table.ts";
 import { exploredNotebook, studyCode } from "./explored-notebook.ts";
 import { timeLine } from "./single-run.ts";
-import { answered, storm } from "./storm.ts";
+import { storm, successRates } from "./storm.ts";
 
 test("the full state round-trips through the URL", () => {
   const text =
@@ -52,7 +60,7 @@ test("a slider's displayed value maps back to its position", () => {
     const ends = knob.whole ? [knob.min, knob.max] : [0, SLIDER_STEPS];
     for (const place of [ends[0], Math.round((ends[0] + ends[1]) / 2), ends[1]]) {
       const text = textAt(knob, place);
-      const again = placeOf(knob, numberOf(system, knob, text));
+      const again = positionOf(knob, numberOf(system, knob, text));
       // Rounding to two digits can shift the slider by up to two positions.
       assert.ok(Math.abs(again - place) <= 2, `${knob.name}: ${text} is at ${again}, not ${place}`);
     }
@@ -63,11 +71,11 @@ test("the M/M/c curve ends at the servers' capacity and matches published values
   const explored = new Explored(readState("system=mmc&servers=2&serviceTime=1s"));
   assert.ok(Math.abs(explored.limit() - 2) < 1e-9);
   // For two servers at ρ = 0.5, Erlang C is 1/3, so the response time is 4/3 of the service time.
-  assert.ok(Math.abs((explored.ask(1).latency ?? 0) - 4 / 3) < 1e-12);
+  assert.ok(Math.abs((explored.predict(1).latency ?? 0) - 4 / 3) < 1e-12);
   const { points, limit } = atOnce(curveOf(explored));
   assert.ok(points.every(({ latency }) => latency !== null));
   assert.ok(ratesUpTo(limit).every((rate) => rate < 2));
-  assert.equal(explored.ask(2.1).latency, null);
+  assert.equal(explored.predict(2.1).latency, null);
 });
 
 test("the sketched curve is within 3% of the exact curve", () => {
@@ -81,7 +89,7 @@ test("the sketched curve is within 3% of the exact curve", () => {
     const sketch = sketchOf(explored);
     assert.ok(sketch.points.length > 10);
     for (const { rate, latency } of sketch.points) {
-      const exact = explored.ask(rate).latency ?? 0;
+      const exact = explored.predict(rate).latency ?? 0;
       assert.ok(
         Math.abs((latency ?? 0) / exact - 1) < 0.03,
         `${query}, ${rate}: got ${latency}, expected ${exact}`,
@@ -165,7 +173,7 @@ test("the generated notebook draws its chart even if the crash is after the end 
 test("the retry storm chart shows the percentage of successful requests by start time", () => {
   const ok = (invoked: number) => ({ invoked, outcome: "ok" }) as const;
   const history = [ok(0.1), ok(2.1), ok(2.2), ok(2.3), { invoked: 2.4, outcome: "failed" }, ok(81)] as const;
-  assert.deepEqual(answered(history, 80), [
+  assert.deepEqual(successRates(history, 80), [
     { x: 0.5, y: 100 },
     { x: 2.5, y: 75 },
   ]);
@@ -212,7 +220,7 @@ test("the sizing target round-trips through the URL, and an invalid one is rejec
 
 test("sizing an M/M/c queue gives the same server count as Erlang C", async () => {
   const state = readState("system=mmc&serviceTime=10ms&need=mean,12ms,450/s");
-  const { answer } = await sized(state, new AbortController().signal);
+  const { answer } = await findSmallestSize(state, new AbortController().signal);
   let servers = 5;
   while (mmc({ arrivalRate: 450, serviceTime: 0.01, servers }).responseTime > 0.012) servers++;
   assert.deepEqual(answer, { servers });

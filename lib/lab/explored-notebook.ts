@@ -17,7 +17,7 @@ import { stormRun } from "./storm.ts";
 /** Generates the parameters cell. Integers are written as numbers, and other values as strings with units. */
 function parameters({ system, values, seed, crash }: ExploreState): string {
   // Drop-down choices are hard-coded in the study. So is the node count if nodes are spread over regions.
-  const left = [
+  const hardCoded = [
     "place",
     "policy",
     "serviceScv",
@@ -26,7 +26,10 @@ function parameters({ system, values, seed, crash }: ExploreState): string {
   ];
   const line = ({ name, whole }: Knob): string =>
     `let ${name} = ${whole ? values[name] : JSON.stringify(values[name])};`;
-  const lines = [...system.knobs.filter(({ name }) => !left.includes(name)).map(line), `let seed = ${seed};`];
+  const lines = [
+    ...system.knobs.filter(({ name }) => !hardCoded.includes(name)).map(line),
+    `let seed = ${seed};`,
+  ];
   return [...lines, ...(crash === null ? [] : [`let crash = ${JSON.stringify(crash)};`])].join("\n");
 }
 
@@ -67,7 +70,7 @@ result.table({ measures: ["${measure}"] })`;
 }
 
 /** The number of time buckets in the crash chart. Each shows its slowest operation. */
-const PARTS = 60;
+const BUCKETS = 60;
 const RUN_NAMES = ["fault", "protocolNamed", "simulateRun", "workload"];
 
 /** Generates a cell that crashes some nodes for a while and plots the maximum latency over time. */
@@ -75,16 +78,16 @@ export function crashCode(state: ExploreState, { seconds, rate, lasts, retry }: 
   const checks = Object.entries(healthChecks(state.values)).map(([name, value]) => `${name}: ${value}`);
   const settings = checks.length === 0 ? "" : `settings: { ...system.settings, ${checks.join(", ")} }, `;
   const payload = state.values["payload"] === undefined ? "" : "payload, ";
-  const patience = retry === null ? "" : `, retry: ${retry}`;
+  const retryOption = retry === null ? "" : `, retry: ${retry}`;
   return `const crashes = [${crashedNodes(state).join(", ")}].map((node) => fault.crash({ node, at: crash, lasts: ${lasts} }));
 const withCrashes = { ...system, ${settings}faults: crashes };
-const clients = workload.poisson(${rate}, { ${payload}timeout: ${seconds}${patience} });
+const clients = workload.poisson(${rate}, { ${payload}timeout: ${seconds}${retryOption} });
 const options = { seed, operations: ${Math.ceil(rate * seconds)}, history: "keep" } as const;
 const { history, faults } = simulateRun(protocolNamed(system.protocol), withCrashes, clients, options);
-const slowest = Array.from({ length: ${PARTS} }, (_, part) => {
-  const started = history.filter((one) => Math.floor((one.invoked / ${seconds}) * ${PARTS}) === part);
+const slowest = Array.from({ length: ${BUCKETS} }, (_, part) => {
+  const started = history.filter((one) => Math.floor((one.invoked / ${seconds}) * ${BUCKETS}) === part);
   const latencies = started.map((one) => one.completed - one.invoked).filter(Number.isFinite);
-  return { x: ((part + 0.5) * ${seconds}) / ${PARTS}, y: Math.max(0, ...latencies) };
+  return { x: ((part + 0.5) * ${seconds}) / ${BUCKETS}, y: Math.max(0, ...latencies) };
 }).filter(({ y }) => y > 0);
 seriesFigure({
   title: "Maximum latency around a crash",

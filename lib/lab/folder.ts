@@ -4,12 +4,12 @@
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { DataError } from "../core/errors.ts";
-import { Refusal } from "./refusal.ts";
+import { HttpError } from "./refusal.ts";
 
 /** Hidden and generated directories, which are not searched for notebooks. */
-const LEFT_OUT = /^(?:\..*|node_modules|build|dist|report)$/;
+const SKIPPED_FOLDERS = /^(?:\..*|node_modules|build|dist|report)$/;
 /** The maximum number of directories to search, in case the workbench is started in a home directory. */
-const MOST_FOLDERS = 2000;
+const MAX_FOLDERS = 2000;
 
 export class Folder {
   /** The absolute path, with symbolic links resolved. */
@@ -37,19 +37,19 @@ export class Folder {
    */
   file(given: string | null, ending: string): string {
     if (given === null || given.includes("\0") || extname(given) !== ending)
-      throw new Refusal(400, `path must name a file that ends in ${ending}`);
+      throw new HttpError(400, `path must name a file that ends in ${ending}`);
     const path = resolve(this.root, given);
     this.#checkInside(path, given);
-    let near = path;
-    while (!existsSync(near)) near = dirname(near);
-    const real = join(realpathSync(near), relative(near, path));
+    let existingAncestor = path;
+    while (!existsSync(existingAncestor)) existingAncestor = dirname(existingAncestor);
+    const real = join(realpathSync(existingAncestor), relative(existingAncestor, path));
     this.#checkInside(real, given);
     return real;
   }
 
   #checkInside(path: string, given: string): void {
     const begin = this.root.endsWith(sep) ? this.root : this.root + sep;
-    if (!path.startsWith(begin)) throw new Refusal(403, `path must be inside ${this.root}, got ${given}`);
+    if (!path.startsWith(begin)) throw new HttpError(403, `path must be inside ${this.root}, got ${given}`);
   }
 
   /** Returns the path as pages use it: relative to the folder, with forward slashes. */
@@ -58,7 +58,7 @@ export class Folder {
   }
 
   /** Returns an unused path, such as `raft.ipynb` or, if that exists, `raft-2.ipynb`. */
-  free(name: string, ending: string): string {
+  unusedPath(name: string, ending: string): string {
     for (let i = 1; ; i++) {
       const path = join(this.root, `${name}${i === 1 ? "" : `-${i}`}${ending}`);
       if (!existsSync(path)) return path;
@@ -70,7 +70,7 @@ export class Folder {
 export function notebooksIn(root: string): string[] {
   const found: string[] = [];
   const folders = [root];
-  for (let i = 0; i < folders.length && i < MOST_FOLDERS; i++) {
+  for (let i = 0; i < folders.length && i < MAX_FOLDERS; i++) {
     let entries: ReturnType<typeof entriesOf>;
     try {
       entries = entriesOf(folders[i]);
@@ -79,7 +79,7 @@ export function notebooksIn(root: string): string[] {
     }
     for (const entry of entries) {
       const path = join(folders[i], entry.name);
-      if (entry.isDirectory() && !LEFT_OUT.test(entry.name)) folders.push(path);
+      if (entry.isDirectory() && !SKIPPED_FOLDERS.test(entry.name)) folders.push(path);
       else if (entry.isFile() && entry.name.endsWith(".ipynb")) found.push(path);
     }
   }

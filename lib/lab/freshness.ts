@@ -7,7 +7,7 @@
  * date until it is rerun or the edit is undone.
  */
 import { cellParts } from "./cell-names.ts";
-import { type CellNames, type CellPart, dependencies, joinedNames, makers } from "./dependencies.ts";
+import { type CellNames, type CellPart, dependencies, joinedNames, writersByName } from "./dependencies.ts";
 import type { FileStates, RanCode, WrittenCode } from "./messages.ts";
 
 interface Version {
@@ -33,7 +33,7 @@ export class Freshness {
   /** The current fingerprint of each input file, keyed by path. */
   readonly #files = new Map<string, string>();
   /** For each variable in the kernel, the versions of the cells that defined and mutated it. */
-  readonly #held = new Map<string, readonly number[]>();
+  readonly #kernelVariables = new Map<string, readonly number[]>();
 
   /**
    * @param cells the cells that had run when the notebook was opened, in order. Some may already be out of
@@ -52,7 +52,7 @@ export class Freshness {
     }
   }
 
-  #read(source: string): { readonly parts: readonly CellPart[]; readonly names: CellNames } {
+  #analyze(source: string): { readonly parts: readonly CellPart[]; readonly names: CellNames } {
     const known = this.#parts.get(source);
     if (known !== undefined) return known;
     const parts = cellParts(source);
@@ -61,7 +61,7 @@ export class Freshness {
     return read;
   }
 
-  #number(...key: readonly unknown[]): number {
+  #intern(...key: readonly unknown[]): number {
     const text = JSON.stringify(key);
     const known = this.#versions.get(text) ?? this.#versions.size;
     this.#versions.set(text, known);
@@ -71,16 +71,16 @@ export class Freshness {
   #version(source: string, above: readonly Version[], files: FileStates): CellVersion {
     const all = [...above];
     const read = Object.entries(files);
-    for (const { text, names } of this.#read(source).parts) {
+    for (const { text, names } of this.#analyze(source).parts) {
       const needed = dependencies(
         all.map((part) => part.names),
         names,
       );
       const versions = needed.map((i) => all[i].version);
-      all.push({ names, version: this.#number(text, versions, read) });
+      all.push({ names, version: this.#intern(text, versions, read) });
     }
     const parts = all.slice(above.length);
-    return { parts, version: this.#number(parts.map(({ version }) => version)) };
+    return { parts, version: this.#intern(parts.map(({ version }) => version)) };
   }
 
   #filesOf(id: string): FileStates {
@@ -101,14 +101,14 @@ export class Freshness {
     this.#ran.set(id, ran);
     this.#inputs.set(id, Object.keys(files));
     for (const [path, state] of Object.entries(files)) this.#files.set(path, state);
-    hold(this.#held, this.#read(source).names, ok ? ran.version : -1);
+    recordWrites(this.#kernelVariables, this.#analyze(source).names, ok ? ran.version : -1);
   }
 
   /** Records that a cell was interrupted, which invalidates its outputs and variables. */
-  broken(id: string, source: string): void {
+  interrupted(id: string, source: string): void {
     const ran = this.#ran.get(id);
     if (ran !== undefined) this.#ran.set(id, withVersion(ran, -1));
-    hold(this.#held, this.#read(source).names, -1);
+    recordWrites(this.#kernelVariables, this.#analyze(source).names, -1);
   }
 
   /** Records the new fingerprints of changed files. */
@@ -117,20 +117,23 @@ export class Freshness {
   }
 
   /** Records that a new kernel has started, with no variables. */
-  kernelBegan(): void {
-    this.#held.clear();
+  kernelStarted(): void {
+    this.#kernelVariables.clear();
   }
 
   /** Returns the ids of the cells that are out of date. */
   outOfDate(cells: readonly WrittenCode[]): Set<string> {
-    const now = this.#now(cells, ({ id }) => this.#ran.has(id));
+    const now = this.#currentVersions(cells, ({ id }) => this.#ran.has(id));
     return new Set(
       [...now].flatMap(([id, { version }]) => (this.#ran.get(id)?.version === version ? [] : [id])),
     );
   }
 
   /** Returns the versions that the selected cells would have if they all ran now. */
-  #now(cells: readonly WrittenCode[], counts: (cell: WrittenCode) => boolean): Map<string, CellVersion> {
+  #currentVersions(
+    cells: readonly WrittenCode[],
+    counts: (cell: WrittenCode) => boolean,
+  ): Map<string, CellVersion> {
     const above: Version[] = [];
     const now = new Map<string, CellVersion>();
     for (const cell of cells) {
@@ -153,7 +156,7 @@ export class Freshness {
   toRun(cells: readonly WrittenCode[], wanted: ReadonlySet<string> = this.outOfDate(cells)): string[] {
     const run = new Set(wanted);
     for (;;) {
-      const missing = this.#missing(cells, run);
+      const missing = this.#missingDependencies(cells, run);
       if (missing.length === 0) return cells.flatMap(({ id }) => (run.has(id) ? [id] : []));
       for (const id of missing) run.add(id);
     }
@@ -162,28 +165,28 @@ export class Freshness {
   /**
    * Returns the cells to add to `run`, because cells in `run` would find their variables missing or stale.
    */
-  #missing(cells: readonly WrittenCode[], run: ReadonlySet<string>): string[] {
+  #missingDependencies(cells: readonly WrittenCode[], run: ReadonlySet<string>): string[] {
     const counts = ({ id }: WrittenCode): boolean => run.has(id) || this.#ran.has(id);
-    const now = this.#now(cells, counts);
+    const now = this.#currentVersions(cells, counts);
     const counted = cells.filter(counts);
-    const names = counted.map(({ source }) => this.#read(source).names);
-    const held = new Map(this.#held);
+    const names = counted.map(({ source }) => this.#analyze(source).names);
+    const held = new Map(this.#kernelVariables);
     const missing: string[] = [];
     for (const [i, { id }] of counted.entries()) {
       if (!run.has(id)) continue;
-      for (const [name, places] of makers(names.slice(0, i), names[i])) {
-        const versions = places.map((place) => now.get(counted[place].id)?.version);
-        if (places.length === 0) missing.push(...this.#unrun(cells, id, name, counts));
+      for (const [name, writers] of writersByName(names.slice(0, i), names[i])) {
+        const versions = writers.map((place) => now.get(counted[place].id)?.version);
+        if (writers.length === 0) missing.push(...this.#unrunDefinition(cells, id, name, counts));
         else if (JSON.stringify(versions) !== JSON.stringify(held.get(name)))
-          missing.push(...places.map((place) => counted[place].id));
+          missing.push(...writers.map((place) => counted[place].id));
       }
-      hold(held, names[i], now.get(id)?.version ?? -1);
+      recordWrites(held, names[i], now.get(id)?.version ?? -1);
     }
     return missing.filter((id) => !run.has(id));
   }
 
   /** Returns the last cell above `before` that defines `name` and has never run, if there is one. */
-  #unrun(
+  #unrunDefinition(
     cells: readonly WrittenCode[],
     before: string,
     name: string,
@@ -193,7 +196,9 @@ export class Freshness {
       0,
       cells.findIndex(({ id }) => id === before),
     );
-    const defining = above.filter((cell) => !counts(cell) && this.#read(cell.source).names.defines.has(name));
+    const defining = above.filter(
+      (cell) => !counts(cell) && this.#analyze(cell.source).names.defines.has(name),
+    );
     return defining.slice(-1).map(({ id }) => id);
   }
 }
@@ -204,7 +209,11 @@ const withVersion = ({ parts }: CellVersion, version: number): CellVersion => ({
 });
 
 /** Records the variables that a cell defines or mutates in the kernel. */
-function hold(held: Map<string, readonly number[]>, { defines, changes }: CellNames, version: number): void {
+function recordWrites(
+  held: Map<string, readonly number[]>,
+  { defines, changes }: CellNames,
+  version: number,
+): void {
   for (const name of defines) held.set(name, [version]);
   for (const name of changes) held.set(name, [...(held.get(name) ?? []), version]);
 }

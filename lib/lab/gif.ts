@@ -7,7 +7,7 @@ import gifenc from "gifenc/dist/gifenc.js";
 export type Pixels = Uint8ClampedArray | Uint8Array;
 
 /** A GIF palette has 256 entries. One is reserved for transparent (unchanged) pixels. */
-const MOST_COLOURS = 255;
+const MAX_COLORS = 255;
 
 /**
  * Encodes frames as a looping GIF.
@@ -24,18 +24,18 @@ export function gif(
   const file = gifenc.GIFEncoder();
   let before: Uint32Array | undefined;
   for (const pixels of pictures) {
-    const palette = gifenc.quantize(pixels, MOST_COLOURS);
+    const palette = gifenc.quantize(pixels, MAX_COLORS);
     const indices = gifenc.applyPalette(pixels, palette);
     const now = new Uint32Array(pixels.buffer, pixels.byteOffset, width * height);
-    const same = palette.length;
+    const transparentIndex = palette.length;
     if (before !== undefined)
-      for (let i = 0; i < now.length; i++) if (now[i] === before[i]) indices[i] = same;
+      for (let i = 0; i < now.length; i++) if (now[i] === before[i]) indices[i] = transparentIndex;
     palette.push([0, 0, 0]);
     file.writeFrame(indices, width, height, {
       palette,
       delay: 1000 * seconds,
       transparent: true,
-      transparentIndex: same,
+      transparentIndex,
       dispose: 1,
     });
     before = now;

@@ -9,7 +9,7 @@
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
-import { Refusal } from "./refusal.ts";
+import { HttpError } from "./refusal.ts";
 
 export class Guard {
   readonly #token = randomBytes(24).toString("base64url");
@@ -39,11 +39,11 @@ export class Guard {
    *
    * @throws HttpError if the token is wrong
    */
-  opens(url: URL): boolean {
+  isLogin(url: URL): boolean {
     const given = url.searchParams.get("token");
     if (given === null) return false;
     if (!this.#isToken(given))
-      throw new Refusal(
+      throw new HttpError(
         401,
         "this token is invalid or has expired; open the URL that `protolab lab` printed",
       );
@@ -56,10 +56,10 @@ export class Guard {
   checkSource({ headers, method }: IncomingMessage): void {
     const { host, origin } = headers;
     const names = [`127.0.0.1:${this.#port}`, `localhost:${this.#port}`];
-    if (!names.includes(host ?? "")) throw new Refusal(403, `Host must be ${names[0]}`);
-    const reads = (method === "GET" || method === "HEAD") && headers.upgrade === undefined;
-    if (origin === undefined ? !reads : origin !== `http://${host}`)
-      throw new Refusal(403, "Origin must be a page of this workbench");
+    if (!names.includes(host ?? "")) throw new HttpError(403, `Host must be ${names[0]}`);
+    const isReadOnly = (method === "GET" || method === "HEAD") && headers.upgrade === undefined;
+    if (origin === undefined ? !isReadOnly : origin !== `http://${host}`)
+      throw new HttpError(403, "Origin must be a page of this workbench");
   }
 
   /** Rejects requests without a valid token cookie. */
@@ -67,7 +67,7 @@ export class Guard {
     const cookies = (headers.cookie ?? "").split(/;\s*/);
     const mine = cookies.find((cookie) => cookie.startsWith(`${this.#cookie}=`));
     if (mine === undefined || !this.#isToken(mine.slice(this.#cookie.length + 1)))
-      throw new Refusal(401, "access denied; open the URL that `protolab lab` printed");
+      throw new HttpError(401, "access denied; open the URL that `protolab lab` printed");
   }
 
   #isToken(given: string): boolean {
@@ -80,7 +80,7 @@ export class Guard {
  * Returns the security headers for all responses. Pages may run only their own scripts, cannot load from
  * other origins, and cannot be framed.
  */
-export function safeHeaders(host: string): Readonly<Record<string, string>> {
+export function securityHeaders(host: string): Readonly<Record<string, string>> {
   const policy = [
     "default-src 'none'",
     "script-src 'self'",

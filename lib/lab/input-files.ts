@@ -5,29 +5,29 @@ import { fileState } from "../notebook/read-files.ts";
 import type { FileStates } from "./messages.ts";
 
 /** The polling interval in milliseconds. Polling detects a change however a program replaces the file. */
-const PAUSE = 500;
+const POLL_INTERVAL_MS = 500;
 
 export class InputFiles {
   readonly #folder: string;
-  readonly #told: (files: FileStates) => void;
+  readonly #onChange: (files: FileStates) => void;
   readonly #watched = new Map<string, () => void>();
 
   /**
    * @param folder the kernel's working directory
    * @param onChange called with the new fingerprint of each file that changes
    */
-  constructor(folder: string, told: (files: FileStates) => void) {
+  constructor(folder: string, onChange: (files: FileStates) => void) {
     this.#folder = folder;
-    this.#told = told;
+    this.#onChange = onChange;
   }
 
   /** Starts watching the files, and returns their current fingerprints. */
   watch(paths: readonly string[]): FileStates {
     for (const path of paths) {
       if (this.#watched.has(path)) continue;
-      const look = (): void => this.#told({ [path]: this.#state(path) });
-      this.#watched.set(path, look);
-      watchFile(resolve(this.#folder, path), { interval: PAUSE, persistent: false }, look);
+      const listener = (): void => this.#onChange({ [path]: this.#state(path) });
+      this.#watched.set(path, listener);
+      watchFile(resolve(this.#folder, path), { interval: POLL_INTERVAL_MS, persistent: false }, listener);
     }
     return Object.fromEntries(paths.map((path) => [path, this.#state(path)]));
   }
@@ -37,7 +37,7 @@ export class InputFiles {
   }
 
   end(): void {
-    for (const [path, look] of this.#watched) unwatchFile(resolve(this.#folder, path), look);
+    for (const [path, listener] of this.#watched) unwatchFile(resolve(this.#folder, path), listener);
     this.#watched.clear();
   }
 }

@@ -21,15 +21,15 @@ test("the kernel provides completions and help, and runs queued cells after a fa
   const live = new LiveNotebook(file, (event) => events.push(event));
   const code = 'const mood = "🙂🙂"; mood.toUpperC';
   try {
-    const found = await live.about("complete_request", code, code.length);
+    const found = await live.introspect("complete_request", code, code.length);
     assert.deepEqual(found["matches"], ["toUpperCase"]);
     const [start, end] = ["cursor_start", "cursor_end"].map((name) => Number(found[name]));
     assert.equal(code.slice(start, end), "toUpperC");
-    const help = await live.about("inspect_request", code, code.indexOf("mood.") + 1);
+    const help = await live.introspect("inspect_request", code, code.indexOf("mood.") + 1);
     assert.match(JSON.stringify(help["data"]), /const mood/);
     // Nothing has run yet, so names must be resolved from the source of the cells above.
     const above = [{ id: "a", source: 'import { ms } from "protolab";\nlet wait = ms(5)' }];
-    const first = await live.about("inspect_request", "wait", 1, above);
+    const first = await live.introspect("inspect_request", "wait", 1, above);
     assert.match(JSON.stringify(first["data"]), /let wait: Seconds/);
 
     const failing = live.run(

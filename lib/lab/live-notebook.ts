@@ -28,65 +28,65 @@ import { newNotebook } from "./explored-notebook.ts";
 import { InputFiles } from "./input-files.ts";
 import type { FileStates, NotebookEvent, RanCode, WrittenCell, WrittenCode } from "./messages.ts";
 import { outputsHtml } from "./notebook-view.ts";
-import { Refusal } from "./refusal.ts";
+import { HttpError } from "./refusal.ts";
 
-interface Ran {
+interface Execution {
   readonly outputs: CellOutputs;
   count: number | null;
   files: FileStates;
 }
 
 /** Minimum time between output updates of a running cell, in milliseconds. */
-const SHOW_PAUSE = 60;
+const UPDATE_INTERVAL_MS = 60;
 /**
  * Milliseconds between repeated interrupts. Node loses a signal that arrives just as a cell starts to wait.
  */
-const INTERRUPT_PAUSE = 600;
-const MOST_INTERRUPTS = 6;
+const INTERRUPT_RETRY_MS = 600;
+const MAX_INTERRUPTS = 6;
 /**
  * The number of past executions sent to a newly connected page. It treats older ones as never run on this
  * kernel.
  */
-const MOST_KNOWN = 1000;
+const MAX_HISTORY = 1000;
 
 export class LiveNotebook {
   readonly file: string;
-  readonly #tell: (event: NotebookEvent) => void;
+  readonly #emit: (event: NotebookEvent) => void;
   readonly #collector = new OutputCollector();
   /** Maps the id of each execute request to its cell id. */
   readonly #cellOf = new Map<string, string>();
-  readonly #ran = new Map<string, Ran>();
+  readonly #executions = new Map<string, Execution>();
   /** Every cell read so far, so that undoing a deletion restores the cell's outputs and metadata. */
-  readonly #known = new Map<string, Cell>();
+  readonly #knownCells = new Map<string, Cell>();
   readonly #changed = new Set<string>();
   #kernel: Promise<KernelClient> | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** One token for each running or queued cell. */
   readonly #running = new Set<symbol>();
   /** Resolves when the most recently queued cell finishes. */
-  #turn: Promise<unknown> = Promise.resolve();
+  #queueTail: Promise<unknown> = Promise.resolve();
   /** The cells executed on the current kernel, in order. */
-  #inKernel: RanCode[] = [];
+  #history: RanCode[] = [];
   readonly #inputs: InputFiles;
   #state: "starting" | "ready" | "ended" = "ended";
 
   /** @param emit called with each kernel, cell, and file event */
-  constructor(file: string, tell: (event: NotebookEvent) => void) {
+  constructor(file: string, emit: (event: NotebookEvent) => void) {
     this.file = file;
-    this.#tell = (event) => {
+    this.#emit = (event) => {
       if ("kernel" in event) this.#state = event.kernel;
-      tell(event);
+      emit(event);
     };
-    this.#inputs = new InputFiles(projectRoot(dirname(file)), (files) => this.#tell({ files }));
+    this.#inputs = new InputFiles(projectRoot(dirname(file)), (files) => this.#emit({ files }));
   }
 
   /** The event that brings a newly connected page up to date. */
   get kernelState(): NotebookEvent {
-    return { kernel: this.#state, ran: this.#inKernel };
+    return { kernel: this.#state, ran: this.#history };
   }
 
   /** Returns the current fingerprints of input files, and starts notifying pages when they change. */
-  filesNow(paths: readonly string[]): FileStates {
+  watchFiles(paths: readonly string[]): FileStates {
     return this.#inputs.watch(paths);
   }
 
@@ -99,9 +99,9 @@ export class LiveNotebook {
    * conflicts.
    */
   read(): { readonly notebook: Notebook; readonly seen: string } {
-    const seen = this.#seen();
+    const seen = this.#fileHash();
     const notebook = readNotebook(this.file);
-    for (const cell of notebook.cells) this.#known.set(cell.id, cell);
+    for (const cell of notebook.cells) this.#knownCells.set(cell.id, cell);
     return { notebook: { ...notebook, cells: notebook.cells.map((cell) => this.#withOutputs(cell)) }, seen };
   }
 
@@ -113,34 +113,34 @@ export class LiveNotebook {
    * @throws DataError if the file cannot be written
    */
   save(cells: readonly WrittenCell[], seen: string | null): string {
-    const isThere = existsSync(this.file);
-    if (seen !== null && seen !== this.#seen())
-      throw new Refusal(
+    const exists = existsSync(this.file);
+    if (seen !== null && seen !== this.#fileHash())
+      throw new HttpError(
         409,
-        `the file ${isThere ? "has changed since this page read it" : "no longer exists"}`,
+        `the file ${exists ? "has changed since this page read it" : "no longer exists"}`,
       );
-    const before = isThere ? readNotebook(this.file) : newNotebook([]);
-    for (const cell of before.cells) if (!this.#known.has(cell.id)) this.#known.set(cell.id, cell);
+    const before = exists ? readNotebook(this.file) : newNotebook([]);
+    for (const cell of before.cells) if (!this.#knownCells.has(cell.id)) this.#knownCells.set(cell.id, cell);
     const after = { ...before, cells: cells.map((cell) => this.#cell(cell)) };
-    if (notebookText(after) === notebookText(before)) return this.#seen();
+    if (notebookText(after) === notebookText(before)) return this.#fileHash();
     const own = { ...(before.metadata["protolab"] as object | undefined), format: FILE_FORMATS.notebook };
-    const metadata = this.#ran.size === 0 ? before.metadata : { ...before.metadata, protolab: own };
+    const metadata = this.#executions.size === 0 ? before.metadata : { ...before.metadata, protolab: own };
     try {
       writeNotebook(this.file, { ...after, metadata });
     } catch (error) {
       throw new DataError(`${basename(this.file)} cannot be written (${reasonOf(error)})`);
     }
-    for (const cell of after.cells) this.#known.set(cell.id, cell);
-    return this.#seen();
+    for (const cell of after.cells) this.#knownCells.set(cell.id, cell);
+    return this.#fileHash();
   }
 
-  #seen(): string {
+  #fileHash(): string {
     if (!existsSync(this.file)) return "gone";
     return createHash("sha256").update(readFileSync(this.file)).digest("hex").slice(0, 16);
   }
 
   #cell({ id, type, source, outOfDate = false }: WrittenCell): Cell {
-    const known = this.#known.get(id);
+    const known = this.#knownCells.get(id);
     const base = known?.cell_type === type ? known : { cell_type: type, id, metadata: known?.metadata ?? {} };
     if (type !== "code") return { ...base, cell_type: type, source } as Cell;
     const blank = { execution_count: null, outputs: [] };
@@ -149,7 +149,7 @@ export class LiveNotebook {
   }
 
   #withOutputs<Some extends Cell>(cell: Some): Some {
-    const ran = this.#ran.get(cell.id);
+    const ran = this.#executions.get(cell.id);
     if (cell.cell_type !== "code" || ran === undefined) return cell;
     const shown: CodeCell = { ...cell, outputs: [...ran.outputs.outputs], execution_count: ran.count };
     return withFiles(shown, ran.files) as Some & CodeCell;
@@ -157,22 +157,22 @@ export class LiveNotebook {
 
   /** Starts the kernel if it is not running, and preloads Protolab so that the first cell runs quickly. */
   start(): Promise<KernelClient> {
-    this.#kernel ??= this.#begin().catch((error: unknown) => {
+    this.#kernel ??= this.#launch().catch((error: unknown) => {
       this.#kernel = undefined;
-      this.#tell({ kernel: "ended", why: error instanceof Error ? error.message : String(error) });
+      this.#emit({ kernel: "ended", why: error instanceof Error ? error.message : String(error) });
       throw error;
     });
     return this.#kernel;
   }
 
-  async #begin(): Promise<KernelClient> {
-    this.#inKernel = [];
-    this.#tell({ kernel: "starting" });
+  async #launch(): Promise<KernelClient> {
+    this.#history = [];
+    this.#emit({ kernel: "starting" });
     const kernel = await KernelClient.start({ folder: projectRoot(dirname(this.file)) });
-    kernel.onMessage = (message) => this.#take(message);
+    kernel.onMessage = (message) => this.#handleMessage(message);
     const warm = { code: 'import "protolab";', silent: true, store_history: false, allow_stdin: false };
     void kernel.request("execute_request", warm).then(
-      () => this.#tell({ kernel: "ready" }),
+      () => this.#emit({ kernel: "ready" }),
       () => {},
     );
     return kernel;
@@ -187,18 +187,18 @@ export class LiveNotebook {
   async run(cell: string, code: string): Promise<boolean> {
     const run = Symbol(cell);
     this.#running.add(run);
-    this.#tell({ cell, is: "running" });
+    this.#emit({ cell, is: "running" });
     const started = this.start();
-    const before = this.#turn;
+    const before = this.#queueTail;
     let end = (): void => {};
-    this.#turn = new Promise<void>((resolve) => {
+    this.#queueTail = new Promise<void>((resolve) => {
       end = resolve;
     });
     try {
       await before;
-      const isLeftOut = !this.#running.has(run) || this.#kernel !== started;
-      if (!isLeftOut) return await this.#run(cell, code, started);
-      this.#tell({ cell, is: "finished", ok: false });
+      const isCanceled = !this.#running.has(run) || this.#kernel !== started;
+      if (!isCanceled) return await this.#run(cell, code, started);
+      this.#emit({ cell, is: "finished", ok: false });
       return false;
     } finally {
       this.#running.delete(run);
@@ -207,35 +207,40 @@ export class LiveNotebook {
   }
 
   async #run(cell: string, code: string, started: Promise<KernelClient>): Promise<boolean> {
-    let mine: Ran | undefined;
+    let execution: Execution | undefined;
     let ran: RanCode = { id: cell, source: code, ok: false };
     try {
       const kernel = await started;
       const reply = await kernel.execute(code, (request) => {
-        mine = { outputs: this.#collector.open(request), count: null, files: {} };
-        this.#ran.set(cell, mine);
+        execution = { outputs: this.#collector.open(request), count: null, files: {} };
+        this.#executions.set(cell, execution);
         this.#cellOf.set(request, cell);
       });
       const files = (reply["files"] ?? {}) as FileStates;
       ran = { ...ran, ok: reply["status"] === "ok", files };
       this.#inputs.watch(Object.keys(files));
-      this.#inKernel = [...this.#inKernel, ran].slice(-MOST_KNOWN);
+      this.#history = [...this.#history, ran].slice(-MAX_HISTORY);
       const count = reply["execution_count"];
-      if (mine !== undefined && typeof count === "number") Object.assign(mine, { count, files });
+      if (execution !== undefined && typeof count === "number") Object.assign(execution, { count, files });
     } catch (error) {
       if (!(error instanceof KernelDied)) throw error;
       const { message } = error;
-      mine?.outputs.add({ output_type: "error", ename: "KernelDied", evalue: message, traceback: [message] });
-      this.#lost(started, message);
+      execution?.outputs.add({
+        output_type: "error",
+        ename: "KernelDied",
+        evalue: message,
+        traceback: [message],
+      });
+      this.#handleExit(started, message);
     } finally {
       this.#show(cell);
-      this.#tell({ cell, is: "finished", count: mine?.count ?? null, ok: ran.ok === true, ran });
+      this.#emit({ cell, is: "finished", count: execution?.count ?? null, ok: ran.ok === true, ran });
     }
     return ran.ok === true;
   }
 
   /** Cleans up after a kernel exits. Unless it has already been replaced, the next cell starts a new one. */
-  #lost(kernel: Promise<KernelClient>, why: string): void {
+  #handleExit(kernel: Promise<KernelClient>, why: string): void {
     // The process is gone, but its sockets must still be closed.
     kernel.then(
       (ended) => ended.kill(),
@@ -243,39 +248,39 @@ export class LiveNotebook {
     );
     if (this.#kernel !== kernel) return;
     this.#kernel = undefined;
-    this.#tell({ kernel: "ended", why });
+    this.#emit({ kernel: "ended", why });
   }
 
-  #take(message: WireMessage): void {
+  #handleMessage(message: WireMessage): void {
     this.#collector.take(message);
     // A cell can update a display that belongs to another cell, so refresh them all.
     if (message.header.msg_type === "update_display_data")
-      for (const cell of this.#ran.keys()) this.#changed.add(cell);
+      for (const cell of this.#executions.keys()) this.#changed.add(cell);
     const cell = this.#cellOf.get(message.parent.msg_id ?? "");
     if (cell === undefined || message.header.msg_type === "status") return;
     this.#changed.add(cell);
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       for (const one of [...this.#changed]) this.#show(one);
-    }, SHOW_PAUSE);
+    }, UPDATE_INTERVAL_MS);
   }
 
   #show(cell: string): void {
     this.#changed.delete(cell);
-    const outputs = this.#ran.get(cell)?.outputs.outputs;
-    if (outputs !== undefined) this.#tell({ cell, is: "shown", html: outputsHtml(outputs) });
+    const outputs = this.#executions.get(cell)?.outputs.outputs;
+    if (outputs !== undefined) this.#emit({ cell, is: "shown", html: outputsHtml(outputs) });
   }
 
   /** Interrupts the running cell and cancels the queued ones. Returns false if the cell is still running. */
   async stop(): Promise<boolean> {
     const [running, ...waiting] = this.#running;
     for (const run of waiting) this.#running.delete(run);
-    const goesOn = (): boolean => running !== undefined && this.#running.has(running);
-    for (let i = 0; i < MOST_INTERRUPTS && goesOn(); i++) {
+    const isStillRunning = (): boolean => running !== undefined && this.#running.has(running);
+    for (let i = 0; i < MAX_INTERRUPTS && isStillRunning(); i++) {
       (await this.#kernel)?.interrupt();
-      await new Promise((resolve) => setTimeout(resolve, INTERRUPT_PAUSE));
+      await new Promise((resolve) => setTimeout(resolve, INTERRUPT_RETRY_MS));
     }
-    return !goesOn();
+    return !isStillRunning();
   }
 
   /** Kills the kernel, discarding its variables, and starts a new one. */
@@ -294,23 +299,23 @@ export class LiveNotebook {
    * @param above the preceding cells. Those that have not run are prepended to the code, so that their names
    *   resolve.
    */
-  async about(
+  async introspect(
     type: "complete_request" | "inspect_request",
     code: string,
     cursor: number,
     above: readonly WrittenCode[] = [],
   ): Promise<WireContent> {
     const kernel = await this.start();
-    const isThere = (id: string): boolean => this.#inKernel.some((ran) => ran.id === id && ran.ok === true);
-    const before = above.filter(({ id }) => !isThere(id)).map(({ source }) => `${source}\n;\n`);
+    const hasRun = (id: string): boolean => this.#history.some((ran) => ran.id === id && ran.ok === true);
+    const before = above.filter(({ id }) => !hasRun(id)).map(({ source }) => `${source}\n;\n`);
     const start = before.join("").length;
     const all = `${before.join("")}${code}`;
     const cursor_pos = charactersBefore(all, start + cursor);
-    const answer = await kernel.request(type, { code: all, cursor_pos, detail_level: 0 });
-    const positions = ["cursor_start", "cursor_end"].filter((name) => typeof answer[name] === "number");
+    const reply = await kernel.request(type, { code: all, cursor_pos, detail_level: 0 });
+    const positions = ["cursor_start", "cursor_end"].filter((name) => typeof reply[name] === "number");
     return {
-      ...answer,
-      ...Object.fromEntries(positions.map((name) => [name, unitsBefore(all, Number(answer[name])) - start])),
+      ...reply,
+      ...Object.fromEntries(positions.map((name) => [name, unitsBefore(all, Number(reply[name])) - start])),
     };
   }
 

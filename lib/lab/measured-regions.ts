@@ -3,7 +3,7 @@
  * `build-pages.ts` replaces this module with the precomputed table.
  */
 import { network } from "../input/rtt-matrix.ts";
-import { PLACES, REGIONS_TABLE } from "./explore-table.ts";
+import { LOCATIONS, REGIONS_TABLE } from "./explore-table.ts";
 
 /** The round-trip time between each pair of sites, in seconds. */
 export interface RoundTripTable {
@@ -12,7 +12,7 @@ export interface RoundTripTable {
 }
 
 export function measuredRoundTrips(): RoundTripTable {
-  const sites = [...new Set(Object.values(PLACES).flatMap(({ regions }) => regions))];
+  const sites = [...new Set(Object.values(LOCATIONS).flatMap(({ regions }) => regions))];
   const place = Object.fromEntries(sites.map((site) => [site, 1]));
   const { oneWay } = network.fromRttMatrix(REGIONS_TABLE, { place });
   const rtt = oneWay.map((row) => row.map((delay) => ("value" in delay ? 2 * Number(delay.value) : 0)));

@@ -5,7 +5,7 @@ import type { Warning } from "../core/warning.ts";
 import type { Verdict } from "../statistics/verdict.ts";
 
 /** A fault in the message animation. Times are in seconds from the start of the run. */
-export interface WatchedFault {
+export interface AnimationFault {
   /** The node that crashes, or the two endpoints of the link that is cut. */
   readonly what: number | readonly [number, number];
   readonly at: number;
@@ -111,7 +111,7 @@ export type Question =
       readonly ask: "motion";
       readonly id: number;
       readonly state: string;
-      readonly faults: readonly WatchedFault[];
+      readonly faults: readonly AnimationFault[];
     }
   /** Generates the contents of a notebook file. */
   | { readonly ask: "notebook"; readonly id: number; readonly study: ExploredStudy }
@@ -152,11 +152,11 @@ export type Answer =
   | { readonly is: "wrong"; readonly id: number; readonly message: string };
 
 /** A request from a notebook app to its worker. */
-export type CellQuestion =
+export type CellRequest =
   /** Runs a cell. `given` holds the parameter values as source code. */
   { readonly run: string; readonly given: Readonly<Record<string, string>> } | { readonly stop: true };
 
-export type CellAnswer =
+export type CellReply =
   | { readonly cell: string; readonly html: string }
   | { readonly cell: string; readonly ended: boolean };
 

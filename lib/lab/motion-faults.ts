@@ -1,24 +1,28 @@
 /** Updates the faults of the message animation when the user clicks a node or a link. */
-import type { WatchedFault } from "./messages.ts";
+import type { AnimationFault } from "./messages.ts";
 
-type Broken = WatchedFault["what"];
+type FaultTarget = AnimationFault["what"];
 
 /** Returns the canonical form of an undirected link, with the lower node id first. */
-export const linkOf = (a: number, b: number): Broken => (a < b ? [a, b] : [b, a]);
+export const linkOf = (a: number, b: number): FaultTarget => (a < b ? [a, b] : [b, a]);
 
-export const isSame = (a: Broken, b: Broken): boolean => String(a) === String(b);
+export const isSame = (a: FaultTarget, b: FaultTarget): boolean => String(a) === String(b);
 
 /**
  * Returns the faults after a click at time `now`, which fails a healthy target or restores a failed one.
  * Faults and recoveries scheduled after `now` are discarded.
  */
-export function toggled(faults: readonly WatchedFault[], what: Broken, now: number): WatchedFault[] {
+export function toggleFault(
+  faults: readonly AnimationFault[],
+  target: FaultTarget,
+  now: number,
+): AnimationFault[] {
   const past = faults
     .filter(({ at }) => at < now)
     .map((fault) => (fault.until !== null && fault.until >= now ? { ...fault, until: null } : fault));
-  const isOpen = (fault: WatchedFault): boolean => fault.until === null && isSame(fault.what, what);
+  const isOpen = (fault: AnimationFault): boolean => fault.until === null && isSame(fault.what, target);
   if (past.some(isOpen)) return past.map((fault) => (isOpen(fault) ? { ...fault, until: now } : fault));
   // A second click at the same instant undoes the first.
-  const isTakenBack = faults.some(({ at, what: other }) => at === now && isSame(other, what));
-  return isTakenBack ? past : [...past, { what, at: now, until: null }];
+  const isUndo = faults.some(({ at, what: other }) => at === now && isSame(other, target));
+  return isUndo ? past : [...past, { what: target, at: now, until: null }];
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readState } from "./explore-table.ts";
 import { motion } from "./motion.ts";
-import { linkOf, toggled } from "./motion-faults.ts";
+import { linkOf, toggleFault } from "./motion-faults.ts";
 
 test("a crash does not affect earlier events, and another node becomes leader after it", () => {
   const state = readState("system=raft&nodes=5&place=europe");
@@ -20,10 +20,14 @@ test("a crash does not affect earlier events, and another node becomes leader af
 
 test("a cut link drops all messages until a second click restores it", () => {
   const [at, until] = [0.2, 0.3];
-  const cut = toggled([], linkOf(2, 0), at);
+  const cut = toggleFault([], linkOf(2, 0), at);
   assert.deepEqual(cut, [{ what: [0, 2], at, until: null }]);
-  assert.deepEqual(toggled(cut, linkOf(0, 2), at), [], "a second click at the same instant undoes the first");
-  const mended = toggled(cut, linkOf(0, 2), until);
+  assert.deepEqual(
+    toggleFault(cut, linkOf(0, 2), at),
+    [],
+    "a second click at the same instant undoes the first",
+  );
+  const mended = toggleFault(cut, linkOf(0, 2), until);
   const { messages, cuts } = motion(readState("system=raft&nodes=5&place=europe"), mended);
   const between = messages.filter(({ from, to }) => from + to === 2 && from !== to);
   const lost = between.filter(({ sent }) => sent > at && sent < until - 0.01);
@@ -33,7 +37,7 @@ test("a cut link drops all messages until a second click restores it", () => {
     cuts.map(({ from, to }) => [from, to]),
     [[at, until]],
   );
-  assert.deepEqual(toggled(mended, 1, 0.25), [
+  assert.deepEqual(toggleFault(mended, 1, 0.25), [
     { what: [0, 2], at, until: null },
     { what: 1, at: 0.25, until: null },
   ]);

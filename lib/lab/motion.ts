@@ -7,17 +7,17 @@ import { protocolNamed } from "../protocols/index.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { Explored } from "./explore-study.ts";
 import { type ExploreState, healthChecks } from "./explore-table.ts";
-import type { WatchedFault } from "./messages.ts";
-import { patientLoad } from "./single-run.ts";
+import type { AnimationFault } from "./messages.ts";
+import { retryingLoad } from "./single-run.ts";
 
 /** The mean number of operations in flight. It is low so that a viewer can follow each one. */
-const UNDER_WAY = 0.5;
+const MEAN_IN_FLIGHT = 0.5;
 /** The minimum duration after the last fault, in seconds. It is long enough for an election. */
-const SHORTEST = 1.5;
+const MIN_SECONDS = 1.5;
 /** The same minimum as a multiple of the round-trip time and of the latency, for slow systems. */
-const ROUND_TRIPS = 20;
+const MIN_ROUND_TRIPS = 20;
 
-function faultOf({ what, at, until }: WatchedFault): FaultSpec {
+function faultOf({ what, at, until }: AnimationFault): FaultSpec {
   const when = { at, ...(until === null ? {} : { lasts: until - at }) };
   if (typeof what === "number") return fault.crash({ node: what, ...when });
   const [a, b] = what;
@@ -28,23 +28,27 @@ function faultOf({ what, at, until }: WatchedFault): FaultSpec {
  * Records the messages of a lightly loaded run. With a fixed seed, the run is identical up to the time of a
  * new fault, so the user can inject one during playback.
  */
-export function motion(state: ExploreState, broken: readonly WatchedFault[]): SpaceTime {
+export function motion(state: ExploreState, faults: readonly AnimationFault[]): SpaceTime {
   const explored = new Explored(state);
-  const latency = explored.ask(Number.MIN_VALUE).latency ?? 1;
-  const last = Math.max(0, ...broken.map(({ at, until }) => until ?? at));
+  const latency = explored.predict(Number.MIN_VALUE).latency ?? 1;
+  const last = Math.max(0, ...faults.map(({ at, until }) => until ?? at));
   const to =
     last +
-    Math.max(SHORTEST, ROUND_TRIPS * longestRtt(explored.system.network, "nodes"), ROUND_TRIPS * latency);
-  const rate = Number((UNDER_WAY / latency).toPrecision(2));
+    Math.max(
+      MIN_SECONDS,
+      MIN_ROUND_TRIPS * longestRtt(explored.system.network, "nodes"),
+      MIN_ROUND_TRIPS * latency,
+    );
+  const rate = Number((MEAN_IN_FLIGHT / latency).toPrecision(2));
   const system = {
     ...explored.system,
     settings: { ...explored.system.settings, ...healthChecks(state.values) },
-    faults: broken.map(faultOf),
+    faults: faults.map(faultOf),
   };
   const { trace } = simulateRun(
     protocolNamed(system.protocol),
     system,
-    patientLoad(state, rate, SHORTEST).load,
+    retryingLoad(state, rate, MIN_SECONDS).load,
     {
       seed: state.seed,
       operations: Math.ceil(rate * to) + 10,

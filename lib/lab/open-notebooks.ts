@@ -13,7 +13,7 @@ import type { NotebookEvent, WrittenCode } from "./messages.ts";
 import { textHtml } from "./notebook-view.ts";
 
 /** A request from a page. The reply carries the same `id`. */
-type PageQuestion = { readonly id: number } & (
+type PageRequest = { readonly id: number } & (
   | { readonly ask: "run"; readonly cell: string; readonly code: string }
   | { readonly ask: "stop" | "restart" }
   | {
@@ -26,10 +26,10 @@ type PageQuestion = { readonly id: number } & (
 );
 
 /** How long a kernel stays alive after its last tab closes, so that variables survive a reload. */
-const KEPT_MS = 600_000;
+const IDLE_TIMEOUT_MS = 600_000;
 
 /** The maximum size of a WebSocket message. Requests contain only cell sources. */
-const MOST_BYTES = 1 << 24;
+const MAX_MESSAGE_BYTES = 1 << 24;
 
 interface Open {
   readonly live: LiveNotebook;
@@ -39,7 +39,7 @@ interface Open {
 
 export class OpenNotebooks {
   readonly #open = new Map<string, Open>();
-  readonly #upgrades = new WebSocketServer({ noServer: true, maxPayload: MOST_BYTES });
+  readonly #upgrades = new WebSocketServer({ noServer: true, maxPayload: MAX_MESSAGE_BYTES });
 
   /** Returns the `LiveNotebook` for a file. All tabs share the same instance. */
   of(file: string): LiveNotebook {
@@ -50,11 +50,11 @@ export class OpenNotebooks {
     const found = this.#open.get(file);
     if (found !== undefined) return found;
     const sockets = new Set<WebSocket>();
-    const tell = (event: NotebookEvent): void => {
+    const broadcast = (event: NotebookEvent): void => {
       const text = JSON.stringify(event);
       for (const socket of sockets) socket.send(text);
     };
-    const open: Open = { live: new LiveNotebook(file, tell), sockets, end: undefined };
+    const open: Open = { live: new LiveNotebook(file, broadcast), sockets, end: undefined };
     this.#open.set(file, open);
     return open;
   }
@@ -68,12 +68,12 @@ export class OpenNotebooks {
   #join(file: string, socket: WebSocket): void {
     const open = this.#openOf(file);
     clearTimeout(open.end);
-    socket.on("message", (text) => void this.#answer(open.live, socket, String(text)));
+    socket.on("message", (text) => void this.#reply(open.live, socket, String(text)));
     // A dropped connection is normal, for example when a tab closes.
     socket.on("error", () => socket.terminate());
     socket.on("close", () => {
       open.sockets.delete(socket);
-      if (open.sockets.size === 0) this.#endLater(file, open);
+      if (open.sockets.size === 0) this.#scheduleShutdown(file, open);
     });
     open.sockets.add(socket);
     socket.send(JSON.stringify(open.live.kernelState));
@@ -81,24 +81,24 @@ export class OpenNotebooks {
     open.live.start().catch(() => {});
   }
 
-  async #answer(live: LiveNotebook, socket: WebSocket, text: string): Promise<void> {
+  async #reply(live: LiveNotebook, socket: WebSocket, text: string): Promise<void> {
     let id = -1;
     try {
-      const question = JSON.parse(text) as PageQuestion;
-      ({ id } = question);
-      socket.send(JSON.stringify({ id, answer: (await answerTo(live, question)) ?? null }));
+      const request = JSON.parse(text) as PageRequest;
+      ({ id } = request);
+      socket.send(JSON.stringify({ id, answer: (await handleRequest(live, request)) ?? null }));
     } catch (error) {
       socket.send(JSON.stringify({ id, error: error instanceof Error ? error.message : String(error) }));
     }
   }
 
-  #endLater(file: string, open: Open): void {
+  #scheduleShutdown(file: string, open: Open): void {
     clearTimeout(open.end);
     open.end = setTimeout(() => {
-      if (open.live.isRunning) return this.#endLater(file, open);
+      if (open.live.isRunning) return this.#scheduleShutdown(file, open);
       this.#open.delete(file);
       void open.live.end();
-    }, KEPT_MS).unref();
+    }, IDLE_TIMEOUT_MS).unref();
   }
 
   async end(): Promise<void> {
@@ -114,18 +114,18 @@ export class OpenNotebooks {
   }
 }
 
-async function answerTo(live: LiveNotebook, question: PageQuestion): Promise<unknown> {
-  switch (question.ask) {
+async function handleRequest(live: LiveNotebook, request: PageRequest): Promise<unknown> {
+  switch (request.ask) {
     case "run":
-      return live.run(question.cell, question.code);
+      return live.run(request.cell, request.code);
     case "stop":
       return live.stop();
     case "restart":
       return live.restart();
     case "complete":
     case "inspect":
-      return live.about(`${question.ask}_request`, question.code, question.cursor, question.above);
+      return live.introspect(`${request.ask}_request`, request.code, request.cursor, request.above);
     case "render":
-      return textHtml(question.text, dirname(live.file));
+      return textHtml(request.text, dirname(live.file));
   }
 }

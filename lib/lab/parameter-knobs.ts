@@ -4,7 +4,7 @@ import type { Declared } from "./cell-parameters.ts";
 import type { Knob } from "./explore-table.ts";
 
 /** Maps each unit function to its dimension and the size of its unit in SI. */
-const CALLS: Readonly<Record<string, readonly [Dimension, number]>> = {
+const UNIT_FUNCTIONS: Readonly<Record<string, readonly [Dimension, number]>> = {
   seconds: ["time", 1],
   ms: ["time", 1e-3],
   us: ["time", 1e-6],
@@ -22,9 +22,9 @@ const QUANTITY = new RegExp(`^(?:(\\w+)\\()?(${NUMBER})\\)?$`, "i");
 /** Matches a range such as `3 to 9` in a parameter's comment, which sets the slider's limits. */
 const RANGE = new RegExp(`(${NUMBER} ?[a-z%/]*) to (${NUMBER} ?[a-z%/]*)`, "i");
 /** Integers below this limit get a linear slider with a step of 1. */
-const MANY = 100;
+const LINEAR_LIMIT = 100;
 /** By default, a slider ranges from the value divided by this factor to the value multiplied by it. */
-const SPAN = 10;
+const RANGE_FACTOR = 10;
 
 export interface ParameterKnob {
   readonly knob: Knob;
@@ -50,13 +50,13 @@ function rangeOf(
   dimension: Dimension,
   whole: boolean,
 ): readonly [number, number] {
-  const said = RANGE.exec(meaning);
-  if (said !== null) {
+  const match = RANGE.exec(meaning);
+  if (match !== null) {
     // The unit may appear only on the upper limit, as in `1 to 20 ms`.
-    const unit = /[a-z%/]+$/i.exec(said[2])?.[0] ?? "";
-    const from = /[a-z%/]$/i.test(said[1]) ? said[1] : `${said[1]} ${unit}`;
+    const unit = /[a-z%/]+$/i.exec(match[2])?.[0] ?? "";
+    const from = /[a-z%/]$/i.test(match[1]) ? match[1] : `${match[1]} ${unit}`;
     try {
-      const ends = [from, said[2]].map((text) => parseQuantity("range", text.trim(), dimension));
+      const ends = [from, match[2]].map((text) => parseQuantity("range", text.trim(), dimension));
       if (ends[0] < ends[1] && (whole || ends[0] > 0)) return [ends[0], ends[1]];
     } catch {
       // The comment is not a valid range, so use the default.
@@ -64,16 +64,16 @@ function rangeOf(
   }
   if (whole) return [value === 0 ? 0 : 1, Math.max(10, 3 * value)];
   // A dimensionless value of at most 1 is probably a fraction, so cap the slider at 1.
-  return [value / SPAN, dimension === "one" && value <= 1 ? 1 : value * SPAN];
+  return [value / RANGE_FACTOR, dimension === "one" && value <= 1 ? 1 : value * RANGE_FACTOR];
 }
 
 /** Returns the slider for a parameter, or null unless its value is a positive quantity or the integer 0. */
 export function parameterKnob({ name, value, meaning }: Declared): ParameterKnob | null {
   const [, call, digits] = QUANTITY.exec(value) ?? [];
-  if (digits === undefined || (call !== undefined && CALLS[call] === undefined)) return null;
-  const [dimension, size] = call === undefined ? (["one", 1] as const) : CALLS[call];
+  if (digits === undefined || (call !== undefined && UNIT_FUNCTIONS[call] === undefined)) return null;
+  const [dimension, size] = call === undefined ? (["one", 1] as const) : UNIT_FUNCTIONS[call];
   const number = Number(digits.replaceAll("_", ""));
-  const whole = call === undefined && /^\d+$/.test(digits) && number < MANY;
+  const whole = call === undefined && /^\d+$/.test(digits) && number < LINEAR_LIMIT;
   if (number === 0 && !whole) return null;
   const [min, max] = rangeOf(meaning, number * size, dimension, whole);
   const knob: Knob = {

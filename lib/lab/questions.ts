@@ -28,21 +28,21 @@ export function* listNotebooks(folder: Folder): Generator<void, ListedNotebook[]
   const shipped = SHIPPED === undefined ? [] : notebooksIn(SHIPPED).filter((path) => !own.includes(path));
   const notebooks: ListedNotebook[] = [];
   for (const path of own) {
-    notebooks.push(listed(folder.root, path, false));
+    notebooks.push(listEntry(folder.root, path, false));
     yield;
   }
   for (const path of shipped) {
-    notebooks.push(listed(SHIPPED as string, path, true));
+    notebooks.push(listEntry(SHIPPED as string, path, true));
     yield;
   }
   return notebooks;
 }
 
-function listed(root: string, file: string, shipped: boolean): ListedNotebook {
+function listEntry(root: string, file: string, shipped: boolean): ListedNotebook {
   const path = relative(root, file).replaceAll(sep, "/");
   const topic = dirname(path).replace(/^notebooks\/?|^\.$/, "");
   try {
-    return { path, shipped, topic, broken: false, ...aboutOf(readNotebook(file), path) };
+    return { path, shipped, topic, broken: false, ...summarize(readNotebook(file), path) };
   } catch (error) {
     if (!(error instanceof DataError)) throw error;
     const answer = error.message.replace(`${file}:`, "line ");
@@ -60,7 +60,7 @@ export function shippedNotebook(name: string): string | undefined {
 }
 
 /** Extracts a notebook's first heading and the first sentence of its "Answer" paragraph. */
-export function aboutOf(
+export function summarize(
   { cells }: Notebook,
   path: string,
 ): { readonly title: string; readonly answer: string } {
@@ -72,10 +72,10 @@ export function aboutOf(
   const title = /^#\s+(.+)$/m.exec(text)?.[1];
   // Skip an optional remark in parentheses, as in `**Answer** (each number is computed below). It takes …`.
   const answer = /\*\*Answer\.?\*\*\.?\s*(?:\([^)]*\)\.?)?\s*([^\n]+)/.exec(text)?.[1] ?? "";
-  return { title: plain(title ?? path), answer: firstSentence(plain(answer)) };
+  return { title: stripMarkdown(title ?? path), answer: firstSentence(stripMarkdown(answer)) };
 }
 
-const plain = (markdown: string): string =>
+const stripMarkdown = (markdown: string): string =>
   markdown
     .replace(/\[([^\]]*)\]\([^)]*\)/g, "$1")
     .replace(/[*`]|\$(?=\S)|(?<=\S)\$/g, "")

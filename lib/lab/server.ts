@@ -20,13 +20,13 @@ import { appBody } from "./app/app-page.ts";
 import { readState } from "./explore-table.ts";
 import { exploredNotebook } from "./explored-notebook.ts";
 import { Folder } from "./folder.ts";
-import { Guard, safeHeaders } from "./guard.ts";
+import { Guard, securityHeaders } from "./guard.ts";
 import type { ExploredStudy, OpenedNotebook, WrittenCell } from "./messages.ts";
 import { formulasStyle, viewOf } from "./notebook-view.ts";
 import { OpenNotebooks } from "./open-notebooks.ts";
 import type { Pages } from "./pages.ts";
 import { isShipped, listNotebooks, shippedNotebook } from "./questions.ts";
-import { Refusal } from "./refusal.ts";
+import { HttpError } from "./refusal.ts";
 
 export interface LabOptions {
   /** The folder in which notebooks are listed and saved. */
@@ -49,7 +49,7 @@ export interface Lab {
 }
 
 /** The maximum size of a request body. Requests contain cell sources, but not outputs. */
-const MOST_BYTES = 1 << 26;
+const MAX_BODY_BYTES = 1 << 26;
 
 /**
  * Starts the workbench.
@@ -72,7 +72,7 @@ export async function startLab(options: LabOptions): Promise<Lab> {
   const routes = new Routes(folder, notebooks, options.pages);
   server.on("request", (request: IncomingMessage, response: ServerResponse) => {
     serve(guard, routes, options.first ?? "/", request, response).catch((error: unknown) =>
-      refuse(request, response, error),
+      sendError(request, response, error),
     );
   });
   server.on("upgrade", (request: IncomingMessage, stream: Duplex, head: Buffer) => {
@@ -80,7 +80,7 @@ export async function startLab(options: LabOptions): Promise<Lab> {
       guard.checkSource(request);
       guard.checkToken(request);
       const url = new URL(request.url ?? "/", "http://lab");
-      if (url.pathname !== "/api/live") throw new Refusal(404, "no such page");
+      if (url.pathname !== "/api/live") throw new HttpError(404, "no such page");
       notebooks.connect(notebookIn(folder, url.searchParams.get("path")), request, stream, head);
     } catch (error) {
       stream.end(`HTTP/1.1 ${statusOf(error)} Refused\r\nConnection: close\r\n\r\n`);
@@ -126,7 +126,7 @@ async function listen(server: Server, port: number): Promise<number> {
  */
 function notebookIn(folder: Folder, path: string | null): string {
   const file = folder.file(path, ".ipynb");
-  if (!existsSync(file)) throw new Refusal(404, `There is no notebook ${path} in ${folder.root}.`);
+  if (!existsSync(file)) throw new HttpError(404, `There is no notebook ${path} in ${folder.root}.`);
   return file;
 }
 
@@ -139,8 +139,8 @@ async function serve(
 ): Promise<void> {
   guard.checkSource(request);
   const url = new URL(request.url ?? "/", "http://lab");
-  const headers = safeHeaders(request.headers.host ?? "");
-  if (guard.opens(url)) {
+  const headers = securityHeaders(request.headers.host ?? "");
+  if (guard.isLogin(url)) {
     // Use a meta refresh instead of an HTTP redirect, so that the browser sends the SameSite cookie even if
     // the link was clicked on another site.
     const page = `<!doctype html><meta http-equiv="refresh" content="0;url=${escapeHtml(first)}"><title>Protolab</title>`;
@@ -149,21 +149,21 @@ async function serve(
     return;
   }
   guard.checkToken(request);
-  const { type, content, policy } = await routes.answer(request, url);
+  const { type, content, policy } = await routes.handle(request, url);
   const own = policy === undefined ? {} : { "content-security-policy": policy };
   response.writeHead(200, { ...headers, ...own, "content-type": type }).end(content);
 }
 
 const statusOf = (error: unknown): number => {
-  if (error instanceof Refusal) return error.status;
+  if (error instanceof HttpError) return error.status;
   return [DataError, DomainError, UsageError].some((kind) => error instanceof kind) ? 400 : 500;
 };
 
-function refuse(request: IncomingMessage, response: ServerResponse, error: unknown): void {
+function sendError(request: IncomingMessage, response: ServerResponse, error: unknown): void {
   const message = error instanceof Error ? error.message : String(error);
   const wantsPage = request.headers.accept?.includes("text/html") ?? false;
   const type = wantsPage ? "text/plain; charset=utf-8" : "application/json";
-  const headers = { ...safeHeaders(request.headers.host ?? ""), "content-type": type };
+  const headers = { ...securityHeaders(request.headers.host ?? ""), "content-type": type };
   if (response.headersSent) response.destroy();
   else
     response
@@ -171,14 +171,14 @@ function refuse(request: IncomingMessage, response: ServerResponse, error: unkno
       .end(wantsPage ? message : JSON.stringify({ error: message }));
 }
 
-interface Served {
+interface Reply {
   readonly type: string;
   readonly content: string;
   /** A Content Security Policy that replaces the default one. */
   readonly policy?: string;
 }
 
-const json = (value: unknown): Served => ({ type: "application/json", content: JSON.stringify(value) });
+const json = (value: unknown): Reply => ({ type: "application/json", content: JSON.stringify(value) });
 const TYPES = { js: "text/javascript", css: "text/css" } as const;
 const PAGES: Readonly<Record<string, string>> = {
   "/": "home",
@@ -186,7 +186,7 @@ const PAGES: Readonly<Record<string, string>> = {
   "/notebook": "notebook",
 };
 
-const shell = (name: string, body = ""): Served => ({
+const shell = (name: string, body = ""): Reply => ({
   type: "text/html; charset=utf-8",
   content: `<!doctype html>
 <html lang="en">
@@ -225,7 +225,7 @@ class Routes {
     this.#pages = pages;
   }
 
-  async answer(request: IncomingMessage, url: URL): Promise<Served> {
+  async handle(request: IncomingMessage, url: URL): Promise<Reply> {
     const path = url.searchParams.get("path");
     const { pathname } = url;
     switch (`${request.method} ${pathname}`) {
@@ -251,7 +251,7 @@ class Routes {
     if (request.method === "GET" && Object.hasOwn(PAGES, pathname)) return shell(PAGES[pathname]);
     const name = pathname.slice(1);
     const pages = request.method === "GET" ? await this.#pages() : {};
-    if (!Object.hasOwn(pages, name)) throw new Refusal(404, "no such page");
+    if (!Object.hasOwn(pages, name)) throw new HttpError(404, "no such page");
     return { type: name.endsWith(".css") ? TYPES.css : TYPES.js, content: pages[name] };
   }
 
@@ -260,7 +260,7 @@ class Routes {
     const live = this.#notebooks.of(file);
     const { notebook, seen } = live.read();
     const cells = viewOf(notebook, dirname(file));
-    const files = live.filesNow([...new Set(cells.flatMap((cell) => Object.keys(cell.files ?? {})))]);
+    const files = live.watchFiles([...new Set(cells.flatMap((cell) => Object.keys(cell.files ?? {})))]);
     return { path: this.#folder.nameOf(file), seen, isShipped: isShipped(file), cells, files };
   }
 
@@ -287,10 +287,10 @@ class Routes {
     const arePositive = (numbers: readonly unknown[]): boolean =>
       numbers.length > 0 && numbers.every((value) => Number.isFinite(value) && Number(value) > 0);
     if (!Array.isArray(rates) || !arePositive(rates))
-      throw new Refusal(400, "rates must be positive numbers");
+      throw new HttpError(400, "rates must be positive numbers");
     if (crash !== null && !arePositive([crash.seconds, crash.rate, crash.lasts, crash.retry ?? 1]))
-      throw new Refusal(400, "crash times and rates must be positive numbers");
-    const file = this.#folder.free(explored.system.id, ".ipynb");
+      throw new HttpError(400, "crash times and rates must be positive numbers");
+    const file = this.#folder.unusedPath(explored.system.id, ".ipynb");
     writeNotebook(file, exploredNotebook(explored, rates, crash));
     return { path: this.#folder.nameOf(file) };
   }
@@ -299,8 +299,8 @@ class Routes {
   #copy(body: unknown): object {
     const { path } = body as { readonly path: string };
     const shipped = shippedNotebook(path);
-    if (shipped === undefined) throw new Refusal(404, `Protolab does not include a notebook named ${path}`);
-    const file = this.#folder.free(basename(path, ".ipynb"), ".ipynb");
+    if (shipped === undefined) throw new HttpError(404, `Protolab does not include a notebook named ${path}`);
+    const file = this.#folder.unusedPath(basename(path, ".ipynb"), ".ipynb");
     writeNotebook(file, readNotebook(shipped));
     return { path: this.#folder.nameOf(file) };
   }
@@ -321,7 +321,7 @@ class Routes {
   #page(path: string | null): string {
     const file = this.#folder.file(path, ".html");
     if (!this.#folder.nameOf(file).startsWith("report/") || !existsSync(file))
-      throw new Refusal(404, `report ${path} does not exist`);
+      throw new HttpError(404, `report ${path} does not exist`);
     return readFileSync(file, "utf8");
   }
 }
@@ -331,12 +331,12 @@ async function bodyOf(request: IncomingMessage): Promise<unknown> {
   let size = 0;
   for await (const part of request as AsyncIterable<Buffer>) {
     size += part.length;
-    if (size > MOST_BYTES) throw new Refusal(413, "the request is too large");
+    if (size > MAX_BODY_BYTES) throw new HttpError(413, "the request is too large");
     parts.push(part);
   }
   try {
     return JSON.parse(Buffer.concat(parts).toString("utf8"));
   } catch {
-    throw new Refusal(400, "the request must be JSON");
+    throw new HttpError(400, "the request must be JSON");
   }
 }

@@ -18,16 +18,16 @@ import type { TimeLine } from "./messages.ts";
  * The maximum rate in operations per second. It fills every time bucket, yet simulates fast enough to follow
  * a slider.
  */
-const RATE = 300;
+const MAX_RATE = 300;
 /**
  * Returns the run's length in simulated seconds. It grows with the longest round-trip or service time,
  * because elections and retries take several of those.
  */
 const secondsFor = (longest: number): number => Math.max(10, Math.ceil(100 * longest));
 /** The number of time buckets in the chart. */
-const POINTS = 60;
+const BUCKETS = 60;
 /** The fraction of the run during which the crashed nodes are down. */
-const DOWN = 0.2;
+const DOWNTIME_FRACTION = 0.2;
 
 /**
  * Simulates a crash and charts latency against the time at which operations started. The lowest-numbered
@@ -42,9 +42,9 @@ export function timeLine(state: ExploreState, width: number): TimeLine {
   const service = Number(settings["serviceTime"] ?? 0);
   const seconds = secondsFor(Math.max(longestRtt(explored.system.network, "nodes"), service));
   const at = Math.min(parseQuantity("explore: crash", state.crash ?? "0 s", "time"), seconds);
-  const lasts = DOWN * seconds;
-  const rate = Number(Math.min(RATE, explored.limit() / 2).toPrecision(2));
-  const { load, retry } = patientLoad(state, rate, seconds);
+  const lasts = DOWNTIME_FRACTION * seconds;
+  const rate = Number(Math.min(MAX_RATE, explored.limit() / 2).toPrecision(2));
+  const { load, retry } = retryingLoad(state, rate, seconds);
   const faults = crashedNodes(state).map((node) => fault.crash({ node, at, lasts }));
   const system = { ...explored.system, settings, faults };
   const operations = Math.ceil(rate * seconds);
@@ -76,7 +76,7 @@ export function timeLine(state: ExploreState, width: number): TimeLine {
     at,
     plot: { left: margin.l / width, right: 1 - margin.r / width, from: xaxis.range[0], to: xaxis.range[1] },
     worst,
-    successor: successorOf(run, at),
+    successor: failoverTime(run, at),
   };
 }
 
@@ -92,7 +92,7 @@ export function asLines(data: Figure["data"]): Figure["data"] {
 /**
  * Returns a workload whose clients retry at the next node if they get no reply, and time out after `seconds`.
  */
-export function patientLoad(
+export function retryingLoad(
   { system, values }: ExploreState,
   rate: number,
   seconds: number,
@@ -116,15 +116,15 @@ interface Latencies {
 
 /** Returns the median and maximum latency of the operations that started in each time bucket. */
 function latencies({ history }: RunResult, seconds: number): Latencies {
-  const parts = Array.from({ length: POINTS }, (): number[] => []);
+  const parts = Array.from({ length: BUCKETS }, (): number[] => []);
   for (const { invoked, completed } of history) {
-    const part = parts[Math.floor((invoked / seconds) * POINTS)];
+    const part = parts[Math.floor((invoked / seconds) * BUCKETS)];
     if (Number.isFinite(completed)) part?.push(completed - invoked);
   }
   const drawn = parts.flatMap((found, i) => {
     const sorted = found.sort((a, b) => a - b);
     if (sorted.length === 0) return [];
-    const x = ((i + 0.5) * seconds) / POINTS;
+    const x = ((i + 0.5) * seconds) / BUCKETS;
     return [{ x, middle: sorted[sorted.length >> 1], slowest: sorted[sorted.length - 1] }];
   });
   return {
@@ -135,20 +135,20 @@ function latencies({ history }: RunResult, seconds: number): Latencies {
 }
 
 /** Returns the seconds from the crash until a new leader first committed an entry, or null if none did. */
-function successorOf({ faults }: RunResult, at: number): number | null {
+function failoverTime({ faults }: RunResult, at: number): number | null {
   const next = faults.leaders.find(({ from, serves }) => from > at && Number.isFinite(serves));
   return next === undefined ? null : next.serves - at;
 }
 
 /** The number of warm-up operations before the diagram starts. */
-const BEFORE = 100;
+const WARM_UP_OPERATIONS = 100;
 
 /** Draws a space-time diagram of the messages at the given rate. It spans 1.5 times the predicted latency. */
 export function messagesAt(state: ExploreState, rate: number, width: number): string {
   const explored = new Explored(state);
-  const { latency } = explored.ask(rate);
-  const from = BEFORE / rate;
-  const to = from + 1.5 * (latency ?? BEFORE / rate);
+  const { latency } = explored.predict(rate);
+  const from = WARM_UP_OPERATIONS / rate;
+  const to = from + 1.5 * (latency ?? WARM_UP_OPERATIONS / rate);
   const protocol = protocolNamed(explored.system.protocol);
   const options = { seed: state.seed, operations: Math.ceil(1.5 * rate * to) + 10, record: { from, to } };
   const { trace } = simulateRun(protocol, explored.system, explored.load(rate), options);

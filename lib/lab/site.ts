@@ -19,7 +19,7 @@ import { exploreFigure } from "./explore-figure.ts";
 import { curveOf, Explored } from "./explore-study.ts";
 import { readState } from "./explore-table.ts";
 import type { Pages } from "./pages.ts";
-import { aboutOf } from "./questions.ts";
+import { summarize } from "./questions.ts";
 import { STORIES, type Story } from "./stories.ts";
 
 export interface SiteOptions {
@@ -88,7 +88,7 @@ interface Report {
 async function reportOf(file: string, pages: Pages): Promise<Report> {
   const notebook = readNotebook(file);
   const name = basename(file, ".ipynb");
-  const about = { name: `notebooks/${name}.html`, ...aboutOf(notebook, basename(file)) };
+  const about = { name: `notebooks/${name}.html`, ...summarize(notebook, basename(file)) };
   const command = `npx protolab lab ${basename(file)} --app`;
   const from = provenance({ path: file, notebook });
   const cells = codeCells(notebook);
@@ -99,7 +99,11 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
     const { script } = await bundleNotebook(cells, parameters, projectRoot(dirname(resolve(file))));
     const body = appBody(notebook, dirname(file), { command, after: provenanceSection(from) });
     const style = `${formulaStyle(body)}${pages["lab.css"]}`;
-    const page = whole(about.title, style, `${topLine("../")}\n${body}\n${scripts(script, pages["app.js"])}`);
+    const page = htmlDocument(
+      about.title,
+      style,
+      `${navigationBar("../")}\n${body}\n${scripts(script, pages["app.js"])}`,
+    );
     return { ...about, page };
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
@@ -109,7 +113,7 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
   }
 }
 
-const whole = (title: string, style: string, body: string): string => `<!doctype html>
+const htmlDocument = (title: string, style: string, body: string): string => `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
@@ -126,13 +130,13 @@ ${body}
 `;
 
 /** Escapes code for a `<script>` element. In JavaScript strings, `\x3c` is equivalent to `<`. */
-const inElement = (code: string): string => code.replace(/<(?=\/script|!--)/gi, "\\x3c");
+const escapeScript = (code: string): string => code.replace(/<(?=\/script|!--)/gi, "\\x3c");
 
 /** Returns the elements that embed a page's script and its worker's script. */
 const scripts = (worker: string, page: string): string =>
   `<noscript>This page runs simulations in your browser and requires JavaScript.</noscript>
-<script type="text/plain" id="worker-code">${inElement(worker)}</script>
-<script type="module">${inElement(page)}</script>`;
+<script type="text/plain" id="worker-code">${escapeScript(worker)}</script>
+<script type="module">${escapeScript(page)}</script>`;
 
 /** The width of the prerendered chart, in pixels. The page scales it to fit. */
 const FIRST_WIDTH = 860;
@@ -144,13 +148,13 @@ const FIRST_WIDTH = 860;
 function firstView(): string {
   const state = readState("");
   const svg = exploreFigure({ state, curve: atOnce(curveOf(new Explored(state))) }, [], FIRST_WIDTH);
-  return `<div id="first">${topLine("")}
+  return `<div id="first">${navigationBar("")}
 <main class="explore"><div class="answer"><h1>${escapeHtml(state.system.question)}</h1><p class="verdict"></p><div class="figure">${svg}</div></div></main></div>
 <script>if (location.hash.length > 1) document.getElementById("first").remove();</script>`;
 }
 
 const explorePage = (pages: Pages): string =>
-  whole(
+  htmlDocument(
     "Protolab",
     pages["lab.css"],
     `${firstView()}\n${scripts(pages["explore-worker.js"], pages["explore.js"])}`,
@@ -161,7 +165,7 @@ const explorePage = (pages: Pages): string =>
  *
  * @param root the relative path from the page to the site's root
  */
-const topLine = (root: string, isHome = false): string =>
+const navigationBar = (root: string, isHome = false): string =>
   `<header class="top"><a class="name" href="${root}index.html">Protolab</a>
 <nav aria-label="Pages"><a href="${root}index.html"${isHome ? ' aria-current="page"' : ""}>Home</a> <a href="${root}explore.html">Explore</a></nav></header>`;
 
@@ -170,10 +174,10 @@ function indexPage(style: string, reports: readonly Report[]): string {
     ({ name, title, answer }) =>
       `<li><a href="${encodeURI(name)}">${escapeHtml(title)}</a><p>${escapeHtml(answer)}</p></li>`,
   );
-  return whole(
+  return htmlDocument(
     "Protolab: how fast is this distributed system?",
     style,
-    `${topLine("", true)}
+    `${navigationBar("", true)}
 <main class="gallery">
 <h1>How fast is this distributed system, and how well does a model predict it?</h1>
 <p>Each question opens a system with sliders. The curve is the model's prediction. The points and their confidence intervals are simulated in your browser.</p>
@@ -188,19 +192,19 @@ ${notebooks.length === 0 ? "" : `<h2>Notebooks</h2>\n<ul>\n${notebooks.join("\n"
 const card = (story: Story): string =>
   `<li><a class="card" href="explore.html#${escapeHtml(`${story.state}&story=${story.id}`)}">${thumbnail(story)}<strong>${escapeHtml(story.question)}</strong></a></li>`;
 
-const [WIDTH, HEIGHT, EDGE] = [160, 60, 4];
+const [WIDTH, HEIGHT, MARGIN] = [160, 60, 4];
 /** The latency at the top of a thumbnail, as a multiple of the latency at idle. Higher values are clipped. */
-const HIGHEST = 6;
+const MAX_LATENCY_RATIO = 6;
 
 /** Draws a thumbnail of the model's latency curve. */
 function thumbnail({ state }: Story): string {
   const { limit, points } = atOnce(curveOf(new Explored(readState(state))));
   const steady = points.flatMap(({ rate, latency }) => (latency === null ? [] : [{ rate, latency }]));
   const idle = steady[0].latency;
-  const places = steady.map(({ rate, latency }) => {
-    const x = EDGE + (WIDTH - 2 * EDGE) * (rate / limit);
-    const y = HEIGHT - EDGE - (HEIGHT - 2 * EDGE) * (latency / idle / HIGHEST);
+  const coordinates = steady.map(({ rate, latency }) => {
+    const x = MARGIN + (WIDTH - 2 * MARGIN) * (rate / limit);
+    const y = HEIGHT - MARGIN - (HEIGHT - 2 * MARGIN) * (latency / idle / MAX_LATENCY_RATIO);
     return `${x.toFixed(1)},${y.toFixed(1)}`;
   });
-  return `<svg class="card-curve" viewBox="0 0 ${WIDTH} ${HEIGHT}" aria-hidden="true"><polyline points="${places.join(" ")}"/></svg>`;
+  return `<svg class="card-curve" viewBox="0 0 ${WIDTH} ${HEIGHT}" aria-hidden="true"><polyline points="${coordinates.join(" ")}"/></svg>`;
 }

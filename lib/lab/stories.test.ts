@@ -9,7 +9,7 @@ import { STORIES } from "./stories.ts";
 import { storm } from "./storm.ts";
 
 const explored = (state: string): Explored => new Explored(readState(state));
-const latency = (of: Explored, load: number): number => of.ask(load * of.limit()).latency ?? Number.NaN;
+const latency = (of: Explored, load: number): number => of.predict(load * of.limit()).latency ?? Number.NaN;
 
 /** Returns the state of a story, with some slider values overridden. */
 function stateOf(id: string, moved: Readonly<Record<string, string>> = {}): ExploreState {

@@ -15,10 +15,10 @@ import type { Storm } from "./messages.ts";
 import { asLines } from "./single-run.ts";
 
 /** These times are multiples of the mean service time, so that the cost of a run does not depend on it. */
-const [TIMEOUT, STOP_AT, STOP, LENGTH] = [10, 1000, 50, 4000];
+const [TIMEOUT, PAUSE_AT, PAUSE_LENGTH, RUN_LENGTH] = [10, 1000, 50, 4000];
 /** The number of time buckets in the chart. */
-const POINTS = 80;
-const MOMENT = "recoveredAfterPause";
+const BUCKETS = 80;
+const RECOVERY_CONDITION = "recoveredAfterPause";
 
 /** The parameters of a retry storm run. Units are seconds and requests per second. */
 export interface StormRun {
@@ -35,10 +35,12 @@ export function stormRun({ values, storm }: ExploreState): StormRun {
   if (storm === null) throw new Error("explore: the state has no retry storm settings");
   const service = parseQuantity("explore: service", values["serviceTime"], "time");
   // Round, because these numbers appear in generated notebooks.
-  const short = (value: number): number => Number(value.toPrecision(6));
-  const [tryTimeout, at, lasts, seconds] = [TIMEOUT, STOP_AT, STOP, LENGTH].map((n) => short(n * service));
+  const round = (value: number): number => Number(value.toPrecision(6));
+  const [tryTimeout, at, lasts, seconds] = [TIMEOUT, PAUSE_AT, PAUSE_LENGTH, RUN_LENGTH].map((n) =>
+    round(n * service),
+  );
   const budget = storm["budget"] === "none" ? {} : { retryBudget: Number(storm["budget"]) };
-  const rate = short((Number(storm["load"]) * Number(values["servers"])) / (100 * service));
+  const rate = round((Number(storm["load"]) * Number(values["servers"])) / (100 * service));
   const settings = { tryTimeout, retries: Number(storm["retries"]), ...budget };
   return { settings, at, lasts, seconds, rate, operations: Math.round(rate * seconds) };
 }
@@ -51,13 +53,13 @@ export function storm(state: ExploreState, width: number): Storm {
     fault.pause({ node: i + 1, at, lasts }),
   );
   const system = { ...explored.system, settings: { ...explored.system.settings, ...settings }, faults };
-  const options = { seed: state.seed, operations, history: "keep", moments: [MOMENT] } as const;
+  const options = { seed: state.seed, operations, history: "keep", moments: [RECOVERY_CONDITION] } as const;
   const run = simulateRun(protocolNamed(system.protocol), system, explored.load(rate), options);
   const figure = seriesFigure({
     title: false,
     x: { name: "time", dimension: "time" },
     y: { name: "successful requests [%]" },
-    series: [{ measure: "answered", simulated: answered(run.history, seconds) }],
+    series: [{ measure: "answered", simulated: successRates(run.history, seconds) }],
     knees: [{ x: at, label: "pause starts" }],
     width,
     height: 300,
@@ -66,25 +68,25 @@ export function storm(state: ExploreState, width: number): Storm {
   return {
     svg: svgWithTips({ ...figure, data: asLines(figure.data) }),
     threshold: retryThreshold({ retries, ...(budget === undefined ? {} : { budget }) }).threshold,
-    recovered: run.own[MOMENT],
+    recovered: run.own[RECOVERY_CONDITION],
     stop: lasts,
     seconds,
   };
 }
 
 /** Returns the percentage of requests that succeeded, bucketed by start time. */
-export function answered(
+export function successRates(
   history: readonly Pick<RunResult["history"][number], "invoked" | "outcome">[],
   seconds: number,
 ): { readonly x: number; readonly y: number }[] {
-  const parts = Array.from({ length: POINTS }, () => ({ all: 0, good: 0 }));
+  const parts = Array.from({ length: BUCKETS }, () => ({ all: 0, good: 0 }));
   for (const { invoked, outcome } of history) {
-    const part = parts[Math.floor((invoked / seconds) * POINTS)];
+    const part = parts[Math.floor((invoked / seconds) * BUCKETS)];
     if (part === undefined) continue;
     part.all++;
     if (outcome === "ok") part.good++;
   }
   return parts.flatMap(({ all, good }, i) =>
-    all === 0 ? [] : [{ x: ((i + 0.5) * seconds) / POINTS, y: (100 * good) / all }],
+    all === 0 ? [] : [{ x: ((i + 0.5) * seconds) / BUCKETS, y: (100 * good) / all }],
   );
 }

@@ -18,9 +18,9 @@ export interface Needed {
   readonly packages: Readonly<Record<string, string>>;
 }
 
-const inOrder = (a: string, b: string): number => (a < b ? -1 : 1);
+const byCodeUnit = (a: string, b: string): number => (a < b ? -1 : 1);
 
-interface Imported {
+interface Metafile {
   readonly inputs: Readonly<
     Record<string, { readonly imports: readonly { readonly path: string; readonly external?: boolean }[] }>
   >;
@@ -48,7 +48,7 @@ async function importsOf(code: string, file: string): Promise<{ files: string[];
     write: false,
     logLevel: "silent",
     plugins: [{ name: "library", setup: leaveLibraryOut }],
-  })) as unknown as { readonly metafile: Imported };
+  })) as unknown as { readonly metafile: Metafile };
   const inputs = Object.entries(metafile.inputs);
   return {
     files: inputs.map(([path]) => resolve(folder, path)).filter((path) => path !== file && existsSync(path)),
@@ -61,7 +61,7 @@ async function importsOf(code: string, file: string): Promise<{ files: string[];
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
 
 /** Returns the string literals that look like file names, such as those of latency tables or load traces. */
-const namesIn = (code: string): string[] =>
+const fileNamesIn = (code: string): string[] =>
   [...code.matchAll(/(["'`])((?:(?!\1)[^\\\n])+)\1/g)]
     .map(([, , text]) => text.split("#")[0])
     .filter((text) => /\.\w+$/.test(text) && text.length < 200);
@@ -87,8 +87,8 @@ export async function neededBy(file: string): Promise<Needed> {
   const files = new Set([start]);
   const elsewhere = new Set<string>();
   const packages = new Set<string>();
-  const note = (code: string, folder: string): void => {
-    for (const name of namesIn(code)) {
+  const collectDataFiles = (code: string, folder: string): void => {
+    for (const name of fileNamesIn(code)) {
       if (isAbsolute(name) && isFile(name)) elsewhere.add(name);
       // Like a running study, try the working directory first.
       else
@@ -102,19 +102,19 @@ export async function neededBy(file: string): Promise<Needed> {
       );
     });
     for (const path of found.packages) packages.add(path.split("/", path.startsWith("@") ? 2 : 1).join("/"));
-    note(code, dirname(start));
+    collectDataFiles(code, dirname(start));
     for (const path of found.files) {
       files.add(path);
-      note(readFileSync(path, "utf8"), dirname(path));
+      collectDataFiles(readFileSync(path, "utf8"), dirname(path));
     }
   }
   packages.delete("protolab");
-  const versions = [...packages].sort(inOrder).flatMap((name) => {
+  const versions = [...packages].sort(byCodeUnit).flatMap((name) => {
     const version = versionOf(name, start);
     return version === undefined ? [] : [[name, version] as const];
   });
   return {
-    files: [...files].sort(inOrder),
+    files: [...files].sort(byCodeUnit),
     elsewhere: [...elsewhere],
     packages: Object.fromEntries(versions),
   };

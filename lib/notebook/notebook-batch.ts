@@ -89,7 +89,7 @@ export function batchTable(rows: readonly BatchRow[], folder: string | undefined
   const several = new Set(rows.map(({ notebook }) => notebook)).size > 1;
   const cells = rows.map(({ notebook, parameters, results, seconds, error }) => ({
     ...(several ? { notebook } : {}),
-    ...Object.fromEntries(Object.entries(parameters).map(([name, text]) => [name, numberOr(text)])),
+    ...Object.fromEntries(Object.entries(parameters).map(([name, text]) => [name, parseIfNumeric(text)])),
     ...results,
     seconds,
     error,
@@ -118,7 +118,7 @@ export interface BatchTable {
   readonly file?: string;
 }
 
-const numberOr = (text: string): CellValue =>
+const parseIfNumeric = (text: string): CellValue =>
   text !== "" && Number.isFinite(Number(text)) ? Number(text) : text;
 
 /** Returns a name such as `name-03`. The number is zero-padded, so that files sort in table order. */

@@ -16,7 +16,7 @@ import { escapeHtml } from "../../notebook/sanitize-html.ts";
 import type { AppCell, AppData } from "../messages.ts";
 import { figureHtml } from "./figure-html.ts";
 
-export interface AppWords {
+export interface AppOptions {
   /** The shell command that opens the notebook in the workbench. */
   readonly command: string;
   /** HTML to append after the notebook. */
@@ -24,13 +24,13 @@ export interface AppWords {
 }
 
 /** Matches cells that write files. Apps skip them, so that moving a slider never writes to disk. */
-const WRITES = /\.(?:export|save)\(|\b(?:exportFigures|writeFile\w*)\(/;
+const WRITES_FILES = /\.(?:export|save)\(|\b(?:exportFigures|writeFile\w*)\(/;
 
 /** Returns the code cells that an app runs. Skips blank cells and cells that write files. */
 export const codeCells = ({ cells }: Notebook): AppCell[] =>
   cells.flatMap((cell): AppCell[] => {
     const source = joined(cell.source);
-    if (cell.cell_type !== "code" || source.trim() === "" || WRITES.test(source)) return [];
+    if (cell.cell_type !== "code" || source.trim() === "" || WRITES_FILES.test(source)) return [];
     const { id, metadata, outputs, execution_count } = cell;
     const isParameters = metadata.tags?.includes("parameters") === true;
     const hasRun = outputs.length > 0 || execution_count !== null;
@@ -48,14 +48,14 @@ function outputsHtml(outputs: readonly Output[], renderer: OutputRenderer): stri
  *
  * @param folder the base directory for images in Markdown cells
  */
-export function appBody(notebook: Notebook, folder: string, { command, after = "" }: AppWords): string {
+export function appBody(notebook: Notebook, folder: string, { command, after = "" }: AppOptions): string {
   const markdown = new MarkdownRenderer(folder);
   const outputs = new OutputRenderer(markdown, "still");
   const sections = notebook.cells.map((cell) => {
     if (cell.cell_type === "markdown") return `<section class="text">${markdown.render(cell)}</section>`;
     const source = joined(cell.source);
     if (cell.cell_type !== "code" || source.trim() === "") return "";
-    if (WRITES.test(source))
+    if (WRITES_FILES.test(source))
       return '<p class="note">A cell that writes files is skipped here. Open the notebook to run it.</p>';
     return `<section class="result" data-cell="${escapeHtml(cell.id)}">
 <pre class="code" hidden><code>${highlight(source)}</code></pre>

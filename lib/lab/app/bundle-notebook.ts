@@ -15,13 +15,13 @@ import { modelIndex } from "../../models/index.ts";
 import { loadEsbuild, type PluginBuild } from "../../runs/code/esbuild.ts";
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import type { WrittenCode } from "../messages.ts";
-import { isInPage } from "./node-in-page.ts";
+import { hasStub } from "./node-in-page.ts";
 import { pageCells } from "./page-cells.ts";
 
 const HERE = fileURLToPath(new URL(".", import.meta.url));
 /** The extension of Protolab's modules: TypeScript in a checkout, JavaScript in the built package. */
-const ENDING = existsSync(join(HERE, "cell-runtime.ts")) ? "ts" : "js";
-const module = (path: string): string => JSON.stringify(`${path}.${ENDING}`);
+const EXTENSION = existsSync(join(HERE, "cell-runtime.ts")) ? "ts" : "js";
+const module = (path: string): string => JSON.stringify(`${path}.${EXTENSION}`);
 
 /** Packages that require Node. The bundle replaces them with stubs. */
 const ONLY_IN_NODE =
@@ -34,31 +34,31 @@ const BUILT_IN = new Set(builtinModules);
  */
 const NEEDS_NODE = /\b(defineModel|publishedTable|spaceTime)\(/;
 /** Matches quoted names of data files. Only files smaller than `MAX_FILE_BYTES` are embedded. */
-const DATA = /"([\w./ -]+\.(?:csv|tsv|json|txt))"/g;
-const MOST_BYTES = 2e6;
+const DATA_FILE = /"([\w./ -]+\.(?:csv|tsv|json|txt))"/g;
+const MAX_FILE_BYTES = 2e6;
 
 /** The price tables. Cells use them indirectly, by naming a machine type. */
 const PRICES = ["data/prices/machines.csv", "data/prices/traffic.csv"];
-const NAMES_PRICES = /"(?:aws|azure|gcp)\/|\b(?:prices|rentedMachines?)\b/;
+const USES_PRICES = /"(?:aws|azure|gcp)\/|\b(?:prices|rentedMachines?)\b/;
 
 /**
  * Reads the data files that the code mentions. Returns their contents, keyed by the name used in the code.
  */
-function filesNamed(code: string, folder: string): Record<string, string> {
+function readDataFiles(code: string, folder: string): Record<string, string> {
   const files: Record<string, string> = {};
-  const named = [...code.matchAll(DATA)].map(([, name]) => name);
-  for (const name of NAMES_PRICES.test(code) ? [...named, ...PRICES] : named) {
+  const named = [...code.matchAll(DATA_FILE)].map(([, name]) => name);
+  for (const name of USES_PRICES.test(code) ? [...named, ...PRICES] : named) {
     // Never publish files from outside the project.
     if (name.startsWith("/") || name.includes("..")) continue;
     const path = existsSync(join(folder, name)) ? join(folder, name) : projectFile(name);
     const size = statSync(path, { throwIfNoEntry: false })?.size ?? Number.POSITIVE_INFINITY;
-    if (size < MOST_BYTES) files[name.replace(/^(?:\.\/)+/, "")] = readFileSync(path, "utf8");
+    if (size < MAX_FILE_BYTES) files[name.replace(/^(?:\.\/)+/, "")] = readFileSync(path, "utf8");
   }
   return files;
 }
 
 /** The text `import.meta.url`, built from parts so that a bundler does not replace it in this file. */
-const ADDRESS = ["import", "meta", "url"].join(".");
+const IMPORT_META_URL = ["import", "meta", "url"].join(".");
 
 /** Marks nested `resolve` calls, so that the plugin does not recurse. */
 const RESOLVED = Symbol("resolved");
@@ -70,13 +70,13 @@ const formulas = (ids: ReadonlySet<string>): string =>
     "no slopes",
   );
 
-function forPage(build: PluginBuild, code: string, models: ReadonlySet<string>): void {
-  const names = (name: string): boolean => new RegExp(`\\b${name}\\b`).test(code);
-  const keep = (line: string, name: string): string => (names(name) ? line : "");
+function setUpBrowserPlugin(build: PluginBuild, code: string, models: ReadonlySet<string>): void {
+  const mentions = (name: string): boolean => new RegExp(`\\b${name}\\b`).test(code);
+  const keep = (line: string, name: string): string => (mentions(name) ? line : "");
   const replace = (file: RegExp, contents: (text: string) => string): void =>
     build.onLoad({ filter: file }, ({ path }) => ({
       contents: contents(readFileSync(path, "utf8")),
-      loader: ENDING,
+      loader: EXTENSION,
     }));
   build.onResolve({ filter: /^csv-parse\/sync$/ }, () => ({
     path: createRequire(import.meta.url).resolve("csv-parse/browser/esm/sync"),
@@ -131,18 +131,18 @@ export async function bundleNotebook(
   parameters: string | undefined,
   folder: string,
 ): Promise<PageNotebook> {
-  const given = cells.map((cell) => (cell.id === parameters ? withGivenValues(cell) : cell));
+  const given = cells.map((cell) => (cell.id === parameters ? withParameterOverrides(cell) : cell));
   const { functions, imports } = pageCells(given);
   for (const [module, names] of imports) {
     const own = module.replace(/^node:/, "");
-    const missing = [...(names ?? [])].find((name) => !isInPage(own, name));
+    const missing = [...(names ?? [])].find((name) => !hasStub(own, name));
     if (BUILT_IN.has(own) && (missing !== undefined || !["fs", "path"].includes(own)))
       throw new Error(`a cell imports ${missing ?? "everything"} from ${module}`);
   }
   const code = cells.map(({ source }) => source).join("\n");
   const [, call] = NEEDS_NODE.exec(code) ?? [];
   if (call !== undefined) throw new Error(`a cell calls ${call}`);
-  const files = filesNamed(code, folder);
+  const files = readDataFiles(code, folder);
   const modules = [...imports].map(([name, names], i) => {
     const from = name === "protolab" ? module("../../index") : JSON.stringify(name);
     const parts =
@@ -156,7 +156,7 @@ export async function bundleNotebook(
     `{ ${modules.map(({ entry }) => entry).join(", ")} });`,
   ].join("\n");
   const known = new Set([...modelIndex.keys()].filter((id) => new RegExp(`\\b${id}\\b`).test(code)));
-  const bundle = (): Promise<string> => bundled({ entry, code, files, folder }, known);
+  const bundle = (): Promise<string> => buildBundle({ entry, code, files, folder }, known);
   let script = await bundle();
   // Protolab calls some models internally. If the bundle contains any of them, rebuild with those compiled
   // too.
@@ -174,7 +174,10 @@ interface Entry {
   readonly folder: string;
 }
 
-async function bundled({ entry, code, files, folder }: Entry, models: ReadonlySet<string>): Promise<string> {
+async function buildBundle(
+  { entry, code, files, folder }: Entry,
+  models: ReadonlySet<string>,
+): Promise<string> {
   const { outputFiles } = await loadEsbuild()
     .build({
       stdin: { contents: entry, resolveDir: folder, sourcefile: "notebook.js", loader: "js" },
@@ -183,12 +186,12 @@ async function bundled({ entry, code, files, folder }: Entry, models: ReadonlySe
       format: "esm",
       platform: "browser",
       target: "es2022",
-      define: { [ADDRESS]: '"file:///page"', PAGE_FILES: JSON.stringify(files) },
+      define: { [IMPORT_META_URL]: '"file:///page"', PAGE_FILES: JSON.stringify(files) },
       banner: { js: '"use strict";var process={platform:"browser",version:"",env:{}};' },
       write: false,
       logLevel: "silent",
       legalComments: "none",
-      plugins: [{ name: "for-page", setup: (build: PluginBuild) => forPage(build, code, models) }],
+      plugins: [{ name: "for-page", setup: (build: PluginBuild) => setUpBrowserPlugin(build, code, models) }],
     })
     .catch((error: Error) => {
       const [, reason = error.message] = error.message.split("\n");
@@ -198,7 +201,7 @@ async function bundled({ entry, code, files, folder }: Entry, models: ReadonlySe
 }
 
 /** Rewrites the parameters cell so that values from the page override the declared defaults. */
-function withGivenValues({ id, source }: WrittenCode): WrittenCode {
+function withParameterOverrides({ id, source }: WrittenCode): WrittenCode {
   const given = declaredIn(source).reduce(
     (code, { name, value }) => withValue(code, name, `__tslab__.given("${name}", ${value})`),
     source,

@@ -8,9 +8,9 @@ import { bytes, Gbps, KiB, kB, MB, Mbps, MiB, ms, perSecond, seconds, us } from 
 import { CellOutputs } from "../../notebook/cell-outputs.ts";
 import { shareVariables } from "../../notebook/kernel-variables.ts";
 import { asMimeBundle, type MimeBundle } from "../../notebook/mime.ts";
-import type { CellAnswer, CellQuestion } from "../messages.ts";
+import type { CellReply, CellRequest } from "../messages.ts";
 import { cellHtml } from "./cell-html.ts";
-import { printed } from "./printed.ts";
+import { formatLogLine } from "./printed.ts";
 
 /** A cell compiled by `page-cells.ts`. */
 export type CellFunction = (exports: object, require: (name: string) => unknown) => Promise<void>;
@@ -30,12 +30,12 @@ interface Scope {
 }
 
 declare const self: {
-  onmessage: (event: { readonly data: CellQuestion }) => void;
-  postMessage(answer: CellAnswer): void;
+  onmessage: (event: { readonly data: CellRequest }) => void;
+  postMessage(answer: CellReply): void;
 };
 
 /** Minimum time between output updates of a running cell, in milliseconds. */
-const PAUSE = 100;
+const UPDATE_INTERVAL_MS = 100;
 const UNITS = { KiB, kB, MB, MiB, Gbps, Mbps, bytes, ms, perSecond, seconds, us };
 
 /**
@@ -43,7 +43,7 @@ const UNITS = { KiB, kB, MB, MiB, Gbps, Mbps, bytes, ms, perSecond, seconds, us 
  *
  * @throws Error if the text is anything other than a literal or a unit call
  */
-export function writtenValue(text: string): unknown {
+export function parseParameterValue(text: string): unknown {
   const units = new RegExp(`\\b(${Object.keys(UNITS).join("|")})\\(([-\\d._e+]+)\\)`, "g");
   const plain = (digits: string): string => digits.replaceAll("_", "");
   const json = text
@@ -61,26 +61,26 @@ export function writtenValue(text: string): unknown {
 }
 
 /** Collects the outputs of a running cell and posts them to the page. */
-class Running {
+class CellRun {
   readonly #cell: string;
   readonly #outputs = new CellOutputs();
   readonly #displays = new Map<string, number>();
   readonly #pending: Promise<void>[] = [];
   readonly stop = new AbortController();
-  #shown = 0;
+  #lastDrawn = 0;
 
   constructor(cell: string) {
     this.#cell = cell;
   }
 
   print(name: "stdout" | "stderr", values: readonly unknown[]): void {
-    this.#outputs.stream(name, `${printed(values)}\n`);
-    this.#soon();
+    this.#outputs.stream(name, `${formatLogLine(values)}\n`);
+    this.#drawThrottled();
   }
 
   add(data: MimeBundle): number {
     const at = this.#outputs.add({ output_type: "display_data", data, metadata: {} });
-    this.#soon();
+    this.#drawThrottled();
     return at;
   }
 
@@ -89,17 +89,17 @@ class Running {
     const at = id === undefined ? undefined : this.#displays.get(id);
     if (update && at !== undefined) {
       this.#outputs.outputs[at] = { output_type: "display_data", data, metadata: {} };
-      this.#soon();
+      this.#drawThrottled();
     } else {
-      const place = this.add(data);
-      if (id !== undefined) this.#displays.set(id, place);
+      const index = this.add(data);
+      if (id !== undefined) this.#displays.set(id, index);
     }
   }
 
   /** Displays the value of the cell's last expression, as a table or chart if it has a rich display. */
   show(value: unknown): void {
     if (value === undefined || value === null) return;
-    const bundle = asMimeBundle(value) ?? { "text/plain": printed([value]) };
+    const bundle = asMimeBundle(value) ?? { "text/plain": formatLogLine([value]) };
     this.#pending.push(Promise.resolve(bundle).then((data) => void this.add(data)));
   }
 
@@ -112,12 +112,12 @@ class Running {
     await Promise.all(this.#pending);
   }
 
-  #soon(): void {
-    if (Date.now() - this.#shown > PAUSE) this.draw();
+  #drawThrottled(): void {
+    if (Date.now() - this.#lastDrawn > UPDATE_INTERVAL_MS) this.draw();
   }
 
   draw(): void {
-    this.#shown = Date.now();
+    this.#lastDrawn = Date.now();
     self.postMessage({ cell: this.#cell, html: cellHtml(this.#outputs.outputs) });
   }
 }
@@ -131,7 +131,7 @@ export function startCells(
   cells: Readonly<Record<string, CellFunction>>,
   modules: Readonly<Record<string, unknown>>,
 ): void {
-  let running: Running | undefined;
+  let running: CellRun | undefined;
   let given: Readonly<Record<string, string>> = {};
   const scope: Scope = {
     exports: {},
@@ -140,7 +140,7 @@ export function startCells(
     given: (name, value) => {
       if (given[name] === undefined) return value;
       try {
-        return writtenValue(given[name]);
+        return parseParameterValue(given[name]);
       } catch (error) {
         throw new Error(`${name} ${(error as Error).message}`);
       }
@@ -153,17 +153,17 @@ export function startCells(
   console.error = console.warn = (...values) => running?.print("stderr", values);
   const require = (name: string): unknown => (name === "cells" ? scope.exports : modules[name]);
   const run = async (cell: string): Promise<void> => {
-    const mine = new Running(cell);
-    running = mine;
+    const current = new CellRun(cell);
+    running = current;
     let ended = true;
     try {
       await cells[cell](scope.exports, require);
-      await mine.end();
+      await current.end();
     } catch (error) {
       ended = false;
-      mine.fail(error);
+      current.fail(error);
     }
-    mine.draw();
+    current.draw();
     self.postMessage({ cell, ended });
   };
   self.onmessage = ({ data }) => {

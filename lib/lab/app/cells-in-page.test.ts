@@ -1,8 +1,8 @@
 /** Tests cells compiled for the browser by running the worker's runtime in Node. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import type { CellAnswer, CellQuestion } from "../messages.ts";
-import { type CellFunction, startCells, writtenValue } from "./cell-runtime.ts";
+import type { CellReply, CellRequest } from "../messages.ts";
+import { type CellFunction, parseParameterValue, startCells } from "./cell-runtime.ts";
 import { pageCells } from "./page-cells.ts";
 
 const { log, info, error, warn } = console;
@@ -22,9 +22,9 @@ test("cells share variables, take parameters from the page, and render their out
   const shown = new Map<string, string>();
   let end = (_ok: boolean): void => {};
   const self = {
-    postMessage: (answer: CellAnswer) =>
+    postMessage: (answer: CellReply) =>
       "html" in answer ? void shown.set(answer.cell, answer.html) : end(answer.ended),
-    onmessage: (_: { readonly data: CellQuestion }): void => {},
+    onmessage: (_: { readonly data: CellRequest }): void => {},
   };
   Object.assign(globalThis, { self });
   const made = [...functions].map(([id, code]) => [id, new Function(`return (${code})`)() as CellFunction]);
@@ -50,9 +50,9 @@ test("cells share variables, take parameters from the page, and render their out
 });
 
 test("parses literal parameter values and rejects other code", () => {
-  const values = ["ms(2)", "[ms(150), 1]", '"a 1_0"', "-2.5e-3", "true", "10_000"].map(writtenValue);
+  const values = ["ms(2)", "[ms(150), 1]", '"a 1_0"', "-2.5e-3", "true", "10_000"].map(parseParameterValue);
   assert.deepEqual(values, [0.002, [0.15, 1], "a 1_0", -0.0025, true, 10000]);
-  assert.throws(() => writtenValue("alert(1)"), {
+  assert.throws(() => parseParameterValue("alert(1)"), {
     message: /must be a number, a string, a boolean, or an array/,
   });
 });

@@ -7,23 +7,24 @@ import { UsageError } from "../../core/errors.ts";
 /** The contents of the embedded files, keyed by path with forward slashes. */
 declare const PAGE_FILES: Readonly<Record<string, string>>;
 
-const tidy = (path: unknown): string => String(path).replace(/^file:\/\/|^(?:\.?\/)+/g, "");
-const found = (path: unknown): string | undefined => PAGE_FILES[tidy(path)];
+const normalizePath = (path: unknown): string => String(path).replace(/^file:\/\/|^(?:\.?\/)+/g, "");
+const embeddedFile = (path: unknown): string | undefined => PAGE_FILES[normalizePath(path)];
 
 function readFileSync(path: unknown, how?: string | { readonly encoding?: string }): string | Uint8Array {
-  const text = found(path);
-  if (text === undefined) throw new UsageError(`${tidy(path)}: this file is not embedded in the page`);
+  const text = embeddedFile(path);
+  if (text === undefined)
+    throw new UsageError(`${normalizePath(path)}: this file is not embedded in the page`);
   return how === undefined ? new TextEncoder().encode(text) : text;
 }
 
 const joined = (...parts: readonly string[]): string => parts.filter((part) => part !== "").join("/");
-const PARTS: Readonly<Record<string, object>> = {
+const STUBS: Readonly<Record<string, object>> = {
   fs: {
     readFileSync,
-    existsSync: (path: unknown) => found(path) !== undefined,
+    existsSync: (path: unknown) => embeddedFile(path) !== undefined,
     statSync: (path: unknown) => ({
-      size: found(path)?.length ?? 0,
-      isFile: () => found(path) !== undefined,
+      size: embeddedFile(path)?.length ?? 0,
+      isFile: () => embeddedFile(path) !== undefined,
     }),
   },
   path: {
@@ -49,11 +50,11 @@ const PARTS: Readonly<Record<string, object>> = {
 let displays = 0;
 
 /** Returns true if the browser stub of a Node module implements `name`. */
-export const isInPage = (module: string, name: string): boolean => name in (PARTS[module] ?? {});
+export const hasStub = (module: string, name: string): boolean => name in (STUBS[module] ?? {});
 
 /** Returns the browser stub for a Node module, or for a package that requires Node. */
 export function nodeModule(name: string): object {
-  const module: object = new Proxy(PARTS[name] ?? {}, {
+  const module: object = new Proxy(STUBS[name] ?? {}, {
     // Bundlers copy a module's own properties. Being its own prototype lets the proxy handle missing ones
     // too.
     getPrototypeOf: () => module,

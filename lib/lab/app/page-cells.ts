@@ -9,7 +9,7 @@ import { sharingVariables } from "../../notebook/kernel-variables.ts";
 import type { WrittenCode } from "../messages.ts";
 
 /** The virtual module from which a compiled cell imports the variables of other cells. */
-export const VARIABLES = "cells";
+export const VARIABLES_MODULE = "cells";
 
 export interface PageCells {
   /** The source of each cell as a function of `exports` and `require`, keyed by cell id. */
@@ -52,7 +52,7 @@ function importedNames(compiler: typeof ts, { importClause }: ts.ImportDeclarati
 }
 
 /** Adds a cell's imports to `imports`, so that the bundle can omit unused exports. */
-function noteImports(
+function collectImports(
   compiler: typeof ts,
   source: ts.SourceFile,
   imports: Map<string, Set<string> | null>,
@@ -68,14 +68,14 @@ function noteImports(
     const known = imports.get(text);
     if (!isNamed || known === null) imports.set(text, null);
     else {
-      const asked = namedBindings.elements.map((element) => (element.propertyName ?? element.name).text);
-      imports.set(text, new Set([...(known ?? []), ...asked]));
+      const imported = namedBindings.elements.map((element) => (element.propertyName ?? element.name).text);
+      imports.set(text, new Set([...(known ?? []), ...imported]));
     }
   }
 }
 
 /** Wraps the cell's last expression, if it ends with one, in a call to `show`. */
-function showingLast(compiler: typeof ts, text: string, source: ts.SourceFile): string {
+function showLastExpression(compiler: typeof ts, text: string, source: ts.SourceFile): string {
   const last = source.statements.at(-1);
   if (last === undefined || !compiler.isExpressionStatement(last)) return text;
   const { expression } = last;
@@ -100,10 +100,12 @@ export function pageCells(cells: readonly WrittenCode[]): PageCells {
   const all = [...new Set(read.flatMap(({ declares }) => declares))];
   const imports = new Map<string, Set<string> | null>();
   const functions = read.map(({ id, prepared, tree, declares }) => {
-    noteImports(compiler, tree, imports);
+    collectImports(compiler, tree, imports);
     const others = all.filter((name) => !declares.includes(name));
-    const shown = prepared.endsInAssignment ? prepared.code : showingLast(compiler, prepared.code, tree);
-    const module = `import { ${others.join(", ")} } from "${VARIABLES}";\n${shown}\nexport { ${declares.join(", ")} };`;
+    const shown = prepared.endsInAssignment
+      ? prepared.code
+      : showLastExpression(compiler, prepared.code, tree);
+    const module = `import { ${others.join(", ")} } from "${VARIABLES_MODULE}";\n${shown}\nexport { ${declares.join(", ")} };`;
     const { outputText, diagnostics = [] } = compiler.transpileModule(module, {
       reportDiagnostics: true,
       compilerOptions: {
@@ -112,9 +114,9 @@ export function pageCells(cells: readonly WrittenCode[]): PageCells {
         esModuleInterop: true,
       },
     });
-    const [wrong] = diagnostics;
-    if (wrong !== undefined)
-      throw new SyntaxError(compiler.flattenDiagnosticMessageText(wrong.messageText, " "));
+    const [firstError] = diagnostics;
+    if (firstError !== undefined)
+      throw new SyntaxError(compiler.flattenDiagnosticMessageText(firstError.messageText, " "));
     return [
       id,
       `async (exports, require) => {\n${sharingVariables(compiler, module, outputText)}\n}`,

@@ -1,14 +1,14 @@
 /** Explore's export buttons, which produce a notebook, a link, or a chart file. */
 import type { ExploredStudy } from "../messages.ts";
-import { ask, element, reasonOf } from "./dom.ts";
+import { element, fetchJson, reasonOf } from "./dom.ts";
 import { isPublished } from "./place.ts";
 import { savePng, saveSvg } from "./save-figure.ts";
 import { trust } from "./trust.ts";
 
 /** The callbacks that the buttons need from the page. */
-export interface Taken {
+export interface ExportSource {
   /** Requests the chart with its title. The page passes the result to `saveChart`. */
-  drawing(): void;
+  requestChart(): void;
   /** Returns the base name for saved files. */
   name(): string;
   /** Returns the current study, or null if it is still being computed after a slider moved. */
@@ -18,29 +18,36 @@ export interface Taken {
   complain(text: string): void;
 }
 
-export function actions(taken: Taken): { readonly bar: HTMLElement; readonly take: (svg: string) => void } {
-  const { complain } = taken;
+export function actions(source: ExportSource): {
+  readonly bar: HTMLElement;
+  readonly saveChart: (svg: string) => void;
+} {
+  const { complain } = source;
   let kind: "svg" | "png" = "svg";
-  const button = (text: string, act: (made: HTMLButtonElement) => void, look = ""): HTMLButtonElement => {
-    const made = element("button", { type: "button", class: look }, text);
+  const button = (
+    text: string,
+    act: (made: HTMLButtonElement) => void,
+    className = "",
+  ): HTMLButtonElement => {
+    const made = element("button", { type: "button", class: className }, text);
     made.addEventListener("click", () => act(made));
     return made;
   };
   const save = (wanted: typeof kind) => () => {
     kind = wanted;
-    taken.drawing();
+    source.requestChart();
   };
   const toNotebook = (): void => {
-    const study = taken.study();
+    const study = source.study();
     if (study === null) {
       setTimeout(toNotebook, 50);
       return;
     }
     if (isPublished) {
-      taken.notebook(study);
+      source.notebook(study);
       return;
     }
-    ask<{ path: string }>("POST", "/api/explored", study).then(
+    fetchJson<{ path: string }>("POST", "/api/explored", study).then(
       ({ path }) => {
         trust(path);
         location.assign(`/notebook?path=${encodeURIComponent(path)}`);
@@ -74,9 +81,9 @@ export function actions(taken: Taken): { readonly bar: HTMLElement; readonly tak
     button("Save SVG", save("svg")),
     button("Save PNG", save("png")),
   );
-  const take = (svg: string): void => {
-    if (kind === "svg") saveSvg(svg, taken.name());
-    else savePng(svg, taken.name()).catch((error) => complain(reasonOf(error)));
+  const saveChart = (svg: string): void => {
+    if (kind === "svg") saveSvg(svg, source.name());
+    else savePng(svg, source.name()).catch((error) => complain(reasonOf(error)));
   };
-  return { bar, take };
+  return { bar, saveChart };
 }

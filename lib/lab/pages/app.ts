@@ -5,15 +5,15 @@
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import { Freshness } from "../freshness.ts";
 import type { AppCell, AppData } from "../messages.ts";
-import { Automatic } from "./automatic.ts";
-import { type Hearing, kernelComputer, workerComputer } from "./computers.ts";
-import { element, reasonOf, scrolled } from "./dom.ts";
+import { DebouncedTask } from "./automatic.ts";
+import { kernelRunner, type RunnerListener, workerRunner } from "./computers.ts";
+import { element, keyboardScrollable, reasonOf } from "./dom.ts";
 import { parameterRows } from "./parameter-rows.ts";
 import { isPublished } from "./place.ts";
 import { mayRun } from "./trust.ts";
 
 /** How long a slider must be still before cells are rerun, in milliseconds. */
-const REST = 250;
+const DEBOUNCE_MS = 250;
 
 const data = JSON.parse(document.getElementById("notebook")?.textContent ?? "") as AppData;
 const path = new URLSearchParams(location.search).get("path") ?? "";
@@ -42,24 +42,24 @@ function complain(text: string): void {
   notice.hidden = text === "";
 }
 
-const hearing: Hearing = {
+const listener: RunnerListener = {
   shown(cell, html) {
     latest.set(cell, html);
     // Show a running study's progress in the status line.
-    const said = [...html.matchAll(/<pre class="result">([^<]*)<\/pre>/g)].at(-1)?.[1];
-    if (said !== undefined && sectionOf(cell)?.classList.contains("running") === true)
-      status.textContent = `Computing… ${said}`;
+    const progress = [...html.matchAll(/<pre class="result">([^<]*)<\/pre>/g)].at(-1)?.[1];
+    if (progress !== undefined && sectionOf(cell)?.classList.contains("running") === true)
+      status.textContent = `Computing… ${progress}`;
   },
-  began(ran) {
-    freshness.kernelBegan();
+  started(ran) {
+    freshness.kernelStarted();
     for (const one of ran) freshness.ran(cells, one);
   },
   lost: complain,
 };
-const computer = isPublished ? workerComputer(codeOf, hearing) : kernelComputer(path, hearing);
+const runner = isPublished ? workerRunner(codeOf, listener) : kernelRunner(path, listener);
 
 /** Marks the results that are out of date. */
-function mark(): void {
+function markOutOfDate(): void {
   const old = freshness.outOfDate(cells);
   for (const { id } of cells) {
     const section = sectionOf(id);
@@ -76,16 +76,16 @@ function mark(): void {
 async function run(cell: AppCell): Promise<boolean> {
   const section = sectionOf(cell.id);
   section?.classList.add("running");
-  const ran = await computer.run(cell).finally(() => section?.classList.remove("running"));
+  const ran = await runner.run(cell).finally(() => section?.classList.remove("running"));
   if (ran === null) {
-    freshness.broken(cell.id, cell.source);
+    freshness.interrupted(cell.id, cell.source);
     return false;
   }
   unrun.delete(cell.id);
   freshness.ran(cells, ran);
   const outputs = section?.querySelector(".outputs");
   if (outputs != null) outputs.innerHTML = latest.get(cell.id) ?? "";
-  mark();
+  markOutOfDate();
   if (ran.ok !== false) return true;
   status.textContent = "Stopped because a cell failed.";
   if (isPublished)
@@ -107,10 +107,10 @@ async function compute(): Promise<void> {
   }
   status.textContent = "All results are up to date.";
 }
-const automatic = new Automatic(() => compute().catch((error) => complain(reasonOf(error))), REST);
+const recompute = new DebouncedTask(() => compute().catch((error) => complain(reasonOf(error))), DEBOUNCE_MS);
 
 /** Warns that the prose describes the original parameter values, and stores the changed values in the URL. */
-function tellValues(): void {
+function showChangedValues(): void {
   const now = new Map(declaredIn(codeOf()).map(({ name, value }) => [name, value]));
   const changed = declaredIn(original).filter(({ name, value }) => now.get(name) !== value);
   const values = changed.map(({ name, value }) => `${name} = ${value}`).join(", ");
@@ -122,16 +122,16 @@ function tellValues(): void {
 
 function change(code: string): void {
   cells = cells.map((cell) => (cell.isParameters ? { ...cell, source: code } : cell));
-  mark();
-  tellValues();
-  computer.stop();
-  automatic.ask();
+  markOutOfDate();
+  showChangedValues();
+  runner.stop();
+  recompute.schedule();
 }
 
 const fill = (): void => rows.replaceChildren(...parameterRows(original, codeOf, change));
 
 /** Returns the parameters cell with the values from the URL fragment applied. */
-function fromAddress(): string {
+function parametersFromUrl(): string {
   const given = new URLSearchParams(location.hash.slice(1));
   return [...given].reduce((code, [name, value]) => withValue(code, name, value), original);
 }
@@ -157,8 +157,9 @@ form.append(
   ),
 );
 article.prepend(status, notice, writtenFor);
-for (const place of document.querySelectorAll<HTMLElement>(".outputs, pre.code")) scrolled(place);
-if (fromAddress() !== original) change(fromAddress());
-else if (unrun.size > 0 || freshness.outOfDate(cells).size > 0) automatic.ask();
+for (const container of document.querySelectorAll<HTMLElement>(".outputs, pre.code"))
+  keyboardScrollable(container);
+if (parametersFromUrl() !== original) change(parametersFromUrl());
+else if (unrun.size > 0 || freshness.outOfDate(cells).size > 0) recompute.schedule();
 fill();
-mark();
+markOutOfDate();

@@ -1,30 +1,30 @@
 /** Debounces an asynchronous task. Runs never overlap, and a request during a run triggers one more run. */
-export class Automatic {
+export class DebouncedTask {
   readonly #run: () => Promise<void>;
-  readonly #rest: number;
+  readonly #delay: number;
   #timer = 0;
   #isRunning = false;
-  #isAsked = false;
+  #isPending = false;
 
   /** @param delay the time without new requests before the task runs, in milliseconds */
-  constructor(run: () => Promise<void>, rest: number) {
+  constructor(run: () => Promise<void>, delay: number) {
     this.#run = run;
-    this.#rest = rest;
+    this.#delay = delay;
   }
 
   /** Schedules a run, restarting the delay. */
-  ask(): void {
+  schedule(): void {
     clearTimeout(this.#timer);
-    this.#timer = window.setTimeout(() => void this.#begin(), this.#rest);
+    this.#timer = window.setTimeout(() => void this.#drain(), this.#delay);
   }
 
-  async #begin(): Promise<void> {
-    this.#isAsked = true;
+  async #drain(): Promise<void> {
+    this.#isPending = true;
     if (this.#isRunning) return;
     this.#isRunning = true;
     try {
-      while (this.#isAsked) {
-        this.#isAsked = false;
+      while (this.#isPending) {
+        this.#isPending = false;
         await this.#run();
       }
     } finally {

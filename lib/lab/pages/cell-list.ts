@@ -12,53 +12,53 @@ export interface KeyActions extends Pick<CellOwner, "run" | "save"> {
 
 export class CellList {
   cells: readonly Cell[] = [];
-  readonly #place: HTMLElement;
+  readonly #container: HTMLElement;
   readonly #changed: () => void;
-  readonly #past: (readonly Cell[])[] = [];
-  #at = 0;
+  readonly #undoStack: (readonly Cell[])[] = [];
+  #selectedIndex = 0;
 
-  constructor(place: HTMLElement, changed: () => void) {
-    this.#place = place;
+  constructor(container: HTMLElement, changed: () => void) {
+    this.#container = container;
     this.#changed = changed;
   }
 
   /** Replaces all cells and clears the undo history. */
   fill(cells: readonly Cell[]): void {
-    this.#past.length = 0;
-    this.#at = 0;
+    this.#undoStack.length = 0;
+    this.#selectedIndex = 0;
     this.#draw(cells);
   }
 
   /** Updates the DOM. Reuses existing elements, so that editors keep their text, cursor, and history. */
   #draw(cells: readonly Cell[]): void {
     this.cells = cells;
-    this.#place.replaceChildren(...cells.map(({ box }) => box));
-    const chosen = cells[Math.min(this.#at, cells.length - 1)];
+    this.#container.replaceChildren(...cells.map(({ box }) => box));
+    const chosen = cells[Math.min(this.#selectedIndex, cells.length - 1)];
     if (chosen !== undefined) this.select(chosen);
   }
 
   #change(cells: readonly Cell[]): void {
-    this.#past.push(this.cells);
+    this.#undoStack.push(this.cells);
     this.#draw(cells);
     this.#changed();
   }
 
   undo(): void {
-    const before = this.#past.pop();
+    const before = this.#undoStack.pop();
     if (before === undefined) return;
     this.#draw(before);
     this.#changed();
   }
 
   select(cell: Cell): void {
-    this.#at = Math.max(0, this.cells.indexOf(cell));
+    this.#selectedIndex = Math.max(0, this.cells.indexOf(cell));
     for (const one of this.cells) one.isSelected = one === cell;
   }
 
   /** Inserts a cell after the selected one, or before it if `before` is true. */
   add(cell: Cell, before = false): void {
-    const at = this.cells.length === 0 || before ? this.#at : this.#at + 1;
-    this.#at = at;
+    const at = this.cells.length === 0 || before ? this.#selectedIndex : this.#selectedIndex + 1;
+    this.#selectedIndex = at;
     this.#change([...this.cells.slice(0, at), cell, ...this.cells.slice(at)]);
     cell.edit();
   }
@@ -68,14 +68,14 @@ export class CellList {
     const to = from + by;
     if (to < 0 || to >= this.cells.length) return;
     const rest = this.cells.filter((one) => one !== cell);
-    this.#at = to;
+    this.#selectedIndex = to;
     this.#change([...rest.slice(0, to), cell, ...rest.slice(to)]);
     cell.box.focus();
   }
 
   remove(cell: Cell): void {
     this.#change(this.cells.filter((one) => one !== cell));
-    this.cells[this.#at]?.box.focus();
+    this.cells[this.#selectedIndex]?.box.focus();
   }
 
   /** Focuses the cell after `cell`. Creates one if `cell` is the last. */
@@ -86,15 +86,15 @@ export class CellList {
   }
 
   #step(by: -1 | 1): void {
-    this.cells[this.#at + by]?.box.focus();
+    this.cells[this.#selectedIndex + by]?.box.focus();
   }
 
   /** Selects the text in the next cell that contains it. Returns the number of matching cells. */
   findNext(text: string): number {
-    const having = this.cells.filter(({ source }) => source.toLowerCase().includes(text.toLowerCase()));
-    const next = having.find((cell) => this.cells.indexOf(cell) > this.#at) ?? having[0];
+    const matches = this.cells.filter(({ source }) => source.toLowerCase().includes(text.toLowerCase()));
+    const next = matches.find((cell) => this.cells.indexOf(cell) > this.#selectedIndex) ?? matches[0];
     next?.find(text);
-    return having.length;
+    return matches.length;
   }
 
   /** Installs Jupyter-style keyboard shortcuts, which apply when a cell is selected but not being edited. */

@@ -2,7 +2,7 @@
 import type { EditorView } from "@codemirror/view";
 import type { CellView, WrittenCode } from "../messages.ts";
 import type { Connection } from "./connection.ts";
-import { element, scrolled } from "./dom.ts";
+import { element, keyboardScrollable } from "./dom.ts";
 import { makeEditor } from "./editor.ts";
 import { type ParameterForm, parameterForm } from "./parameter-form.ts";
 
@@ -27,9 +27,9 @@ export class Cell {
   source: string;
   readonly #owner: CellOwner;
   readonly #count = element("span", { class: "count" });
-  readonly #editorPlace = element("div", { class: "source" });
-  readonly #shown = scrolled(element("div", { class: "outputs" }));
-  readonly #old = element(
+  readonly #editorContainer = element("div", { class: "source" });
+  readonly #outputs = keyboardScrollable(element("div", { class: "outputs" }));
+  readonly #outOfDateNote = element(
     "p",
     { class: "old-note", hidden: true },
     "Out of date: this cell, a cell above it, or a file that it reads has changed since this output was computed.",
@@ -50,7 +50,14 @@ export class Cell {
       "div",
       { class: `cell ${type}`, role: "group", tabindex: "0", "aria-label": `${name} cell`, "data-cell": id },
       element("div", { class: "side" }, this.#count),
-      element("div", { class: "body" }, this.#form, this.#editorPlace, this.#old, this.#shown),
+      element(
+        "div",
+        { class: "body" },
+        this.#form,
+        this.#editorContainer,
+        this.#outOfDateNote,
+        this.#outputs,
+      ),
       this.#tools(),
     );
     this.box.addEventListener("focus", () => owner.selected(this));
@@ -60,7 +67,7 @@ export class Cell {
     this.#drawForm();
     if (type !== "markdown") this.#openEditor();
     else if (source.trim() === "") this.edit();
-    this.#shown.addEventListener("dblclick", () => {
+    this.#outputs.addEventListener("dblclick", () => {
       if (type === "markdown") this.edit();
     });
   }
@@ -101,7 +108,7 @@ export class Cell {
         Escape: () => this.box.focus(),
       },
     });
-    if (!this.#editor.dom.isConnected) this.#editorPlace.append(this.#editor.dom);
+    if (!this.#editor.dom.isConnected) this.#editorContainer.append(this.#editor.dom);
     return this.#editor;
   }
 
@@ -151,11 +158,11 @@ export class Cell {
   }
 
   show(html: string): void {
-    this.#shown.innerHTML = html;
+    this.#outputs.innerHTML = html;
   }
 
   /** Shows the rendered Markdown, and hides the editor unless the cell is empty. */
-  reads(html: string): void {
+  showRendered(html: string): void {
     this.show(html);
     if (html.trim() !== "") this.box.classList.remove("editing");
   }
@@ -178,7 +185,7 @@ export class Cell {
 
   set outOfDate(old: boolean) {
     this.box.classList.toggle("old", old);
-    this.#old.hidden = !old || this.#shown.innerHTML === "";
+    this.#outOfDateNote.hidden = !old || this.#outputs.innerHTML === "";
   }
 
   set isSelected(selected: boolean) {

@@ -2,29 +2,29 @@
 import type { NotebookEvent } from "../messages.ts";
 import { ServerError } from "./dom.ts";
 
-interface Waiting {
+interface PendingRequest {
   readonly resolve: (answer: never) => void;
   readonly reject: (error: Error) => void;
 }
 
 /** The delay between reconnection attempts, in milliseconds. */
-const AGAIN = 2000;
+const RECONNECT_DELAY_MS = 2000;
 
 export class Connection {
   readonly #address: string;
-  readonly #told: (event: NotebookEvent) => void;
-  readonly #lost: () => void;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #onEvent: (event: NotebookEvent) => void;
+  readonly #onDisconnect: () => void;
+  readonly #waiting = new Map<number, PendingRequest>();
   /** Requests queued while the socket is not open. */
   #unsent: string[] = [];
   #socket: WebSocket | undefined;
   #next = 0;
 
   /** @param onDisconnect called when the connection closes or cannot be opened */
-  constructor(path: string, told: (event: NotebookEvent) => void, lost: () => void) {
+  constructor(path: string, onEvent: (event: NotebookEvent) => void, onDisconnect: () => void) {
     this.#address = `ws://${location.host}/api/live?path=${encodeURIComponent(path)}`;
-    this.#told = told;
-    this.#lost = lost;
+    this.#onEvent = onEvent;
+    this.#onDisconnect = onDisconnect;
   }
 
   /** Connects, which also starts the kernel. Reconnects automatically whenever the socket closes. */
@@ -34,19 +34,19 @@ export class Connection {
     socket.onopen = () => {
       for (const text of this.#unsent.splice(0)) socket.send(text);
     };
-    socket.onmessage = ({ data }: MessageEvent<string>) => this.#take(JSON.parse(data) as object);
+    socket.onmessage = ({ data }: MessageEvent<string>) => this.#handleMessage(JSON.parse(data) as object);
     socket.onclose = () => {
-      this.#lost();
+      this.#onDisconnect();
       this.#unsent = [];
       for (const { reject } of this.#waiting.values()) reject(new Error("the workbench is not responding"));
       this.#waiting.clear();
-      setTimeout(() => this.open(), AGAIN);
+      setTimeout(() => this.open(), RECONNECT_DELAY_MS);
     };
   }
 
-  #take(message: object): void {
+  #handleMessage(message: object): void {
     if (!("id" in message)) {
-      this.#told(message as NotebookEvent);
+      this.#onEvent(message as NotebookEvent);
       return;
     }
     const { id, answer, error } = message as { id: number; answer?: never; error?: string };
@@ -56,10 +56,10 @@ export class Connection {
     else waiting?.reject(new ServerError(500, error));
   }
 
-  ask<Answer>(question: object): Promise<Answer> {
+  request<Reply>(payload: object): Promise<Reply> {
     const id = this.#next++;
-    const text = JSON.stringify({ ...question, id });
-    return new Promise<Answer>((resolve, reject) => {
+    const text = JSON.stringify({ ...payload, id });
+    return new Promise<Reply>((resolve, reject) => {
       this.#waiting.set(id, { resolve: resolve as (answer: never) => void, reject });
       if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(text);
       else this.#unsent.push(text);

@@ -38,11 +38,11 @@ export function fillControls(
     element("label", { class: "choice", for: "system" }, "System"),
     element("select", { id: "system", on: { change: choose } }, ...options),
     ...system.knobs.map((knob) => {
-      const take = (text: string): void => {
+      const onChange = (text: string): void => {
         if (knob.choices === undefined) numberOf(system, knob, text);
         change({ ...state(), values: { ...state().values, [knob.name]: text } });
       };
-      return (knob.choices === undefined ? knobRow : choiceRow)(knob, values[knob.name], take);
+      return (knob.choices === undefined ? knobRow : choiceRow)(knob, values[knob.name], onChange);
     }),
     element("div", { class: "knob" }, element("label", { for: "seed" }, "Seed"), seed),
   );

@@ -7,13 +7,13 @@
 export type CurveKind = "sketch" | "curve";
 
 /** The delay between drawing a sketch and computing the full curve, in milliseconds. */
-const REST = 100;
+const DEBOUNCE_MS = 100;
 
-export class CurveFollower {
+export class CurveScheduler {
   readonly #compute: (kind: CurveKind, id: number) => void;
   #computing: CurveKind | null = null;
   #wanted: CurveKind | null = null;
-  #rest = 0;
+  #timer = 0;
 
   /** The id of the most recently started curve. Results with older ids are discarded. */
   id = 0;
@@ -30,8 +30,8 @@ export class CurveFollower {
    * Requests a curve. A full curve in progress is abandoned, but a sketch takes only milliseconds and may
    * finish.
    */
-  ask(kind: CurveKind): void {
-    clearTimeout(this.#rest);
+  request(kind: CurveKind): void {
+    clearTimeout(this.#timer);
     if (this.#computing === "sketch") this.#wanted = kind;
     else this.#begin(kind);
   }
@@ -48,7 +48,7 @@ export class CurveFollower {
     this.#computing = null;
     if (this.#wanted !== null) this.#begin(this.#wanted);
     else if (was === "curve") return true;
-    else this.#rest = window.setTimeout(() => this.ask("curve"), REST);
+    else this.#timer = window.setTimeout(() => this.request("curve"), DEBOUNCE_MS);
     return false;
   }
 

@@ -4,7 +4,7 @@ type Child = Node | string | null;
 type Events = { readonly [K in keyof HTMLElementEventMap]?: (event: HTMLElementEventMap[K]) => void };
 
 /** An element's attributes, plus event listeners under `on`. */
-export interface Given {
+export interface Attributes {
   readonly [attribute: string]: string | boolean | Events | undefined;
   readonly on?: Events;
 }
@@ -12,7 +12,7 @@ export interface Given {
 /** Creates an element. An attribute is omitted if `false`, and set without a value if `true`. */
 export function element<Tag extends keyof HTMLElementTagNameMap>(
   tag: Tag,
-  given: Given = {},
+  given: Attributes = {},
   ...children: readonly Child[]
 ): HTMLElementTagNameMap[Tag] {
   const made = document.createElement(tag);
@@ -31,12 +31,12 @@ export function element<Tag extends keyof HTMLElementTagNameMap>(
  * Makes an element focusable while its content overflows horizontally, so that it can be scrolled by
  * keyboard.
  */
-export function scrolled(place: HTMLElement): HTMLElement {
+export function keyboardScrollable(container: HTMLElement): HTMLElement {
   new ResizeObserver(() => {
-    if (place.scrollWidth > place.clientWidth) place.tabIndex = 0;
-    else place.removeAttribute("tabindex");
-  }).observe(place);
-  return place;
+    if (container.scrollWidth > container.clientWidth) container.tabIndex = 0;
+    else container.removeAttribute("tabindex");
+  }).observe(container);
+  return container;
 }
 
 /**
@@ -44,9 +44,9 @@ export function scrolled(place: HTMLElement): HTMLElement {
  *
  * @param label the description for screen readers
  */
-export function showDrawing(place: HTMLElement, svg: string, told: string): void {
-  place.innerHTML = svg;
-  place.querySelector("svg")?.setAttribute("aria-label", told);
+export function showDrawing(container: HTMLElement, svg: string, label: string): void {
+  container.innerHTML = svg;
+  container.querySelector("svg")?.setAttribute("aria-label", label);
 }
 
 /**
@@ -55,7 +55,7 @@ export function showDrawing(place: HTMLElement, svg: string, told: string): void
  * @throws ServerError if the server rejects the request
  * @throws Error if the server is unreachable
  */
-export async function ask<Reply>(method: string, address: string, body?: unknown): Promise<Reply> {
+export async function fetchJson<Reply>(method: string, address: string, body?: unknown): Promise<Reply> {
   let reply: Response;
   try {
     reply = await fetch(address, { method, ...(body === undefined ? {} : { body: JSON.stringify(body) }) });
@@ -80,12 +80,13 @@ export class ServerError extends Error {
 export const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Applies a DOM change, and then scrolls so that `anchor`, if visible, keeps its position on the screen. */
-export function keptInPlace(held: Element | null, change: () => void): void {
-  const before = held?.getBoundingClientRect();
+export function withScrollAnchor(anchor: Element | null, change: () => void): void {
+  const before = anchor?.getBoundingClientRect();
   change();
-  if (held === null || before === undefined || before.bottom < 0 || before.top > innerHeight) return;
-  scrollBy({ top: held.getBoundingClientRect().top - before.top, behavior: "instant" });
+  if (anchor === null || before === undefined || before.bottom < 0 || before.top > innerHeight) return;
+  scrollBy({ top: anchor.getBoundingClientRect().top - before.top, behavior: "instant" });
 }
 
 /** Returns the width for a chart in the given container, in pixels. */
-export const widthOf = (place: HTMLElement): number => Math.max(320, Math.min(860, place.clientWidth || 860));
+export const widthOf = (container: HTMLElement): number =>
+  Math.max(320, Math.min(860, container.clientWidth || 860));

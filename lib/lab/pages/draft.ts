@@ -7,26 +7,26 @@ export interface Draft {
   readonly cells: readonly WrittenCell[];
 }
 
-const PAUSE = 400;
-const nameOf = (path: string): string => `draft ${path}`;
+const DEBOUNCE_MS = 400;
+const storageKey = (path: string): string => `draft ${path}`;
 let timer = 0;
 let write = (): void => {};
 
 export function keepDraft(path: string, draft: () => Draft): void {
   clearTimeout(timer);
-  write = () => localStorage.setItem(nameOf(path), JSON.stringify(draft()));
-  timer = window.setTimeout(write, PAUSE);
+  write = () => localStorage.setItem(storageKey(path), JSON.stringify(draft()));
+  timer = window.setTimeout(write, DEBOUNCE_MS);
 }
 
 export function dropDraft(path: string): void {
   clearTimeout(timer);
   write = () => {};
-  localStorage.removeItem(nameOf(path));
+  localStorage.removeItem(storageKey(path));
 }
 
 addEventListener("pagehide", () => write());
 
 export function readDraft(path: string): Draft | undefined {
-  const text = localStorage.getItem(nameOf(path));
+  const text = localStorage.getItem(storageKey(path));
   return text === null ? undefined : (JSON.parse(text) as Draft);
 }

@@ -86,7 +86,7 @@ async function complete(
 ): Promise<CompletionResult | null> {
   if (!context.explicit && context.matchBefore(/[\w$]\.?$/) === null) return null;
   const reply = await connection
-    .ask<{ matches?: string[]; cursor_start: number; cursor_end: number }>({
+    .request<{ matches?: string[]; cursor_start: number; cursor_end: number }>({
       ask: "complete",
       code: context.state.doc.toString(),
       cursor: context.pos,
@@ -100,7 +100,7 @@ async function complete(
 
 async function help({ connection, above }: EditorInput, code: string, at: number): Promise<Tooltip | null> {
   const reply = await connection
-    .ask<{ found?: boolean; data?: Record<string, string> }>({
+    .request<{ found?: boolean; data?: Record<string, string> }>({
       ask: "inspect",
       code,
       cursor: at,

@@ -5,10 +5,10 @@
 
 import {
   crashedNodes,
-  crashing,
+  crashTarget,
   type ExploreState,
+  maxDown,
   measureOf,
-  mostDown,
   readState,
   stateText,
 } from "../explore-table.ts";
@@ -16,11 +16,11 @@ import type { Answer, ExploredPoint } from "../messages.ts";
 import { STORIES } from "../stories.ts";
 import { actions } from "./actions.ts";
 import { fillControls } from "./controls.ts";
-import { CurveFollower } from "./curve-follower.ts";
-import { element, keptInPlace, reasonOf, scrolled, showDrawing, widthOf } from "./dom.ts";
+import { CurveScheduler } from "./curve-follower.ts";
+import { element, keyboardScrollable, reasonOf, showDrawing, widthOf, withScrollAnchor } from "./dom.ts";
 import { MotionView } from "./motion.ts";
-import { needView } from "./need.ts";
-import { addressText, exploreAddress, keepInAddress, topLine } from "./place.ts";
+import { sizingForm } from "./need.ts";
+import { exploreUrl, navigationBar, storeInUrl, urlState } from "./place.ts";
 import { pointTable, rateText, verdictLine } from "./points.ts";
 import { download } from "./save-figure.ts";
 import { StormView } from "./storm.ts";
@@ -29,7 +29,7 @@ import { TimeLineView } from "./time-line.ts";
 import { startWorker } from "./workers.ts";
 
 /** The URL parameters. `story` and `embed` are removed below, because they are not part of `ExploreState`. */
-const given = new URLSearchParams(addressText());
+const given = new URLSearchParams(urlState());
 const story = STORIES.find(({ id }) => id === given.get("story"));
 /** Whether the page is embedded in an iframe, where it shows the chart without the controls. */
 const isEmbedded = given.has("embed");
@@ -40,10 +40,10 @@ const controls = element("form", { class: "controls", "aria-label": "System" });
 const question = element("h1");
 const status = element("p", { role: "status", class: "verdict" });
 const figure = element("div", { class: "figure" });
-const table = scrolled(element("div", { class: "points" }));
+const table = keyboardScrollable(element("div", { class: "points" }));
 const problem = element("p", { class: "problem", role: "alert", hidden: true });
 const messageTitle = element("h2");
-const messages = scrolled(element("div", { class: "figure wide" }));
+const messages = keyboardScrollable(element("div", { class: "figure wide" }));
 const messagePart = element("section", { hidden: true }, messageTitle, messages);
 const timeLine = new TimeLineView(
   (crash) => changeCrash({ crash }),
@@ -52,41 +52,41 @@ const timeLine = new TimeLineView(
 
 function changeCrash(changed: Partial<ExploreState>): void {
   state = { ...state, ...changed };
-  keepAddress();
-  askTimeLine();
+  updateUrl();
+  requestTimeLine();
 }
 
 const storm = new StormView((values) => {
   state = { ...state, storm: values };
-  keepAddress();
+  updateUrl();
   storm.follow(state);
 });
 
 /**
  * The id of the latest animation request. It is separate from curve ids, so that a redraw does not cancel it.
  */
-let watching = 0;
-const watched = new MotionView((faults) =>
-  draw({ ask: "motion", id: ++watching, state: stateText(state), faults }),
+let animationId = 0;
+const animation = new MotionView((faults) =>
+  draw({ ask: "motion", id: ++animationId, state: stateText(state), faults }),
 );
 
-const needs = needView((need) => {
+const sizingView = sizingForm((need) => {
   state = { ...state, need };
-  keepAddress();
-  askNeed();
+  updateUrl();
+  requestSizing();
 });
 
-let state: ExploreState = begin();
+let state: ExploreState = initialState();
 let points: ExploredPoint[] = [];
 let rates: readonly number[] = [];
 let simulator: ReturnType<typeof startWorker> | undefined;
-let isTimeAsked = false;
-let isTimeBehind = false;
+let isTimeLinePending = false;
+let isTimeLineStale = false;
 
 /**
  * Reads the initial state from the URL. If the URL is invalid, shows the error and uses the default state.
  */
-function begin(): ExploreState {
+function initialState(): ExploreState {
   try {
     return readState(given.toString());
   } catch (error) {
@@ -100,26 +100,26 @@ function complain(text: string): void {
   problem.hidden = text === "";
 }
 
-const keepAddress = (): void => {
+const updateUrl = (): void => {
   const words = [
     stateText(state),
     ...(story === undefined ? [] : [`story=${story.id}`]),
     ...(isEmbedded ? ["embed"] : []),
   ];
-  keepInAddress(words.join("&"));
+  storeInUrl(words.join("&"));
 };
 
 const draw = startWorker((answer) => {
   if (answer.is === "wrong") {
     curve.failed();
-    isTimeAsked = false;
+    isTimeLinePending = false;
     complain(answer.message);
-  } else if (answer.is === "curve" && answer.id === curve.id) takeCurve(answer);
-  else if (answer.is === "drawn" && answer.titled) save.take(answer.svg);
-  else if (answer.is === "drawn" && answer.id === curve.id) showDrawing(figure, answer.svg, told());
-  else if (answer.is === "timeLine") takeTimeLine(answer);
+  } else if (answer.is === "curve" && answer.id === curve.id) handleCurve(answer);
+  else if (answer.is === "drawn" && answer.titled) save.saveChart(answer.svg);
+  else if (answer.is === "drawn" && answer.id === curve.id) showDrawing(figure, answer.svg, chartLabel());
+  else if (answer.is === "timeLine") handleTimeLine(answer);
   else if (answer.is === "motion") {
-    if (answer.id === watching) watched.show(answer.trace);
+    if (answer.id === animationId) animation.show(answer.trace);
   } else if (answer.is === "notebook") download(new Blob([answer.text]), `${state.system.id}.ipynb`);
   else if (answer.is === "messages") {
     showDrawing(messages, answer.svg, messageTitle.textContent ?? "");
@@ -131,48 +131,48 @@ const draw = startWorker((answer) => {
 let sizer: ReturnType<typeof startWorker> | undefined;
 let sizing = 0;
 
-function askNeed(): void {
+function requestSizing(): void {
   if (state.need === null) return;
   sizer ??= startWorker((answer) => {
     if (answer.id !== sizing) return;
-    if (answer.is === "wrong") needs.answer("", [answer.message]);
-    else if (answer.is === "sized") needs.answer(answer.headline, answer.reasons);
+    if (answer.is === "wrong") sizingView.answer("", [answer.message]);
+    else if (answer.is === "sized") sizingView.answer(answer.headline, answer.reasons);
   });
   sizer({ ask: "size", id: ++sizing, state: stateText(state) });
 }
 
-const curve = new CurveFollower((kind, id) => {
+const curve = new CurveScheduler((kind, id) => {
   const sketch = kind === "sketch";
   draw({ ask: "curve", id, state: stateText(state), width: widthOf(figure), sketch });
   if (sketch) return;
   // Start this worker only now, so that loading it does not delay the first sketch.
-  simulator ??= startWorker(takeSimulated);
+  simulator ??= startWorker(handleSimulatorReply);
   simulator({ ask: "simulate", id, state: stateText(state) });
 });
 
-function takeSimulated(answer: Answer): void {
+function handleSimulatorReply(answer: Answer): void {
   if (answer.is === "wrong" && (answer.id === curve.id || answer.id < 0)) complain(answer.message);
   else if (answer.id !== curve.id) return;
   else if (answer.is === "rates") ({ rates } = answer);
-  else if (answer.is === "point") takePoint(answer.point);
+  else if (answer.is === "point") addPoint(answer.point);
 }
 
-function takePoint(point: ExploredPoint): void {
+function addPoint(point: ExploredPoint): void {
   // A second result for the same rate replaces the preview.
   points = [...points.filter(({ rate }) => rate < point.rate), point];
   drawPoints();
-  tell();
+  updateResults();
 }
 
 const drawPoints = (): void =>
   draw({ ask: "draw", id: curve.id, points, width: widthOf(figure), titled: false });
 
 const save = actions({
-  drawing: () => draw({ ask: "draw", id: curve.id, points, width: 860, titled: true }),
+  requestChart: () => draw({ ask: "draw", id: curve.id, points, width: 860, titled: true }),
   name: () => `${state.system.id}-${measureOf(state).replaceAll(" ", "-")}`,
   study: () => {
-    const isThere = rates.length > 0 && (state.crash === null || !canCrash() || timeLine.run !== null);
-    return isThere ? { state: stateText(state), rates, crash: timeLine.run } : null;
+    const isReady = rates.length > 0 && (state.crash === null || !canCrash() || timeLine.run !== null);
+    return isReady ? { state: stateText(state), rates, crash: timeLine.run } : null;
   },
   notebook: (study) => draw({ ask: "notebook", id: curve.id, study }),
   complain,
@@ -183,53 +183,53 @@ const save = actions({
  * still.
  */
 function change(next: ExploreState): void {
-  const isOther = next.system !== state.system;
+  const isNewSystem = next.system !== state.system;
   // Clear the sizing result, which does not apply to the new values.
   state = { ...next, need: null };
   sizing++;
-  needs.show(state);
+  sizingView.show(state);
   complain("");
-  keepAddress();
+  updateUrl();
   points = [];
   rates = [];
   simulator?.({ ask: "simulate", id: 0, state: null });
   messagePart.hidden = true;
-  watching++;
-  watched.hide();
-  storm.outdate();
-  if (isOther) fill();
-  curve.ask("sketch");
+  animationId++;
+  animation.hide();
+  storm.markOutOfDate();
+  if (isNewSystem) fill();
+  curve.request("sketch");
 }
 
-function takeCurve({ svg }: Extract<Answer, { is: "curve" }>): void {
-  tell();
+function handleCurve({ svg }: Extract<Answer, { is: "curve" }>): void {
+  updateResults();
   if (points.length > 0) drawPoints();
-  else showDrawing(figure, svg, told());
+  else showDrawing(figure, svg, chartLabel());
   if (!curve.drawn()) return;
-  askTimeLine();
+  requestTimeLine();
   storm.follow(state);
 }
 
 /** Returns true for replicated systems, whose nodes exchange messages. */
 const hasNodes = (): boolean => state.values["nodes"] !== undefined;
-const canCrash = (): boolean => crashing(state.system) !== null;
+const canCrash = (): boolean => crashTarget(state.system) !== null;
 
-function askTimeLine(): void {
+function requestTimeLine(): void {
   timeLine.box.hidden = !canCrash();
-  timeLine.offer(mostDown(state.values), crashedNodes(state).length);
+  timeLine.setCrashCounts(maxDown(state.values), crashedNodes(state).length);
   if (state.crash === null || !canCrash()) timeLine.show(undefined);
-  else if (isTimeAsked) isTimeBehind = true;
+  else if (isTimeLinePending) isTimeLineStale = true;
   else {
-    isTimeAsked = true;
+    isTimeLinePending = true;
     draw({ ask: "timeLine", id: curve.id, state: stateText(state), width: widthOf(figure) });
   }
 }
 
-function takeTimeLine({ line }: Extract<Answer, { is: "timeLine" }>): void {
-  isTimeAsked = false;
+function handleTimeLine({ line }: Extract<Answer, { is: "timeLine" }>): void {
+  isTimeLinePending = false;
   if (state.crash !== null) timeLine.show(line);
-  if (isTimeBehind) askTimeLine();
-  isTimeBehind = false;
+  if (isTimeLineStale) requestTimeLine();
+  isTimeLineStale = false;
 }
 
 function showMessages(rate: number): void {
@@ -238,11 +238,11 @@ function showMessages(rate: number): void {
   draw({ ask: "messages", id: curve.id, state: stateText(state), rate, width: widthOf(messages) });
 }
 
-const told = (): string => `Chart of ${measureOf(state)} against request rate. ${status.textContent}`;
+const chartLabel = (): string => `Chart of ${measureOf(state)} against request rate. ${status.textContent}`;
 
-function tell(): void {
+function updateResults(): void {
   // The table grows with each point. Keep the section under the pointer from moving.
-  keptInPlace(document.querySelector(".points ~ :hover"), () => {
+  withScrollAnchor(document.querySelector(".points ~ :hover"), () => {
     status.textContent = verdictLine(points, rates.length);
     table.replaceChildren(pointTable(state, points, hasNodes() ? showMessages : undefined));
   });
@@ -252,8 +252,8 @@ function fill(): void {
   question.textContent = story?.question ?? state.system.question;
   document.title = `${state.system.title} · Protolab`;
   diskNote.hidden = !hasNodes();
-  watched.box.hidden = !canCrash();
-  timeLine.name(crashing(state.system)?.what ?? "node");
+  animation.box.hidden = !canCrash();
+  timeLine.name(crashTarget(state.system)?.what ?? "node");
   storm.fill(state);
   fillControls(controls, () => state, change, complain);
 }
@@ -274,17 +274,17 @@ const more = element(
   { class: "more" },
   save.bar,
   table,
-  needs.box,
+  sizingView.box,
   messagePart,
   timeLine.box,
   storm.box,
-  watched.box,
+  animation.box,
   note,
 );
 // Move the section that the story is about to the top.
 if (story !== undefined && state.crash !== null) more.prepend(timeLine.box);
 else if (story !== undefined && state.storm !== null) more.prepend(storm.box);
-else if (story !== undefined && state.need !== null) more.prepend(needs.box);
+else if (story !== undefined && state.need !== null) more.prepend(sizingView.box);
 // A published page includes a prerendered chart. Show it until the worker draws a new one.
 const first = document.getElementById("first");
 figure.append(...(first?.querySelectorAll(".figure svg") ?? []));
@@ -293,18 +293,21 @@ const answer = element("div", { class: "answer" }, question, storyText(story), s
 if (isEmbedded) {
   const whole = element(
     "a",
-    { href: exploreAddress(stateText(state)), target: "_blank" },
+    { href: exploreUrl(stateText(state)), target: "_blank" },
     "Change the values in Protolab",
   );
   document.body.append(element("main", { class: "embedded" }, answer, whole));
 } else
-  document.body.append(topLine("explore"), element("main", { class: "explore" }, answer, controls, more));
-curve.ask("sketch");
-curve.ask("curve");
-needs.show(state);
-askNeed();
+  document.body.append(
+    navigationBar("explore"),
+    element("main", { class: "explore" }, answer, controls, more),
+  );
+curve.request("sketch");
+curve.request("curve");
+sizingView.show(state);
+requestSizing();
 addEventListener("resize", () => {
   drawPoints();
-  askTimeLine();
+  requestTimeLine();
   storm.follow(state);
 });

@@ -2,10 +2,10 @@
 
 import { EXPLORED, numberOf, readState, stateText } from "../explore-table.ts";
 import type { ListedNotebook } from "../messages.ts";
-import { CurveFollower } from "./curve-follower.ts";
-import { ask, element, reasonOf, showDrawing } from "./dom.ts";
+import { CurveScheduler } from "./curve-follower.ts";
+import { element, fetchJson, reasonOf, showDrawing } from "./dom.ts";
 import { knobRow } from "./knob.ts";
-import { topLine } from "./place.ts";
+import { navigationBar } from "./place.ts";
 import { trust } from "./trust.ts";
 import { startWorker } from "./workers.ts";
 
@@ -23,7 +23,7 @@ function complain(error: unknown): void {
 /** Opens a notebook. A shipped notebook is first copied into the user's folder. */
 async function open({ path, shipped }: ListedNotebook): Promise<void> {
   try {
-    const copy = shipped ? (await ask<{ path: string }>("POST", "/api/copy", { path })).path : path;
+    const copy = shipped ? (await fetchJson<{ path: string }>("POST", "/api/copy", { path })).path : path;
     if (shipped) trust(copy);
     location.assign(`/notebook?path=${encodeURIComponent(copy)}`);
   } catch (error) {
@@ -91,7 +91,7 @@ const draw = startWorker((answer) => {
     complain(new Error(answer.message));
   }
 });
-const curve = new CurveFollower((kind, id) => {
+const curve = new CurveScheduler((kind, id) => {
   const width = Math.max(320, Math.min(620, figure.clientWidth || 620));
   explore.href = `/explore?${stateText(state)}`;
   draw({ ask: "curve", id, state: stateText(state), width, sketch: kind === "sketch" });
@@ -102,7 +102,7 @@ const sliders = first.knobs
     knobRow(knob, state.values[knob.name], (text) => {
       numberOf(first, knob, text);
       state = { ...state, values: { ...state.values, [knob.name]: text } };
-      curve.ask("sketch");
+      curve.request("sketch");
     }),
   );
 
@@ -111,7 +111,7 @@ const others = EXPLORED.slice(1).map(({ id, title }) =>
 );
 document.title = "Protolab";
 document.body.append(
-  topLine("home"),
+  navigationBar("home"),
   element(
     "main",
     { class: "home" },
@@ -140,9 +140,9 @@ document.body.append(
     ),
   ),
 );
-curve.ask("sketch");
+curve.request("sketch");
 filter.addEventListener("input", list);
-ask<{ notebooks: readonly ListedNotebook[] }>("GET", "/api/notebooks").then((answer) => {
+fetchJson<{ notebooks: readonly ListedNotebook[] }>("GET", "/api/notebooks").then((answer) => {
   ({ notebooks } = answer);
   list();
 }, complain);

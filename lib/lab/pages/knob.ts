@@ -1,7 +1,7 @@
 /** Input controls for one setting: a slider with a text field for exact values, or a drop-down list. */
 
 import { parseQuantity } from "../../core/units.ts";
-import { type Knob, placeOf, SLIDER_STEPS, textAt } from "../explore-table.ts";
+import { type Knob, positionOf, SLIDER_STEPS, textAt } from "../explore-table.ts";
 import { element, reasonOf } from "./dom.ts";
 
 /**
@@ -9,9 +9,9 @@ import { element, reasonOf } from "./dom.ts";
  *
  * @param onChange called with each new value. If it throws, the error is shown below the field.
  */
-export function knobRow(knob: Knob, text: string, take: (text: string) => void): HTMLElement {
+export function knobRow(knob: Knob, text: string, onChange: (text: string) => void): HTMLElement {
   const { name, label, whole, min, max, dimension } = knob;
-  const place = (value: string): string => String(placeOf(knob, parseQuantity(name, value, dimension)));
+  const position = (value: string): string => String(positionOf(knob, parseQuantity(name, value, dimension)));
   const ends = whole ? { min: String(min), max: String(max) } : { min: "0", max: String(SLIDER_STEPS) };
   const field = element("input", {
     type: "text",
@@ -22,41 +22,41 @@ export function knobRow(knob: Knob, text: string, take: (text: string) => void):
     inputmode: whole ? "numeric" : undefined,
     spellcheck: "false",
   });
-  const wrong = element("span", { class: "wrong", role: "alert" });
-  const slider = element("input", { type: "range", ...ends, value: place(text), "aria-label": label });
+  const errorText = element("span", { class: "wrong", role: "alert" });
+  const slider = element("input", { type: "range", ...ends, value: position(text), "aria-label": label });
   slider.setAttribute("aria-valuetext", text);
-  const told = (value: string): void => {
+  const commit = (value: string): void => {
     try {
-      take(value);
-      wrong.textContent = "";
+      onChange(value);
+      errorText.textContent = "";
       field.removeAttribute("aria-invalid");
       slider.setAttribute("aria-valuetext", value);
     } catch (error) {
-      wrong.textContent = reasonOf(error).replace(/^[^:]*: /, "");
+      errorText.textContent = reasonOf(error).replace(/^[^:]*: /, "");
       field.setAttribute("aria-invalid", "true");
     }
   };
   slider.addEventListener("input", () => {
     field.value = textAt(knob, Number(slider.value));
-    told(field.value);
+    commit(field.value);
   });
   field.addEventListener("change", () => {
-    told(field.value.trim());
-    if (wrong.textContent === "") slider.value = place(field.value);
+    commit(field.value.trim());
+    if (errorText.textContent === "") slider.value = position(field.value);
   });
-  return element("div", { class: "knob" }, element("label", { for: name }, label), field, slider, wrong);
+  return element("div", { class: "knob" }, element("label", { for: name }, label), field, slider, errorText);
 }
 
 /** Creates a drop-down list. */
 export function choiceRow(
   { name, label, choices = {} }: Knob,
   chosen: string,
-  take: (id: string) => void,
+  onChange: (id: string) => void,
 ): HTMLElement {
   const options = Object.entries(choices).map(([id, text]) =>
     element("option", { value: id, selected: id === chosen }, text),
   );
   const select = element("select", { id: name }, ...options);
-  select.addEventListener("change", () => take(select.value));
+  select.addEventListener("change", () => onChange(select.value));
   return element("div", { class: "choice-row" }, element("label", { for: name }, label), select);
 }

@@ -3,25 +3,25 @@ import { gif } from "../gif.ts";
 import { drawScene, type Scene } from "./motion-scene.ts";
 import { download } from "./save-figure.ts";
 
-const FILM = "video/webm";
+const VIDEO_TYPE = "video/webm";
 /** The duration of a GIF in seconds, and its frame rate. */
-const [SECONDS, EACH] = [6, 10];
+const [SECONDS, FRAME_RATE] = [6, 10];
 const SIZE = [640, 420] as const;
 
-export const canFilm = (): boolean =>
-  typeof MediaRecorder !== "undefined" && MediaRecorder.isTypeSupported(FILM);
+export const canRecordVideo = (): boolean =>
+  typeof MediaRecorder !== "undefined" && MediaRecorder.isTypeSupported(VIDEO_TYPE);
 
 /** Starts recording a canvas. Returns a function that stops the recording and downloads the video. */
-export function film(canvas: HTMLCanvasElement): () => void {
+export function recordVideo(canvas: HTMLCanvasElement): () => void {
   const parts: Blob[] = [];
-  const recorder = new MediaRecorder(canvas.captureStream(), { mimeType: FILM });
+  const recorder = new MediaRecorder(canvas.captureStream(), { mimeType: VIDEO_TYPE });
   recorder.addEventListener("dataavailable", ({ data }) => parts.push(data));
-  recorder.addEventListener("stop", () => download(new Blob(parts, { type: FILM }), "messages.webm"));
+  recorder.addEventListener("stop", () => download(new Blob(parts, { type: VIDEO_TYPE }), "messages.webm"));
   recorder.start();
   return () => recorder.stop();
 }
 
-export function savePicture(canvas: HTMLCanvasElement): void {
+export function saveFrame(canvas: HTMLCanvasElement): void {
   canvas.toBlob((content) => {
     if (content !== null) download(content, "messages.png");
   }, "image/png");
@@ -43,17 +43,17 @@ export async function saveGif(
   [canvas.width, canvas.height] = SIZE;
   const context = canvas.getContext("2d", { willReadFrequently: true });
   if (context === null) return;
-  const pictures: Uint8ClampedArray[] = [];
+  const frames: Uint8ClampedArray[] = [];
   for (
     let time = from;
-    pictures.length < SECONDS * EACH && time < scene.trace.to;
-    time = next(time, 1 / EACH)
+    frames.length < SECONDS * FRAME_RATE && time < scene.trace.to;
+    time = next(time, 1 / FRAME_RATE)
   ) {
     drawScene(context, scene, time, SIZE, colours);
-    pictures.push(context.getImageData(0, 0, ...SIZE).data);
+    frames.push(context.getImageData(0, 0, ...SIZE).data);
     // Yield, to keep the page responsive.
     await new Promise((resolve) => setTimeout(resolve));
   }
-  if (pictures.length === 0) return;
-  download(new Blob([gif(pictures, ...SIZE, 1 / EACH)], { type: "image/gif" }), "messages.gif");
+  if (frames.length === 0) return;
+  download(new Blob([gif(frames, ...SIZE, 1 / FRAME_RATE)], { type: "image/gif" }), "messages.gif");
 }

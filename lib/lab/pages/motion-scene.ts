@@ -4,18 +4,18 @@
 import type { SpaceTime, TraceMessage } from "../../core/trace.ts";
 
 /** A colorblind-safe palette, based on Okabe and Ito (2008). */
-const COLOURS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#8f7a00", "#6a5acd"];
-const [NODE, DOT] = [24, 5];
+const COLORS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#8f7a00", "#6a5acd"];
+const [NODE_RADIUS, DOT_RADIUS] = [24, 5];
 /** How long the cross that marks a lost message stays visible, as a multiple of the median flight time. */
-const CROSS = 0.5;
+const CROSS_DURATION = 0.5;
 /** Above this number of processes, links are not drawn, because they would merge into a gray area. */
-const MOST_WITH_LINES = 16;
+const MAX_DETAILED_PROCESSES = 16;
 /** Above this number of visible messages, they are drawn as squares, which is faster. */
-const MOST_ROUND = 200;
+const MAX_ROUND_DOTS = 200;
 /** The maximum distance from a link at which a click selects it, in pixels. */
-const NEAR = 8;
+const CLICK_TOLERANCE = 8;
 
-export interface Place {
+export interface Point {
   readonly x: number;
   readonly y: number;
 }
@@ -40,7 +40,7 @@ export class Scene {
   readonly #kindOf: Uint8Array;
   /** For each process, the intervals during which it is the leader or is down. */
   readonly #spans: readonly SpaceTime["spans"][];
-  #places: { readonly key: string; readonly places: readonly Place[]; readonly radius: number } | undefined;
+  #places: { readonly key: string; readonly places: readonly Point[]; readonly radius: number } | undefined;
 
   constructor(trace: SpaceTime) {
     this.trace = trace;
@@ -51,7 +51,7 @@ export class Scene {
     this.flight = flights[flights.length >> 1] || 1e-3;
     this.#sent = [...trace.messages].sort((a, b) => a.sent - b.sent);
     this.#ends = Float64Array.from(this.#sent, (message) => this.end(message));
-    this.#kindOf = Uint8Array.from(this.#sent, ({ kind }) => this.kinds.indexOf(kind) % COLOURS.length);
+    this.#kindOf = Uint8Array.from(this.#sent, ({ kind }) => this.kinds.indexOf(kind) % COLORS.length);
     this.#longest = this.#sent.reduce(
       (most, { sent }, i) => Math.max(most, this.#ends[i] - sent),
       this.flight,
@@ -69,13 +69,13 @@ export class Scene {
 
   /** Returns the time at which a message disappears: when it is handled, or shortly after it is lost. */
   end({ sent, arrived, handled }: TraceMessage): number {
-    return handled ?? (arrived ?? sent + this.flight) + CROSS * this.flight;
+    return handled ?? (arrived ?? sent + this.flight) + CROSS_DURATION * this.flight;
   }
 
   /** Calls `visit` for each message that is visible at `time`, with the index of its color. */
-  each(time: number, take: (message: TraceMessage, colour: number) => void): void {
+  each(time: number, visit: (message: TraceMessage, colour: number) => void): void {
     for (let i = this.#after(time - this.#longest); i < this.#sent.length && this.#sent[i].sent <= time; i++)
-      if (this.#ends[i] >= time) take(this.#sent[i], this.#kindOf[i]);
+      if (this.#ends[i] >= time) visit(this.#sent[i], this.#kindOf[i]);
   }
 
   /**
@@ -133,42 +133,42 @@ export class Scene {
   }
 
   /** Returns the position of each process on the canvas, and the radius to draw it with. */
-  places(width: number, height: number): { readonly places: readonly Place[]; readonly radius: number } {
+  places(width: number, height: number): { readonly places: readonly Point[]; readonly radius: number } {
     const key = `${width} ${height}`;
     if (this.#places?.key === key) return this.#places;
     const { processes } = this.trace;
-    const [across, down] = [width / 2 - 2.4 * NODE, height / 2 - 2 * NODE];
+    const [across, down] = [width / 2 - 2.4 * NODE_RADIUS, height / 2 - 2 * NODE_RADIUS];
     const places = processes.map((_, i) => {
       const angle = (2 * Math.PI * i) / processes.length - Math.PI / 2;
       return { x: width / 2 + across * Math.cos(angle), y: height / 2 + down * Math.sin(angle) };
     });
-    const radius = Math.min(NODE, (0.42 * Math.PI * (across + down)) / processes.length);
+    const radius = Math.min(NODE_RADIUS, (0.42 * Math.PI * (across + down)) / processes.length);
     this.#places = { key, places, radius };
     return this.#places;
   }
 
   colour(kind: string): string {
-    return COLOURS[this.kinds.indexOf(kind) % COLOURS.length];
+    return COLORS[this.kinds.indexOf(kind) % COLORS.length];
   }
 
   /** Returns the node or link at a point, or null. Clients cannot be selected. */
-  at({ x, y }: Place, width: number, height: number): number | Link | null {
+  at({ x, y }: Point, width: number, height: number): number | Link | null {
     const { places, radius } = this.places(width, height);
     const found = places.findIndex((place) => Math.hypot(place.x - x, place.y - y) < 1.4 * radius);
     if (found >= 0) return isClient(this.trace.processes[found]) ? null : found;
-    if (places.length > MOST_WITH_LINES) return null;
+    if (places.length > MAX_DETAILED_PROCESSES) return null;
     const near = this.links
       .map((link) => ({ link, distance: distanceTo({ x, y }, places[link[0]], places[link[1]]) }))
       .sort((a, b) => a.distance - b.distance)[0];
-    return near !== undefined && near.distance < NEAR ? near.link : null;
+    return near !== undefined && near.distance < CLICK_TOLERANCE ? near.link : null;
   }
 }
 
 /** Returns the distance from a point to the line segment between `a` and `b`. */
-function distanceTo({ x, y }: Place, a: Place, b: Place): number {
+function distanceTo({ x, y }: Point, a: Point, b: Point): number {
   const [dx, dy] = [b.x - a.x, b.y - a.y];
-  const share = Math.max(0, Math.min(1, ((x - a.x) * dx + (y - a.y) * dy) / (dx * dx + dy * dy || 1)));
-  return Math.hypot(a.x + share * dx - x, a.y + share * dy - y);
+  const fraction = Math.max(0, Math.min(1, ((x - a.x) * dx + (y - a.y) * dy) / (dx * dx + dy * dy || 1)));
+  return Math.hypot(a.x + fraction * dx - x, a.y + fraction * dy - y);
 }
 
 /** Draws the frame at `time`, in the given foreground and background colors. */
@@ -177,16 +177,22 @@ export function drawScene(
   scene: Scene,
   time: number,
   [width, height]: readonly [number, number],
-  [ink, paper]: readonly [string, string],
+  [foreground, background]: readonly [string, string],
 ): void {
-  to.fillStyle = paper;
+  to.fillStyle = background;
   to.fillRect(0, 0, width, height);
   const { places, radius } = scene.places(width, height);
-  drawLinks(to, scene, time, places, ink);
+  drawLinks(to, scene, time, places, foreground);
   const waiting = drawMessages(to, scene, time, places);
-  if (places.length > MOST_WITH_LINES) {
-    to.drawImage(keptProcesses(scene, time, [width, height], [ink, paper]), 0, 0, width, height);
-    to.fillStyle = COLOURS[5];
+  if (places.length > MAX_DETAILED_PROCESSES) {
+    to.drawImage(
+      cachedProcesses(scene, time, [width, height], [foreground, background]),
+      0,
+      0,
+      width,
+      height,
+    );
+    to.fillStyle = COLORS[5];
     // Draw queue lengths as bars. This many text labels would take longer to draw than all the messages.
     for (const [i, { x, y }] of places.entries()) {
       const length = Math.min(2 * radius, waiting[i]);
@@ -195,20 +201,20 @@ export function drawScene(
     return;
   }
   for (const [i, place] of places.entries())
-    drawProcess(to, scene, { process: i, place, radius, waits: waiting[i] }, time, [ink, paper]);
+    drawProcess(to, scene, { process: i, place, radius, waits: waiting[i] }, time, [foreground, background]);
 }
 
-interface Kept {
+interface CachedImage {
   readonly key: string;
   readonly picture: OffscreenCanvas;
 }
-const kept = new WeakMap<Scene, Kept>();
+const imageCache = new WeakMap<Scene, CachedImage>();
 
 /**
  * Returns a cached image of all processes, for large systems. It is redrawn only when a state, the size, or
  * the colors change.
  */
-function keptProcesses(
+function cachedProcesses(
   scene: Scene,
   time: number,
   [width, height]: readonly [number, number],
@@ -216,7 +222,7 @@ function keptProcesses(
 ): OffscreenCanvas {
   const { places, radius } = scene.places(width, height);
   const key = JSON.stringify([width, height, colours, places.map((_, i) => scene.stateAt(i, time))]);
-  const known = kept.get(scene);
+  const known = imageCache.get(scene);
   if (known?.key === key) return known.picture;
   const ratio = Math.ceil(devicePixelRatio);
   const picture = new OffscreenCanvas(ratio * width, ratio * height);
@@ -224,7 +230,7 @@ function keptProcesses(
   context?.scale(ratio, ratio);
   for (const [i, place] of places.entries())
     if (context !== null) drawProcess(context, scene, { process: i, place, radius, waits: 0 }, time, colours);
-  kept.set(scene, { key, picture });
+  imageCache.set(scene, { key, picture });
   return picture;
 }
 
@@ -232,8 +238,8 @@ function drawLinks(
   to: CanvasRenderingContext2D,
   scene: Scene,
   time: number,
-  places: readonly Place[],
-  ink: string,
+  places: readonly Point[],
+  foreground: string,
 ): void {
   const line = (links: readonly Link[]): void => {
     to.beginPath();
@@ -243,21 +249,21 @@ function drawLinks(
     }
     to.stroke();
   };
-  to.strokeStyle = ink;
+  to.strokeStyle = foreground;
   to.lineWidth = 1;
   to.globalAlpha = 0.15;
-  if (places.length <= MOST_WITH_LINES) line(scene.links);
+  if (places.length <= MAX_DETAILED_PROCESSES) line(scene.links);
   to.globalAlpha = 1;
   const cut = scene.cutAt(time);
   if (cut.length === 0) return;
-  to.strokeStyle = COLOURS[5];
+  to.strokeStyle = COLORS[5];
   to.lineWidth = 2;
   to.setLineDash([6, 6]);
   line(cut);
   to.setLineDash([]);
   to.beginPath();
   for (const [a, b] of cut)
-    cross(to, (places[a].x + places[b].x) / 2, (places[a].y + places[b].y) / 2, 2 * DOT);
+    cross(to, (places[a].x + places[b].x) / 2, (places[a].y + places[b].y) / 2, 2 * DOT_RADIUS);
   to.stroke();
 }
 
@@ -273,11 +279,11 @@ function drawMessages(
   to: CanvasRenderingContext2D,
   scene: Scene,
   time: number,
-  places: readonly Place[],
+  places: readonly Point[],
 ): readonly number[] {
   const waiting = places.map(() => 0);
   /** For each color, a flat array of x, y pairs. */
-  const [flying, lost] = [COLOURS.map((): number[] => []), COLOURS.map((): number[] => [])];
+  const [flying, lost] = [COLORS.map((): number[] => []), COLORS.map((): number[] => [])];
   let count = 0;
   scene.each(time, ({ from, to: receiver, left, arrived, handled }, colour) => {
     if (arrived !== null && handled !== null && time >= arrived) {
@@ -286,23 +292,23 @@ function drawMessages(
     }
     const [a, b] = [places[from], places[receiver]];
     // A message that never arrives stops halfway.
-    const share = Math.max(0, (time - left) / ((arrived ?? left + scene.flight) - left));
-    const isLost = handled === null && share > (arrived === null ? 0.5 : 1);
-    const along = Math.min(share, handled === null && arrived === null ? 0.5 : 1);
+    const fraction = Math.max(0, (time - left) / ((arrived ?? left + scene.flight) - left));
+    const isLost = handled === null && fraction > (arrived === null ? 0.5 : 1);
+    const along = Math.min(fraction, handled === null && arrived === null ? 0.5 : 1);
     // Offset the message sideways, so that the two directions of a link do not overlap.
     const [dx, dy] = [b.x - a.x, b.y - a.y];
     const length = Math.sqrt(dx * dx + dy * dy) || 1;
-    const side = DOT / length;
+    const side = DOT_RADIUS / length;
     (isLost ? lost : flying)[colour].push(a.x + dx * along - dy * side, a.y + dy * along + dx * side);
     count++;
   });
-  for (const [i, colour] of COLOURS.entries()) {
+  for (const [i, colour] of COLORS.entries()) {
     to.fillStyle = to.strokeStyle = colour;
-    drawDots(to, flying[i], count > MOST_ROUND);
+    drawDots(to, flying[i], count > MAX_ROUND_DOTS);
     if (lost[i].length === 0) continue;
     to.lineWidth = 1.5;
     to.beginPath();
-    for (let at = 0; at < lost[i].length; at += 2) cross(to, lost[i][at], lost[i][at + 1], DOT);
+    for (let at = 0; at < lost[i].length; at += 2) cross(to, lost[i][at], lost[i][at + 1], DOT_RADIUS);
     to.stroke();
   }
   return waiting;
@@ -311,18 +317,19 @@ function drawMessages(
 /** Draws messages as circles or squares. Browsers draw squares six times as fast. */
 function drawDots(to: CanvasRenderingContext2D, at: readonly number[], areSquare: boolean): void {
   for (let i = 0; i < at.length; i += 2) {
-    if (areSquare) to.fillRect(at[i] - DOT + 1, at[i + 1] - DOT + 1, 2 * DOT - 2, 2 * DOT - 2);
+    if (areSquare)
+      to.fillRect(at[i] - DOT_RADIUS + 1, at[i + 1] - DOT_RADIUS + 1, 2 * DOT_RADIUS - 2, 2 * DOT_RADIUS - 2);
     else {
       to.beginPath();
-      to.arc(at[i], at[i + 1], DOT, 0, 2 * Math.PI);
+      to.arc(at[i], at[i + 1], DOT_RADIUS, 0, 2 * Math.PI);
       to.fill();
     }
   }
 }
 
-interface Shown {
+interface ProcessView {
   readonly process: number;
-  readonly place: Place;
+  readonly place: Point;
   readonly radius: number;
   /** The number of messages that have arrived but have not been handled yet. */
   readonly waits: number;
@@ -331,26 +338,26 @@ interface Shown {
 function drawProcess(
   to: CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D,
   scene: Scene,
-  { process, place: { x, y }, radius, waits }: Shown,
+  { process, place: { x, y }, radius, waits }: ProcessView,
   time: number,
-  [ink, paper]: readonly [string, string],
+  [foreground, background]: readonly [string, string],
 ): void {
   const name = scene.trace.processes[process];
   const state = scene.stateAt(process, time);
   to.textAlign = "center";
   to.font = `${radius < 16 ? 10 : 13}px system-ui, sans-serif`;
   to.globalAlpha = state === "down" ? 0.45 : 1;
-  to.strokeStyle = ink;
+  to.strokeStyle = foreground;
   to.lineWidth = state === "leads" ? 5 : 1.5;
   to.setLineDash(state === "down" ? [4, 4] : []);
-  to.fillStyle = paper;
+  to.fillStyle = background;
   to.beginPath();
   if (isClient(name)) to.rect(x - radius, y - 0.7 * radius, 2 * radius, 1.4 * radius);
   else to.arc(x, y, radius, 0, 2 * Math.PI);
   to.fill();
   to.stroke();
   to.setLineDash([]);
-  to.fillStyle = ink;
+  to.fillStyle = foreground;
   to.fillText(shortName(name), x, y + 5);
   to.globalAlpha = 1;
   const place = /\((.*)\)/.exec(name)?.[1];

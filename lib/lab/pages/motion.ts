@@ -1,30 +1,35 @@
 /** The player for the message animation. The user can pause, step, seek, and click to inject faults. */
 import type { SpaceTime } from "../../core/trace.ts";
 import { formatQuantity } from "../../core/units.ts";
-import type { WatchedFault } from "../messages.ts";
-import { linkOf, toggled } from "../motion-faults.ts";
+import type { AnimationFault } from "../messages.ts";
+import { linkOf, toggleFault } from "../motion-faults.ts";
 import { element } from "./dom.ts";
-import { canFilm, film, saveGif, savePicture } from "./motion-files.ts";
+import { canRecordVideo, recordVideo, saveFrame, saveGif } from "./motion-files.ts";
 import { drawScene, isClient, Scene, shortName } from "./motion-scene.ts";
 
 /** How long a typical message takes to cross the screen at normal speed, in seconds. */
-const FLIGHT = 0.8;
+const FLIGHT_SECONDS = 0.8;
 /** The factor by which playback speeds up while no messages are in flight. */
-const IDLE = 30;
+const IDLE_SPEEDUP = 30;
 const HEIGHT = 420;
-const STEPS = 1000;
+const SEEK_STEPS = 1000;
 
 const button = (text: string, act: () => void): HTMLButtonElement =>
   element("button", { type: "button", on: { click: act } }, text);
 
 export class MotionView {
   readonly box: HTMLElement;
-  readonly #ask: (faults: readonly WatchedFault[]) => void;
+  readonly #requestRun: (faults: readonly AnimationFault[]) => void;
   readonly #canvas = element("canvas", { role: "img", "aria-label": "Nodes and the messages between them" });
   readonly #legend = element("p", { class: "legend" });
   readonly #clock = element("span", { class: "clock" });
-  readonly #said = element("p", { role: "status" });
-  readonly #seek = element("input", { type: "range", min: "0", max: String(STEPS), "aria-label": "Time" });
+  readonly #status = element("p", { role: "status" });
+  readonly #seek = element("input", {
+    type: "range",
+    min: "0",
+    max: String(SEEK_STEPS),
+    "aria-label": "Time",
+  });
   readonly #speed = element(
     "select",
     { "aria-label": "Speed" },
@@ -38,34 +43,34 @@ export class MotionView {
     button("Watch the messages", () => this.#restart()),
   );
   readonly #play = button("Play", () => this.#setPlaying(!this.#isPlaying));
-  readonly #film = button("Record video", () => this.#record());
+  readonly #recordButton = button("Record video", () => this.#record());
   /** A keyboard-accessible alternative to clicking a node or link. */
-  readonly #parts = element("select", { "aria-label": "Node or link" });
-  readonly #shown: HTMLElement;
+  readonly #faultTargets = element("select", { "aria-label": "Node or link" });
+  readonly #player: HTMLElement;
   #scene: Scene | undefined;
-  #faults: readonly WatchedFault[] = [];
+  #faults: readonly AnimationFault[] = [];
   #time = 0;
   #isPlaying = false;
   #last = 0;
-  #endFilm: (() => void) | undefined;
+  #stopRecording: (() => void) | undefined;
 
   /**
    * @param requestRun requests a run with the given faults. The page passes the resulting trace to `show`.
    */
-  constructor(ask: (faults: readonly WatchedFault[]) => void) {
-    this.#ask = ask;
+  constructor(requestRun: (faults: readonly AnimationFault[]) => void) {
+    this.#requestRun = requestRun;
     this.#play.className = "main";
     this.#canvas.addEventListener("click", (event) => this.#click(event));
     this.#seek.addEventListener("input", () => {
       this.#setPlaying(false);
-      this.#jump((Number(this.#seek.value) / STEPS) * (this.#scene?.trace.to ?? 0));
+      this.#jump((Number(this.#seek.value) / SEEK_STEPS) * (this.#scene?.trace.to ?? 0));
     });
     const row = (...parts: readonly HTMLElement[]): HTMLElement =>
       element("div", { class: "actions" }, ...parts);
-    this.#shown = element(
+    this.#player = element(
       "div",
       { hidden: true },
-      this.#said,
+      this.#status,
       this.#canvas,
       this.#legend,
       row(
@@ -78,11 +83,13 @@ export class MotionView {
       ),
       this.#seek,
       row(
-        this.#parts,
-        button("Fail or restore", () => this.#toggle(JSON.parse(this.#parts.value) as WatchedFault["what"])),
-        ...(canFilm() ? [this.#film] : []),
+        this.#faultTargets,
+        button("Fail or restore", () =>
+          this.#toggle(JSON.parse(this.#faultTargets.value) as AnimationFault["what"]),
+        ),
+        ...(canRecordVideo() ? [this.#recordButton] : []),
         button("Save GIF", () => void this.#saveGif()),
-        button("Save frame", () => savePicture(this.#canvas)),
+        button("Save frame", () => saveFrame(this.#canvas)),
       ),
     );
     this.box = element(
@@ -90,7 +97,7 @@ export class MotionView {
       { class: "motion" },
       element("h2", {}, "Message animation"),
       this.#begin,
-      this.#shown,
+      this.#player,
     );
   }
 
@@ -98,7 +105,7 @@ export class MotionView {
   hide(): void {
     this.#setPlaying(false);
     this.#scene = undefined;
-    this.#shown.hidden = true;
+    this.#player.hidden = true;
     this.#begin.hidden = false;
   }
 
@@ -106,7 +113,7 @@ export class MotionView {
     const scene = new Scene(trace);
     this.#scene = scene;
     this.#begin.hidden = true;
-    this.#shown.hidden = false;
+    this.#player.hidden = false;
     this.#legend.replaceChildren(
       ...scene.kinds.map((kind) => {
         const mark = element("span", { class: "dot" });
@@ -114,28 +121,29 @@ export class MotionView {
         return element("span", {}, mark, kind);
       }),
     );
-    this.#fillParts(scene);
+    this.#fillFaultTargets(scene);
     this.#jump(this.#time);
   }
 
-  #fillParts({ trace: { processes }, links }: Scene): void {
+  #fillFaultTargets({ trace: { processes }, links }: Scene): void {
     const nodes = processes.flatMap((name, i) => (isClient(name) ? [] : [[i, shortName(name)] as const]));
-    const option = (what: WatchedFault["what"], text: string): HTMLElement =>
-      element("option", { value: JSON.stringify(what) }, text);
-    const chosen = this.#parts.value;
-    this.#parts.replaceChildren(
+    const option = (target: AnimationFault["what"], text: string): HTMLElement =>
+      element("option", { value: JSON.stringify(target) }, text);
+    const chosen = this.#faultTargets.value;
+    this.#faultTargets.replaceChildren(
       ...nodes.map(([i, name]) => option(i, /^\d/.test(name) ? `Node ${name}` : name)),
       ...links.map(([a, b]) =>
         option([a, b], `Link ${shortName(processes[a])} – ${shortName(processes[b])}`),
       ),
     );
-    if ([...this.#parts.options].some(({ value }) => value === chosen)) this.#parts.value = chosen;
+    if ([...this.#faultTargets.options].some(({ value }) => value === chosen))
+      this.#faultTargets.value = chosen;
   }
 
   #restart(): void {
     this.#time = 0;
     this.#faults = [];
-    this.#ask([]);
+    this.#requestRun([]);
     this.#setPlaying(!matchMedia("(prefers-reduced-motion: reduce)").matches);
   }
 
@@ -143,10 +151,10 @@ export class MotionView {
     const begins = plays && !this.#isPlaying;
     this.#isPlaying = plays;
     this.#play.textContent = plays ? "Pause" : "Play";
-    if (!plays && this.#endFilm !== undefined) {
-      this.#endFilm();
-      this.#endFilm = undefined;
-      this.#film.textContent = "Record video";
+    if (!plays && this.#stopRecording !== undefined) {
+      this.#stopRecording();
+      this.#stopRecording = undefined;
+      this.#recordButton.textContent = "Record video";
     }
     if (!begins) return;
     this.#last = performance.now();
@@ -154,18 +162,18 @@ export class MotionView {
   }
 
   /** Returns the simulated time after `seconds` of playback from `time`. */
-  #after(scene: Scene, time: number, seconds: number): number {
-    const passed = seconds * (scene.flight / FLIGHT) * Number(this.#speed.value);
+  #advance(scene: Scene, time: number, seconds: number): number {
+    const passed = seconds * (scene.flight / FLIGHT_SECONDS) * Number(this.#speed.value);
     return scene.nextEnd(time) < Number.POSITIVE_INFINITY
       ? time + passed
-      : Math.min(time + IDLE * passed, scene.nextSent(time));
+      : Math.min(time + IDLE_SPEEDUP * passed, scene.nextSent(time));
   }
 
   #frame(now: number): void {
     if (!this.#isPlaying) return;
     const scene = this.#scene;
     if (scene !== undefined) {
-      const next = this.#after(scene, this.#time, Math.min(0.1, (now - this.#last) / 1000));
+      const next = this.#advance(scene, this.#time, Math.min(0.1, (now - this.#last) / 1000));
       this.#jump(next);
       if (next >= scene.trace.to) this.#setPlaying(false);
     }
@@ -178,11 +186,11 @@ export class MotionView {
     const scene = this.#scene;
     if (scene === undefined) return;
     this.#time = Math.max(0, Math.min(scene.trace.to, time));
-    this.#seek.value = String(Math.round((STEPS * this.#time) / scene.trace.to));
+    this.#seek.value = String(Math.round((SEEK_STEPS * this.#time) / scene.trace.to));
     this.#clock.textContent = formatQuantity(this.#time, "time");
     this.#draw(scene);
-    const said = this.#whatHolds(scene);
-    if (this.#said.textContent !== said) this.#said.textContent = said;
+    const text = this.#statusText(scene);
+    if (this.#status.textContent !== text) this.#status.textContent = text;
   }
 
   get #colours(): readonly [string, string] {
@@ -205,12 +213,12 @@ export class MotionView {
   }
 
   /** Returns the status line, which names the current leaders and faults. */
-  #whatHolds(scene: Scene): string {
+  #statusText(scene: Scene): string {
     const { processes, spans } = scene.trace;
     const states = processes.map((_, i) => scene.stateAt(i, this.#time));
-    const those = (state: string): string[] =>
+    const processesIn = (state: string): string[] =>
       processes.filter((_, i) => states[i] === state).map((name) => name.replace(/ \(.*/, ""));
-    const [leads, down] = [those("leads"), those("down")];
+    const [leads, down] = [processesIn("leads"), processesIn("down")];
     const cut = scene.cutAt(this.#time).map((link) => link.map((i) => shortName(processes[i])).join(" – "));
     const parts = [
       leads.length > 0
@@ -223,8 +231,8 @@ export class MotionView {
         ? `${cut.length > 1 ? "links" : "link"} ${cut.join(", ")} ${cut.length > 1 ? "are" : "is"} cut`
         : "",
     ].filter((part) => part !== "");
-    const said = parts.join(", ");
-    const first = said === "" ? "" : `${said[0].toUpperCase()}${said.slice(1)}. `;
+    const text = parts.join(", ");
+    const first = text === "" ? "" : `${text[0].toUpperCase()}${text.slice(1)}. `;
     return `${first}Click a node to crash it or a link to cut it. Click again to restore it.`;
   }
 
@@ -243,19 +251,23 @@ export class MotionView {
 
   #click({ clientX, clientY }: MouseEvent): void {
     const { left, top, width, height } = this.#canvas.getBoundingClientRect();
-    const what = this.#scene?.at({ x: clientX - left, y: clientY - top }, width, height) ?? null;
-    if (what !== null) this.#toggle(what);
+    const target = this.#scene?.at({ x: clientX - left, y: clientY - top }, width, height) ?? null;
+    if (target !== null) this.#toggle(target);
   }
 
-  #toggle(what: WatchedFault["what"]): void {
-    this.#faults = toggled(this.#faults, typeof what === "number" ? what : linkOf(...what), this.#time);
-    this.#ask(this.#faults);
+  #toggle(target: AnimationFault["what"]): void {
+    this.#faults = toggleFault(
+      this.#faults,
+      typeof target === "number" ? target : linkOf(...target),
+      this.#time,
+    );
+    this.#requestRun(this.#faults);
   }
 
   /** Records a video until the user pauses or the run ends. */
   #record(): void {
-    this.#endFilm ??= film(this.#canvas);
-    this.#film.textContent = "Recording until you pause";
+    this.#stopRecording ??= recordVideo(this.#canvas);
+    this.#recordButton.textContent = "Recording until you pause";
     this.#setPlaying(true);
   }
 
@@ -263,7 +275,7 @@ export class MotionView {
     const scene = this.#scene;
     if (scene === undefined) return;
     this.#setPlaying(false);
-    const next = (time: number, seconds: number): number => this.#after(scene, time, seconds);
+    const next = (time: number, seconds: number): number => this.#advance(scene, time, seconds);
     await saveGif(scene, this.#time, next, this.#colours);
   }
 }

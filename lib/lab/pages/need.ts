@@ -1,8 +1,8 @@
 /** The sizing form, which finds the fewest servers or nodes that meet a latency target at a given rate. */
-import { crashing, type ExploreState, type Need, needOf } from "../explore-table.ts";
+import { crashTarget, type ExploreState, parseTarget, type SizingTarget } from "../explore-table.ts";
 import { element, reasonOf } from "./dom.ts";
 
-export interface NeedView {
+export interface SizingForm {
   readonly box: HTMLElement;
   /** Clears the result and updates the form for a new state. */
   readonly show: (state: ExploreState) => void;
@@ -14,7 +14,7 @@ export interface NeedView {
  *
  * @param onSubmit called with the target when the user submits the form
  */
-export function needView(ask: (need: Need) => void): NeedView {
+export function sizingForm(onSubmit: (need: SizingTarget) => void): SizingForm {
   const field = (id: string, value: string): HTMLInputElement =>
     element("input", { type: "text", id, value, autocomplete: "off", spellcheck: "false" });
   const [rate, limit] = [field("need-rate", "900 1/s"), field("need-limit", "100 ms")];
@@ -25,21 +25,23 @@ export function needView(ask: (need: Need) => void): NeedView {
     element("option", { value: "mean" }, "Mean"),
   );
   const survives = element("input", { type: "checkbox", id: "need-survives" });
-  const survivesWords = element("label", { for: "need-survives" });
+  const survivesLabel = element("label", { for: "need-survives" });
   const answer = element("p", { role: "status", class: "verdict" });
   const reasons = element("ul", { class: "note" });
-  const wrong = element("p", { class: "problem", role: "alert", hidden: true });
-  const begin = (event: Event): void => {
+  const errorText = element("p", { class: "problem", role: "alert", hidden: true });
+  const submit = (event: Event): void => {
     event.preventDefault();
-    wrong.hidden = true;
+    errorText.hidden = true;
     try {
-      const need = needOf([statistic.value, limit.value, rate.value, survives.checked ? "1" : "0"].join(","));
+      const need = parseTarget(
+        [statistic.value, limit.value, rate.value, survives.checked ? "1" : "0"].join(","),
+      );
       answer.textContent = "Simulating candidate sizes…";
       reasons.replaceChildren();
-      ask(need);
+      onSubmit(need);
     } catch (error) {
-      wrong.textContent = reasonOf(error);
-      wrong.hidden = false;
+      errorText.textContent = reasonOf(error);
+      errorText.hidden = false;
     }
   };
   const box = element(
@@ -48,16 +50,16 @@ export function needView(ask: (need: Need) => void): NeedView {
     element("h2", {}, "How many machines do I need?"),
     element(
       "form",
-      { class: "need", on: { submit: begin } },
+      { class: "need", on: { submit } },
       element("label", { for: "need-rate" }, "Requests per second"),
       rate,
       statistic,
       element("label", { for: "need-limit" }, "at most"),
       limit,
-      element("span", {}, survives, survivesWords),
+      element("span", {}, survives, survivesLabel),
       element("button", { type: "submit", class: "main" }, "Find the minimum"),
     ),
-    wrong,
+    errorText,
     answer,
     reasons,
   );
@@ -66,8 +68,8 @@ export function needView(ask: (need: Need) => void): NeedView {
     show({ system, need }) {
       answer.textContent = "";
       reasons.replaceChildren();
-      const what = crashing(system)?.what;
-      survivesWords.textContent = what === undefined ? "" : ` even with one ${what} down`;
+      const what = crashTarget(system)?.what;
+      survivesLabel.textContent = what === undefined ? "" : ` even with one ${what} down`;
       survives.hidden = what === undefined;
       if (need === null) return;
       [rate.value, limit.value] = [`${need.rate} 1/s`, need.limit];

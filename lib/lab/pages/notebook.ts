@@ -4,27 +4,27 @@
  */
 import { Freshness } from "../freshness.ts";
 import type { CellView, NotebookEvent, OpenedNotebook, WrittenCode } from "../messages.ts";
-import { Automatic } from "./automatic.ts";
+import { DebouncedTask } from "./automatic.ts";
 import { Cell, type CellOwner } from "./cell.ts";
 import { CellList } from "./cell-list.ts";
 import { Connection } from "./connection.ts";
-import { ask, element, reasonOf, ServerError } from "./dom.ts";
+import { element, fetchJson, reasonOf, ServerError } from "./dom.ts";
 import { type Draft, dropDraft, keepDraft, readDraft } from "./draft.ts";
-import { topLine } from "./place.ts";
+import { navigationBar } from "./place.ts";
 import { mayRun, trust } from "./trust.ts";
 
 const path = new URLSearchParams(location.search).get("path") ?? "";
-const address = (what: string): string => `/api/${what}?path=${encodeURIComponent(path)}`;
+const apiUrl = (endpoint: string): string => `/api/${endpoint}?path=${encodeURIComponent(path)}`;
 
 const status = element("p", { role: "status", class: "state" });
 const kernel = element("span", { class: "kernel" }, "Starting kernel…");
 const notice = element("div", { class: "notice", role: "alert", hidden: true });
-const place = element("div", { class: "cells" });
+const container = element("div", { class: "cells" });
 
 let seen: string | null = "";
 let freshness = new Freshness([]);
 
-const connection = new Connection(path, hear, () => {
+const connection = new Connection(path, handleEvent, () => {
   kernel.textContent = "The workbench is not responding. Your changes are kept in this browser.";
 });
 
@@ -41,7 +41,7 @@ const owner: CellOwner = {
   save: () => void save(),
   above: (cell) => codeOf(list.cells.slice(0, list.cells.indexOf(cell))),
 };
-const list = new CellList(place, () => changed());
+const list = new CellList(container, () => changed());
 
 function make(type: CellView["type"]): Cell {
   const id = crypto.randomUUID().slice(0, 8);
@@ -57,40 +57,40 @@ const codeOf = (cells: readonly Cell[]): readonly WrittenCode[] =>
 const written = (): Draft["cells"] =>
   list.cells.map(({ id, type, source, outOfDate }) => ({ id, type, source, outOfDate }));
 
-function markOld(): void {
+function markOutOfDate(): void {
   const old = freshness.outOfDate(codeOf(list.cells));
   for (const cell of list.cells) cell.outOfDate = old.has(cell.id);
 }
 
 function changed(): void {
-  markOld();
+  markOutOfDate();
   status.textContent = "Not saved";
   keepDraft(path, () => ({ seen, cells: written() }));
-  if (isAutomatic.checked) automatic.ask();
+  if (isAutomatic.checked) autoRun.schedule();
 }
 
-function hearKernel(event: Extract<NotebookEvent, { readonly kernel: string }>): void {
+function handleKernelEvent(event: Extract<NotebookEvent, { readonly kernel: string }>): void {
   const words = {
     starting: "Starting kernel…",
     ready: "Kernel ready",
     ended: `Kernel not running: ${event.why ?? "not started yet"}. Running a cell starts a new kernel with no variables.`,
   };
   kernel.textContent = words[event.kernel];
-  if (event.kernel !== "ready" || event.ran !== undefined) freshness.kernelBegan();
+  if (event.kernel !== "ready" || event.ran !== undefined) freshness.kernelStarted();
   for (const ran of event.ran ?? []) freshness.ran(codeOf(list.cells), ran);
-  markOld();
+  markOutOfDate();
 }
 
 /** Handles an event from the server. It may have been caused by another tab. */
-function hear(event: NotebookEvent): void {
-  if ("kernel" in event) hearKernel(event);
+function handleEvent(event: NotebookEvent): void {
+  if ("kernel" in event) handleKernelEvent(event);
   else if ("files" in event) {
     freshness.filesChanged(event.files);
     changed();
-  } else hearCell(event);
+  } else handleCellEvent(event);
 }
 
-function hearCell(event: Extract<NotebookEvent, { readonly cell: string }>): void {
+function handleCellEvent(event: Extract<NotebookEvent, { readonly cell: string }>): void {
   const cell = list.cells.find(({ id }) => id === event.cell);
   if (cell === undefined) return;
   if (event.is === "running") cell.isRunning = true;
@@ -100,7 +100,7 @@ function hearCell(event: Extract<NotebookEvent, { readonly cell: string }>): voi
     if (event.count === undefined) return;
     cell.showCount(event.count);
     freshness.ran(codeOf(list.cells), event.ran ?? cell);
-    markOld();
+    markOutOfDate();
   }
 }
 
@@ -109,18 +109,18 @@ async function run(cell: Cell): Promise<boolean> {
   try {
     if (cell.type !== "code") {
       if (cell.type === "markdown")
-        cell.reads(await connection.ask<string>({ ask: "render", text: cell.source }));
+        cell.showRendered(await connection.request<string>({ ask: "render", text: cell.source }));
       return true;
     }
     if (cell.source.trim() === "") return true;
     if (!(await mayRun(path, notice))) return false;
-    const ok = await connection.ask<boolean>({ ask: "run", cell: cell.id, code: cell.source });
+    const ok = await connection.request<boolean>({ ask: "run", cell: cell.id, code: cell.source });
     // All tabs show the new outputs, but only the tab that ran the cell marks them as unsaved.
     status.textContent = "Not saved";
     keepDraft(path, () => ({ seen, cells: written() }));
     return ok;
   } catch (error) {
-    say(reasonOf(error));
+    showNotice(reasonOf(error));
     return false;
   }
 }
@@ -142,23 +142,23 @@ async function runAll(done: string, which?: ReadonlySet<string>): Promise<void> 
   status.textContent = done;
 }
 
-const runOld = (): Promise<void> =>
+const runOutOfDate = (): Promise<void> =>
   runAll("Everything is up to date", new Set(freshness.toRun(codeOf(list.cells))));
 
 /** Reruns out-of-date cells when the user pauses typing. */
-const automatic = new Automatic(async () => {
-  if (list.cells.some(({ outOfDate }) => outOfDate)) await runOld();
+const autoRun = new DebouncedTask(async () => {
+  if (list.cells.some(({ outOfDate }) => outOfDate)) await runOutOfDate();
 }, 800);
 const isAutomatic = element("input", { type: "checkbox", id: "automatic" });
 isAutomatic.checked = localStorage.getItem(`automatic ${path}`) !== null;
 isAutomatic.addEventListener("change", () => {
   if (!isAutomatic.checked) return localStorage.removeItem(`automatic ${path}`);
   localStorage.setItem(`automatic ${path}`, "yes");
-  automatic.ask();
+  autoRun.schedule();
 });
 
 /** Shows a notice above the cells, with a button for each choice. */
-function say(text: string, ...choices: readonly (readonly [string, () => void])[]): void {
+function showNotice(text: string, ...choices: readonly (readonly [string, () => void])[]): void {
   const close = (): void => {
     notice.hidden = true;
   };
@@ -177,15 +177,19 @@ function say(text: string, ...choices: readonly (readonly [string, () => void])[
 async function save(): Promise<boolean> {
   const cells = written();
   try {
-    ({ seen } = await ask<{ seen: string }>("PUT", address("notebook"), { cells, seen }));
+    ({ seen } = await fetchJson<{ seen: string }>("PUT", apiUrl("notebook"), { cells, seen }));
   } catch (error) {
-    const over = (): void => {
+    const overwrite = (): void => {
       seen = null;
       void save();
     };
     if (error instanceof ServerError && error.status === 409)
-      say(`Not saved: ${error.message}.`, ["Save anyway", over], ["Discard changes and reload", loadAnew]);
-    else say(`Not saved: ${reasonOf(error)}. Your changes are still in this page.`);
+      showNotice(
+        `Not saved: ${error.message}.`,
+        ["Save anyway", overwrite],
+        ["Discard changes and reload", reloadFromDisk],
+      );
+    else showNotice(`Not saved: ${reasonOf(error)}. Your changes are still in this page.`);
     return false;
   }
   status.textContent = "Saved";
@@ -208,33 +212,33 @@ async function inNewTab(page: () => Promise<string>): Promise<void> {
     if (tab !== null) tab.location = to;
   } catch (error) {
     tab?.close();
-    say(reasonOf(error));
+    showNotice(reasonOf(error));
   }
 }
 
 async function report(): Promise<string> {
-  const { path: page } = await ask<{ path: string }>("POST", address("report"));
+  const { path: page } = await fetchJson<{ path: string }>("POST", apiUrl("report"));
   status.textContent = `Report saved to ${page}`;
   return `/report?path=${encodeURIComponent(page)}`;
 }
 
 async function stop(): Promise<void> {
   try {
-    if (!(await connection.ask<boolean>({ ask: "stop" })))
-      say("The cell did not stop. You can restart the kernel to end it, but all variables will be lost.", [
-        "Restart",
-        () => void restart(),
-      ]);
+    if (!(await connection.request<boolean>({ ask: "stop" })))
+      showNotice(
+        "The cell did not stop. You can restart the kernel to end it, but all variables will be lost.",
+        ["Restart", () => void restart()],
+      );
   } catch (error) {
-    say(reasonOf(error));
+    showNotice(reasonOf(error));
   }
 }
 
 async function restart(): Promise<void> {
   try {
-    await connection.ask({ ask: "restart" });
+    await connection.request({ ask: "restart" });
   } catch (error) {
-    say(reasonOf(error));
+    showNotice(reasonOf(error));
   }
 }
 
@@ -243,14 +247,14 @@ async function restart(): Promise<void> {
  *
  * @param discardDraft whether to discard the draft instead
  */
-async function load(anew = false): Promise<void> {
-  const draft = anew ? undefined : readDraft(path);
-  const opened = await ask<OpenedNotebook>("GET", address("notebook")).catch((error) => {
+async function load(discardDraft = false): Promise<void> {
+  const draft = discardDraft ? undefined : readDraft(path);
+  const opened = await fetchJson<OpenedNotebook>("GET", apiUrl("notebook")).catch((error) => {
     // Show the draft even if the file has been deleted.
     if (draft === undefined || !(error instanceof ServerError && error.status === 404)) throw error;
     return { path, seen: "", isShipped: false, cells: [], files: {} };
   });
-  if (anew) dropDraft(path);
+  if (discardDraft) dropDraft(path);
   if (opened.isShipped) trust(path);
   const read = new Map(opened.cells.map((cell) => [cell.id, cell]));
   const blank = { html: "", count: null, tags: [] };
@@ -261,14 +265,15 @@ async function load(anew = false): Promise<void> {
     cells.filter(({ type, count, html }) => type === "code" && (count !== null || html !== "")),
   );
   freshness.filesChanged(opened.files);
-  markOld();
-  if (draft !== undefined) say("Restored your unsaved changes.", ["Discard changes and reload", loadAnew]);
+  markOutOfDate();
+  if (draft !== undefined)
+    showNotice("Restored your unsaved changes.", ["Discard changes and reload", reloadFromDisk]);
   status.textContent = draft === undefined ? "" : "Not saved";
 }
 
 /** Discards the draft and reloads the file. */
-function loadAnew(): void {
-  load(true).catch((error) => say(reasonOf(error)));
+function reloadFromDisk(): void {
+  load(true).catch((error) => showNotice(reasonOf(error)));
 }
 
 function find(): void {
@@ -294,7 +299,7 @@ const bar = element(
   "div",
   { class: "bar", role: "toolbar", "aria-label": "Notebook" },
   button("Run all", () => void runAll("All cells ran"), "main"),
-  button("Run out-of-date cells", () => void runOld()),
+  button("Run out-of-date cells", () => void runOutOfDate()),
   element("label", { class: "switch", for: "automatic" }, isAutomatic, "Auto-run"),
   button("Stop", () => void stop()),
   button("Restart", () => void restart()),
@@ -308,8 +313,8 @@ const bar = element(
   status,
 );
 const file = element("p", { class: "file" }, path, " · ", kernel);
-const main = element("main", {}, bar, element("div", { class: "notebook" }, file, notice, place));
-document.body.append(topLine("notebook"), main);
+const main = element("main", {}, bar, element("div", { class: "notebook" }, file, notice, container));
+document.body.append(navigationBar("notebook"), main);
 list.listen({ run: owner.run, save: owner.save, make });
 // Connecting starts the kernel, so connect only if the notebook has loaded.
 load().then(

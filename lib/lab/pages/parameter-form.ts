@@ -6,9 +6,9 @@ import { declaredIn, withValue } from "../cell-parameters.ts";
 import { element } from "./dom.ts";
 
 /** Strips the quotes from a string literal for display. Other values are returned unchanged. */
-const shown = (value: string): string => /^"([^"\\]*)"$/.exec(value)?.[1] ?? value;
-const written = (text: string, old: string): string => (/^"/.test(old) ? JSON.stringify(text) : text);
-const isSwitch = (value: string): boolean => value === "true" || value === "false";
+const toFieldText = (value: string): string => /^"([^"\\]*)"$/.exec(value)?.[1] ?? value;
+const toCode = (text: string, old: string): string => (/^"/.test(old) ? JSON.stringify(text) : text);
+const isBoolean = (value: string): boolean => value === "true" || value === "false";
 
 export interface ParameterForm {
   readonly box: HTMLElement;
@@ -29,10 +29,10 @@ export function parameterForm(code: () => string, write: (code: string) => void)
   const declared = declaredIn(code());
   if (declared.length === 0) return null;
   const fields = declared.map(({ name, value }) => {
-    const field = element("input", { type: isSwitch(value) ? "checkbox" : "text", "data-parameter": name });
+    const field = element("input", { type: isBoolean(value) ? "checkbox" : "text", "data-parameter": name });
     field.addEventListener("change", () => {
       const old = declaredIn(code()).find((found) => found.name === name)?.value ?? value;
-      const text = isSwitch(old) ? String(field.checked) : written(field.value.trim(), old);
+      const text = isBoolean(old) ? String(field.checked) : toCode(field.value.trim(), old);
       if (text !== "" && text !== old) write(withValue(code(), name, text));
     });
     return field;
@@ -40,12 +40,12 @@ export function parameterForm(code: () => string, write: (code: string) => void)
   const update = (): boolean => {
     const now = declaredIn(code());
     const isSame = ({ name, value }: (typeof now)[number], i: number): boolean =>
-      name === declared[i]?.name && isSwitch(value) === isSwitch(declared[i].value);
+      name === declared[i]?.name && isBoolean(value) === isBoolean(declared[i].value);
     if (now.length !== declared.length || !now.every(isSame)) return false;
     for (const [i, { value }] of now.entries()) {
       fields[i].checked = value === "true";
       // Do not overwrite the field that the user is typing in.
-      if (fields[i] !== document.activeElement) fields[i].value = shown(value);
+      if (fields[i] !== document.activeElement) fields[i].value = toFieldText(value);
     }
     return true;
   };

@@ -13,21 +13,21 @@ const HIDDEN = new Set(["reportFolder"]);
  * @param original the declaration as saved in the notebook, which determines the slider's range
  * @param onChange called with the new value as source code
  */
-function row(first: Declared, value: string, take: (code: string) => void): HTMLElement {
-  const { name, meaning } = first;
-  const slider = parameterKnob(first);
-  const now = parameterKnob({ ...first, value });
+function row(original: Declared, value: string, onChange: (code: string) => void): HTMLElement {
+  const { name, meaning } = original;
+  const slider = parameterKnob(original);
+  const now = parameterKnob({ ...original, value });
   if (slider !== null && now !== null)
-    return knobRow(slider.knob, now.text, (text) => take(slider.code(text)));
+    return knobRow(slider.knob, now.text, (text) => onChange(slider.code(text)));
   const label = meaning === "" ? labelOf(name) : `${labelOf(name)} (${meaning})`;
   if (value === "true" || value === "false") {
     const box = element("input", { type: "checkbox", id: name, checked: value === "true" });
-    box.addEventListener("change", () => take(String(box.checked)));
+    box.addEventListener("change", () => onChange(String(box.checked)));
     return element("label", { class: "switch", for: name }, box, label);
   }
   const isText = /^"[^"\\]*"$/.test(value);
   const field = element("input", { type: "text", id: name, value: isText ? value.slice(1, -1) : value });
-  field.addEventListener("change", () => take(isText ? JSON.stringify(field.value) : field.value.trim()));
+  field.addEventListener("change", () => onChange(isText ? JSON.stringify(field.value) : field.value.trim()));
   return element("div", { class: "choice-row" }, element("label", { for: name }, label), field);
 }
 
@@ -39,12 +39,12 @@ function row(first: Declared, value: string, take: (code: string) => void): HTML
  * @param change called with the updated source when a value changes
  */
 export function parameterRows(
-  first: string,
+  original: string,
   code: () => string,
   change: (code: string) => void,
 ): HTMLElement[] {
   const now = new Map(declaredIn(code()).map(({ name, value }) => [name, value]));
-  return declaredIn(first)
+  return declaredIn(original)
     .filter(({ name }) => !HIDDEN.has(name))
     .map((declared) =>
       row(declared, now.get(declared.name) ?? declared.value, (value) =>

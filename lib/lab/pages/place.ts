@@ -13,26 +13,25 @@ export const WORKER_CODE = "worker-code";
 const code = document.getElementById(WORKER_CODE)?.textContent ?? null;
 export const isPublished = code !== null;
 
-const workerAddress =
+const workerUrl =
   code === null ? "/explore-worker.js" : URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
 
-export const newWorker = (): Worker => new Worker(workerAddress);
+export const newWorker = (): Worker => new Worker(workerUrl);
 
 /** Returns the URL's fragment or, if that is empty, its query string, without the leading `#` or `?`. */
-export const addressText = (): string =>
-  (location.hash.length > 1 ? location.hash : location.search).slice(1);
+export const urlState = (): string => (location.hash.length > 1 ? location.hash : location.search).slice(1);
 
 /** Returns the URL of Explore for an encoded state. */
-export const exploreAddress = (state: string): string =>
+export const exploreUrl = (state: string): string =>
   isPublished ? `explore.html#${state}` : `/explore?${state}`;
 
 /** Stores the state in the URL, so that a copied link shows the same view. */
-export function keepInAddress(state: string): void {
+export function storeInUrl(state: string): void {
   history.replaceState(null, "", isPublished ? `#${state}` : `/explore?${state}`);
 }
 
 /** Creates the navigation bar at the top of each page. */
-export function topLine(here: "home" | "explore" | "notebook"): HTMLElement {
+export function navigationBar(here: "home" | "explore" | "notebook"): HTMLElement {
   const [home, explore] = isPublished ? ["index.html", "explore.html"] : ["/", "/explore"];
   const link = (to: string, text: string, current: boolean) =>
     element("a", { href: to, ...(current ? { "aria-current": "page" } : {}) }, text);

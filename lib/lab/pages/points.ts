@@ -15,16 +15,16 @@ export function verdictLine(points: readonly ExploredPoint[], count: number): st
     return found === 0 ? [] : [`${verdict} at ${found}`];
   });
   const rest = others.length === 0 ? "" : `; ${others.join(", ")}`;
-  const under = points.length < count ? `, ${count - points.length} still running` : "";
+  const pending = points.length < count ? `, ${count - points.length} still running` : "";
   const labeled = points.map(({ rate, warnings = [] }) => ({ label: rateText(rate), warnings }));
   const warnings = ["", ...warningSentences(mergeWarnings(labeled), 1)].join(" ");
-  return `Model and simulation agree at ${agreeing} of ${points.length} rates, ${within}${rest}${under}.${warnings}`;
+  return `Model and simulation agree at ${agreeing} of ${points.length} rates, ${within}${rest}${pending}.${warnings}`;
 }
 
 export const rateText = (rate: number): string => `${rate.toLocaleString("en")} 1/s`;
 
-function percent(share: number): string {
-  const rounded = Math.round(1000 * share) / 10;
+function percent(fraction: number): string {
+  const rounded = Math.round(1000 * fraction) / 10;
   return `${rounded > 0 ? "+" : ""}${rounded === 0 ? "0" : rounded.toFixed(1)} %`;
 }
 

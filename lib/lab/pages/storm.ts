@@ -9,27 +9,27 @@ import { element, showDrawing, widthOf } from "./dom.ts";
 import { choiceRow, knobRow } from "./knob.ts";
 import { startWorker } from "./workers.ts";
 
-const FIRST: Values = Object.fromEntries(STORM.map(({ name, start }) => [name, start]));
+const DEFAULTS: Values = Object.fromEntries(STORM.map(({ name, start }) => [name, start]));
 
 export class StormView {
   readonly box: HTMLElement;
   readonly #change: (values: Values | null) => void;
   readonly #button = element("button", { type: "button" });
   readonly #knobs = element("div", { class: "storm-knobs" });
-  readonly #said = element("p", { role: "status" });
+  readonly #status = element("p", { role: "status" });
   readonly #figure = element("div", { class: "figure" });
-  readonly #shown = element("div", {}, this.#knobs, this.#said, this.#figure);
+  readonly #shown = element("div", {}, this.#knobs, this.#status, this.#figure);
   #values: Values | null = null;
   /** Storms have their own worker, so that a large one does not delay the curve. */
-  #ask: ReturnType<typeof startWorker> | undefined;
-  #isAsked = false;
+  #send: ReturnType<typeof startWorker> | undefined;
+  #isBusy = false;
   /** The state to simulate once the worker is free. A newer state replaces it. */
   #next: ExploreState | undefined;
 
   /** @param change called with the slider values, or with null when the user turns the storm off */
   constructor(change: (values: Values | null) => void) {
     this.#change = change;
-    this.#button.addEventListener("click", () => change(this.#values === null ? FIRST : null));
+    this.#button.addEventListener("click", () => change(this.#values === null ? DEFAULTS : null));
     const heading = element("h2", {}, "What if all servers pause briefly?");
     this.box = element("section", { class: "storm" }, heading, this.#button, this.#shown);
   }
@@ -40,10 +40,10 @@ export class StormView {
     this.box.hidden = !canStorm(system);
     this.#shown.hidden = storm === null;
     this.#button.textContent = storm === null ? "Pause all servers" : "Remove the pause";
-    this.outdate();
+    this.markOutOfDate();
     this.#figure.replaceChildren();
     const rows = STORM.map((knob) =>
-      (knob.choices === undefined ? knobRow : choiceRow)(knob, (storm ?? FIRST)[knob.name], (text) => {
+      (knob.choices === undefined ? knobRow : choiceRow)(knob, (storm ?? DEFAULTS)[knob.name], (text) => {
         if (knob.choices === undefined) numberOf(system, knob, text);
         this.#change({ ...this.#values, [knob.name]: text });
       }),
@@ -52,44 +52,44 @@ export class StormView {
   }
 
   /** Marks the result as out of date after a slider moves. */
-  outdate(): void {
-    this.#said.textContent = "Simulating…";
+  markOutOfDate(): void {
+    this.#status.textContent = "Simulating…";
     this.#figure.style.opacity = "0.3";
   }
 
   /** Simulates the state's retry storm, if it has one. */
   follow(state: ExploreState): void {
     if ((state.storm === null) !== (this.#values === null)) this.fill(state);
-    this.outdate();
+    this.markOutOfDate();
     this.#values = state.storm;
     this.#next = state.storm === null ? undefined : state;
-    this.#askNext();
+    this.#sendNext();
   }
 
-  #askNext(): void {
-    if (this.#next === undefined || this.#isAsked) return;
-    this.#ask ??= startWorker((answer) => this.#take(answer));
-    this.#ask({ ask: "storm", id: 0, state: stateText(this.#next), width: widthOf(this.box) });
-    [this.#isAsked, this.#next] = [true, undefined];
+  #sendNext(): void {
+    if (this.#next === undefined || this.#isBusy) return;
+    this.#send ??= startWorker((answer) => this.#handleReply(answer));
+    this.#send({ ask: "storm", id: 0, state: stateText(this.#next), width: widthOf(this.box) });
+    [this.#isBusy, this.#next] = [true, undefined];
   }
 
-  #take(answer: Answer): void {
-    this.#isAsked = false;
-    if (answer.is === "wrong") this.#said.textContent = answer.message;
+  #handleReply(answer: Answer): void {
+    this.#isBusy = false;
+    if (answer.is === "wrong") this.#status.textContent = answer.message;
     else if (answer.is === "storm" && this.#next === undefined) {
       this.#figure.style.opacity = "";
-      this.#said.textContent = inWords(answer.storm);
+      this.#status.textContent = describeStorm(answer.storm);
       showDrawing(
         this.#figure,
         answer.storm.svg,
-        `Chart of successful requests over time. ${this.#said.textContent}`,
+        `Chart of successful requests over time. ${this.#status.textContent}`,
       );
     }
-    this.#askNext();
+    this.#sendNext();
   }
 }
 
-function inWords({ threshold, recovered, stop, seconds }: Storm): string {
+function describeStorm({ threshold, recovered, stop, seconds }: Storm): string {
   const time = (value: number): string => formatQuantity(value, "time");
   const back = recovered === 0 ? "few requests are delayed" : `the service recovers after ${time(recovered)}`;
   const end = Number.isFinite(recovered)

@@ -1,7 +1,7 @@
 /** Renders a story's text above the chart, with a link to the next story. */
 import { STORIES, type Story } from "../stories.ts";
 import { element } from "./dom.ts";
-import { exploreAddress } from "./place.ts";
+import { exploreUrl } from "./place.ts";
 
 const line = (...parts: readonly (Node | string)[]): HTMLElement =>
   element("p", { class: "story-line" }, ...parts);
@@ -10,7 +10,7 @@ const line = (...parts: readonly (Node | string)[]): HTMLElement =>
 export function storyText(story: Story | undefined): HTMLElement | null {
   if (story === undefined) return null;
   const next = STORIES[(STORIES.indexOf(story) + 1) % STORIES.length];
-  const link = element("a", { href: exploreAddress(`${next.state}&story=${next.id}`) }, next.question);
+  const link = element("a", { href: exploreUrl(`${next.state}&story=${next.id}`) }, next.question);
   // Reload explicitly, because browsers do not reload when only the URL fragment changes.
   link.addEventListener("click", () => setTimeout(() => location.reload()));
   return element(

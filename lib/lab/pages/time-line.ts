@@ -4,7 +4,7 @@ import type { CrashRun, TimeLine } from "../messages.ts";
 import { element, showDrawing } from "./dom.ts";
 
 /** The default time of the crash. */
-const FIRST = "4 s";
+const DEFAULT_CRASH_TIME = "4 s";
 
 export class TimeLineView {
   readonly box: HTMLElement;
@@ -16,20 +16,20 @@ export class TimeLineView {
     step: "0.1",
     "aria-label": "Time of the crash",
   });
-  readonly #said = element("p", { role: "status" });
+  readonly #status = element("p", { role: "status" });
   readonly #down = element("select", { id: "down" });
-  readonly #downWords = element("label", { for: "down" });
+  readonly #downLabel = element("label", { for: "down" });
   readonly #shown = element(
     "div",
     { hidden: true },
-    element("p", { class: "need" }, this.#downWords, this.#down),
-    this.#said,
+    element("p", { class: "need" }, this.#downLabel, this.#down),
+    this.#status,
     this.#figure,
     this.#slider,
   );
   readonly #button = element("button", { type: "button" });
   readonly #heading = element("h2");
-  #what = "node";
+  #component = "node";
   #line: TimeLine | undefined;
 
   /**
@@ -39,7 +39,7 @@ export class TimeLineView {
   constructor(crash: (at: string | null) => void, down: (count: number) => void) {
     this.#crash = crash;
     this.#down.addEventListener("change", () => down(Number(this.#down.value)));
-    this.#button.addEventListener("click", () => crash(this.#line === undefined ? FIRST : null));
+    this.#button.addEventListener("click", () => crash(this.#line === undefined ? DEFAULT_CRASH_TIME : null));
     this.#slider.addEventListener("input", () => crash(`${Number(this.#slider.value)} s`));
     this.#figure.addEventListener("click", (event) => this.#click(event));
     this.box = element("section", { class: "time-line" }, this.#heading, this.#button, this.#shown);
@@ -51,8 +51,8 @@ export class TimeLineView {
     const { plot } = this.#line;
     const { seconds } = this.#line.run;
     const { left, width } = drawing.getBoundingClientRect();
-    const share = ((clientX - left) / width - plot.left) / (plot.right - plot.left);
-    const at = plot.from + share * (plot.to - plot.from);
+    const fraction = ((clientX - left) / width - plot.left) / (plot.right - plot.left);
+    const at = plot.from + fraction * (plot.to - plot.from);
     this.#crash(`${Math.max(0, Math.min(seconds, at)).toFixed(1)} s`);
   }
 
@@ -63,22 +63,22 @@ export class TimeLineView {
 
   /** Updates the labels with the kind of component that crashes: "node" or "server". */
   name(what: string): void {
-    this.#what = what;
+    this.#component = what;
     this.#heading.textContent = `What if a ${what} crashes?`;
-    this.#downWords.textContent = `How many ${what}s crash?`;
+    this.#downLabel.textContent = `How many ${what}s crash?`;
     this.#label();
   }
 
   /** Fills the drop-down list with crash counts from 1 to `max`. */
-  offer(most: number, chosen: number): void {
+  setCrashCounts(max: number, chosen: number): void {
     const option = (count: number): HTMLElement =>
-      element("option", { value: String(count), selected: count === chosen }, `${count} of ${most + 1}`);
-    this.#down.replaceChildren(...Array.from({ length: most }, (_, i) => option(i + 1)));
+      element("option", { value: String(count), selected: count === chosen }, `${count} of ${max + 1}`);
+    this.#down.replaceChildren(...Array.from({ length: max }, (_, i) => option(i + 1)));
   }
 
   #label(): void {
     this.#button.textContent =
-      this.#line === undefined ? `Crash the first ${this.#what}` : "Remove the crash";
+      this.#line === undefined ? `Crash the first ${this.#component}` : "Remove the crash";
   }
 
   /** Shows a timeline, or hides the chart if `line` is undefined. */
@@ -94,7 +94,7 @@ export class TimeLineView {
       successor === null
         ? ""
         : `A new leader takes over ${formatQuantity(successor, "time")} after the crash. `;
-    this.#said.textContent = `${next}The slowest operation took ${formatQuantity(worst, "time")}. Click the chart to move the crash.`;
+    this.#status.textContent = `${next}The slowest operation took ${formatQuantity(worst, "time")}. Click the chart to move the crash.`;
     showDrawing(this.#figure, svg, `Latency over time. ${next}`);
     this.#slider.setAttribute("aria-valuetext", formatQuantity(at, "time"));
   }

@@ -4,11 +4,11 @@
  */
 import { element } from "./dom.ts";
 
-const nameOf = (path: string): string => `trusted ${path}`;
+const storageKey = (path: string): string => `trusted ${path}`;
 
 /** Marks a notebook as trusted in this browser. */
 export function trust(path: string): void {
-  localStorage.setItem(nameOf(path), "yes");
+  localStorage.setItem(storageKey(path), "yes");
 }
 
 /**
@@ -16,24 +16,24 @@ export function trust(path: string): void {
  *
  * @param container the element in which to show the prompt
  */
-export function mayRun(path: string, place: HTMLElement): Promise<boolean> {
-  if (localStorage.getItem(nameOf(path)) !== null) return Promise.resolve(true);
+export function mayRun(path: string, container: HTMLElement): Promise<boolean> {
+  if (localStorage.getItem(storageKey(path)) !== null) return Promise.resolve(true);
   return new Promise((resolve) => {
-    const answer = (yes: boolean) => () => {
+    const choose = (yes: boolean) => () => {
       if (yes) trust(path);
-      place.hidden = true;
+      container.hidden = true;
       resolve(yes);
     };
-    place.replaceChildren(
+    container.replaceChildren(
       element(
         "span",
         {},
         "This notebook can do anything that you can do on this computer. Run it only if you trust its author.",
       ),
-      element("button", { type: "button", class: "main", on: { click: answer(true) } }, "Run it"),
-      element("button", { type: "button", on: { click: answer(false) } }, "Do not run it"),
+      element("button", { type: "button", class: "main", on: { click: choose(true) } }, "Run it"),
+      element("button", { type: "button", on: { click: choose(false) } }, "Do not run it"),
     );
-    place.hidden = false;
-    place.querySelector("button")?.focus();
+    container.hidden = false;
+    container.querySelector("button")?.focus();
   });
 }
