@@ -4,7 +4,7 @@
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { DataError } from "../core/errors.ts";
-import { HttpError } from "./refusal.ts";
+import { HttpError } from "./http-error.ts";
 
 /** Hidden and generated directories, which are not searched for notebooks. */
 const SKIPPED_FOLDERS = /^(?:\..*|node_modules|build|dist|report)$/;

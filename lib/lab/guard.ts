@@ -9,7 +9,7 @@
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
-import { HttpError } from "./refusal.ts";
+import { HttpError } from "./http-error.ts";
 
 export class Guard {
   readonly #token = randomBytes(24).toString("base64url");

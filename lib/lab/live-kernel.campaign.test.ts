@@ -7,7 +7,7 @@ import { after, test } from "node:test";
 import { notebooksIn } from "./folder.ts";
 import { LiveNotebook } from "./live-notebook.ts";
 import type { NotebookEvent } from "./messages.ts";
-import { SHIPPED } from "./questions.ts";
+import { SHIPPED } from "./notebook-list.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-live-"));
 after(() => rmSync(folder, { recursive: true, force: true }));

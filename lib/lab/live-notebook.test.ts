@@ -6,8 +6,8 @@ import { after, test } from "node:test";
 import { joined, notebookText, readNotebook } from "../notebook/notebook-file.ts";
 import { notebooksIn } from "./folder.ts";
 import { LiveNotebook } from "./live-notebook.ts";
+import { SHIPPED } from "./notebook-list.ts";
 import { viewOf } from "./notebook-view.ts";
-import { SHIPPED } from "./questions.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-live-"));
 after(() => rmSync(folder, { recursive: true, force: true }));

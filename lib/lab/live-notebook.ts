@@ -25,10 +25,10 @@ import { charactersBefore, unitsBefore } from "../notebook/positions.ts";
 import { projectRoot } from "../notebook/project-root.ts";
 import { reasonOf } from "../runs/file-error.ts";
 import { newNotebook } from "./explored-notebook.ts";
+import { HttpError } from "./http-error.ts";
 import { InputFiles } from "./input-files.ts";
 import type { FileStates, NotebookEvent, RanCode, WrittenCell, WrittenCode } from "./messages.ts";
 import { outputsHtml } from "./notebook-view.ts";
-import { HttpError } from "./refusal.ts";
 
 interface Execution {
   readonly outputs: CellOutputs;

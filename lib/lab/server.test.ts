@@ -19,7 +19,7 @@ import { notebookText, writeNotebook } from "../notebook/notebook-file.ts";
 import { readState } from "./explore-table.ts";
 import { exploredNotebook } from "./explored-notebook.ts";
 import type { ListedNotebook, OpenedNotebook } from "./messages.ts";
-import { firstSentence } from "./questions.ts";
+import { firstSentence } from "./notebook-list.ts";
 import { type Lab, startLab } from "./server.ts";
 
 const outside = mkdtempSync(join(tmpdir(), "protolab-outside-"));

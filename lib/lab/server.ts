@@ -21,12 +21,12 @@ import { readState } from "./explore-table.ts";
 import { exploredNotebook } from "./explored-notebook.ts";
 import { Folder } from "./folder.ts";
 import { Guard, securityHeaders } from "./guard.ts";
+import { HttpError } from "./http-error.ts";
 import type { ExploredStudy, OpenedNotebook, WrittenCell } from "./messages.ts";
+import { isShipped, listNotebooks, shippedNotebook } from "./notebook-list.ts";
 import { formulasStyle, viewOf } from "./notebook-view.ts";
 import { OpenNotebooks } from "./open-notebooks.ts";
 import type { Pages } from "./pages.ts";
-import { isShipped, listNotebooks, shippedNotebook } from "./questions.ts";
-import { HttpError } from "./refusal.ts";
 
 export interface LabOptions {
   /** The folder in which notebooks are listed and saved. */

@@ -18,8 +18,8 @@ import { appBody, codeCells } from "./app/app-page.ts";
 import { exploreFigure } from "./explore-figure.ts";
 import { curveOf, Explored } from "./explore-study.ts";
 import { readState } from "./explore-table.ts";
+import { summarize } from "./notebook-list.ts";
 import type { Pages } from "./pages.ts";
-import { summarize } from "./questions.ts";
 import { STORIES, type Story } from "./stories.ts";
 
 export interface SiteOptions {

@@ -1,7 +1,7 @@
 /** Explore's export buttons, which produce a notebook, a link, or a chart file. */
 import type { ExploredStudy } from "../messages.ts";
 import { element, fetchJson, reasonOf } from "./dom.ts";
-import { isPublished } from "./place.ts";
+import { isPublished } from "./hosting.ts";
 import { savePng, saveSvg } from "./save-figure.ts";
 import { trust } from "./trust.ts";
 

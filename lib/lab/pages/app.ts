@@ -5,11 +5,11 @@
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import { Freshness } from "../freshness.ts";
 import type { AppCell, AppData } from "../messages.ts";
-import { DebouncedTask } from "./automatic.ts";
-import { kernelRunner, type RunnerListener, workerRunner } from "./computers.ts";
+import { kernelRunner, type RunnerListener, workerRunner } from "./cell-runners.ts";
+import { DebouncedTask } from "./debounced-task.ts";
 import { element, keyboardScrollable, reasonOf } from "./dom.ts";
+import { isPublished } from "./hosting.ts";
 import { parameterRows } from "./parameter-rows.ts";
-import { isPublished } from "./place.ts";
 import { mayRun } from "./trust.ts";
 
 /** How long a slider must be still before cells are rerun, in milliseconds. */

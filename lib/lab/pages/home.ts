@@ -2,10 +2,10 @@
 
 import { EXPLORED, numberOf, readState, stateText } from "../explore-table.ts";
 import type { ListedNotebook } from "../messages.ts";
-import { CurveScheduler } from "./curve-follower.ts";
+import { CurveScheduler } from "./curve-scheduler.ts";
 import { element, fetchJson, reasonOf, showDrawing } from "./dom.ts";
+import { navigationBar } from "./hosting.ts";
 import { knobRow } from "./knob.ts";
-import { navigationBar } from "./place.ts";
 import { trust } from "./trust.ts";
 import { startWorker } from "./workers.ts";
 

@@ -4,13 +4,13 @@
  */
 import { Freshness } from "../freshness.ts";
 import type { CellView, NotebookEvent, OpenedNotebook, WrittenCode } from "../messages.ts";
-import { DebouncedTask } from "./automatic.ts";
 import { Cell, type CellOwner } from "./cell.ts";
 import { CellList } from "./cell-list.ts";
 import { Connection } from "./connection.ts";
+import { DebouncedTask } from "./debounced-task.ts";
 import { element, fetchJson, reasonOf, ServerError } from "./dom.ts";
 import { type Draft, dropDraft, keepDraft, readDraft } from "./draft.ts";
-import { navigationBar } from "./place.ts";
+import { navigationBar } from "./hosting.ts";
 import { mayRun, trust } from "./trust.ts";
 
 const path = new URLSearchParams(location.search).get("path") ?? "";

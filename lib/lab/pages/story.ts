@@ -1,7 +1,7 @@
 /** Renders a story's text above the chart, with a link to the next story. */
 import { STORIES, type Story } from "../stories.ts";
 import { element } from "./dom.ts";
-import { exploreUrl } from "./place.ts";
+import { exploreUrl } from "./hosting.ts";
 
 const line = (...parts: readonly (Node | string)[]): HTMLElement =>
   element("p", { class: "story-line" }, ...parts);

@@ -1,6 +1,6 @@
 /** The page's side of the connection to Explore's worker. */
 import type { Answer, Question } from "../messages.ts";
-import { newWorker } from "./place.ts";
+import { newWorker } from "./hosting.ts";
 
 type ReplyHandler = (answer: Answer) => void;
 

@@ -2,7 +2,7 @@
 import { declaredIn } from "../cell-parameters.ts";
 import type { CellReply, CellRequest, NotebookEvent, RanCode, WrittenCode } from "../messages.ts";
 import { Connection } from "./connection.ts";
-import { newWorker } from "./place.ts";
+import { newWorker } from "./hosting.ts";
 
 /** Receives events from a `CellRunner`. */
 export interface RunnerListener {
