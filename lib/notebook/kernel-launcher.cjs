@@ -37,7 +37,7 @@ function offerLibrary(program) {
 async function start() {
   const program = await loadProgram("cells");
   if (program === undefined) require("tsx/cjs");
-  const { startKernel, runControlThread } = program?.kernel() ?? load("kernel-door");
+  const { startKernel, runControlThread } = program?.kernel() ?? load("kernel-entry");
   if (!isMainThread) return runControlThread();
   startKernel(process.argv[2]);
   if (program === undefined) return;

@@ -53,7 +53,7 @@ const GIVEN = "exports, require, module, __address, __import";
 async function bundleProgram(root, ending) {
   // In the built package, the formulas are already compiled.
   const formulas = ending === "ts" ? await preparedFormulas(root) : { inputs: [] };
-  const entryPoints = { main: "scripts/cli", library: "lib/index", kernel: "lib/notebook/kernel-door" };
+  const entryPoints = { main: "scripts/cli", library: "lib/index", kernel: "lib/notebook/kernel-entry" };
   // Each entry point is a function, so its modules are not evaluated until it is called.
   const entry = Object.entries(entryPoints)
     .filter(([, path]) => fs.existsSync(join(root, `${path}.${ending}`)))

@@ -24,7 +24,7 @@ const { bundleProgram } = createRequire(import.meta.url)("../../lib/runs/program
 /** Modules that threads load as one file each: such a thread starts, and simulates, faster. */
 const BUNDLED = WORK_MODULES.map((module) => `${module}.ts`);
 /** Other modules that are found by their paths. */
-const LOADED = ["lib/notebook/kernel-door.ts", "lib/lab/app/cell-runtime.ts", "lib/lab/app/node-in-page.ts"];
+const LOADED = ["lib/notebook/kernel-entry.ts", "lib/lab/app/cell-runtime.ts", "lib/lab/app/node-in-page.ts"];
 /** Where compiling begins; what these import follows. */
 const ENTRIES = ["lib/index.ts", "scripts/cli.ts", ...BUNDLED, ...LOADED];
 /** What needs sources that the package does not have: compilers' inputs, other engines. */
