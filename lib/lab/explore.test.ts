@@ -184,7 +184,7 @@ test("the generated notebook reproduces the page's retry storm", async () => {
   const [imports, parameters, study, , stop] = exploredNotebook(state, [100]).cells.flatMap(
     ({ cell_type, source }) => (cell_type === "code" ? [joined(source)] : []),
   );
-  assert.match(imports, /fault, .*protocolNamed, scenario, simulateRun/);
+  assert.match(imports, /fault, models, protocolNamed, scenario, simulateRun, study, workload/);
   const system = study.slice(0, study.indexOf("const result"));
   const { rows } = await runCells(
     `${parameters}\n${system}${stop.replace(/\n(own.*)$/, "\nreturn { rows: $1 };")}`,
