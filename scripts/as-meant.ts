@@ -1,15 +1,16 @@
 /**
- * Command lines as people guess them. A setting may be written like an option (`simulate raft --seed 7 --nodes 5`), and
- * an option like a setting (`sweep FILE.ts seed=7`): what one command takes in one way, another need not refuse in it.
+ * Normalizes command lines so that users need not remember which arguments are settings and which are
+ * options. A setting may be written as an option (`simulate raft --seed 7 --nodes 5`), and an option as a
+ * setting (`sweep FILE.ts seed=7`).
  */
 import type { Command } from "commander";
 import { nearest, UsageError } from "../lib/core/errors.ts";
 import { SHARED_KEYS } from "../lib/scenario/names.ts";
 
-/** Options after which a command takes its settings as `key=value`. */
+/** Options that take a `key=value` setting as their argument. */
 const FOR_SETTINGS = ["--set", "--parameter"];
 
-/** The words of a command line, each guess in the form that the command has for it. */
+/** Returns the command-line arguments with every setting and option in the form that the command expects. */
 export function asMeant(program: Command, words: readonly string[]): string[] {
   const command = program.commands.find((known) => known.name() === words[0]);
   if (command === undefined) return [...words];
@@ -26,7 +27,7 @@ export function asMeant(program: Command, words: readonly string[]): string[] {
     if (name === undefined) meant.push(...(forSettings === undefined ? asOption(word, options) : [word]));
     else if (options.has(name)) {
       meant.push(word);
-      // The value of an option is no guess, whatever it looks like.
+      // Pass an option's value through unchanged, even if it looks like a setting.
       const takesNext = value === undefined && options.get(name)?.required === true;
       if (takesNext && next !== undefined) meant.push(words[++i]);
     } else if (forSettings === undefined || !isSetting(name, [...options.keys(), "--help"])) meant.push(word);
@@ -38,17 +39,19 @@ export function asMeant(program: Command, words: readonly string[]): string[] {
   return meant;
 }
 
-/** `--read-share` is `readShare`. */
+/** Converts an option name to a setting key: `--read-share` becomes `readShare`. */
 const keyOf = (name: string): string =>
   name.slice(2).replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
 
-/** A misspelt option is no setting: `--josn` means `--json`. */
+/**
+ * Returns whether an unknown option is a setting. A likely typo of a real option, such as `--josn`, is not.
+ */
 function isSetting(name: string, options: readonly string[]): boolean {
   if (name === "--help") return false;
   return (SHARED_KEYS as readonly string[]).includes(keyOf(name)) || nearest(name, options) === undefined;
 }
 
-/** `seed=7` where the command has `--seed`. */
+/** Converts `seed=7` to `--seed 7` if the command has a `--seed` option. Other arguments are unchanged. */
 function asOption(word: string, options: ReadonlyMap<string, unknown>): string[] {
   const equals = word.indexOf("=");
   const name = `--${word.slice(0, Math.max(0, equals))}`;

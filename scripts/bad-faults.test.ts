@@ -1,4 +1,4 @@
-/** Faults that cannot be: the exact message and exit code of each, from the command line. */
+/** Checks the exact message and exit code for each kind of invalid fault on the command line. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { paxosMutants } from "../lib/protocols/consensus/paxos/paxos.mutants.ts";

@@ -1,4 +1,7 @@
-/** Bad files: data, notebooks and their parameters, sweeps, results; and what the processes end with. */
+/**
+ * Checks the messages and exit codes for invalid data files, notebooks, notebook parameters, study files, and
+ * results.
+ */
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +17,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-bad-"));
 after(() => rmSync(folder, { recursive: true }));
 
 const HEAD = "from,to,rtt_ms\n";
-/** What is in a file, and what is wrong with it after its path. */
+/** Invalid data files. Each expected message follows the file's path. */
 const FILES: readonly (readonly [name: string, content: string | Uint8Array, message: string])[] = [
   ["empty.csv", "", ":1: file must not be empty, got 0 bytes"],
   ["truncated.csv", `${HEAD}A,C,1\nA,B,`, ': round trip between "A" and "B" is missing (line 3: "")'],
@@ -160,7 +163,7 @@ const NOTEBOOKS: readonly (readonly [name: string, content: string, message: str
   ],
 ];
 
-/** A notebook whose cells are these. */
+/** Returns the JSON of a notebook with the given cells. */
 function book(...cells: readonly object[]): string {
   const metadata = { kernelspec: { name: "protolab", display_name: "Protolab", language: "typescript" } };
   return JSON.stringify({ nbformat: 4, nbformat_minor: 5, metadata, cells });

@@ -1,8 +1,8 @@
 /**
- * Bad input: every kind of mistake with its exact message and exit code.
+ * Helpers for checking the exact message and exit code for invalid input.
  *
- * A command line says `protolab: <message>` in one line, with 1 for a value, a file or a run that is not what it must
- * be and 2 for a name, an option or a call that does not exist. Calls from code throw the same errors.
+ * The CLI prints one line, `protolab: <message>`. It exits with 1 for an invalid value or file or a failed
+ * run, and with 2 for an unknown name or option or a malformed call. The library throws the same errors.
  */
 import assert from "node:assert/strict";
 import { network, raft, study, workload } from "../lib/index.ts";
@@ -10,10 +10,15 @@ import { runCli } from "./cli.ts";
 import { describeError } from "./commands/describe-error.ts";
 import { recordingTerminal } from "./commands/recording-terminal.ts";
 
-/** Words of a command line, or a call; the exit code; the message. */
+/**
+ * A test case: command-line arguments or a library call, the expected exit code, and the expected message.
+ */
 export type Case = readonly [readonly string[] | (() => unknown), 1 | 2, string];
 
-/** Runs every case and compares code and message to the letter; nothing may be written to standard output. */
+/**
+ * Asserts that each case fails with exactly the expected code and message, and writes nothing to standard
+ * output.
+ */
 export async function refused(list: readonly Case[]): Promise<void> {
   for (const [input, code, message] of list) {
     if (typeof input === "function") {

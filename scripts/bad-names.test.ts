@@ -1,4 +1,6 @@
-/** Bad names, settings without effect, seeds that are none, too little for an interval, ranges and sizes. */
+/**
+ * Checks the errors for unknown names, ineffective settings, invalid seeds, too little data, and bad ranges.
+ */
 import { test } from "node:test";
 import { REPRODUCTIONS } from "../lib/evidence/published/index.ts";
 import {

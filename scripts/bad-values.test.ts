@@ -1,4 +1,4 @@
-/** Bad values: numbers, units, values that do not go together, loads that cannot be carried. */
+/** Checks the errors for invalid numbers, invalid units, conflicting values, and overload. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { disk, models, ms, network, raft, workload } from "../lib/index.ts";
@@ -234,7 +234,7 @@ test("a load that cannot be carried", async () => {
       "mg1: unstable, no steady mean, serviceScv must be finite, got Infinity",
     ],
   ]);
-  // The simulator has no error for it: unstable is what it finds, and no mean is claimed.
+  // In a simulation, overload is not an error. The result is marked unstable and has no mean.
   const judged = async (...settings: readonly string[]): Promise<{ state: string; reason: string }> => {
     const terminal = recordingTerminal();
     assert.equal(await runCli([...simulate("station", ...settings), "--json"], terminal), 0);

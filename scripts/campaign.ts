@@ -1,9 +1,12 @@
 /**
- * The long campaigns, `npm run campaign`: all parts, or those whose name contains one of the words given. What a part came
- * to is written into `data/golden/campaigns.csv` as soon as it ends: commit it.
+ * `npm run campaign`: runs the long-running tests, which are divided into parts. With arguments, it runs only
+ * the parts whose names contain one of them. Each part's result is written to `data/golden/campaigns.csv` as
+ * soon as the part finishes. Commit that file.
  *
- * `--due` runs only what has changed since it was last tried, the longest untried first; `--minutes N` stops in time;
- * `--list` says what is due and runs nothing.
+ * - `--due` runs only the parts that are new, failed, or changed since their last run, least recently run
+ *   first.
+ * - `--minutes N` stops after N minutes.
+ * - `--list` lists the parts that are due without running them.
  */
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
@@ -12,7 +15,7 @@ import { type CampaignPart, campaignParts } from "./campaign/parts.ts";
 import { dueParts, readRecord, type TriedPart, updateRecord } from "./campaign/record.ts";
 import { type BatchResult, runBatches } from "./tests/run-batches.ts";
 
-// For `lib/cases.fixture.ts`.
+// Makes tests that use `lib/cases.fixture.ts` run all their cases.
 process.env["PROTOLAB_CASES"] = "all";
 
 const stop = new AbortController();
@@ -36,7 +39,7 @@ async function main(): Promise<number> {
     },
   });
   const all = campaignParts();
-  // In the order of the words: what takes longest is begun first.
+  // Keep the order of the arguments, so that the user can start the slowest part first.
   const asked =
     words.length === 0
       ? all
@@ -57,7 +60,7 @@ function minutesOf(text = "Infinity"): number {
   return minutes;
 }
 
-/** Runs parts and records each as it ends; resolves to how many failed. */
+/** Runs the parts and records each one as it finishes. Resolves to the number of parts that failed. */
 async function runParts(
   all: readonly CampaignPart[],
   parts: readonly CampaignPart[],
@@ -65,7 +68,7 @@ async function runParts(
 ): Promise<number> {
   const timer = Number.isFinite(minutes) ? setTimeout(() => stop.abort(), minutes * 60_000) : undefined;
   const tried: TriedPart[] = [];
-  // One after the other: a record that two write at once would lose a part.
+  // Serialize the writes. Concurrent updates of the record could lose a result.
   let written = Promise.resolve();
   const results = await runBatches(
     parts.map(({ name, file, test }) => ({
@@ -74,7 +77,8 @@ async function runParts(
       names: test === undefined ? [] : [`^${test.replaceAll(".", "\\.")}$`],
     })),
     {
-      // One more than there are cores, as in `npm test`: kernels, browsers and servers are waited for.
+      // Use one more process than cores, as `npm test` does. Tests often wait for kernels, browsers, and
+      // servers.
       atOnce: availableParallelism() + 1,
       minutes: 45,
       signal: stop.signal,

@@ -1,4 +1,7 @@
-/** The kernel in classic Notebook, as someone uses it in a browser: run, Stop, restart (Debian: jupyter-notebook). */
+/**
+ * Drives the kernel through classic Jupyter Notebook in a browser. Requires the Debian package
+ * jupyter-notebook.
+ */
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -29,12 +32,12 @@ after(async () => {
   await browser?.close();
   const started = server?.pid === undefined ? [] : [server.pid, ...descendantsOf(server.pid)];
   server?.kill("SIGTERM");
-  // Notebook ends its kernels itself; what is left after a while is ended by its number.
+  // Notebook shuts down its own kernels. Kill any process that is still running after 15 s.
   for (const pid of await leftOf(started, 15_000)) process.kill(pid, "SIGKILL");
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** A port of this machine that nobody listens on. */
+/** Returns an unused local TCP port. */
 function freePort(): Promise<number> {
   return new Promise((resolve, reject) => {
     const probe = createServer().on("error", reject);
@@ -45,7 +48,7 @@ function freePort(): Promise<number> {
   });
 }
 
-/** Starts Notebook on this machine alone, and gives its address once it answers. */
+/** Starts Notebook on localhost, and returns its URL once it responds. */
 async function startNotebook(token: string): Promise<string> {
   const port = await freePort();
   const words = ["--no-browser", "--no-mathjax", "--allow-root", "--ip=127.0.0.1", `--port=${port}`];
@@ -63,7 +66,7 @@ async function startNotebook(token: string): Promise<string> {
   throw new Error(`${PROGRAM} does not answer (exit code ${server.exitCode})`);
 }
 
-/** A page that reaches this machine and nothing else. */
+/** Opens a page that can reach only localhost. */
 async function openPage(address: string): Promise<Page> {
   const args = ["--no-sandbox", "--disable-background-networking", "--disable-component-update"];
   browser = await chromium.launch({ args, ...(executablePath === undefined ? {} : { executablePath }) });

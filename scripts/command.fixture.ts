@@ -1,4 +1,4 @@
-/** Commands as processes of their own, and small files for them to work on. */
+/** Helpers for running the CLI as a child process and writing small input files for it. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
@@ -6,17 +6,17 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
-/** Starts `protolab` with these words. */
+/** Starts `protolab` with the given arguments. */
 export function startCommand(words: readonly string[], stdout: "pipe" | number = "pipe"): ChildProcess {
   return spawn(process.execPath, [path("./protolab.mjs"), ...words], { stdio: ["ignore", stdout, "pipe"] });
 }
 
-/** The exit code, once the process and its streams have ended. */
+/** Resolves to the exit code once the process has exited and its streams have closed. */
 export function endOf(child: ChildProcess): Promise<number | null> {
   return new Promise((done) => child.on("close", (code) => done(code)));
 }
 
-/** The processes of this machine that run: number, parent, and whether ended and only not yet asked for. */
+/** Lists this machine's processes. `ended` is true for zombies. */
 function processes(): { readonly pid: number; readonly parent: number; readonly ended: boolean }[] {
   const { stdout } = spawnSync("ps", ["-A", "-o", "pid=,ppid=,stat="], { encoding: "utf8" });
   return (stdout ?? "").split("\n").map((line) => {
@@ -25,7 +25,7 @@ function processes(): { readonly pid: number; readonly parent: number; readonly 
   });
 }
 
-/** The processes that a process has started, and those that they have; none where there is no `ps`. */
+/** Returns the IDs of a process's descendants, or an empty list if `ps` is unavailable. */
 export function descendantsOf(pid: number): number[] {
   const all = processes();
   const below = (of: number): number[] =>
@@ -33,7 +33,9 @@ export function descendantsOf(pid: number): number[] {
   return below(pid);
 }
 
-/** Those of some processes that still run after as many milliseconds as the system may need to end them. */
+/**
+ * Waits up to `patience` milliseconds for the processes to exit, and returns those that are still running.
+ */
 export async function leftOf(pids: readonly number[], patience = 5000): Promise<number[]> {
   const until = performance.now() + patience;
   for (;;) {
@@ -43,7 +45,7 @@ export async function leftOf(pids: readonly number[], patience = 5000): Promise<
   }
 }
 
-/** A study file: three nodes at some rates, with these options of a run. */
+/** Writes a study file that sweeps three-node Raft over `rates`, with the given run options. */
 export function writeStudy(file: string, rates: string, options: string): string {
   const lib = pathToFileURL(path("../lib/index.ts")).href;
   writeFileSync(
@@ -57,7 +59,7 @@ export const run = { minReplications: 5, maxReplications: 5, warmUp: { rule: "fi
   return file;
 }
 
-/** A notebook of code cells; one whose text begins with `#p` is tagged as the parameters. */
+/** Writes a notebook of code cells. A cell that starts with `#p` is tagged as the parameters cell. */
 export function writeCells(file: string, ...cells: readonly string[]): string {
   const kernelspec = { name: "protolab", display_name: "Protolab", language: "typescript" };
   const notebook = {

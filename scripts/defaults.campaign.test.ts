@@ -1,4 +1,4 @@
-/** What a user types first, `simulate NAME` and nothing else, is answered by a system that carries its load. */
+/** Checks that `simulate NAME` with default settings gives a stable result for every protocol. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { protocolIndex } from "../lib/protocols/index.ts";

@@ -1,4 +1,7 @@
-/** Every protocol and product must mean the same system, and give the same numbers, in every entry point. */
+/**
+ * Checks that every entry point builds the same system and gives the same numbers for each protocol and
+ * product.
+ */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -45,7 +48,7 @@ async function printed(words: readonly string[], code = 0): Promise<string> {
 
 const json = async (...words: readonly string[]) => JSON.parse(await printed([...words, "--json"]));
 
-/** Evaluates a printed program up to one of its constants. */
+/** Evaluates a printed script and returns one of its constants. */
 function evaluated(script: string, name: "described" | "result") {
   const line = (constant: string): string =>
     script.split("\n").find((one) => one.startsWith(`const ${constant} =`)) ?? "";
@@ -74,7 +77,7 @@ test("every command and MCP tool builds the library's description of every proto
   const all = { ...given, vary: { cores: "1:2" }, designs: ["cores=1", "cores=2"] };
   for (const system of NAMES) {
     const expected = describedBy(scenario(system, settings, faults) as never);
-    // A tool builds a command line, so this covers both.
+    // MCP tools run as command lines, so this tests both.
     for (const tool of ["simulate", "sweep", "size", "compare", "what_matters_most", "day"]) {
       const script = await printed([...TOOLS[tool].words({ ...all, system }), "--print-script"]);
       assert.equal(describedBy(await evaluated(script, "described")), expected, `${tool} ${system}`);
@@ -237,7 +240,7 @@ test("a fault strikes at its time of day", async () => {
     "--fault",
     "crash node=1 at=4min lasts=2min",
   );
-  // Half of the requests are lost for a fifth of the day.
+  // Half of the requests are lost for one fifth of the day.
   assert.ok(measures.answeredShare.low < 0.9 && measures.answeredShare.high > 0.9);
   assert.deepEqual(
     timeline.map(({ lostShare }: { lostShare: number }) => Math.round(10 * lostShare)),
@@ -258,10 +261,10 @@ test("day --survive and size --during day agree with M/M/1", async () => {
     "0.02",
     "rtt=0s",
   );
-  // One server with a capacity of 100/s takes 1 / (100 − 50) s.
+  // One server with a capacity of 100/s has a mean latency of 1 / (100 − 50) s.
   assert.ok(Math.abs(measures.clientLatency.mean / 0.02 - 1) < 0.05, JSON.stringify(measures.clientLatency));
   assert.match(assumptions[0], /^1 server is down all day, with health checks/);
-  // Two servers take 13.3 ms, and three 12 ms.
+  // The mean latency is 13.3 ms with two servers and 12 ms with three.
   const find = [
     "--find",
     "servers=1:4",

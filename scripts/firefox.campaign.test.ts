@@ -1,6 +1,6 @@
 /**
- * The published site in Firefox. Debian's Firefox takes no orders from outside, so a page of this test holds those of the site in frames,
- * waits for what they compute, and sends it to the server that it came from.
+ * Tests the published site in Firefox. Debian's Firefox cannot be driven remotely, so a harness page loads
+ * the site's pages in iframes, waits for their results, and posts them back to the test server.
  */
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
@@ -17,7 +17,7 @@ import { madePages } from "./commands/site.ts";
 const FIREFOX = ["firefox-esr", "firefox"].find((name) => spawnSync(name, ["--version"]).status === 0);
 const LONG = 180_000;
 
-/** By page: an element, and what it says in the end. */
+/** For each page, a selector and the text that its element must eventually contain. */
 const LOOKS = {
   "explore.html#system=raft&nodes=3": [".verdict", "Formula and simulation agree at"],
   "explore.html#system=balancer&policy=random": [".points tbody", "agrees"],

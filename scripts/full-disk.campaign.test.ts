@@ -1,4 +1,4 @@
-/** A disk that fills up under a command: the file is named, what was found is shown, and the rest goes on. */
+/** Checks that when the disk fills up, a command names the failed file, prints its results, and continues. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
@@ -12,7 +12,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab full "));
 after(() => rmSync(folder, { recursive: true }));
 const skip = process.platform === "win32" ? "no limit of file sizes" : false;
 
-/** Runs a command whose files may have 4 kB each. */
+/** Runs a command with a file size limit of 4 kB. */
 function limited(...words: readonly string[]): Promise<{ code: unknown; out: string; err: string }> {
   const command = fileURLToPath(new URL("./protolab.mjs", import.meta.url));
   const shell = ["-c", 'ulimit -f 8 && exec "$@"', "sh", process.execPath, command, ...words, "--quiet"];

@@ -1,4 +1,4 @@
-/** A sweep in parts, each a process that may be killed at any moment: collected, it has the bytes of one at one place. */
+/** Checks that a sweep split into parts gives byte-identical output, even if its processes are killed. */
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -48,7 +48,7 @@ test("parts killed at any moment, and begun again, are collected to the bytes of
     assert.equal(await endOf(child), null, `part ${part} was to be killed`);
   });
   await Promise.all(killed);
-  // Once begun, the folder knows the seed, and its copy is the study.
+  // Once a part has started, the output folder holds the seed and a copy of the study.
   const copy = join(parts, "parts", "study.mjs");
   for (const part of [1, 2])
     assert.equal((await ran("sweep", copy, "--part", `${part}/3`, "--out", parts)).code, 0);

@@ -1,4 +1,6 @@
-/** Sweeps that are stopped or killed: what is finished is kept, and the next run continues from it. */
+/**
+ * Checks that an interrupted or killed sweep keeps its finished work, and that the next run resumes from it.
+ */
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +16,7 @@ after(() => rmSync(folder, { recursive: true }));
 
 process.env["PROTOLAB_BROWSER"] = "none";
 
-/** What a sweep has written. */
+/** Reads the result that a sweep wrote. */
 const storedIn = (path: string): Stored =>
   JSON.parse(readFileSync(join(path, "result.json"), "utf8")) as Stored;
 
@@ -29,14 +31,14 @@ test("a sweep leaves the points that are finished, with the bytes that an undist
   const options = "operations: 500, workers: 1";
   const endless = writeStudy(at("endless.mts"), "Array.from({ length: 400 }, (_, i) => 10 + i)", options);
   const child = startCommand(["sweep", endless, "--seed", "1", "--out", at("stopped")]);
-  // The first line of progress comes when a tenth of all is done.
+  // The first progress line appears when the sweep is 10% done.
   child.stderr?.once("data", () => child.kill("SIGINT"));
   assert.equal(await endOf(child), 130);
   const { complete, points, rows } = storedIn(at("stopped"));
   assert.deepEqual([complete, points], [false, 400]);
   assert.ok(rows.length > 10 && rows.length < 400, `${rows.length} points`);
   assert.ok(!readdirSync(at("stopped"), { recursive: true }).some((name) => String(name).endsWith(".tmp")));
-  // What a point gives depends on the seed and itself, so the rest may be run later, or elsewhere.
+  // A point's result depends only on the point and the seed, so points can be rerun separately.
   const some = rows.slice(0, 3);
   const rates = JSON.stringify(some.map(({ point }) => point.rate));
   const again = writeStudy(at("again.mts"), rates, options);

@@ -1,4 +1,4 @@
-/** Ctrl-C in the commands that run notebooks, hold tables against papers, measure and draw. */
+/** Tests Ctrl-C in the `notebook`, `reproduce`, `check`, `policies`, `bench`, and `export` commands. */
 import assert from "node:assert/strict";
 import {
   existsSync,
@@ -27,10 +27,10 @@ const folder = mkdtempSync(join(tmpdir(), "protolab interruption "));
 after(() => rmSync(folder, { recursive: true }));
 
 const browser = findBrowser();
-// Only the last test is about charts.
+// Only the last test needs a browser.
 process.env["PROTOLAB_BROWSER"] = "none";
 
-/** A screen on which Ctrl-C is pressed as soon as the progress line says so. */
+/** Returns a terminal that sends Ctrl-C as soon as the progress line contains `word`. */
 function pressedAt(word: string): RecordingTerminal {
   const terminal = recordingTerminal();
   return {
@@ -47,7 +47,7 @@ test("a notebook's outputs so far are written beside those of the last whole run
   const begun = join(folder, "begun");
   const [copy, report] = [join(folder, "copy.ipynb"), join(folder, "report")];
   mkdirSync(report);
-  const whole = [copy, join(report, "slow.html")]; // of an earlier run
+  const whole = [copy, join(report, "slow.html")]; // Outputs of an earlier, complete run.
   for (const path of whole) writeFileSync(path, "whole");
   const file = writeCells(
     join(folder, "slow.ipynb"),

@@ -1,4 +1,4 @@
-/** Ctrl-C and SIGTERM: what is finished is kept, nothing is half written, and the exit code says what happened. */
+/** Checks that commands respond promptly to Ctrl-C and SIGTERM, and exit with the matching code. */
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -45,5 +45,5 @@ test("a study file that never rests ends with its signal", async () => {
   while (!existsSync(begun) && child.exitCode === null) await wait(20);
   child.kill("SIGINT");
   await endOf(child);
-  assert.equal(child.signalCode, "SIGINT"); // a shell says 130
+  assert.equal(child.signalCode, "SIGINT"); // A shell reports this as exit code 130.
 });

@@ -1,10 +1,10 @@
-/** Holds the JSON of commands against what their help tells: every name told is printed, every name printed is told. */
+/** Checks that a command's JSON output has exactly the fields that its help documents. */
 
 import assert from "node:assert/strict";
 import { isAnyName, readShape, type Shape } from "../lib/core/json-shape.ts";
 import { JSON_SHAPES } from "./commands/json-shapes.ts";
 
-/** Holds a value against a shape; null may stand for anything. */
+/** Asserts that a value matches a shape. Null matches any shape. */
 function hold(value: unknown, shape: Shape, path: string): void {
   if (shape === "any" || value === null) return;
   if (shape === "leaf") {
@@ -32,7 +32,7 @@ function hold(value: unknown, shape: Shape, path: string): void {
   }
 }
 
-/** Fails unless a value has the fields that the help of a command tells of its `index`-th shape. */
+/** Asserts that a value matches the `index`-th JSON shape in a command's help. */
 export function holdJson(command: string, value: unknown, index = 0): void {
   hold(value, readShape(JSON_SHAPES[command][index][1]), command);
 }

@@ -1,4 +1,6 @@
-/** The JSON of calls that no other test makes; `cli.test.ts` and `interruption.test.ts` hold the rest. */
+/**
+ * Checks the JSON output of the commands that `cli.test.ts` and `interruption.campaign.test.ts` do not cover.
+ */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +10,7 @@ import { runCli } from "./cli.ts";
 import { recordingTerminal } from "./commands/recording-terminal.ts";
 import { holdJson } from "./json-shapes.fixture.ts";
 
-// A browser would take most of the time; what it draws is tested in `lib/charts/export.campaign.test.ts`.
+// Skip the slow browser. `lib/charts/export.campaign.test.ts` tests chart rendering.
 process.env["PROTOLAB_BROWSER"] = "none";
 
 async function held(command: string, words: readonly string[], index = 0): Promise<unknown> {

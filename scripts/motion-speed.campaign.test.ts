@@ -1,4 +1,4 @@
-/** How many pictures a second a watched run has with 50 nodes and 2,000 messages in flight. */
+/** Measures the animation's frame rate with 50 nodes and 2,000 messages in flight. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -10,7 +10,10 @@ const SCENE = fileURLToPath(new URL("../lib/lab/pages/motion-scene.ts", import.m
 const found = findBrowser();
 const SECONDS = 4;
 
-/** A run in which 2,000 messages are under way at any time, each for a tenth of a second; a fifth of them then wait for a moment. */
+/**
+ * Browser script that animates 2,000 concurrent messages, each in flight for 100 ms. One in five then queues
+ * briefly.
+ */
 const MEASURE = `(async () => {
   const [nodes, inFlight, flight, to] = [50, 2000, 0.1, ${2 * SECONDS}];
   const messages = Array.from({ length: inFlight * to / flight }, (_, i) => {
@@ -51,7 +54,7 @@ test("sixty pictures a second", { skip: found === undefined ? "no browser found"
   const browser = await chromium.launch({ executablePath: found?.path ?? "", args: ["--no-sandbox"] });
   try {
     const devtools = await browser.newBrowserCDPSession();
-    /** Milliseconds that all processes of the browser have computed. */
+    /** Returns the total CPU time of the browser's processes, in milliseconds. */
     const computed = async (): Promise<number> => {
       const { processInfo } = await devtools.send("SystemInfo.getProcessInfo");
       return 1000 * processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0);
@@ -68,7 +71,7 @@ test("sixty pictures a second", { skip: found === undefined ? "no browser found"
       `${shown} messages: ${rate.toFixed(1)} pictures a second, ${each.toFixed(1)} ms of processor time each`,
     );
     assert.ok(shown >= 2000, `${shown}`);
-    // Other programs take time from the browser, too: what counts is what a picture needs.
+    // Check CPU time per frame rather than the frame rate, which depends on other load on the machine.
     assert.ok(each < 1000 / 60, `a picture took ${each} ms of processor time`);
   } finally {
     await browser.close();

@@ -1,4 +1,7 @@
-/** `protolab notebook`: outputs kept in the file, pages, several notebooks in a row, and charts without a browser. */
+/**
+ * Tests `protolab notebook`: saving outputs, reports, running several notebooks, and charts without a
+ * browser.
+ */
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,6 @@
-/** Every notebook runs from top to bottom as it is shipped, its claims hold, and it prints what it shows. */
+/**
+ * Checks that every bundled notebook runs, that its claims hold, and that its saved text output is current.
+ */
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
 import { test } from "node:test";
@@ -7,7 +9,7 @@ import { type CodeCell, joined, readNotebook } from "../lib/notebook/notebook-fi
 import { runNotebook } from "../lib/notebook/notebook-run.ts";
 import { notebookFiles } from "./campaign/parts.ts";
 
-/** What its cells print, in order. */
+/** Returns the standard output of a notebook's cells, in order. */
 const printedBy = (cells: ReturnType<typeof readNotebook>["cells"]): string[] =>
   cells
     .filter((cell): cell is CodeCell => cell.cell_type === "code")
@@ -23,7 +25,7 @@ for (const file of notebookFiles())
     assert.ok(ok, `${file}: ${JSON.stringify(failedCell)}`);
     const shipped = printedBy(readNotebook(file).cells);
     assert.ok(shipped.length > 0, "it has its outputs");
-    // Without a browser fewer files are written, and their number is printed.
+    // Notebooks print how many files they wrote, and that number is smaller without a browser.
     if (findBrowser() !== undefined)
       assert.deepEqual(printedBy(notebook.cells), shipped, "run it in place again, and read what is new");
   });

@@ -1,4 +1,7 @@
-/** Sweeps by a queue in Redis whose workers, and whose own process, are killed on their way: the bytes of one thread. */
+/**
+ * Checks that sweeps on a Redis queue match a single-threaded run, even if workers or the sweep itself are
+ * killed.
+ */
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -22,7 +25,7 @@ const study = writeStudy(
   `Array.from({ length: ${POINTS} }, (_, i) => 10 + i)`,
   "operations: 20000",
 );
-/** Replications of a study, each in a task of its own: they are as long as a task may be. */
+/** Number of tasks in the study. Each run is long enough to be a task of its own. */
 const TASKS = POINTS * REPLICATIONS;
 
 const rowsIn = (name: string): string =>
@@ -30,7 +33,7 @@ const rowsIn = (name: string): string =>
     (JSON.parse(readFileSync(join(folder, name, "result.json"), "utf8")) as { rows: unknown }).rows,
   );
 
-/** The sweep as a process; its files go to a folder of this name. */
+/** Starts the sweep as a child process, with its output in the folder `name`. */
 function sweep(seed: number, name: string, ...more: readonly string[]): ChildProcess {
   const child = startCommand(["sweep", study, "--seed", `${seed}`, "--out", join(folder, name), ...more]);
   child.stderr?.resume();
@@ -63,7 +66,7 @@ describe("sweeps by a queue in Redis", { skip: NO_REDIS }, () => {
     return child;
   };
 
-  /** Names of the results that stand in Redis. */
+  /** Returns the keys of the results stored in Redis. */
   async function results(): Promise<string[]> {
     const { client, end } = await connectRedis("test", redis.url, redisPackages("test"));
     const keys = await client.keys("protolab:result:*");

@@ -1,4 +1,6 @@
-/** What is out of date in the workbench, in a real browser: a changed file, a changed parameter, and running it by itself. */
+/**
+ * Tests in a real browser that the workbench marks and reruns stale cells after a file or parameter changes.
+ */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -56,7 +58,7 @@ test(
       await page.check("#automatic");
       await page.fill('[data-parameter="factor"]', "3");
       await page.keyboard.press("Tab");
-      // Its list is made again first: it would have four numbers.
+      // The cell that creates the list must rerun first. Otherwise, the list would keep its old entry.
       await shows("appends", "12,36");
       writeFileSync(join(lab.folder, "rows.csv"), "4\n");
       await shows("appends", "4,12");
@@ -66,7 +68,7 @@ test(
         "what does not depend on it has not run",
       );
       await page.click("text=Save");
-      // The same notebook without its code, on the same kernel, which holds what it needs.
+      // The app view shows the same notebook without its code, and reuses the kernel's state.
       const app = await lab.open("/app?path=sums.ipynb");
       assert.match(await textOf(app, '[data-cell="appends"] .outputs'), /4,12/);
       await app.fill("#factor", "5");

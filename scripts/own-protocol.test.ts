@@ -1,4 +1,4 @@
-/** A protocol of a user's own on the command line, as the manual's page about it tells. */
+/** Tests user-defined protocols on the command line, as described in `docs/your-own-protocol.md`. */
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

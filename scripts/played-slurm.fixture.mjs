@@ -1,9 +1,10 @@
 /**
- * `sbatch`, `squeue` and `scontrol` as their manual pages describe them, played for tests: one process, no network.
+ * A fake of Slurm's `sbatch`, `squeue`, and `scontrol` for tests, based on their manual pages. It runs
+ * locally.
  *
- * The first word is the program's name. `PLAYED_SLURM` is a folder with `slurm.json` (settings, jobs). Tasks run one after
- * the other. As in Slurm, the last task of an array has the number of the
- * array itself as its `SLURM_JOB_ID`, and `scontrol requeue` with that number requeues all tasks.
+ * The first argument names the program to imitate. `PLAYED_SLURM` is a folder whose `slurm.json` holds the
+ * settings and jobs. Tasks run sequentially. As in Slurm, the last task of an array has the array's own ID as
+ * its `SLURM_JOB_ID`, and `scontrol requeue` with that ID requeues every task.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { appendFileSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -29,14 +30,14 @@ const optionOf = (name) =>
     ?.slice(name.length + 3);
 appendFileSync(join(folder, "calls"), `${[program, ...words].join(" ")}\n`);
 
-/** Numbers in `1-3,7`. */
+/** Expands a list of ranges such as `1-3,7`. */
 const numbers = (text) =>
   text.split(",").flatMap((range) => {
     const [from, to = from] = range.split("-").map(Number);
     return Array.from({ length: to - from + 1 }, (_, i) => from + i);
   });
 
-/** A file name with `%a` (zero-padded `%3a`) and `%%` filled in. */
+/** Expands `%a` (the task index, zero-padded as in `%3a`) and `%%` in a log file name. */
 const nameOfLog = (pattern, task) =>
   pattern.replace(/%(\d*)([a%])/g, (_, width, what) =>
     what === "%" ? "%" : String(task).padStart(Number(width), "0"),
@@ -68,7 +69,7 @@ function sbatch() {
 
 const jobIn = (state, id) => state.jobs.find((job) => job.id === id);
 
-/** Runs the tasks of a job, in a process that outlives `sbatch`. */
+/** Runs a job's tasks, in a process that outlives `sbatch`. */
 function run() {
   const id = Number(words[0]);
   while (jobIn(read(), id).todo.length > 0) {
@@ -79,7 +80,7 @@ function run() {
   }
 }
 
-/** A task leaves the list when it has ended. */
+/** Runs the job's first pending task. The caller removes it from `todo` only after it finishes. */
 function runFirst(id) {
   const { tasks, task: submitted, todo, restarts } = jobIn(read(), id);
   const [task] = todo;

@@ -1,4 +1,7 @@
-/** A sweep on a real Slurm, where one part fails and another is killed: the bytes are those of one thread. */
+/**
+ * Checks that a sweep on a real Slurm matches a single-threaded run, even if one part fails and another is
+ * killed.
+ */
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-/** A Slurm of one node on this machine, for as long as a test runs: nothing of it is reached from elsewhere. */
+/** Runs a temporary single-node Slurm cluster that listens only on localhost. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { endOf } from "./command.fixture.ts";
 
 const PROGRAMS = ["munged", "slurmctld", "slurmd", "sbatch", "squeue", "scontrol"];
 
-/** Why no Slurm can be started here; false where one can. */
+/** Returns the reason that Slurm cannot run on this machine, or false if it can. */
 export function lacksSlurm(): string | false {
   const missing = PROGRAMS.filter((name) => spawnSync("which", [name]).status !== 0);
   return missing.length === 0 ? false : `no ${missing.join(", ")}: apt-get install -y slurm-wlm munge`;
@@ -24,7 +24,10 @@ async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-/** One node with two processors at least. A job that is put back waits until its credential has expired: here 5 s, not 2 min. */
+/**
+ * Returns a `slurm.conf` for one node. A requeued job waits for its credential to expire, so the expiry is
+ * cut from 2 min to 5 s.
+ */
 function configuration(folder: string, [controller, node]: readonly number[]): string {
   const { username } = userInfo();
   const name = hostname().split(".")[0];
@@ -55,12 +58,12 @@ PartitionName=debug Nodes=${name} Default=YES MaxTime=INFINITE State=UP
 }
 
 /**
- * Starts Slurm in a folder and points this process to it.
+ * Starts Slurm in a folder and points this process's `SLURM_CONF` at it.
  *
- * @returns what stops it
+ * @returns a function that stops Slurm
  */
 export async function startSlurm(folder: string): Promise<() => Promise<void>> {
-  chmodSync(folder, 0o755); // munged refuses a folder that not everybody may enter
+  chmodSync(folder, 0o755); // munged requires a folder that all users can enter.
   for (const name of ["state", "spool"]) mkdirSync(join(folder, name));
   const [conf, key] = ["slurm.conf", "munge.key"].map((name) => join(folder, name));
   writeFileSync(conf, configuration(folder, await freePorts(2)));

@@ -1,4 +1,4 @@
-/** Sweeps on Slurm, whose programs are played here: what is asked of them, and what is said when they refuse. */
+/** Tests sweeps against fake Slurm programs, checking both the calls made and the errors reported. */
 
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -31,7 +31,7 @@ async function ran(...words: readonly string[]): Promise<{ code: number; out: st
   return { code: await runCli(["sweep", study, ...words, "--quiet"], terminal), ...terminal.written };
 }
 
-/** Leaves these programs alone on the path, so that a Slurm that is there is never asked. */
+/** Replaces PATH with these fake programs, so that a real Slurm is never called. */
 function play(programs: Readonly<Record<string, string>>): void {
   const bin = mkdtempSync(at("bin-"));
   for (const [name, lines] of Object.entries(programs)) {
@@ -43,7 +43,7 @@ function play(programs: Readonly<Record<string, string>>): void {
 }
 
 const FORGOTTEN = 'echo "slurm_load_jobs error: Invalid job id specified" >&2; exit 1';
-/** Notes its words, and does what it is given with the script of the job. */
+/** Returns a fake `sbatch` that logs its arguments and then runs `does` in the job script's folder. */
 const sbatch = (does: string): string => `for script; do echo "$script" >> '${at("words")}'; done
 cd "\${script%/*}"; ${does}
 echo 41`;
@@ -85,7 +85,7 @@ test("what failed is told with its last words; the same line again submits that 
   assert.equal((await ran("--seed", "7", "--out", at("whole"))).code, 0);
   for (const name of ["rows.csv", "rows.parquet", "result.json"])
     assert.deepEqual(readFileSync(join(out, name)), readFileSync(at("whole", name)), name);
-  // All is there: nothing is asked of Slurm.
+  // All parts are finished, so Slurm is not called.
   play({});
   assert.equal((await ran(...words)).code, 0);
 
@@ -98,7 +98,10 @@ test("what failed is told with its last words; the same line again submits that 
   );
 });
 
-/** Makes a journal one of other code: of format 1, whose lines do not tell it themselves. */
+/**
+ * Makes a journal look as if another version wrote it. Uses format 1, whose lines carry no version of their
+ * own.
+ */
 function makeForeign(journal: string): void {
   const text = readFileSync(journal, "latin1").replace("journal 2, code ", "journal 1, code other-");
   writeFileSync(journal, text.replaceAll(/^(\S{43}) [0-9a-f]{8} /gm, "$1 "));
@@ -149,19 +152,21 @@ echo "sbatch: error: Batch job submission failed: Invalid partition name specifi
   );
 });
 
-/** What the played Slurm is like; its jobs and what was called stand in `calls` and `runs`. */
+/**
+ * Configuration of the fake Slurm. It logs its invocations to `calls` and the tasks that it runs to `runs`.
+ */
 interface PlayedSlurm {
-  /** Lines that `squeue` has for a job, call by call. */
+  /** The lines that successive `squeue` calls print, by job ID. */
   readonly listed?: Readonly<Record<string, readonly (readonly string[])[]>>;
-  /** Times that a task was preempted before. */
+  /** Number of earlier preemptions, by task. */
   readonly preempted?: Readonly<Record<string, number>>;
-  /** Whether tasks run. */
+  /** Whether submitted tasks actually run. */
   readonly runs?: boolean;
-  /** Jobs that the user may submit. */
+  /** Maximum number of jobs that the user may submit. */
   readonly maxJobs?: number;
 }
 
-/** Puts a Slurm on the path that behaves as its manual pages say. */
+/** Puts the fake Slurm from `played-slurm.fixture.mjs` on PATH. */
 function playSlurm(settings: PlayedSlurm): { readonly lines: (name: "calls" | "runs") => string[] } {
   const played = mkdtempSync(at("slurm-"));
   writeFileSync(join(played, "slurm.json"), JSON.stringify({ maxArraySize: 1001, jobs: [], ...settings }));

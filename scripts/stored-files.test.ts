@@ -1,8 +1,8 @@
 /**
- * The second promise to users: what they have stored opens whole.
+ * Checks that files written by the released version can still be read in full.
  *
- * `data/golden/stored` was written by the release (commit 67cb453) and is never written again: a study's folder without its
- * charts and page, its journal, whole and cut in a line, and an executed notebook.
+ * `data/golden/stored` was written by the release (commit 67cb453) and must never be regenerated. It holds a
+ * study's folder without its charts and report, a complete and a truncated journal, and an executed notebook.
  */
 import assert from "node:assert/strict";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -26,7 +26,7 @@ after(() => rmSync(folder, { recursive: true }));
 type Json = Record<string, unknown>;
 const readJson = (path: string): Json => JSON.parse(readFileSync(path, "utf8")) as Json;
 
-/** Fails naming the field that a value had and has no more, or has otherwise; more fields are no fault. */
+/** Asserts that `now` has every field of `before`, with the same value. Extra fields are allowed. */
 function holds(now: unknown, before: unknown, path: string): void {
   if (before === null || typeof before !== "object") {
     assert.deepEqual(now, before, path);
@@ -71,7 +71,7 @@ test("export gives the tables that the release gave", async () => {
     assert.deepEqual(cells(now, at), cells(old, i), column);
   }
   const columns = readJson(join(folder, "columns.json")) as unknown as Json[];
-  // The words that describe a column may become clearer; its name, type and unit may not change.
+  // A column's description may change, but its name, type, and unit may not.
   for (const { meaning, ...column } of readJson(join(before, "columns.json")) as unknown as Json[]) {
     const same = columns.find(({ name }) => name === column["name"]);
     holds(same, column, `columns.json: ${column["name"]}`);

@@ -1,6 +1,9 @@
 /**
- * Runs the tests: every `*.test.ts` under lib and scripts but the long campaigns, or those whose path contains one of the
- * words given. With `--changed [REVISION]` those that need a file that changed, the nearest first, for a minute.
+ * `npm test`: runs every `*.test.ts` file under `lib` and `scripts`, except the long-running
+ * `*.campaign.test.ts` files. With arguments, it runs only the files whose paths contain one of them.
+ *
+ * `--changed [REVISION]` runs the tests that depend on changed files, most direct dependents first, for up to
+ * one minute.
  */
 import { spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";
@@ -12,10 +15,10 @@ import { distances, importGraph } from "./tests/import-graph.ts";
 import { type Batch, type BatchResult, runBatches } from "./tests/run-batches.ts";
 import { batchesOf, CAMPAIGN, matching, testFiles } from "./tests/test-files.ts";
 
-/** Seconds that the tests of what changed may take. */
+/** Time limit for `--changed`, in seconds. */
 const MINUTE = 60;
 
-/** Tests that take long or wait for a process: begun first, or one of them would run alone at the end. */
+/** Matches slow tests. They start first, so that none of them is left running alone at the end. */
 const WAITS =
   /(browser|export|kernel|kernel-check|notebook-run|interruption|cli|docs\/pages|long-functions|record\/record)\.test\.ts$/;
 
@@ -48,7 +51,8 @@ async function testAll(words: readonly string[], names: readonly string[]): Prom
     const told = campaigns.length > 0 ? `; npm run campaign runs ${campaigns.join(" ")}` : "";
     throw new UsageError(`test: words must be part of a test's path, got ${words.join(" ")}${told}`);
   }
-  // Commands and kernels run from one file: made here once, and not by each of the first ones.
+  // Build the CLI bundle once up front. Otherwise, each of the first tests to run a command or kernel would
+  // build it.
   if (words.length === 0) spawnSync(process.execPath, ["scripts/protolab.mjs", "--version"]);
   const inOrder = [...files.filter((file) => WAITS.test(file)), ...files.filter((file) => !WAITS.test(file))];
   return summary(await runAll(batchesOf(inOrder, 12).map((batch) => ({ files: batch, names }))), []);
@@ -63,7 +67,7 @@ async function testChanged(base?: string): Promise<number> {
     .sort((a, b) => near(a) - near(b));
   console.log(`${changed.length} files changed; ${files.length} test files need one of them`);
   const timer = setTimeout(() => stop.abort(), MINUTE * 1000);
-  // Few at a time: what a process has begun when the minute ends is lost.
+  // Use small batches, because a batch that is still running at the time limit reports no results.
   const results = await runAll(batchesOf(files, 3).map((batch) => ({ files: batch })));
   clearTimeout(timer);
   const ran = new Set(results.flatMap(({ batch }) => batch.files));
@@ -73,7 +77,10 @@ async function testChanged(base?: string): Promise<number> {
   );
 }
 
-/** One process more than there are cores: kernels, browsers and commands are waited for. */
+/**
+ * Runs batches with one more process than cores, because tests often wait for kernels, browsers, and
+ * commands.
+ */
 function runAll(batches: readonly Batch[]): Promise<BatchResult[]> {
   return runBatches(batches, { atOnce: availableParallelism() + 1, minutes: 8, signal: stop.signal });
 }

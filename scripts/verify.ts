@@ -1,6 +1,7 @@
 /**
- * `npm run verify -- FOLDER…`: the quick loop for a change in a few folders. It regenerates the sources, the manual, and
- * the record of public names. It then formats, lints, type-checks, and tests only those folders.
+ * `npm run verify -- FOLDER…`: a quick check for a change that touches a few folders. It regenerates the
+ * protocol builders, the manual, and the record of public names. It formats, lints, type-checks, and tests
+ * only the given folders.
  */
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
@@ -14,7 +15,9 @@ if (missing !== undefined) {
   process.exit(2);
 }
 
-/** Runs Node, and prints the output in one piece. Resolves to whether it succeeded. */
+/**
+ * Runs Node with the given arguments and prints its output once it exits. Resolves to whether it succeeded.
+ */
 function step(name: string, ...words: readonly string[]): Promise<boolean> {
   const child = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
@@ -30,7 +33,9 @@ function step(name: string, ...words: readonly string[]): Promise<boolean> {
   );
 }
 
-/** Writes a configuration that type-checks the folders and their imports, and reuses the previous check. */
+/**
+ * Writes an incremental tsconfig that covers only the given folders and their imports, and returns its path.
+ */
 function narrowConfig(): string {
   const path = ".protolab/verify/tsconfig.json";
   const include = folders.map((folder) => resolve(folder));
@@ -42,7 +47,10 @@ function narrowConfig(): string {
 
 const script = (name: string, ...words: readonly string[]): Promise<boolean> =>
   step(name, "--import", "tsx", ...words);
-/** Every setting of a protocol must have an effect, and no seeded number may change by accident. */
+/**
+ * Extra tests for protocol and simulator changes. They check that seeded results are unchanged and every
+ * setting has an effect.
+ */
 const shared = folders.some((folder) => /^lib\/(protocols|simulation)/.test(folder))
   ? ["same-rows", "every-setting"]
   : [];

@@ -1,21 +1,21 @@
 /**
- * Whether engines compute the same thing: their means must agree within what chance explains.
+ * Checks that benchmark engines compute the same result: their means must agree within sampling noise.
  *
- * Runs of an engine differ by their seeds. The variance of a mean falls with the number of operations, for every
- * engine of a workload by the same factor, so the scatter of all engines together tells it, with more degrees of
- * freedom than one engine's few runs have.
+ * Runs of an engine differ only in their seeds. All engines of a workload have the same variance per
+ * operation, so the variance is pooled across engines. That gives more degrees of freedom than one engine's
+ * few runs.
  */
 import { DomainError } from "../../lib/core/errors.ts";
 import { studentQuantile } from "../../lib/core/special.ts";
 
-/** The means of one engine's runs, each over so many operations. */
+/** The mean and the operation count of each run of one engine. */
 export interface EngineMeans {
   readonly engine: string;
   readonly means: readonly number[];
   readonly operations: readonly number[];
 }
 
-/** One engine's mean, what it was held against, and how far it may be off. */
+/** The result of comparing one engine's mean with the expected value. */
 export interface Agreement {
   readonly engine: string;
   readonly mean: number;
@@ -24,15 +24,15 @@ export interface Agreement {
   readonly agrees: boolean;
 }
 
-/** Chance of a false alarm for one comparison. */
+/** False-positive probability of one comparison. */
 const ALARM = 1e-5;
-/** Rounding differs between engines even where nothing is random. */
+/** Relative tolerance for floating-point rounding, which differs between engines even without randomness. */
 const ROUNDING = 1e-9;
 
 /**
- * Compares each engine's mean with `expected` or, where that is null, with the first engine's.
+ * Compares each engine's mean with `expected`, or with the first engine's mean if `expected` is null.
  *
- * @throws DomainError when there is no engine, or an engine without runs
+ * @throws DomainError if there are no engines, or an engine has no runs
  */
 export function agreements(engines: readonly EngineMeans[], expected: number | null): Agreement[] {
   if (engines.length === 0 || engines.some((engine) => engine.means.length === 0))
@@ -40,7 +40,7 @@ export function agreements(engines: readonly EngineMeans[], expected: number | n
   const totals = engines.map(total);
   const freedom = engines.reduce((sum, engine) => sum + engine.means.length - 1, 0);
   const scatter = engines.reduce((sum, engine, i) => sum + scatterOf(engine, totals[i].mean), 0);
-  // Without a second run nothing is known of chance, and nothing is refused.
+  // If every engine has only one run, the variance is unknown, so accept any mean.
   const perOperation = freedom > 0 ? scatter / freedom : Number.POSITIVE_INFINITY;
   const width = freedom > 0 ? studentQuantile(1 - ALARM / 2, freedom) : 1;
   return engines.map(({ engine }, i) => {
@@ -60,13 +60,16 @@ export function agreements(engines: readonly EngineMeans[], expected: number | n
   });
 }
 
-/** The mean over all operations of an engine. */
+/** Returns an engine's total operation count and its mean over all those operations. */
 function total({ means, operations }: EngineMeans): { mean: number; operations: number } {
   const all = operations.reduce((sum, n) => sum + n, 0);
   return { mean: means.reduce((sum, mean, i) => sum + mean * operations[i], 0) / all, operations: all };
 }
 
-/** Sum of squares about an engine's own mean, each weighted so that it estimates the variance for one operation. */
+/**
+ * Returns the sum of squared deviations from `mean`, weighted so that each term estimates the variance per
+ * operation.
+ */
 function scatterOf({ means, operations }: EngineMeans, mean: number): number {
   return means.reduce((sum, m, i) => sum + operations[i] * (m - mean) ** 2, 0);
 }

@@ -1,4 +1,4 @@
-/** The benchmark's baselines do the same work as the project: the closed form, and one another's means. */
+/** Checks that the C++ baselines agree with the closed-form results and with Protolab. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runProgram } from "./program.ts";
@@ -33,7 +33,7 @@ test("the C++ baseline of W2 finds the closed form, with either queue", { skip: 
     const error = Math.sqrt(means.reduce((sum, m) => sum + (m - mean) ** 2, 0) / (RUNS - 1) / RUNS);
     assert.ok(Math.abs(mean - expected) < 5 * error, `${mean} ± ${error} is not ${expected}`);
     assert.ok(error < 0.03 * expected, `${error}`);
-    // The same numbers in the same order: two queues that keep ties give the same run.
+    // Both queues break ties in insertion order, so the same seed gives an identical run.
     assert.equal((await runCpp("mmc.cpp", ["four-ary", servers, 50_000, RUNS])).mean, means[RUNS - 1]);
   }
 });

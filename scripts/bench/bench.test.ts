@@ -1,4 +1,4 @@
-/** The benchmark's own arithmetic and plumbing. Nothing here depends on how fast anything runs. */
+/** Tests the benchmark harness. No test here depends on how fast anything runs. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -75,7 +75,7 @@ test("the median is the middle value, or the mean of the two in the middle", () 
 
 test("a ratio is the median of the ratios within rounds, not the ratio of medians", () => {
   const rows = makeRows(workload([]), [
-    // The machine slows down by half from round to round; the second engine is always at 0.5, 0.6, 0.7.
+    // The machine's speed halves every round. The second engine's ratios are 0.5, 0.6, and 0.7.
     { engine: "base", warmUp: report(1), measured: [report(1000), report(500), report(250)] },
     { engine: "other", warmUp: report(1), measured: [report(500), report(300), report(175)] },
   ]);
@@ -119,15 +119,16 @@ test("an engine whose mean disagrees is refused, by name", () => {
     () => makeRows(workload([]), [good, runs("far", [1.11, 1.13, 1.12, 1.125])]),
     /^DomainError: bench: T on far: mean of things must be 1\.00000 within 0\.0\d+, got 1\.12125$/,
   );
-  // Without a known value the first engine is the reference.
+  // Without an expected value, the first engine is the reference.
   const unknown = workload([], { mean: { of: "things", expected: null } });
   assert.throws(() => makeRows(unknown, [good, runs("far", [1.11, 1.13, 1.12, 1.125])]), /on far/);
-  // A baseline that is wrong itself is refused where the value is known.
+  // With an expected value, a wrong baseline is rejected too.
   assert.throws(() => makeRows(workload([]), [runs("base", [2, 2.01, 1.99, 2.01, 1.99, 2])]), /on base/);
 });
 
 test("the tolerance is Student's, from the scatter of all engines weighed by their operations", () => {
-  // Two engines, means 1 ± d over n and 4n operations: each gives 2·n·d² (the second with half the spread).
+  // Engine a has means 1 ± d over n operations, and b has 1 ± d/2 over 4n. Each adds 2·n·d² to the sum of
+  // squares.
   const d = 0.01;
   const engines = [
     { engine: "a", means: [1 - d, 1 + d], operations: [1000, 1000] },
@@ -140,15 +141,15 @@ test("the tolerance is Student's, from the scatter of all engines weighed by the
   const perOperation = (2 * 1000 * d * d + (2 * 4000 * d * d) / 4) / 2;
   assert.ok(Math.abs(a.tolerance - t * Math.sqrt(perOperation / 2000)) < 1e-6 * a.tolerance);
   assert.ok(Math.abs(b.tolerance - t * Math.sqrt(perOperation / 8000)) < 1e-6 * b.tolerance);
-  // One run each says nothing of chance, and nothing is refused.
+  // With a single run, the variance is unknown, so any mean is accepted.
   assert.ok(agreements([{ engine: "a", means: [9], operations: [10] }], 1)[0].agrees);
-  // Where nothing is random, only rounding is forgiven.
+  // For deterministic engines, only rounding errors are tolerated.
   const exact = (mean: number) => ({ engine: "m", means: [mean, mean], operations: [5, 5] });
   assert.ok(agreements([exact(2), exact(2 + 1e-12)], null)[1].agrees);
   assert.ok(!agreements([exact(2), exact(2 + 1e-6)], null)[1].agrees);
 });
 
-/** A world of made-up engines that notes the order of runs. */
+/** Returns a fake `World` that records the order, seeds, and operation counts of its runs. */
 function fakeWorld(answers: Readonly<Record<string, Command | { missing: string }>>): {
   world: World;
   order: string[];
@@ -240,7 +241,7 @@ test("names and options are checked", async () => {
 test("the waits of W2 are Erlang's", () => {
   const [w2, w28] = ["W2", "W2-8"].map((name) => workloadsNamed([name])[0].mean.expected as number);
   assert.ok(Math.abs(w2 - 4) < 1e-12);
-  // C(8, 6.4) by its sum, as in any table.
+  // Compute Erlang C(8, 6.4) independently, from its textbook sum.
   let sum = 0;
   let term = 1;
   for (let k = 0; k < 8; k++) {
@@ -264,7 +265,7 @@ test("aborting ends the running program and rejects with the reason", async () =
     try {
       pid = Number(readFileSync(join(folder, "pid"), "utf8"));
     } catch {
-      // not begun yet
+      // The program has not started yet.
     }
   }
   controller.abort(reason);

@@ -1,6 +1,6 @@
-/** What the measured programs written in TypeScript share: their command line and the line they report. */
+/** Argument parsing and result reporting for the benchmark programs that are written in TypeScript. */
 
-/** `node program.ts VARIANT SIZE OPERATIONS SEED` */
+/** The arguments of `node program.ts VARIANT SIZE OPERATIONS SEED`. */
 export interface ChildArguments {
   readonly variant: string;
   readonly size: number;
@@ -8,7 +8,7 @@ export interface ChildArguments {
   readonly seed: number;
 }
 
-/** Reads the command line of a measured program. */
+/** Parses the benchmark program's arguments. Prints the usage and exits if they are invalid. */
 export function childArguments(): ChildArguments {
   const [variant, size, operations, seed] = process.argv.slice(2);
   const given = { variant, size: Number(size), operations: Number(operations), seed: Number(seed) };
@@ -19,7 +19,7 @@ export function childArguments(): ChildArguments {
   return given;
 }
 
-/** Prints the line that the runner reads. */
+/** Prints the result as one line of JSON for the benchmark runner. */
 export function report(
   workload: string,
   engine: string,
@@ -28,7 +28,7 @@ export function report(
   mean: number,
 ): void {
   const rate = operations / seconds;
-  // Resident memory at its largest, in MB, for the benchmark of memory.
+  // Peak resident memory in MB, used by the memory benchmarks.
   const peak = process.resourceUsage().maxRSS / 1024;
   console.log(JSON.stringify({ workload, engine, rate, mean, operations, seconds, peak }));
 }

@@ -1,9 +1,12 @@
-/** How engines of the benchmark are stated: a baseline in C++, one of ours. */
+/** Helpers for declaring benchmark engines. */
 import type { Engine, Tool } from "./workloads.ts";
 
-/** A baseline in C++. */
+/** Declares a C++ baseline, given its file name in `baselines/`. */
 export const cpp = (source: string): Tool => ({ kind: "c++", source });
-/** Ours run longer: the run starts cold and includes what the compiler takes, as a study does, which lasts longer too. */
+/**
+ * Declares a Protolab engine. Its runs last about 3 s by default, rather than 1 s, because they start cold
+ * and include JIT compilation, which a real study amortizes over a longer time.
+ */
 export function ours(engine: string, script: string, variant: string, pace: number, length = 3): Engine {
   return { engine, tool: { kind: "typescript", script: `ours/${script}` }, first: [variant], pace, length };
 }

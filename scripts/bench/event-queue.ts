@@ -1,4 +1,4 @@
-/** The hold model on a bare event queue: the project's own and those it was chosen from. */
+/** Runs the hold model (pop an event, push a later one) on Protolab's event queue or on an alternative. */
 import { EventQueue } from "../../lib/core/event-queue.ts";
 import { type RandomStream, randomStreams } from "../../lib/core/random.ts";
 import { childArguments, report } from "./child.ts";

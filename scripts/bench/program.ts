@@ -1,25 +1,25 @@
-/** Runs another program to its end and gives back what it printed. */
+/** Runs a child process to completion and captures its output. */
 import { spawn } from "node:child_process";
 
 export interface ProgramOptions {
   readonly cwd: string;
-  /** Ends the program. */
+  /** Kills the program when aborted. */
   readonly signal?: AbortSignal;
-  /** Milliseconds after which the program is ended; default: none. */
+  /** Time in milliseconds after which the program is killed. Defaults to no limit. */
   readonly timeout?: number;
 }
 
 export interface ProgramResult {
-  /** The exit code, or null when a signal ended the program. */
+  /** The exit code, or null if the program was killed by a signal or could not start. */
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
 }
 
 /**
- * Runs a program. A program that cannot be started is a result with code null and the reason in `err`.
+ * Runs a program. If it cannot start, the result has a null `code` and the reason in `err`.
  *
- * @throws the signal's reason when it was aborted
+ * @throws the signal's reason, if the signal is aborted
  */
 export function runProgram(
   file: string,

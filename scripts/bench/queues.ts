@@ -1,17 +1,19 @@
-/** Event queues that were tried beside `lib/core/event-queue.ts`: heaps and a sorted array, all with ties by order. */
+/**
+ * Alternatives to `lib/core/event-queue.ts`, kept for comparison. All of them break ties in insertion order.
+ */
 
-/** What the hold loop needs of a queue. Payloads are integers below 2^20. */
+/** The queue interface that the hold benchmark uses. Payloads are integers below 2^20. */
 export interface BareQueue {
   time: number;
   push(time: number, payload: number): void;
   pop(): number;
 }
 
-/** Sequence number and payload in one number: ties by sequence, payload by remainder. */
+/** Number of distinct payloads. A tag is `sequence * PAYLOADS + payload`, so tags sort in insertion order. */
 const PAYLOADS = 1 << 20;
 const FIRST_LENGTH = 1 << 15;
 
-/** Binary heap, times and tags in an array each. */
+/** A binary heap with separate arrays for times and tags. */
 export class BinaryHeap implements BareQueue {
   time = 0;
   private size = 0;
@@ -60,7 +62,7 @@ export class BinaryHeap implements BareQueue {
   }
 }
 
-/** Binary heap, time and tag side by side in one array. */
+/** A binary heap that stores each time next to its tag in one array. */
 export class InterleavedHeap implements BareQueue {
   time = 0;
   private size = 0;
@@ -107,7 +109,7 @@ export class InterleavedHeap implements BareQueue {
   }
 }
 
-/** Binary heap whose root stays open after a pop, for the next push to fill: one sift instead of two. */
+/** A binary heap that leaves the root empty after a pop. The next push fills it, which saves one sift. */
 export class OpenRootHeap implements BareQueue {
   time = 0;
   private size = 0;
@@ -166,7 +168,7 @@ export class OpenRootHeap implements BareQueue {
   }
 }
 
-/** Heap of four children a node. */
+/** A 4-ary heap. */
 export class FourAryHeap implements BareQueue {
   time = 0;
   private size = 0;
@@ -218,7 +220,7 @@ export class FourAryHeap implements BareQueue {
   }
 }
 
-/** Sorted array, latest first: insertion moves what is earlier. */
+/** An array sorted with the latest event first. A push shifts all earlier events by one position. */
 export class SortedArray implements BareQueue {
   time = 0;
   private size = 0;

@@ -1,24 +1,24 @@
-/** What a measured program reports, and how it is read. */
+/** Parses the result that a benchmark program prints. */
 import { DataError, show } from "../../lib/core/errors.ts";
 
-/** One run of one engine. */
+/** The result of one run of one engine. */
 export interface Report {
   readonly workload: string;
   readonly engine: string;
-  /** Operations a second. */
+  /** Operations per second. */
   readonly rate: number;
-  /** The mean by which engines are checked against each other. */
+  /** The workload's mean result, used to check that the engines agree. */
   readonly mean: number;
   readonly operations: number;
   readonly seconds: number;
-  /** Resident memory at its largest in MB; only from programs in TypeScript. */
+  /** Peak resident memory in MB. Only the TypeScript programs report it. */
   readonly peak?: number;
 }
 
 /**
- * Reads the last line of a program's output that is JSON.
+ * Parses the last line of a program's output that starts with `{`.
  *
- * @throws DataError when there is none or a number in it cannot be
+ * @throws DataError if there is no such line, it is not JSON, or one of its numbers is invalid
  */
 export function readReport(engine: string, output: string): Report {
   const line = output

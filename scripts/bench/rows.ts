@@ -1,43 +1,43 @@
-/** From the runs of a workload to its rows. */
+/** Aggregates the runs of a workload into one result row per engine. */
 import { DomainError } from "../../lib/core/errors.ts";
 import { agreements } from "./agreement.ts";
 import type { Report } from "./report.ts";
 import type { Workload } from "./workloads.ts";
 
-/** One engine on one workload. */
+/** The result of one engine on one workload. */
 export interface BenchRow {
   readonly workload: string;
   readonly engine: string;
   /** Median over the runs, in `unit`. */
   readonly rate: number;
-  /** Median of the ratios of this engine's runs to the baseline's of the same round. */
+  /** Median ratio of this engine's result to the baseline's result in the same round. */
   readonly ratio: number;
-  /** Smallest and largest of these ratios: what a machine's moods make of it. */
+  /** Minimum and maximum of the per-round ratios, which show how noisy the machine was. */
   readonly ratioSpread: readonly [min: number, max: number];
-  /** What the ratio is to. */
+  /** Name of the engine or limit that the ratio is relative to. */
   readonly baseline: string;
-  /** Over all runs; engines whose means disagree are refused. */
+  /** The workload's mean result over all runs. The benchmark fails if the engines' means disagree. */
   readonly mean: number;
-  /** What the mean must be, and how far chance lets it be off. */
+  /** The expected mean. Sampling noise may move `mean` away from it by up to `tolerance`. */
   readonly expected: number;
   readonly tolerance: number;
-  /** Smallest and largest rate of a run. */
+  /** Minimum and maximum rate over the runs. */
   readonly spread: readonly [min: number, max: number];
-  /** Measured runs, the warm-up not among them. */
+  /** Number of measured runs, excluding the warm-up. */
   readonly runs: number;
-  /** Operations of one run. */
+  /** Operations per run. */
   readonly operations: number;
   readonly unit: string;
 }
 
-/** The runs of one engine: a warm-up, whose speed does not count, and measured ones. */
+/** The runs of one engine. The warm-up run counts toward the mean, but not toward the speed. */
 export interface EngineRuns {
   readonly engine: string;
   readonly warmUp: Report | null;
   readonly measured: readonly Report[];
 }
 
-/** The middle value; of an even number the mean of the two in the middle. */
+/** Returns the median. For an even count, this is the mean of the two middle values. */
 export function median(values: readonly number[]): number {
   if (values.length === 0) throw new DomainError("bench: median must be of at least 1 value, got 0");
   const sorted = [...values].sort((a, b) => a - b);
@@ -51,12 +51,11 @@ const extent = (values: readonly number[]): [min: number, max: number] => [
 ];
 
 /**
- * Makes the rows of a workload from runs that were taken in rounds, one of every engine.
+ * Builds a workload's rows from runs taken in rounds, where each round runs every engine once.
  *
- * Ratios are taken within a round, since a machine's speed drifts from one to the next, and the median of them is
- * the row's.
+ * A machine's speed drifts over time, so ratios are computed within each round. The row reports their median.
  *
- * @throws DomainError when an engine's mean disagrees: it does not compute the same thing, so its speed says nothing
+ * @throws DomainError if an engine's mean disagrees, because that engine is not running the same workload
  */
 export function makeRows(workload: Workload, engines: readonly EngineRuns[]): BenchRow[] {
   const baseline = engines[0];

@@ -1,9 +1,9 @@
 /**
- * The benchmark: every workload on every engine that is at hand, in rounds, each run in a process of its own.
+ * Runs the benchmark: each workload on every available engine, with each run in its own process.
  *
- * A round runs each engine once, so that a machine that slows down slows all of them. The first round warms caches
- * and is not counted. There is no pass or fail by speed here, only by the means: engines that disagree do not run the
- * same workload.
+ * Each round runs every engine once, so a slowdown of the machine affects all engines alike. The first round
+ * warms up caches and is not timed. The benchmark never fails on speed. It fails if the engines' means
+ * disagree, because then they are not running the same workload.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
@@ -18,23 +18,23 @@ import { type Engine, type Workload, workloadsNamed } from "./workloads.ts";
 export type { BenchRow } from "./rows.ts";
 
 export interface BenchOptions {
-  /** Names of workloads; none: W1, W2 and W3. `all` is every one. */
+  /** Workload names, or `all` for every workload. Defaults to W1, W2, and W3. */
   readonly only?: readonly string[];
-  /** Measured rounds; default 5, with `quick` 3. */
+  /** Number of measured rounds. Defaults to 5, or 3 with `quick`. */
   readonly runs?: number;
-  /** Shorter runs: a fifth of the operations. */
+  /** Whether to shorten each run to one fifth of its operations. */
   readonly quick?: boolean;
-  /** Writes the rows as JSON there. */
+  /** Path of a JSON file to write the rows to. */
   readonly out?: string;
-  /** Ends the running program; the workloads that are finished are given. */
+  /** Stops the benchmark when aborted. The rows of completed workloads are still returned. */
   readonly signal?: AbortSignal;
-  /** Told before each run: share done of everything, and what comes. */
+  /** Called before each run with the overall fraction completed and a description of the run. */
   readonly progress?: (done: number, text: string) => void;
-  /** Told of lines worth keeping: engines left out and why. */
+  /** Called with a message for each engine that is skipped, giving the reason. */
   readonly note?: (text: string) => void;
 }
 
-/** What `runWorkload` needs of the world; tests put in their own. */
+/** Locates and runs the benchmark programs. Tests substitute a fake. */
 export interface World {
   command(engine: Engine): Promise<Command | Missing>;
   run(
@@ -47,16 +47,17 @@ export interface World {
 }
 
 const KEYS = ["only", "runs", "quick", "out", "signal", "progress", "note"];
-/** Milliseconds after which a run is given up: even a machine a hundred times slower has ended by then. */
+/** Timeout for one run, in milliseconds. It is generous, to allow for much slower machines. */
 const PATIENCE = 300_000;
-/** Fewest operations of a run whose length its pace decides. */
+/** Minimum number of operations in a run whose length is derived from the engine's `pace`. */
 const LEAST = 1000;
 
 /**
  * Runs the benchmark.
  *
- * @throws UsageError for unknown workloads or options; DomainError when engines disagree; DataError when one of our
- * own programs fails
+ * @throws UsageError if a workload or option is unknown
+ * @throws DomainError if the engines' means disagree
+ * @throws DataError if one of Protolab's own programs fails
  */
 export async function runBench(options: BenchOptions = {}): Promise<BenchRow[]> {
   refuseUnknown("bench", "option", Object.getOwnPropertyNames(options), KEYS);
@@ -83,7 +84,7 @@ function write(path: string, rows: readonly BenchRow[]): void {
   writeFileSync(path, `${JSON.stringify(rows, null, 2)}\n`);
 }
 
-/** Programs of this machine. */
+/** Returns a `World` that runs real programs on this machine. */
 function worldOf(signal: AbortSignal | undefined): World {
   const stoppable = signal === undefined ? {} : { signal };
   return {
@@ -102,7 +103,7 @@ function worldOf(signal: AbortSignal | undefined): World {
   };
 }
 
-/** Runs one workload on every engine that is at hand. */
+/** Runs one workload on every available engine. */
 export async function runWorkload(
   workload: Workload,
   options: BenchOptions,
@@ -124,7 +125,7 @@ export async function runWorkload(
   }
   if (candidates.length === 0)
     throw new DomainError(`bench: ${workload.name} must have an engine at hand, got none`);
-  // A whole run of 10^7 operations needs no warm-up and no second one.
+  // Peak memory needs only one run and no warm-up.
   const rounds = workload.reading === "peak" ? 1 : runs + 1;
   for (let round = 0; round < rounds; round++) {
     for (const [i, candidate] of [...candidates].entries()) {
@@ -135,7 +136,7 @@ export async function runWorkload(
         const operations = operationsOf(workload, engine, options);
         candidate.runs.push(await world.run(engine, command, workload, operations, round + 1));
       } catch (error) {
-        // Another's engine that does not even run once is left out; one of ours is a defect.
+        // Skip a third-party or browser engine that fails its first run. Any other failure is a bug.
         if (!(error instanceof DataError) || round > 0 || isOurs(engine)) throw error;
         options.note?.(`${workload.name}: without ${name}: ${error.message}`);
         candidates.splice(candidates.indexOf(candidate), 1);
@@ -155,7 +156,8 @@ const isOurs = ({ tool }: Engine): boolean => tool.kind === "typescript" && !too
 
 function nameOf(engine: Engine, command: Command): string {
   if (command.version === undefined) return engine.engine;
-  // "SimPy 2" of version 2.3.1 is SimPy 2.3.1; "ns-3 map scheduler" of 3.37 is ns-3 3.37 map scheduler.
+  // Insert the version: "SimPy 2" becomes "SimPy 2.3.1", and "ns-3 map scheduler" becomes "ns-3 3.37 map
+  // scheduler".
   const [first, ...rest] = engine.engine.split(" ");
   const words = rest.filter((word) => !/^\d+$/.test(word));
   return [first, command.version, ...words].join(" ");
@@ -165,8 +167,9 @@ function operationsOf(workload: Workload, engine: Engine, options: BenchOptions)
   const whole = workload.operations ?? engine.pace * (engine.length ?? 1);
   if (!Number.isFinite(whole))
     throw new DomainError(`bench: pace must be a number, got ${show(engine.pace)}`);
-  // Memory is measured at its full length or not at all.
+  // Never shorten a memory benchmark, because its limit applies to the full run.
   const share = options.quick && workload.reading !== "peak" ? whole / 5 : whole;
-  // A number that the workload states is meant: eight placements of 10,000 nodes are eight.
+  // Apply the minimum only to derived counts. A workload may specify very few operations, such as 8 table
+  // builds.
   return Math.max(workload.operations === undefined ? LEAST : 1, Math.round(share));
 }

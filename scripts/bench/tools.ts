@@ -1,7 +1,8 @@
 /**
- * Finds what runs a program on this machine: compilers, Python modules; builds what must be built.
+ * Locates the compilers and Python modules that the benchmarks need, and compiles the C++ baselines.
  *
- * Everything but Node is optional. What is missing is an answer (`Missing`, with how to have it), not an error.
+ * Everything except Node is optional. A missing tool is not an error. It yields a `Missing` result with
+ * installation instructions.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -12,15 +13,15 @@ import { fileURLToPath } from "node:url";
 import { runProgram } from "./program.ts";
 import type { Tool } from "./workloads.ts";
 
-/** How to start a program: the file and its first arguments. */
+/** An executable and its leading arguments. */
 export interface Command {
   readonly file: string;
   readonly first: readonly string[];
-  /** Name and version, where they are known, for the report. */
+  /** The tool's version, if known. It is shown in the engine's name. */
   readonly version?: string;
 }
 
-/** Why a program cannot be run here. */
+/** The reason that a program cannot run on this machine. */
 export interface Missing {
   readonly missing: string;
 }
@@ -29,10 +30,10 @@ export const HERE = fileURLToPath(new URL(".", import.meta.url));
 export const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const CACHE = join(ROOT, ".protolab", "bench");
 
-/** Node with the TypeScript loader, as users run the project. */
+/** Node with the TypeScript loader, which is how users run the project. */
 export const NODE: Command = { file: process.execPath, first: ["--import", "tsx"] };
 
-/** Finds and, where need be, builds the command of a tool. */
+/** Returns the command that runs a tool, compiling the tool first if necessary. */
 export async function commandOf(tool: Tool, signal?: AbortSignal): Promise<Command | Missing> {
   switch (tool.kind) {
     case "c++":
@@ -57,7 +58,7 @@ function python(module: string, script: string, install: string): Command | Miss
   return { missing: `no python3 that has the module ${module} (${install})` };
 }
 
-/** The version line of g++, or null where there is none. */
+/** Returns the first line of `g++ --version`, or null if g++ is not installed. */
 export function compiler(): string | null {
   const probe = spawnSync("g++", ["--version"], { encoding: "utf8", timeout: 20_000 });
   return probe.status === 0 ? probe.stdout.split("\n")[0] : null;
@@ -72,13 +73,15 @@ async function ns3(signal?: AbortSignal): Promise<Command | Missing> {
   if (header.status !== 0) return { missing: "no headers of ns-3 (apt-get install libns3-dev)" };
   const probe = spawnSync("pkg-config", ["--modversion", "ns3-core"], { encoding: "utf8", timeout: 20_000 });
   const version = probe.status === 0 ? probe.stdout.trim() : "3";
-  // ns-3.37's headers are C++17; their warnings are not ours.
+  // The ns-3.37 headers use C++17. Suppress their warnings.
   const flags = ["-std=c++17", "-w", `-DNS3_VERSION="${version}"`];
   const command = await compiled("ns3.cc", flags, ["-lns3-core"], signal);
   return "missing" in command ? command : { ...command, version };
 }
 
-/** Compiles a baseline for this very processor, once for each text, compiler and machine. */
+/**
+ * Compiles a baseline for this CPU. The binary is cached by source, compiler version, flags, and CPU model.
+ */
 async function compiled(
   source: string,
   flags: readonly string[],
@@ -95,7 +98,8 @@ async function compiled(
   const binary = join(CACHE, `${source.replace(/\..*$/, "")}-${hash.digest("hex").slice(0, 16)}`);
   if (!existsSync(binary)) {
     mkdirSync(CACHE, { recursive: true });
-    // Under a name of this process first: two benchmarks may build at once, and neither may run half a file.
+    // Compile to a temporary name and then rename, so that a concurrent benchmark never runs a partial
+    // binary.
     const half = `${binary}.${process.pid}`;
     const args = [...all, join(folder, source), ...libraries, "-o", half];
     const result = await runProgram("g++", args, { cwd: ROOT, ...(signal === undefined ? {} : { signal }) });

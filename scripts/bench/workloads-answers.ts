@@ -1,8 +1,12 @@
-/** What is measured of whole answers: how many a second, where each is as precise as was asked. */
+/** Benchmarks of whole studies, which measure how fast results reach a requested precision. */
 import { ours } from "./engines.ts";
 import type { Workload } from "./workloads.ts";
 
-/** @param studies that each run makes: few, for a single one may take ten seconds */
+/**
+ * Returns the workload that estimates Raft's mean latency at `load` percent utilization.
+ *
+ * @param studies number of studies per run. Keep it small, because one study can take ten seconds.
+ */
 const loaded = (load: number, studies: number, slowest: number): Workload => ({
   name: `answers-${load}`,
   title: `mean latency of Raft at ${load} % load to ±2 %`,

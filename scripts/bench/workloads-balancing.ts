@@ -1,4 +1,4 @@
-/** What is measured of balancing, placement and the recursions of queueing formulas. */
+/** Benchmarks of load balancing, key placement, and recursive queueing models. */
 import { cpp, ours } from "./engines.ts";
 import type { Workload } from "./workloads.ts";
 
@@ -29,7 +29,10 @@ export const memoryBalancing: Workload = {
   limit: { name: "limit of 600 MB", value: 600 },
 };
 
-/** Every policy. A decision must cost O(1) or O(d), of the least loaded and of turns by weight O(log n). */
+/**
+ * All balancing policies. A decision should cost O(1) or O(d), or O(log n) for least-loaded and weighted
+ * round-robin.
+ */
 const DECIDING = [
   "random",
   "round-robin",

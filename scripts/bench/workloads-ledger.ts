@@ -1,4 +1,7 @@
-/** What is measured of Byzantine consensus: a minute of a large group, and whether a message costs more in a larger one. */
+/**
+ * Benchmarks of Byzantine consensus: the time to simulate a large cluster, and the cost per message by
+ * cluster size.
+ */
 import { ours } from "./engines.ts";
 import type { Workload } from "./workloads.ts";
 

@@ -1,4 +1,4 @@
-/** What is measured of whole services: how dear a request through several of them is, and a recorded day. */
+/** Benchmarks of service simulations: a chain of services, and a recorded day of traffic. */
 import { ours } from "./engines.ts";
 import type { Workload } from "./workloads.ts";
 

@@ -1,4 +1,4 @@
-/** What a user waits for before anything is simulated: commands and notebooks, beside Node with the loader of TypeScript alone. */
+/** Benchmarks of the wall-clock time of commands and notebooks, including startup. */
 import { ours } from "./engines.ts";
 import type { Engine, Workload } from "./workloads.ts";
 

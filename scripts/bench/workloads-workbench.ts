@@ -1,7 +1,7 @@
-/** What a user of the workbench waits for, in a real browser. */
+/** Benchmarks of the workbench's responsiveness in a real browser. */
 import type { Engine, Workload } from "./workloads.ts";
 
-/** Where there is no browser it is left out, like an engine that is not installed. */
+/** Declares an engine that needs a browser. It is skipped if no browser is installed. */
 const inBrowser = (engine: string, variant: string, pace: number): Engine => ({
   engine,
   tool: { kind: "typescript", script: "ours/workbench.ts", inBrowser: true },

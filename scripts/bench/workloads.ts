@@ -1,8 +1,9 @@
 /**
- * What is measured: every workload with the engines that run it.
+ * The benchmark workloads and the engines that run them. The main three are W1 (the hold model), W2 (an M/M/1
+ * queue), and W3 (Multi-Paxos).
  *
- * To add an engine to a workload is one line: its name, the tool that runs it, its first arguments, and roughly how
- * many operations it does a second (which sets how long a run is; the measured rate does not depend on it).
+ * To add an engine to a workload, give its name, its tool, its leading arguments, and its approximate
+ * operations per second. That estimate only sets the length of a run.
  */
 import { UsageError, unknownName } from "../../lib/core/errors.ts";
 import { cpp, ours } from "./engines.ts";
@@ -20,21 +21,23 @@ import { chain, recordedDay } from "./workloads-services.ts";
 import { notebookStart, start } from "./workloads-start.ts";
 import { pageSimulation, workbench } from "./workloads-workbench.ts";
 
-/** How a program comes to be run; `tools.ts` finds each or says what is missing. */
+/** How a benchmark program is built and run. `tools.ts` locates the tool or reports that it is missing. */
 export type Tool =
   | { readonly kind: "c++"; readonly source: string }
   | { readonly kind: "ns-3" }
   | { readonly kind: "python"; readonly module: string; readonly script: string; readonly install: string }
   | { readonly kind: "typescript"; readonly script: string; readonly inBrowser?: true };
 
-/** One program that runs a workload. It is called with `first`, then size, operations and seed. */
+/**
+ * A program that runs a workload. Its arguments are `first`, followed by the size, operation count, and seed.
+ */
 export interface Engine {
   readonly engine: string;
   readonly tool: Tool;
   readonly first: readonly string[];
-  /** Operations a second, roughly, on the kind of machine this was written on. */
+  /** Approximate operations per second on a typical machine, used to choose the length of a run. */
   readonly pace: number;
-  /** Seconds that a run takes, roughly; default 1. */
+  /** Approximate duration of a run in seconds. Defaults to 1. */
   readonly length?: number;
 }
 
@@ -42,19 +45,25 @@ export interface Engine {
 export interface Workload {
   readonly name: string;
   readonly title: string;
-  /** Of the rate: `events/s`, or `MB` where memory is measured. */
+  /** Unit of the result, such as `events/s`, `ms`, or `MB`. */
   readonly unit: string;
-  /** Pending events, servers, nodes or points, by workload. */
+  /** Number of pending events, servers, nodes, or points, depending on the workload. */
   readonly size: number;
-  /** Operations of each run, where it is not to be a second's worth. */
+  /** Operations per run. Defaults to the engine's `pace` times its `length`. */
   readonly operations?: number;
-  /** What every engine's mean must be, and what it is a mean of; null: what the baseline finds. */
+  /**
+   * The quantity that is averaged to check the engines, and its expected mean. If null, the baseline's mean
+   * is expected.
+   */
   readonly mean: { readonly of: string; readonly expected: number | null };
-  /** Engines by rank as a baseline: ratios are to the first that is at hand. */
+  /** The engines, in order of preference as a baseline. Ratios are relative to the first available one. */
   readonly engines: readonly Engine[];
-  /** Which number of the report is the row's: operations a second (default), milliseconds of one, or megabytes at the peak. */
+  /**
+   * The result to report: operations per second (the default), milliseconds per operation, or peak memory in
+   * MB.
+   */
   readonly reading?: "rate" | "time" | "peak";
-  /** Stands in for an engine as what ratios are to. */
+  /** A fixed target. If set, ratios are relative to it instead of to a baseline engine. */
   readonly limit?: { readonly name: string; readonly value: number };
 }
 
@@ -72,7 +81,10 @@ const SIMPY_2: Tool = {
   install: "apt-get install python3-simpy",
 };
 
-/** Engines of others for one of the three workloads; `paces` in their order. */
+/**
+ * Returns the C++, SimPy, and ns-3 engines for a workload. `paces` has one entry per engine, in the order
+ * below.
+ */
 function others(program: string, paces: readonly number[]): Engine[] {
   const tools: readonly (readonly [engine: string, tool: Tool, first: readonly string[]])[] = [
     ["C++ std::priority_queue", cpp(`${program}.cpp`), ["standard"]],
@@ -87,7 +99,7 @@ function others(program: string, paces: readonly number[]): Engine[] {
     tool,
     first,
     pace: paces[i],
-    // A second of the baseline, to which all are held, would be a second of whatever else this machine does.
+    // Run the baseline longer, because noise in its timing would affect every ratio.
     length: i === 0 ? 5 : 1,
   }));
 }
@@ -101,7 +113,7 @@ function hold(name: string, pending: number, paces: readonly number[]): Workload
     mean: { of: "increments", expected: 1 },
     engines: [
       ...others("hold", paces),
-      // The workload is the rate of the loop: what their start and the compiler take is little of ten seconds.
+      // Run for 10 s so that startup and JIT compilation are negligible compared with the event loop.
       ours("protolab", "hold.ts", "messages", 1e7, 10),
       ours("protolab study", "hold.ts", "study", 8e6, 10),
     ],
@@ -117,18 +129,21 @@ function mmc(name: string, servers: number, wait: number): Workload {
     mean: { of: "waits, in service times", expected: wait },
     engines: [
       ...others("mmc", [1e7, 1e5, 8e4, 1e7, 4e6, 5e6]),
-      // As long as ours on W1 and W3: of a second and a half, half is starting a thread and compiling.
+      // Run for 10 s. Starting a thread and JIT compilation would take up half of a 1.5 s run.
       ours("protolab", "mmc.ts", "study", 1e7, 10),
-      // By Lindley's recursion: the same customers without an event queue.
+      // Simulates the same queue with Lindley's recursion, which needs no event queue.
       ours("protolab queues", "queues.ts", "mmc", 1e7),
     ],
   };
 }
 
-/** Erlang's formula: mean wait of M/M/c with service rate 1 and 80 % load, C(c, a)/(c − a). */
+/**
+ * Returns the mean wait in an M/M/c queue with service rate 1 at 80% load: C(c, a)/(c − a), where C is Erlang
+ * C.
+ */
 function erlangWait(servers: number): number {
   const load = 0.8 * servers;
-  // Erlang B by its recursion in the number of servers, then C from B.
+  // Compute Erlang B by recursion over the number of servers, then derive Erlang C from it.
   let blocked = 1;
   for (let c = 1; c <= servers; c++) blocked = (load * blocked) / (c + load * blocked);
   const delayed = (servers * blocked) / (servers - load * (1 - blocked));
@@ -143,7 +158,7 @@ const multiPaxos: Workload = {
   mean: { of: "commit latencies, s", expected: null },
   engines: [
     ...others("multi-paxos", [1e6, 2e4, 8e3, 1e6, 3.5e5, 4e5]),
-    // As above; a study has more to start, and five replications.
+    // Run for 20 s to amortize the startup cost of the study and its five runs.
     ours("protolab", "multi-paxos.ts", "study", 1e6, 20),
     ours("protolab, histories off", "multi-paxos.ts", "bare", 1e6, 20),
   ],
@@ -222,7 +237,7 @@ const checks: Workload = {
   size: 5,
   mean: RIGHT,
   engines: [
-    // As many operations of each, so that what the compiler takes is the same share of all.
+    // Give each variant the same operation count, so that JIT compilation affects all of them equally.
     ours("no checks", "checks.ts", "none", 5e5, 6),
     ours("claims and invariants", "checks.ts", "claims", 5e5, 6),
     ours("and histories judged", "checks.ts", "all", 5e5, 6),
@@ -254,7 +269,9 @@ const linearizability: Workload = {
   ],
 };
 
-/** Protocols in campaigns, and roughly how many walks and fault schedules of each take a second. */
+/**
+ * Protocols for the fuzzing benchmarks, with their approximate random walks and fault schedules per second.
+ */
 const TRIED = [
   ["paxos", 3e4, 500],
   ["raft", 2e4, 400],
@@ -264,7 +281,8 @@ const TRIED = [
   ["mencius", 6e3, 200],
 ] as const;
 
-// The prototype's figures are of 200,000 Raft walks and 10,000 Raft schedules: as many here, for compiling weighs as little.
+// The prototype was timed on 200,000 Raft walks and 10,000 Raft fault schedules. Use the same counts here, so
+// that JIT compilation is amortized equally.
 const walks: Workload = {
   name: "walks",
   title: "untimed walks of 200 actions, every action checked, 3 nodes",
@@ -312,7 +330,7 @@ function queues(name: string, pending: number): Workload {
   };
 }
 
-/** Every workload. The first three are what `bench` runs by default. */
+/** All workloads. `bench` runs the first three by default. */
 export const WORKLOADS: readonly Workload[] = [
   hold("W1", 10_000, [1e7, 5e5, 1e5, 1e7, 4e6, 6e6]),
   mmc("W2", 1, erlangWait(1)),
@@ -348,13 +366,14 @@ export const WORKLOADS: readonly Workload[] = [
   pageSimulation,
 ];
 
-/** What runs when nothing is named. */
+/** The workloads that run if none is named. */
 export const DEFAULT_WORKLOADS: readonly string[] = ["W1", "W2", "W3"];
 
 /**
- * The workloads of some names, in the order of the table; `all` is every one, no names the default ones.
+ * Returns the named workloads in the order of `WORKLOADS`. `all` selects every workload, and an empty list
+ * selects the defaults.
  *
- * @throws UsageError for a name that is not known
+ * @throws UsageError if a name is unknown
  */
 export function workloadsNamed(names: readonly string[]): Workload[] {
   const known = WORKLOADS.map((workload) => workload.name);

@@ -1,6 +1,7 @@
 /**
- * The committed table of mutants: every known bug has its row, none that can show itself was missed, and a check that grows
- * weak is noticed. Its seeds and rates are those of the commit that wrote it; a protocol that changes since has others.
+ * Checks the committed mutant table: every mutant has a row, every detectable mutant was caught, and a
+ * falling detection rate is reported. The seeds and rates date from the commit that wrote the table, and may
+ * differ once a protocol changes.
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -24,7 +25,7 @@ test("the committed table has a row for every known bug, and no other", () => {
   );
   for (const protocol of ["raft", "paxos", "multi-paxos", "epaxos", "mencius", "zab", "fast-paxos"])
     assert.ok(protocols.has(protocol), protocol);
-  assert.equal(mutantTable(rows), text); // what is read is all that there is
+  assert.equal(mutantTable(rows), text); // Parsing loses no information.
 });
 
 test("every bug against safety was caught, and nothing was found of those said to be equivalent", () => {
@@ -35,7 +36,7 @@ test("every bug against safety was caught, and nothing was found of those said t
       row.walkRate * row.walks,
       row.schedules * Math.max(row.scheduleRate, row.stuckRate),
     );
-    // What is caught so often has a rate by then; what is rare needs them all.
+    // 30 detections are enough to estimate a rate. Rarer bugs need the full number of runs.
     assert.ok(catches >= 30 || (row.walks >= 200_000 && row.schedules >= 2000), name);
     if (row.class === "safety") assert.ok(caught, `${name} was not caught`);
     if (row.class === "equivalent") assert.ok(!caught && row.stuckRate === 0, `${name} is not equivalent`);
@@ -64,9 +65,9 @@ test("a rate that is halved fails, by walks, by schedules and by whom nobody ser
   ]);
   assert.match(fallen([before], [{ ...before, scheduleRate: 0.02 }])[0], /rate of schedules must be/);
   assert.match(fallen([before], [{ ...before, stuckRate: 0 }])[0], /rate of schedules stuck must be/);
-  // 20 walks tell nothing of a rate of one in a hundred.
+  // 20 walks are too few to detect a change in a 1% rate.
   assert.deepEqual(fallen([before], [{ ...before, walks: 20, walkRate: 0 }]), []);
-  // A bug that the table does not know has no rate to fall from.
+  // A new mutant has no recorded rate to compare with.
   assert.deepEqual(fallen([], [before]), []);
 });
 

@@ -1,10 +1,13 @@
-/** The table of mutants: how often each was caught, committed so that a check that grows weak is noticed. */
+/**
+ * The table of detection rates for mutants (deliberately injected bugs). It is committed to reveal checks
+ * that weaken.
+ */
 
 import { type CampaignResult, runsFor95 } from "../../lib/campaign/campaign.ts";
 import { DataError, show } from "../../lib/core/errors.ts";
 import type { Mutant } from "../../lib/simulation/mutant.ts";
 
-/** One mutant's row; rates are shares of the runs. */
+/** The results for one mutant. Rates are fractions of the runs. */
 export interface MutantRow {
   readonly protocol: string;
   readonly id: string;
@@ -22,7 +25,7 @@ export interface MutantRow {
 const HEADER =
   "protocol,id,name,class,walks,walk_first_seed,walk_rate,walk_for_95,schedules,schedule_first_seed,schedule_rate,schedule_for_95,stuck_rate";
 
-/** From a campaign's counts to its row. */
+/** Converts a mutant's fuzzing results to a table row. */
 export function mutantRow(mutant: Mutant, protocol: string, { walks, schedules }: CampaignResult): MutantRow {
   const rate = (count: number, tried: number): number => (tried === 0 ? 0 : count / tried);
   return {
@@ -40,7 +43,7 @@ export function mutantRow(mutant: Mutant, protocol: string, { walks, schedules }
   };
 }
 
-/** The rows as CSV. */
+/** Formats the rows as CSV. */
 export function mutantTable(rows: readonly MutantRow[]): string {
   const for95 = (rate: number): string => (rate > 0 ? String(runsFor95(rate)) : "");
   const lines = rows.map((row) =>
@@ -64,9 +67,9 @@ export function mutantTable(rows: readonly MutantRow[]): string {
 }
 
 /**
- * Reads a table back.
+ * Parses the CSV that `mutantTable` writes.
  *
- * @throws DataError on another header or a ragged row
+ * @throws DataError if the header is wrong, a row has the wrong length, or a numeric cell is not a number
  */
 export function parseMutantTable(text: string, path: string): MutantRow[] {
   const [header, ...lines] = text.trimEnd().split(/\r?\n/);
@@ -99,10 +102,10 @@ export function parseMutantTable(text: string, path: string): MutantRow[] {
   });
 }
 
-/** Standard errors below half the old rate that chance is granted. */
+/** Allowance for sampling noise, in standard errors below half of the recorded rate. */
 const GRANTED = 3;
 
-/** What is caught half as often as the table says, or less, beyond chance; one line each. */
+/** Returns a message for each detection rate that is significantly below half of its recorded value. */
 export function fallen(before: readonly MutantRow[], now: readonly MutantRow[]): string[] {
   return now.flatMap((row) => {
     const old = before.find((other) => other.protocol === row.protocol && other.id === row.id);

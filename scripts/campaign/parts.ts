@@ -1,4 +1,4 @@
-/** The parts of the long campaigns, and on which sources each rests. */
+/** Divides the long-running tests into parts, and hashes the source files that each part depends on. */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, posix } from "node:path";
@@ -6,34 +6,37 @@ import { joined, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { type ImportGraph, importGraph, neededBy, withoutComments } from "../tests/import-graph.ts";
 import { CAMPAIGN, testFiles } from "../tests/test-files.ts";
 
-/** By this file a test tries few cases, and in campaigns all. */
+/** A test that imports this file runs a few cases under `npm test` and all cases under `npm run campaign`. */
 const FEW_CASES = "lib/cases.fixture.ts";
 
-/** What is run, recorded and named as one: a file of campaign tests, one that `npm test` runs with few cases, or one notebook. */
+/**
+ * A unit of long-running tests that is run and recorded as a whole. It is a `.campaign.test.ts` file, a test
+ * file that imports `FEW_CASES`, or one notebook.
+ */
 export interface CampaignPart {
   readonly name: string;
-  /** The file of tests that runs it. */
+  /** The test file to run. */
   readonly file: string;
-  /** Of that file only the test of this name. */
+  /** If set, only the test with this name is run. */
   readonly test?: string;
-  /** Hash of the sources on which its outcome rests. */
+  /** Hash of the source files that the part depends on. */
   readonly sources: string;
 }
 
-/** Files with a test for each notebook, and what its part is called before the notebook's name. */
+/** Test files that have one test per notebook, each with the prefix for its part names. */
 const BY_NOTEBOOK: Readonly<Record<string, string>> = {
   "scripts/notebooks.campaign.test.ts": "",
   "scripts/workbench-notebooks.campaign.test.ts": "workbench-",
 };
 
-/** Every part, in order of name. */
+/** Returns all parts: first the test files, then the notebooks. */
 export function campaignParts(): CampaignPart[] {
   const graph = importGraph();
   const files = testFiles().filter(
     (file) => !(file in BY_NOTEBOOK) && (file.endsWith(CAMPAIGN) || graph.get(file)?.includes(FEW_CASES)),
   );
   const whole = files.map((file) => {
-    // `x.campaign.test.ts` is x, `x.test.ts` is x.test.
+    // The part for `x.campaign.test.ts` is named `x`, and the part for `x.test.ts` is named `x.test`.
     const name = file.slice(0, file.endsWith(CAMPAIGN) ? -CAMPAIGN.length : -".ts".length);
     return partOf({ name, file }, () => sourceHash(graph, file));
   });
@@ -45,7 +48,7 @@ export function campaignParts(): CampaignPart[] {
   return [...whole, ...notebooks];
 }
 
-/** A part whose sources are read when somebody asks for their hash. */
+/** Returns a part whose source hash is computed on first use. */
 function partOf(part: Omit<CampaignPart, "sources">, hash: () => string): CampaignPart {
   let known: string | undefined;
   return {
@@ -57,25 +60,27 @@ function partOf(part: Omit<CampaignPart, "sources">, hash: () => string): Campai
   };
 }
 
-/** The notebooks of the project, by path. */
+/** Returns the sorted paths of the project's notebooks. */
 export const notebookFiles = (): string[] =>
   readdirSync("notebooks", { recursive: true, encoding: "utf8" })
     .map((file) => `notebooks/${file.replaceAll("\\", "/")}`)
     .filter((file) => file.endsWith(".ipynb"))
     .sort((a, b) => (a < b ? -1 : 1));
 
-/** The code of a notebook, without what it printed. */
+/** Returns the source of a notebook's code cells, without their outputs. */
 function notebookCode(name: string): string {
   const { cells } = readNotebook(name);
   return cells.map((cell) => (cell.cell_type === "code" ? joined(cell.source) : "")).join("\n");
 }
 
-/** Lists: the library's door, all protocols, all models. */
+/** Matches the index files, which only list other modules: the public API, the protocols, and the models. */
 const INDICES = /^lib\/(index|api\/\w+|protocols\/(index|builders|mutants)|models\/index)\.ts$/;
-/** A test that asks for a whole list rests on every entry; anybody else on those that it names. */
+/**
+ * Matches a use of a whole index. A test that does this depends on every entry, not just those that it names.
+ */
 const WHOLE = /\b(protocol|mutant|model)Index\b/;
 
-/** Texts without their comments, of the graph that was read with them. */
+/** Cache of source files with their comments removed, kept per import graph. */
 const textsOf = new WeakMap<ImportGraph, Map<string, string>>();
 
 function sourceText(graph: ImportGraph, file: string): string {
@@ -87,9 +92,9 @@ function sourceText(graph: ImportGraph, file: string): string {
 }
 
 /**
- * A hash of every source that a file needs, comments apart; it changes when one of them does.
+ * Returns a hash of a file and its transitive dependencies, ignoring comments.
  *
- * @param more code that the file runs besides its own, for instance a notebook's
+ * @param more additional code that the file runs, such as a notebook's cells
  */
 export function sourceHash(graph: ImportGraph, file: string, more = ""): string {
   const texts = new Map<string, string>();
@@ -108,7 +113,9 @@ export function sourceHash(graph: ImportGraph, file: string, more = ""): string 
   return hash.digest("hex").slice(0, 16);
 }
 
-/** An entry of an index: the file behind it, and a text that names it; null: it has no name there. */
+/**
+ * A file listed in an index. `named` matches code that uses the file's exports, and is null for `export *`.
+ */
 interface Entry {
   readonly file: string;
   readonly named: RegExp | null;
@@ -133,8 +140,10 @@ function entriesOf(index: string): readonly Entry[] {
 }
 
 /**
- * A file itself; of an index the files of the entries that a text names, as `fastPaxos`, `fastPaxosMutants` or
- * `fast-paxos`, and of those that have no names there; all where the text is null.
+ * Resolves an index file to the files that `text` uses from it. Any other file resolves to itself.
+ *
+ * An entry is used if `text` names it, for example as `fastPaxos`, `fastPaxosMutants`, or `fast-paxos`. An
+ * `export *` entry is always followed. If `text` is null, every entry is used.
  */
 function behindIndices(file: string, text: string | null): readonly string[] {
   if (!INDICES.test(file)) return [file];
@@ -149,5 +158,5 @@ function behindIndices(file: string, text: string | null): readonly string[] {
   return files;
 }
 
-/** What was found behind an index, by text: most sources are needed by most parts. */
+/** Cache for `resolveIndex`, by index file and text. Most source files are shared by most parts. */
 const behind = new Map<string, Map<string | null, readonly string[]>>();

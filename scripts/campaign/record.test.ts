@@ -66,7 +66,7 @@ test("a protocol's campaign rests on its own sources and the engine, not on othe
     "models/index",
   ])
     assert.ok(!changes(`lib/${file}.ts`), file);
-  // A test of every protocol asks for the whole list.
+  // A test that covers every protocol depends on the whole index.
   const memory = "lib/protocols/memory.campaign.test.ts";
   assert.ok(changes("lib/protocols/consensus/zab/zab.ts", memory));
 });

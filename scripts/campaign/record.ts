@@ -1,33 +1,38 @@
-/** The committed record of the campaigns: which part was last tried when, on which sources and seeds, and how it ended. */
+/**
+ * The committed record of long-running tests, with the time, source hash, seeds, and outcome of each part's
+ * last run.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { parse } from "csv-parse/sync";
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { DataError } from "../../lib/core/errors.ts";
 import type { CampaignPart } from "./parts.ts";
 
-/** Where it stands. */
 export const RECORD = "data/golden/campaigns.csv";
 
-/** One part as it was last tried. */
+/** The most recent run of one part. */
 export interface TriedPart {
   readonly part: string;
-  /** Minute in which it ended, in UTC. */
+  /** Finish time in UTC, to the minute. */
   readonly tried: string;
-  /** Hash of the sources that were tried. */
+  /** Hash of the source files that were tested. */
   readonly sources: string;
-  /** Seeds by system: `160000+40000` are 0 to 159,999 of one and 0 to 39,999 of another. */
+  /**
+   * Number of seeds per system. `160000+40000` means seeds 0 to 159,999 for one system and 0 to 39,999 for
+   * another.
+   */
   readonly walks: string;
   readonly schedules: string;
-  /** `passed`, or the tests that failed. */
+  /** `passed`, or `failed:` followed by the names of the failed tests. */
   readonly outcome: string;
 }
 
 const COLUMNS = ["part", "tried", "sources", "walks", "schedules", "outcome"] as const;
 
 /**
- * Reads the record; an absent one is empty.
+ * Reads the record. Returns no rows if the file does not exist.
  *
- * @throws DataError on other columns
+ * @throws DataError if the columns are not the expected ones
  */
 export function readRecord(path = RECORD): TriedPart[] {
   if (!existsSync(path)) return [];
@@ -37,7 +42,7 @@ export function readRecord(path = RECORD): TriedPart[] {
   return rows.map((cells) => Object.fromEntries(COLUMNS.map((name, i) => [name, cells[i]])) as never);
 }
 
-/** Puts parts in the place of what was known of them; parts that are no more are dropped. */
+/** Merges new results into the record, and drops the rows of parts that no longer exist. */
 export async function updateRecord(
   parts: readonly CampaignPart[],
   tried: readonly TriedPart[],
@@ -53,7 +58,9 @@ export async function updateRecord(
 
 const cell = (text: string): string => (/[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
 
-/** Parts never tried, failed, or tried on other sources than these; the longest untried first. */
+/**
+ * Returns the parts that have never run, failed, or changed since their last run, least recently run first.
+ */
 export function dueParts(parts: readonly CampaignPart[], record: readonly TriedPart[]): CampaignPart[] {
   const last = new Map(record.map((row) => [row.part, row]));
   const since = ({ name }: CampaignPart): string => last.get(name)?.tried ?? "";

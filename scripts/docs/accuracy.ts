@@ -44,7 +44,7 @@ export function accuracyHeadline(): string {
   );
 }
 
-/** The headline, its qualifications, and the counts for each kind of evidence. */
+/** Generates the accuracy summary and a table of counts for each kind of evidence. */
 export function reproducedTotals(): string {
   const hard = tally(predictions().filter(({ constantAgrees }) => !constantAgrees));
   const rows = Object.entries(GROUPS).map(([title, belongs]) => {
@@ -112,7 +112,10 @@ export function reproducedTables(): string {
   ].join("\n\n");
 }
 
-/** How near formulas come on systems drawn at random: the titles of the tests that hold them to it. */
+/**
+ * Tabulates the accuracy of analytical models on random systems, using the titles of the tests that enforce
+ * it.
+ */
 export function randomSystems(): string {
   const rows = sources("lib/study")
     .filter(({ path }) => path.endsWith("-theory.campaign.test.ts"))
@@ -128,7 +131,7 @@ export function randomSystems(): string {
   );
 }
 
-/** The formula that a test speaks of, or else its file. */
+/** Returns the first model named in a test, or failing that, in the test's file. */
 const formulaOf = (test: string, file: string): string =>
   [...`${test} ${file}`.matchAll(/\w+/g)].map(([word]) => word).find((word) => modelIndex.has(word)) ?? "";
 

@@ -1,11 +1,11 @@
-/** The commands with their flags and defaults, for `docs/commands.md`. */
+/** Generates the command reference in `docs/commands.md`. */
 import type { Command } from "commander";
 import { buildProgram } from "../cli.ts";
 import { jsonHelp } from "../commands/json-shapes.ts";
 import { recordingTerminal } from "../commands/recording-terminal.ts";
 import { code, plain, table } from "./markdown.ts";
 
-/** Every command of the program, those of groups included. */
+/** Returns every command, with each command group replaced by its subcommands. */
 function commands(): Command[] {
   const program = buildProgram(recordingTerminal(), () => {});
   return program.commands.flatMap((command) =>
@@ -16,7 +16,7 @@ function commands(): Command[] {
 const nameOf = (command: Command): string =>
   command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
 
-/** Every command in a line. */
+/** Generates a summary table with one row per command. */
 export function commandList(): string {
   const rows = commands().map((command) => {
     const name = nameOf(command);
@@ -25,7 +25,7 @@ export function commandList(): string {
   return table(["command", "what it does"], rows);
 }
 
-/** Every command with its arguments, flags, defaults and JSON fields. */
+/** Generates a section for each command, with its arguments, flags, defaults, and JSON fields. */
 export function commandSections(): string {
   return commands().map(section).join("\n\n");
 }

@@ -1,8 +1,13 @@
-/** How often intervals hold the truth, from `data/golden/coverage*.csv`, for `docs/accuracy.md`. */
+/**
+ * Generates the tables in `docs/accuracy.md` that show how often confidence intervals contain the true value.
+ */
 import { readCells } from "./cells.ts";
 import { table } from "./markdown.ts";
 
-/** The share of intervals that held it, by what a row and a column of the table stand for. */
+/**
+ * Pivots a coverage CSV file into a table, with one row per value of `down` and one column per value of
+ * `across`.
+ */
 function shares(file: string, down: string, across: string): string {
   const cells = readCells(file);
   const distinct = (column: string): string[] => [...new Set(cells.map((row) => row[column]))];
@@ -17,9 +22,9 @@ function shares(file: string, down: string, across: string): string {
   return table([down, ...columns.map((name) => `>${name}`)], rows);
 }
 
-/** Latencies, by load and statistic. */
+/** Tabulates confidence interval coverage for latencies, by load and statistic. */
 export const coverageTable = (): string => shares("data/golden/coverage.csv", "load", "statistic");
 
-/** Counted events, by measure and how common they are. */
+/** Tabulates confidence interval coverage for event counts, by metric and event frequency. */
 export const countedCoverageTable = (): string =>
   shares("data/golden/coverage-counted.csv", "measure", "level");

@@ -1,4 +1,6 @@
-/** What an editor shows who asks for help: the sentence, the example, a line a setting, and no wall of types. */
+/**
+ * Checks the hover help in editors: a summary sentence, an example, one line per setting, and a short type.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -9,7 +11,7 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 const file = `${root}user-of-the-editor.ts`;
 let text = "";
 
-/** A language service, as editors have it, for one file of a user. */
+/** Creates a TypeScript language service for one user file, as an editor does. */
 function editor(): ts.LanguageService {
   const { config } = ts.readConfigFile(`${root}tsconfig.json`, ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent({ ...config, include: [], files: [] }, ts.sys, root);

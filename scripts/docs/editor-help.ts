@@ -1,6 +1,7 @@
 /**
- * What an editor says of a protocol's builder, made from the protocol's table of parameters: a type for each builder,
- * whose every setting has its meaning, and in the builder's comment a line a setting, `name: unit = default`.
+ * Generates the protocol builders and their settings types from each protocol's parameter table, so that
+ * editors can show help. Every setting gets a docstring, and each builder's docstring lists its settings as
+ * `name: unit = default`.
  */
 
 import { readFileSync } from "node:fs";
@@ -15,10 +16,10 @@ import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
 const INDEX = "lib/protocols/index.ts";
 const BUILDERS = "lib/protocols/builders.ts";
 const SETTINGS = "lib/protocols/settings.ts";
-/** The topic of a protocol: the folder that it stands in. */
+/** Returns a protocol's topic, which is the name of its folder. */
 const topicOf = ({ path }: Listed): string => path.split("/")[1];
 
-/** Of the formatter: what is made stands as it would leave it. */
+/** The formatter's line width. Generated code must already be formatted. */
 const WIDTH = 110;
 const byText = (a: string, b: string): number => (a < b ? -1 : 1);
 
@@ -28,12 +29,12 @@ const MACHINES = [
   "- `leaderIn = the first node`: place of the first leader",
 ];
 
-/** A protocol as the index names it. */
+/** A protocol listed in `lib/protocols/index.ts`. */
 interface Listed {
-  /** The value that its file exports: `quorumStore`. */
+  /** The protocol's exported name, such as `quorumStore`. */
   readonly name: string;
   readonly path: string;
-  /** Name of the type of its builder's settings. */
+  /** Name of the builder's settings type. */
   readonly type: string;
   readonly protocol: AnyProtocol;
 }
@@ -41,7 +42,7 @@ interface Listed {
 const sourceOf = (path: string): string =>
   readFileSync(fileURLToPath(new URL(`../../${path}`, import.meta.url)), "utf8");
 
-/** The protocols in the order of the index. */
+/** Returns the protocols in index order. */
 function listed(): Listed[] {
   const text = sourceOf(INDEX);
   const protocols = [...protocolIndex.values()];
@@ -53,7 +54,7 @@ function listed(): Listed[] {
   });
 }
 
-/** Files of the library that are made, by path from the project's folder. */
+/** Returns the contents of the generated library files, keyed by path from the project root. */
 export function madeSources(): Readonly<Record<string, string>> {
   const all = listed();
   const importLines = (lines: readonly (readonly [path: string, line: string])[]): string[] =>
@@ -78,7 +79,7 @@ export function madeSources(): Readonly<Record<string, string>> {
   };
 }
 
-/** The types of settings, a file a topic, and one that names them all. */
+/** Generates one file of settings types per topic, and one file that re-exports them all. */
 function settingsFiles(
   all: readonly Listed[],
   whole: (head: readonly string[], parts: readonly string[]) => string,
@@ -104,11 +105,11 @@ function settingsFiles(
   return { [SETTINGS]: `/** ${said} */\n${doors.join("\n")}\n`, ...Object.fromEntries(files) };
 }
 
-/** The builder with what its protocol's file says of it, and a line a setting. */
+/** Generates a builder. Its docstring is the protocol's docstring, followed by one line per setting. */
 function builderText({ name, path, type, protocol }: Listed): string {
   const lines = ["@remarks Settings, as `name: unit = default`:", ...MACHINES, ...settingLines(protocol)];
   const typed = `export const ${name}: (given: ${type}) => SystemSpec =`;
-  // Bundlers leave out the builders that a page does not call.
+  // The annotation lets bundlers drop the builders that a page does not call.
   const made = `/* @__PURE__ */ systemBuilder(${name}Protocol);`;
   const code = `${typed} ${made}`.length > WIDTH ? `${typed}\n  ${made}` : `${typed} ${made}`;
   const comment = commentOf(name, path) ?? [
@@ -118,7 +119,7 @@ function builderText({ name, path, type, protocol }: Listed): string {
   return `/**\n${[...comment, ...lines].map((line) => ` * ${line}\n`).join("")} */\n${code}`;
 }
 
-/** The comment of a protocol's value in its file, line by line; null where it has none. */
+/** Returns the lines of the multiline docstring on a protocol's export, or null if it has none. */
 function commentOf(name: string, path: string): string[] | null {
   const text = sourceOf(`lib/protocols/${path.slice(2)}`);
   const found = new RegExp(`/\\*\\*\\n((?: \\*[^\\n]*\\n)+) \\*/\\nexport const ${name}\\b`).exec(text);
@@ -147,13 +148,16 @@ const settingLines = ({ parameters }: AnyProtocol): string[] =>
     ([name, p]) => `- \`${preferredName(parameters, name)}: ${unitOf(p)} = ${defaultOf(p)}\`${unset(p)}`,
   );
 
-/** What a default of 0 stands for, where the meaning says so: ` (a majority)`. */
+/**
+ * Extracts the meaning of a default of 0 from a setting's description, such as ` (a majority)`. Returns "" if
+ * there is none.
+ */
 function unset(p: Parameter): string {
   const said = p.default === 0 ? /(?:^|[;,:] )0 (?:is )?([^;,]+)/.exec(p.meaning)?.[1] : undefined;
   return said === undefined ? "" : ` (${said})`;
 }
 
-/** `Time between heartbeats; s, >= 0 s, default 50 ms.` */
+/** Generates a setting's docstring from its description, default, and allowed values. */
 function sentence(p: Parameter): string {
   const meaning = `${p.meaning[0].toUpperCase()}${p.meaning.slice(1)}`.replaceAll("*/", "* /");
   const many = p.kind === "choice" && typeOf(p) === "string" ? `, one of ${p.choices.join(", ")}` : "";

@@ -1,8 +1,8 @@
-/** The figures in the README, from the committed measurements. */
+/** Generates the README's headline figures from the committed measurements. */
 import { accuracyHeadline } from "./accuracy.ts";
 import { ratioOf } from "./speed.ts";
 
-/** Accuracy and speed in a line each, with a link to all of it. */
+/** Generates one bullet on accuracy and one on speed, each linking to the details. */
 export function headlines(): string {
   return [
     `- [Accuracy](docs/accuracy.md): ${accuracyHeadline()}`,

@@ -1,8 +1,8 @@
-/** How often known bugs are caught, from `data/golden/mutants.csv`, for `docs/faults.md`. */
+/** Generates the table of injected bugs in `docs/faults.md` from `data/golden/mutants.csv`. */
 import { type Cells, readCells } from "./cells.ts";
 import { table } from "./markdown.ts";
 
-/** Known bugs by protocol, and how many of them each kind of check finds. */
+/** Tabulates each protocol's injected bugs and how many of them each kind of check catches. */
 export function knownBugs(): string {
   const all = readCells("data/golden/mutants.csv");
   const rows = [...new Set(all.map(({ protocol }) => protocol))].map((protocol) => {

@@ -1,4 +1,4 @@
-/** What the type checker knows of the library's door: public names and their docstrings, read once. */
+/** Generates reference tables from the library's public names and docstrings, using the type checker. */
 
 import { dirname } from "node:path";
 import ts from "typescript";
@@ -6,7 +6,7 @@ import { libraryProgram } from "../record/declarations.ts";
 import { code, plain, table } from "./markdown.ts";
 import { AUDIENCES, CORE, UNLISTED } from "./visible-names.ts";
 
-/** As `npm run record` and its test name it. */
+/** The project root, spelled as in `npm run record` and its test. */
 const root = process.cwd().replaceAll("\\", "/");
 
 interface Library {
@@ -73,7 +73,7 @@ function firstSentence(comment: string): string {
   return /^.*?(?<!\b[A-Z]|et al)\.(?=\s+[A-Z`]|$)/s.exec(paragraph)?.[0] ?? paragraph;
 }
 
-/** The fields of a public type, as its comments tell them. */
+/** Tabulates the fields of a public type with their docstrings. */
 export function fieldsOf(type: string): string {
   const { checker, names } = library();
   const symbol = names.get(type);

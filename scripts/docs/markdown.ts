@@ -1,6 +1,6 @@
-/** Markdown as GitHub reads it: tables whose cells hold any text. */
+/** Helpers for writing GitHub Flavored Markdown. */
 
-/** A text inside a cell or a paragraph: what Markdown or HTML would take for a sign is escaped, but in `code`. */
+/** Joins text into one line and escapes Markdown and HTML syntax. Inside code spans, only `|` is escaped. */
 export function plain(text: string): string {
   return text
     .replace(/\s*\n\s*/g, " ")
@@ -9,15 +9,15 @@ export function plain(text: string): string {
     .join("");
 }
 
-/** A name or value as code; a bar would end the cell even there. */
+/** Formats text as a code span. `|` is escaped because it ends a table cell even inside code. */
 export function code(text: string): string {
   return text === "" ? "" : `\`${text.replaceAll("|", "\\|")}\``;
 }
 
 /**
- * A table; columns in which no row says anything are left out.
+ * Formats a table, omitting columns that are empty in every row.
  *
- * @param head titles; one that begins with `>` sets its column to the right
+ * @param head column titles. A leading `>` right-aligns the column.
  */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const kept = head.map((_, i) => rows.some((row) => row[i] !== ""));

@@ -1,9 +1,11 @@
-/** What every study measures, for `docs/studies.md`. */
+/** Generates the table of metrics in `docs/studies.md`. */
 import { SI_UNIT } from "../../lib/core/units.ts";
 import { GENERAL_NAMES, MEASURES } from "../../lib/study/estimation/measures.ts";
 import { code, plain, table } from "./markdown.ts";
 
-/** Measures of every protocol; those of single protocols stand with their settings. */
+/**
+ * Tabulates the metrics that all protocols share. Protocol-specific metrics are listed with each protocol.
+ */
 export function measureTable(): string {
   const rows = GENERAL_NAMES.map((name) => {
     const { dimension, meaning } = MEASURES[name];

@@ -1,4 +1,4 @@
-/** The formulas with their inputs, outputs and equations, for `docs/formulas`. */
+/** Generates the reference for the analytical models in `docs/formulas`. */
 import { readFileSync } from "node:fs";
 import { equationLines } from "../../lib/catalog/models.ts";
 import { QUESTIONS } from "../../lib/catalog/questions.ts";
@@ -6,7 +6,7 @@ import type { AnyModel, SymbolRow } from "../../lib/formula/model.ts";
 import { models } from "../../lib/models/index.ts";
 import { code, plain, table } from "./markdown.ts";
 
-/** Topics in the order of the manual: folders of `lib/models` and what they hold. */
+/** The title for each folder of `lib/models`, in the order used by the manual. */
 const TOPICS: Readonly<Record<string, string>> = {
   queueing: "Queues and scalability",
   consensus: "Replication and consensus",
@@ -23,7 +23,7 @@ const TOPICS: Readonly<Record<string, string>> = {
   textbook: "Textbook formulas and their readings",
 };
 
-/** The folder that a model's file lies in, by the name under which `models` has it. */
+/** Maps each model's name in `models` to the folder that contains it. */
 function topics(): ReadonlyMap<string, string> {
   const index = readFileSync(new URL("../../lib/models/index.ts", import.meta.url), "utf8");
   return new Map(
@@ -33,7 +33,7 @@ function topics(): ReadonlyMap<string, string> {
   );
 }
 
-/** Topics that have formulas, in the order of the manual. */
+/** Returns the topics that have models, in the order used by the manual. */
 export function formulaTopics(): string[] {
   const used = new Set(topics().values());
   for (const topic of used)
@@ -42,7 +42,7 @@ export function formulaTopics(): string[] {
   return Object.keys(TOPICS).filter((topic) => used.has(topic));
 }
 
-/** How the page of a topic begins; the rest is made. */
+/** Returns the skeleton of a new topic page, which `npm run docs` then fills in. */
 export const newFormulaPage = (topic: string): string =>
   `# Formulas: ${TOPICS[topic]}
 
@@ -59,7 +59,7 @@ function modelsOf(topic: string): AnyModel[] {
     .map(([, model]) => model as unknown as AnyModel);
 }
 
-/** Every formula in a line, by topic. */
+/** Generates a summary table for each topic, with one row per model. */
 export function modelList(): string {
   return formulaTopics()
     .map((topic) => {
@@ -73,7 +73,7 @@ export function modelList(): string {
     .join("\n\n");
 }
 
-/** Questions with the formulas and protocols that answer them. */
+/** Tabulates common questions with the models and protocols that address them. */
 export function questionTable(): string {
   const folders = topics();
   const pages = new Map(
@@ -87,7 +87,7 @@ export function questionTable(): string {
   return table(["question", "formulas", "simulated by"], rows);
 }
 
-/** All formulas of a topic, each whole. */
+/** Generates the full reference section for each model in a topic. */
 export function modelSections(topic: string): string {
   return modelsOf(topic).map(section).join("\n\n");
 }

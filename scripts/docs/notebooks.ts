@@ -1,11 +1,11 @@
-/** The shipped notebooks by the question that each asks, for `docs/notebooks.md`. */
+/** Generates the list of bundled notebooks in `docs/notebooks.md`. */
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { plain, table } from "./markdown.ts";
 
 const folder = fileURLToPath(new URL("../../notebooks/", import.meta.url));
 
-/** Every notebook; the one to begin with first. */
+/** Tabulates the notebooks by title. The introductory notebook, which is at the top level, comes first. */
 export function notebookList(): string {
   const files = readdirSync(folder, { recursive: true })
     .map((file) => `${file}`.replaceAll("\\", "/"))

@@ -1,4 +1,4 @@
-/** The manual says what the code says: parts made from it are as it makes them now, and links lead somewhere. */
+/** Checks that the manual's generated sections are up to date and that its links resolve. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -8,7 +8,7 @@ import { manualPages, readPage, remade } from "./pages.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
-/** The anchors that GitHub gives to the headings of a page. */
+/** Returns the anchors that GitHub generates for a page's headings. */
 function anchors(page: string): Set<string> {
   const headings = page.replace(/^```[\s\S]*?^```$/gm, "").matchAll(/^#+ (.+)$/gm);
   return new Set(

@@ -1,7 +1,8 @@
 /**
- * The parts of the manual that are made from the code and from committed measurements.
+ * Fills in the sections of the manual that are generated from code and committed measurements.
  *
- * They stand in the pages between two comments, `<!-- npm run docs: NAME -->` and `<!-- end -->`; all else is written by hand.
+ * A generated section lies between the comments `<!-- npm run docs: NAME -->` and `<!-- end -->`. Everything
+ * else is written by hand.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -55,7 +56,7 @@ const MAKERS: Readonly<Record<string, () => string>> = {
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
-/** The README and every page under `docs`, by path from the project's folder. */
+/** Returns the paths of the README and every page under `docs`, relative to the project root. */
 export function manualPages(): string[] {
   const pages = readdirSync(`${root}docs`, { recursive: true })
     .map((file) => `docs/${file}`.replaceAll("\\", "/"))
@@ -64,10 +65,10 @@ export function manualPages(): string[] {
   return ["README.md", ...pages];
 }
 
-/** The text of a page of the project. */
+/** Reads a file, given its path from the project root. */
 export const readPage = (path: string): string => readFileSync(root + path, "utf8");
 
-/** A page with its made parts made anew. */
+/** Returns the page with its generated sections brought up to date. */
 export function remade(page: string): string {
   return page.replace(/(<!-- npm run docs: (.+?) -->\n).*?(<!-- end -->)/gs, (_, begin, name, end) => {
     if (!Object.hasOwn(MAKERS, name)) throw new Error(`docs: nothing makes "${name}"`);

@@ -1,4 +1,4 @@
-/** The protocols and their settings, for `docs/protocols.md`. */
+/** Generates the protocol reference in `docs/protocols.md`. */
 
 import { type Parameter, valuesText } from "../../lib/core/parameters.ts";
 import { preferredName } from "../../lib/core/preferred-names.ts";
@@ -9,7 +9,7 @@ import { settingText } from "../../lib/scenario/value-text.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
 import { code, plain, table } from "./markdown.ts";
 
-/** Every protocol in a line, with a link to its settings. */
+/** Generates a summary table with one row per protocol, linked to its section. */
 export function protocolList(): string {
   const rows = [...protocolIndex.values()].map(({ name, title, source }) => [
     `[${code(name)}](#${name})`,
@@ -19,12 +19,12 @@ export function protocolList(): string {
   return table(["protocol", "what it is", "source"], rows);
 }
 
-/** Every protocol with its promises, settings and measures. */
+/** Generates a section for each protocol, with its guarantees, settings, and metrics. */
 export function protocolSettings(): string {
   return [...protocolIndex.values()].map(section).join("\n\n");
 }
 
-/** Settings that `simulate` has beside the protocol's. */
+/** Tabulates the settings that `simulate` accepts for every protocol. */
 export function simulateSettings(): string {
   const part = (title: string, settings: Readonly<Record<string, SettingHelp>>): string => {
     const rows = Object.entries(settings).map(([name, { default: fallback, meaning }]) => [

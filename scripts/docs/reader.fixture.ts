@@ -1,4 +1,7 @@
-/** A reader at work: types what a page says into a shell, in a folder that looks like the project and keeps it clean. */
+/**
+ * Runs the manual's examples as a reader would, in a temporary folder that mirrors the project through
+ * symlinks.
+ */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -19,16 +22,16 @@ export interface Seen {
 
 export interface Reader {
   readonly folder: string;
-  /** Runs a line as a shell does. */
+  /** Runs a command line in a shell. */
   readonly type: (line: string) => Promise<Seen>;
   readonly leave: () => void;
 }
 
-/** Sits down at the project. */
+/** Creates the temporary project folder and a shell for it. */
 export function reader(): Reader {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "protolab-manual-")));
   for (const name of SEEN) symlinkSync(join(root, name), join(folder, name));
-  // What npx does here, without the half second that it takes to find out.
+  // Replace npx with a stub, which saves about half a second of package lookup per command.
   mkdirSync(join(folder, "bin"));
   writeFileSync(
     join(folder, "bin", "npx"),
@@ -57,7 +60,9 @@ export function reader(): Reader {
   return { folder, type, leave: () => rmSync(folder, { recursive: true }) };
 }
 
-/** Tests what all pages show, except what takes long: each must end well and show something. */
+/**
+ * Registers tests for all examples that are not marked as slow. Each example must succeed and print output.
+ */
 export function typePages(): void {
   const { folder, type, leave } = reader();
   after(leave);
@@ -67,7 +72,7 @@ export function typePages(): void {
   for (const { where, line, long } of lines) {
     if (long) continue;
     test(`${where}: ${line}`, async () => {
-      // Who reads one page has not made the project of another.
+      // Each page must work alone, so remove any project that another page created.
       const made = /^npx protolab new (\S+)/.exec(line);
       if (made !== null) rmSync(join(folder, made[1]), { recursive: true, force: true });
       const { code, out, err } = await type(line);
@@ -81,12 +86,12 @@ export function typePages(): void {
       writeFileSync(join(folder, `snippet-${i}.ts`), code);
       return `console.log("\\n=== next");\nawait import("./snippet-${i}.ts");\n`;
     });
-    // One process for all: starting takes longer than most of them.
+    // Run all snippets in one process, because startup takes longer than most of them.
     writeFileSync(join(folder, "all.ts"), imports.join(""));
     const { code, out, err } = await type("npx tsx all.ts");
     const shown = out.split("\n=== next\n").slice(1);
     assert.equal(code, 0, `${files[shown.length - 1]?.where}: ended with ${code}: ${err.slice(-2000)}`);
-    // What a file only exports, another one shows.
+    // A snippet that exports something does not need to print output.
     for (const [i, { where, code: text }] of files.entries())
       assert.ok(shown[i].trim() !== "" || /^export /m.test(text), `${where}: shows nothing`);
   });

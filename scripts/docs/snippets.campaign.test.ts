@@ -1,4 +1,6 @@
-/** Lines and pieces of the manual that take long, as they say; installing and testing are what `.ci/run` does. */
+/**
+ * Runs the manual's examples that are marked as slow, except for the commands that `.ci/run` already runs.
+ */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

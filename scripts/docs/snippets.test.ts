@@ -1,9 +1,12 @@
-/** How the manual shows code. That all of it runs, `manual.campaign.test.ts` tries, with every run of `.ci/run`. */
+/**
+ * Checks the formatting of the manual's code blocks. `manual.campaign.test.ts` runs them, as part of
+ * `.ci/run`.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { snippets } from "./snippets.ts";
 
-/** Characters of code that a page shows side by side. */
+/** Maximum line length that a code block can show without scrolling. */
 const PAGE_WIDTH = 98;
 
 test("every block of the manual names its language, so that it is run, and is seen without scrolling", () => {

@@ -1,15 +1,18 @@
-/** The code that the manual shows: every fenced block of the README and of the pages under `docs`. */
+/** Extracts the fenced code blocks from the README and the pages under `docs`, so that tests can run them. */
 import { manualPages, readPage } from "./pages.ts";
 
-/** One block. `ts` is typed into a file, `sh` into a shell; `text` and `json` are shown and not run. */
+/**
+ * A fenced code block. Tests run `ts` blocks as files and `sh` blocks in a shell. `text` and `json` blocks
+ * are not run.
+ */
 export interface Snippet {
-  /** `docs/faults.md:12` */
+  /** Location of the block, such as `docs/faults.md:12`. */
   readonly where: string;
   readonly language: string;
   readonly code: string;
 }
 
-/** All blocks of the manual, page by page. */
+/** Returns all code blocks in the manual, in page order. */
 export function snippets(): Snippet[] {
   return manualPages().flatMap((path) => {
     const page = readPage(path);
@@ -20,22 +23,25 @@ export function snippets(): Snippet[] {
   });
 }
 
-/** How a line or a piece of code says that it takes long: `# about 2 min: …` behind it, `// about 10 s` above it. */
+/**
+ * Matches the comment that marks a slow example: `# about 2 min` after a command, or `// about 10 s` at the
+ * top of a block.
+ */
 const LONG = /^about \d+ (s|min)\b/;
 
-/** Pieces of TypeScript, those that take long or the others. */
+/** Returns the slow TypeScript blocks if `long` is true, and the fast ones otherwise. */
 export const typedPieces = (long: boolean): Snippet[] =>
   snippets().filter(({ language, code }) => language === "ts" && LONG.test(code.slice(3)) === long);
 
-/** A command line of an `sh` block. */
+/** One command in an `sh` block. */
 export interface CommandLine {
   readonly where: string;
   readonly line: string;
-  /** Whether it says that it takes long. */
+  /** Whether the command is marked as slow. */
   readonly long: boolean;
 }
 
-/** The command lines of a block, continued ones as one. */
+/** Splits a block into commands. Lines continued with a backslash form one command. */
 export function commandLines({ where, code }: Snippet): CommandLine[] {
   const [path, first] = where.split(":");
   return [...code.matchAll(/^(?!#)(?:.*\\\n)*.+$/gm)].map(({ 0: text, index }) => {

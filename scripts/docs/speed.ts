@@ -1,4 +1,4 @@
-/** Measured speeds, from `data/golden/bench.json`, for `docs/speed.md`. */
+/** Generates the tables in `docs/speed.md` from `data/golden/bench.json`. */
 import { readFileSync } from "node:fs";
 import { WORKLOADS } from "../bench/workloads.ts";
 import { plain, table } from "./markdown.ts";
@@ -19,7 +19,7 @@ const speeds = (): Speed[] =>
 const digits = (value: number): string =>
   value >= 1000 ? Number(value.toPrecision(3)).toLocaleString("en-US") : `${Number(value.toPrecision(3))}`;
 
-/** Every workload with the engines that ran it. */
+/** Generates a table for each workload, with one row per engine. */
 export function speedTables(): string {
   const rows = speeds();
   return [...new Set(rows.map(({ workload }) => workload))]
@@ -40,7 +40,7 @@ export function speedTables(): string {
     .join("\n\n");
 }
 
-/** The measured ratio of an engine on a workload, as it is told. */
+/** Returns an engine's measured ratio to the workload's baseline, to two significant digits. */
 export function ratioOf(workload: string, engine: string): string {
   const found = speeds().find((row) => row.workload === workload && row.engine === engine);
   if (found === undefined) throw new Error(`docs: bench.json has no ${engine} on ${workload}`);

@@ -13,7 +13,7 @@ export const CORE: Readonly<Record<string, readonly string[]>> = {
   "Draw your own chart": words("seriesFigure cdfFigure spaceTime"),
 };
 
-/** The other names, by audience, as folders of `lib/`. */
+/** The sections for all other names. Each lists the folders of `lib/` whose names it covers. */
 export const AUDIENCES: Readonly<Record<string, readonly string[]>> = {
   "Protocols, and parts for writing one": ["protocols", "products", "semantics", "simulation"],
   "Special studies and their results": ["scenario", "study", "runs"],
@@ -24,7 +24,7 @@ export const AUDIENCES: Readonly<Record<string, readonly string[]>> = {
   "Statistics and evidence": ["statistics", "evidence"],
 };
 
-/** Helpers that Protolab uses itself, and older names for things that have a listed one. */
+/** Names omitted from the reference: internal helpers, and older aliases of listed names. */
 export const UNLISTED: readonly string[] = words(`
   AliasTable CompensatedSum DISTRIBUTIONS EventQueue FEATURES FREE_CPU KB NO_BROWSER_HINT NO_VALUE RICH_DISPLAY SI_UNIT
   SlidingLog applyWarmUp buildSystem campaignSystem canonicalJson changes checkNumber checkedPopularity compensatedSum

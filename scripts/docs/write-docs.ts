@@ -1,4 +1,7 @@
-/** `npm run docs`: makes the made parts of the manual and of the editor's help anew, and says which files changed. */
+/**
+ * `npm run docs`: regenerates the manual's generated sections and the protocol builders, and prints the
+ * changed files.
+ */
 import { existsSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { formulaTopics, newFormulaPage } from "./models.ts";

@@ -1,10 +1,10 @@
-/** Writes the sources that are made from the protocols' tables: builders and the types of their settings. Not in git. */
+/** Writes the generated protocol builders and their settings types. These files are not checked in. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { madeSources } from "./editor-help.ts";
 
-/** Paths of the files that were not as the protocols have them, and are now. */
+/** Rewrites the generated files that are missing or out of date, and returns their paths. */
 export function writeSources(): string[] {
   return Object.entries(madeSources()).flatMap(([path, made]) => {
     const file = fileURLToPath(new URL(`../../${path}`, import.meta.url));

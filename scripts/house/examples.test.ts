@@ -1,7 +1,6 @@
 /**
- * Every example in a docstring is executed: `expression; // => value`, with everything public in scope.
- *
- * An example that was never run is a claim that nobody checked.
+ * Runs every docstring example. An example has the form `expression; // => value`, and all public names are
+ * in scope.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -43,7 +42,7 @@ function examplesOf(source: Source): Example[] {
   return found;
 }
 
-/** Deep equality with 1e-9 relative tolerance for numbers. */
+/** Asserts deep equality, with a relative tolerance of 1e-9 for numbers. */
 function assertNear(actual: unknown, expected: unknown, where: string): void {
   if (typeof actual === "number" && typeof expected === "number") {
     const near =

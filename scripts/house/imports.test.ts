@@ -1,15 +1,15 @@
 /**
- * Who may import whom: the rooms of the library and their one-way doors, in one table.
+ * Enforces the dependency rules between the library's modules, and other conventions for source files.
  *
- * `models` and `simulation` never meet: a formula and a simulator that share a helper can share its bug, and their
- * agreement would be no evidence.
+ * `models` and `simulation` must not import each other. If a model and a simulator shared a helper, they
+ * could share its bugs, and their agreement would prove nothing.
  */
 import assert from "node:assert/strict";
 import { dirname, posix } from "node:path";
 import { test } from "node:test";
 import { codeLines, codeOnly, type Source, sources } from "./sources.ts";
 
-/** Room → rooms it may import besides itself. */
+/** The other modules that each module may import. */
 const DOORS: Readonly<Record<string, readonly string[]>> = {
   core: [],
   formula: ["core"],
@@ -91,7 +91,7 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Rooms that run in a browser too: nothing of Node. */
+/** Modules that also run in browsers, and so must not use Node APIs. */
 const PURE = ["core", "formula", "semantics", "simulation", "protocols", "models", "statistics", "checkers"];
 const OUTSIDE = [
   [/\bMath\.random\b/, "Math.random (use a named random stream)"],
@@ -179,7 +179,7 @@ test("files are kebab-case and short enough to read from top to bottom", () => {
       /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.(?:campaign\.test|mutants\.test|test|fixture|mutants|d))?\.ts$/,
       `${source.path}: not kebab-case`,
     );
-    // What is made from the code has a part for each protocol, and nobody reads it.
+    // Tests and generated files are exempt from the length limit.
     if (source.path.endsWith(".test.ts") || source.text.includes("and not in git")) continue;
     const lines = codeLines(source.text);
     assert.ok(lines <= 420, `${source.path} has ${lines} lines of code, more than 420: split it`);
@@ -196,7 +196,7 @@ test("a protocol stands in all three indices: protocols, builders, and mutants w
   };
   assert.deepEqual(imported("builders"), imported("index"));
   const bugs = files.map(({ path }) => path).filter((path) => path.endsWith(".mutants.ts"));
-  // Those of the balancer are slow and not wrong: a test of their own compares times.
+  // The balancer's mutants are slow rather than incorrect, so a separate test compares their latencies.
   assert.deepEqual(
     imported("mutants"),
     bugs.filter((path) => !path.endsWith("/balancer.mutants.ts")).sort(byName),

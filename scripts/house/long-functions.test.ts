@@ -1,4 +1,4 @@
-/** A function is read in one go: 70 lines at most. Those that were longer when the rule came may only become shorter. */
+/** Limits functions to 70 lines of code. The listed exceptions may shrink but not grow. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import ts from "typescript";
@@ -6,7 +6,7 @@ import { codeLines, sources } from "./sources.ts";
 
 const LIMIT = 70;
 
-/** Functions that are still longer, each with its lines. What has shrunk to the limit leaves the table. */
+/** The exceptions, with their maximum lengths. Remove an entry once its function fits the limit. */
 const STILL_LONGER: Readonly<Record<string, number>> = {
   "lib/evidence/published/epaxos-wan-rtts.ts run": 83,
   "lib/evidence/published/jump-hash-uniformity.ts run": 76,
@@ -15,7 +15,10 @@ const STILL_LONGER: Readonly<Record<string, number>> = {
   "lib/study/results/result-figures.ts plot": 73,
 };
 
-/** Every function of a file with more lines than the limit, by its name or that of what holds it. */
+/**
+ * Returns a file's functions that exceed the limit. An anonymous function takes the name of its enclosing
+ * declaration.
+ */
 function longFunctions(path: string, text: string): [string, number][] {
   const options = {
     languageVersion: ts.ScriptTarget.Latest,

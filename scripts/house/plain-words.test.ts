@@ -1,9 +1,12 @@
-/** Messages and settings name who does what: "the node that leads", not "whoever leads"; "lost messages", not "what was lost". */
+/**
+ * Checks that messages and setting descriptions use concrete nouns: "the leader" rather than "whoever leads",
+ * and "lost messages" rather than "what was lost".
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sources } from "./sources.ts";
 
-/** What a reader has to read twice, and what to write instead. */
+/** Hard-to-read phrasings, each keyed by advice on how to fix it. */
 const PATTERNS = {
   "tell, told: write report, show, send or pass": /\b(?:tells?|told)\b(?! (?:apart|whether))/,
   "whoever, nobody, somebody: name the node, client or process":
@@ -12,7 +15,7 @@ const PATTERNS = {
     /(?:^|[.;:,] )(?:what|whoever|who) (?:is|was|are|were|has|had|comes|came|goes|waits|asks)\b/i,
 } as const;
 
-/** Texts of settings, measures, options and errors, each in one piece. */
+/** Matches the string literals that describe settings, metrics, options, and errors. */
 const TEXTS =
   /(?:\b(?:meaning|title|leavesOut|promises|assumes):\s*|(?:Error|unknownName)\(\s*|\.option\(\s*"[^"]*",\s*)(?:"((?:[^"\\]|\\.)*)"|`((?:[^`\\]|\\.)*)`|'((?:[^'\\]|\\.)*)')/g;
 

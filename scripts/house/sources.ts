@@ -1,16 +1,16 @@
-/** The project's own source files, for the tests that keep the house in order. */
+/** Reads the project's source files, for the tests that enforce its coding conventions. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 
 export interface Source {
-  /** Path from the project's root, with forward slashes. */
+  /** Path from the project root, with forward slashes. */
   readonly path: string;
   readonly text: string;
 }
 
-/** Every TypeScript file under the given folders, in order of path. */
+/** Returns every TypeScript file under the given folders, sorted by path. */
 export function sources(...folders: readonly string[]): Source[] {
   return folders
-    .filter((folder) => existsSync(folder)) // a room of the table may still be empty
+    .filter((folder) => existsSync(folder)) // A listed module may have no folder yet.
     .flatMap((folder) =>
       readdirSync(folder, { recursive: true }).map((file) => `${folder}/${file}`.replaceAll("\\", "/")),
     )
@@ -19,7 +19,7 @@ export function sources(...folders: readonly string[]): Source[] {
     .map((path) => ({ path, text: readFileSync(path, "utf8") }));
 }
 
-/** The source without comments and texts, so that words in them do not count. */
+/** Strips comments and the contents of string literals, so that searches match only code. */
 export function codeOnly(text: string): string {
   return text
     .replace(/\/\*[\s\S]*?\*\//g, " ")

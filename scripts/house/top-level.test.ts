@@ -1,4 +1,4 @@
-/** What stands at the top of the project: what it states, and nothing that a tool has left there. */
+/** Checks that no stray files are committed at the top level of the project. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";

@@ -1,4 +1,7 @@
-/** Every function that workers run stands in a module that they know, or other machines and the built package lack it. */
+/**
+ * Checks that every function run on workers is in `WORK_MODULES`. Otherwise, remote workers and the built
+ * package would lack it.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { WORK_MODULES } from "../../lib/runs/work-modules.ts";

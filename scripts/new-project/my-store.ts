@@ -1,12 +1,15 @@
-/** A store of your own: node 0 answers a write once enough nodes hold it. */
+/**
+ * An example protocol to adapt: a key-value store in which node 0 acknowledges a write once enough nodes have
+ * stored it.
+ */
 import { defineProtocol, type Operation } from "protolab";
 
 type Message = { kind: "store"; write: Operation } | { kind: "stored"; write: Operation };
 
 interface Node {
-  /** The last write of each key. */
+  /** The ID of the latest write to each key. */
   values: Map<number, number>;
-  /** Who holds a write, by its id. */
+  /** The nodes that have stored each write, by write ID. */
   holders: Map<number, Set<number>>;
 }
 

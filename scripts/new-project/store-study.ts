@@ -1,8 +1,8 @@
-/** How long does a write take when two, three or four nodes must hold it? */
+/** Measures write latency when two, three, or four nodes must store each write. */
 import { disk, models, ms, network, study, workload } from "protolab";
 import { myStore } from "./my-store.ts";
 
-const rtts = [ms(10), ms(40), ms(90)]; // from node 0 to each other node
+const rtts = [ms(10), ms(40), ms(90)]; // Round-trip times from node 0 to the other nodes.
 
 export const copies = study({
   title: "A write by the number of its copies",

@@ -1,7 +1,11 @@
-/** Which rate of writes can a replicated log over three regions carry, and does the formula know? */
+/**
+ * Measures Raft's latency across three regions as the write rate grows, and compares it with an analytical
+ * model.
+ */
 import { disk, KiB, Mbps, models, ms, network, perSecond, raft, study, workload } from "protolab";
 
-// Your own round trips: a file with the columns from, to, rtt_ms instead of the shipped table's name.
+// To use your own round-trip times, replace the table name with the path of a CSV file that has the columns
+// from, to, and rtt_ms.
 const regions = network.fromRttMatrix("ibm-cloud-regions-2026", {
   place: { Frankfurt: 1, London: 1, "Washington DC": 1 },
   egress: Mbps(100),

@@ -1,9 +1,9 @@
 /**
- * Builds what is installed elsewhere: JavaScript with declarations, formulas ready to be computed, the code of worker
- * threads as one file each, the command as one file, the browser file of the charts, and the workbench's pages, all under
- * `build/`.
+ * Builds the installable package into `build/`: JavaScript with type declarations, precompiled models,
+ * bundles for the worker threads and the CLI, the Plotly files for charts, and the workbench pages.
  *
- * Only what the library's door, the command and the threads reach is built: no tests, no benchmark.
+ * Only code that is reachable from the public API, the CLI, or the worker threads is built. Tests and
+ * benchmarks are not.
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -21,29 +21,29 @@ const { bundleProgram } = createRequire(import.meta.url)("../../lib/runs/program
   bundleProgram(root: string, ending: "ts" | "js"): Promise<{ readonly text: string }>;
 };
 
-/** Modules that threads load as one file each: such a thread starts, and simulates, faster. */
+/** Worker-thread modules. Each is bundled into one file, which makes the thread start and simulate faster. */
 const BUNDLED = WORK_MODULES.map((module) => `${module}.ts`);
-/** Other modules that are found by their paths. */
+/** Other modules that are loaded by path instead of being imported. */
 const LOADED = ["lib/notebook/kernel-entry.ts", "lib/lab/app/cell-runtime.ts", "lib/lab/app/node-in-page.ts"];
-/** Where compiling begins; what these import follows. */
+/** The compiler's entry points. */
 const ENTRIES = ["lib/index.ts", "scripts/cli.ts", ...BUNDLED, ...LOADED];
-/** What needs sources that the package does not have: compilers' inputs, other engines. */
+/** Matches the benchmarks, which need C++ and Python sources that the package does not include. */
 const LEFT_OUT = /\/scripts\/(bench\/|commands\/bench\.ts$)/;
-/** Files and folders that are read as they are. */
+/** Files and folders that are copied unchanged. */
 const AS_THEY_ARE = [
   "lib/notebook/kernel-launcher.cjs",
   "lib/runs/program.cjs",
   "lib/charts/space-time-page",
   "scripts/new-project",
 ];
-/** Plotly's files that pages are made with. */
+/** The Plotly files that generated pages use. */
 const PLOTLY = ["plotly-cartesian.min.js", "plotly-strict.min.js", "plotly-geo-assets.js"];
 
 /**
  * Builds the package.
  *
- * @param folder where to; whatever is there is replaced
- * @throws Error with the first complaints when a source does not compile
+ * @param folder the output folder. Its current contents are deleted.
+ * @throws Error with the first five diagnostics, if a source file does not compile
  */
 export async function buildPackage(folder = join(ROOT, "build")): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
@@ -66,8 +66,8 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
 }
 
 /**
- * Writes what the compiler makes. Declarations lose the type parameter of typed arrays, which compilers before TypeScript 5.7
- * refuse; later ones take its default.
+ * Writes a file that the compiler emits. In declarations, it removes the type argument of typed arrays,
+ * because TypeScript before 5.7 rejects it. Later versions use its default.
  */
 const write: ts.WriteFileCallback = (path, text) => {
   const isDeclaration = path.endsWith(".d.ts");
@@ -86,7 +86,7 @@ function compile(folder: string): void {
     {
       ...options,
       noEmit: false,
-      // `npm run check` checks the types.
+      // Skip type checking, which `npm run check` covers.
       noCheck: true,
       declaration: true,
       rewriteRelativeImportExtensions: true,

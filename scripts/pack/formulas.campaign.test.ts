@@ -1,4 +1,7 @@
-/** The formulas of the built package answer as the sources do, and need neither mathjs nor code made from text. */
+/**
+ * Checks that the precompiled models match their sources, and need neither mathjs nor runtime code
+ * generation.
+ */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -11,7 +14,7 @@ import type { models as Models } from "../../lib/models/index.ts";
 import { writeFormulas } from "./formulas.ts";
 import { modelAnswers } from "./model-answers.fixture.ts";
 
-// Outside the checkout, so that no package can be found from there.
+// Build outside the checkout, so that its `node_modules` cannot be resolved.
 const folder = mkdtempSync(join(tmpdir(), "protolab-formulas-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -29,13 +32,13 @@ before(() => {
     file,
   ]);
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
-  // What formulas need besides, and no more.
+  // Provide only yalps, the one package that the precompiled models need.
   mkdirSync(join(folder, "lib", "node_modules"));
   symlinkSync(resolve("node_modules/yalps"), join(folder, "lib", "node_modules", "yalps"), "junction");
   writeFormulas(folder);
 });
 
-/** Runs a module's text beside the build, in plain Node that makes no code from text. */
+/** Runs module source in the build folder, in plain Node with `eval` and `new Function` disabled. */
 function run(text: string): string {
   const flags = ["--disallow-code-generation-from-strings", "--input-type=module", "--eval", text];
   return execFileSync(process.execPath, flags, { cwd: folder, encoding: "utf8", maxBuffer: 1e8 });

@@ -1,10 +1,10 @@
 /**
- * The shipped models as plain JavaScript, for the built package: it then needs neither mathjs nor code made from text
- * before somebody defines a formula of their own.
+ * Precompiles the built-in models to plain JavaScript. The built package then needs mathjs and runtime code
+ * generation only when a user defines a new model.
  *
- * Two modules of the build are written anew: `prepared-formulas.js`, here an empty table, and `mathjs.js`, which loads
- * mathjs only when it is asked. Everything prepared is found by the text that it was made from, so a formula that has
- * changed since is read like a new one.
+ * It replaces two modules in the build: `prepared-formulas.js`, which is an empty table in the source tree,
+ * and `mathjs.js`, which is made to load mathjs lazily. Precompiled equations are looked up by their source
+ * text, so an edited equation is compiled like a new one.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,9 @@ import type { AnyDefinition } from "../../lib/formula/model-program.ts";
 import { preparedSource } from "../../lib/formula/prepared-source.ts";
 import { modelIndex } from "../../lib/models/index.ts";
 
-/** Takes the place of `lib/formula/mathjs.ts`. A bundle for browsers, which have no `require`, takes that file instead. */
+/**
+ * Lazy replacement for `lib/formula/mathjs.ts`. Browser bundles have no `require`, so they keep the original.
+ */
 const LAZY_MATHJS = `/** mathjs, loaded when the first formula is read. */
 let loaded;
 export function loadMathjs() {
@@ -22,9 +24,9 @@ export function loadMathjs() {
 `;
 
 /**
- * Writes the formulas of all models into a build.
+ * Writes the precompiled equations of all models into a build.
  *
- * @param build folder that holds the compiled `lib`
+ * @param build the folder that contains the compiled `lib`
  */
 export function writeFormulas(build: string): void {
   const room = join(build, "lib", "formula");

@@ -1,4 +1,4 @@
-/** The package as its users have it: packed here, installed into an empty folder elsewhere, and used there. */
+/** Tests the package as users get it: packed, installed into an empty folder, and run from there. */
 import assert from "node:assert/strict";
 import { type SpawnSyncReturns, spawn, spawnSync } from "node:child_process";
 import {
@@ -22,7 +22,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-installed-"));
 const app = join(folder, "app");
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What npm and a loader told this process is not for the user's. */
+/** This process's environment without the npm and Node variables, which a user's shell would not have. */
 const environment = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_)/i.test(name)),
 );
@@ -31,7 +31,7 @@ function run(cwd: string, program: string, ...words: string[]): SpawnSyncReturns
   return spawnSync(program, words, { cwd, env: environment, encoding: "utf8", timeout: 600_000 });
 }
 
-/** Runs what must succeed, in the user's folder; returns what it printed. */
+/** Runs a command in the user's project, asserts that it succeeds, and returns its output. */
 function output(program: string, ...words: string[]): string {
   const { status, stdout, stderr } = run(app, program, ...words);
   assert.equal(status, 0, `${program} ${words.join(" ")}: ${stderr}`);

@@ -1,20 +1,26 @@
-/** What every shipped model answers at sample inputs: the same from sources and from the built package. */
+/**
+ * Evaluates every built-in model at sample inputs, so that the sources can be compared with the built
+ * package.
+ */
 
 import { randomStreams } from "../../lib/core/random.ts";
 import type { AnyModel, ModelInput, NumberInput } from "../../lib/formula/model.ts";
 import { modelIndex, models } from "../../lib/models/index.ts";
 
-/** Around these values most models have a steady state. */
+/** A typical value for each dimension. Most models are stable near these values. */
 const TYPICAL = { rate: 4, time: 0.05, bandwidth: 1e7, size: 1000, one: 0.5, timePerByte: 1e-9 } as const;
 const LAW = "exponential(mean=100 ms)";
-/** So many points are tried to find three with a steady state. */
+/** Maximum number of points to sample when looking for three stable ones. */
 const TRIES = 40;
 const LINKS = [
   { out: 0.005, back: 0.006 },
   { out: 0.01, back: 0.02 },
 ];
 
-/** Inputs that are no numbers, by type and unit: of three nodes, stations or classes. */
+/**
+ * Sample values for structured inputs, keyed by type and unit. They describe three nodes, stations, or
+ * classes.
+ */
 const STRUCTURED: Readonly<Record<string, unknown>> = {
   "rates 1/s": [2, 3, 1],
   "times s": [0.05, 0.02, 0.1],
@@ -54,7 +60,7 @@ const STRUCTURED: Readonly<Record<string, unknown>> = {
 
 type Point = Readonly<Record<string, unknown>>;
 
-/** Points inside each input's domain, the same at every call. */
+/** Returns deterministic sample points within each input's domain. */
 function samplePoints(model: AnyModel, count: number): Point[] {
   const random = randomStreams(7).stream(model.id);
   const value = (input: ModelInput): unknown => {
@@ -78,7 +84,7 @@ function samplePoints(model: AnyModel, count: number): Point[] {
   );
 }
 
-/** The answer, or the message of the error. */
+/** Returns the function's result, or its error as a string. */
 function tried(ask: () => unknown): unknown {
   try {
     return ask();
@@ -87,7 +93,10 @@ function tried(ask: () => unknown): unknown {
   }
 }
 
-/** Answers at three points with a steady state and at those met before, and all else that a model can be asked. */
+/**
+ * Collects a model's results at up to three stable points and at the rejected ones, plus its LaTeX, source,
+ * grids, and derivatives.
+ */
 function answersOf(model: AnyModel): object {
   const stable: { readonly point: Point; readonly answer: unknown }[] = [];
   const refused: unknown[] = [];
@@ -98,7 +107,7 @@ function answersOf(model: AnyModel): object {
     else refused.push(answer);
     if (stable.length === 3) break;
   }
-  // Of a few no random point has a steady state; they are asked with what was refused.
+  // A few models are stable at none of the sampled points. For those, use the first sample.
   const [{ point }] = [...stable, { point: samplePoints(model, 1)[0] }];
   return {
     stable: stable.map(({ answer }) => answer),
@@ -110,7 +119,10 @@ function answersOf(model: AnyModel): object {
   };
 }
 
-/** Outputs over a grid of the first number that is given, with what is unstable passed over and not. */
+/**
+ * Evaluates a grid over the first numeric input: by default, skipping unstable points, and for one output
+ * only.
+ */
 function gridsOf(model: AnyModel, point: Point): unknown {
   const column = Object.keys(point).find((name) => typeof point[name] === "number");
   if (column === undefined) return null;
@@ -122,7 +134,10 @@ function gridsOf(model: AnyModel, point: Point): unknown {
   return options.map((option) => tried(() => model.table({ ...point, [column]: values }, option)));
 }
 
-/** One derivative as it is read, for simplifying takes long; the others by their values, where a formula gives them. */
+/**
+ * Returns one derivative in full, because simplifying is slow. If it is symbolic, also evaluates all the
+ * others.
+ */
 function slopesOf(model: AnyModel, point: Point): unknown {
   const [output] = Object.keys(model.outputs);
   const input = Object.keys(model.inputs).find((name) => {
@@ -135,7 +150,7 @@ function slopesOf(model: AnyModel, point: Point): unknown {
   return { ...slope, at, all: slope.kind === "symbolic" ? tried(() => model.sensitivity(point)) : null };
 }
 
-/** By id, and what the textbook formulas say of their dimensions. */
+/** Returns the results by model ID, plus the dimensional analysis verdicts of the textbook formulas. */
 export function modelAnswers(): Readonly<Record<string, unknown>> {
   const { textbookDelay, textbookLoad } = models;
   return {

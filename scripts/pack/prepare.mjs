@@ -1,8 +1,9 @@
 /**
- * npm's `prepare`: writes the sources that are made from the protocols, and builds the package where one is packed.
+ * npm's `prepare` script. It writes the generated protocol builders and, if npm is packing, builds the
+ * package.
  *
- * npm runs this after every `npm ci` too. Only where it packs, by `npm pack` or for an install from a git address, does
- * it say what it resolves.
+ * npm also runs this script after `npm ci`, when no build is needed. A build is needed for `npm pack` and for
+ * an install from a git URL, which is recognized by `npm_package_resolved` being set.
  */
 import { register } from "tsx/esm/api";
 

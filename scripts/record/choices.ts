@@ -1,20 +1,26 @@
 /**
- * Closed lists of choices in declarations: unions and constant lists of words.
+ * Finds the lists of choices in type declarations: unions and tuples of string literals.
  *
- * One choice more (a new kind of fault, a new state of a result) is growth: no program written before ever asks for it.
- * To the type checker a result that may be one thing more is a narrower promise. So the released lists get what has been
- * added since, and what the checker then still refuses is a choice that was taken away.
+ * Adding a choice, such as a new kind of fault, does not break existing programs, because they never request
+ * it. But the type checker treats a wider result type as incompatible. So the compatibility check first
+ * extends each released list with the choices added since. Any remaining mismatch means that a choice was
+ * removed.
  */
 import ts from "typescript";
 import type { Declarations } from "./declarations.ts";
 
-/** Choices by the place of their list: the texts of its members, and how other files name those. */
+/**
+ * Lists of choices by location (see `locationOf`). Each maps a choice's text to a type expression that other
+ * files can use.
+ */
 export type Choices = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
-/** The types of a state by name: how other files name them, and their members. */
+/** Types by name, each with an `import(…)` expression that refers to it and the names of its members. */
 export type Members = ReadonlyMap<string, { readonly named: string; readonly names: readonly string[] }>;
 
-/** The declaration and fields around a list: `IsolationFault way`. */
+/**
+ * Returns the names of the declarations that enclose a node, outermost first, such as `IsolationFault way`.
+ */
 export function placeOf(node: ts.Node, file: ts.SourceFile): string {
   const names: string[] = [];
   for (let at = node.parent; at !== undefined && !ts.isSourceFile(at); at = at.parent) {
@@ -24,7 +30,7 @@ export function placeOf(node: ts.Node, file: ts.SourceFile): string {
   return names.join(" ");
 }
 
-/** The members of a list of choices; undefined for any other type. */
+/** Returns the members of a union or of a tuple of string literals, or undefined for any other type. */
 export function membersOf(node: ts.Node): readonly ts.TypeNode[] | undefined {
   if (ts.isUnionTypeNode(node)) return node.types;
   const isList = ts.isTupleTypeNode(node) && node.elements.length > 0 && node.elements.every(isWord);
@@ -33,16 +39,19 @@ export function membersOf(node: ts.Node): readonly ts.TypeNode[] | undefined {
 
 const isWord = (node: ts.Node): boolean => ts.isLiteralTypeNode(node) && ts.isStringLiteral(node.literal);
 
-/** Whether a type is the names of a table: `type Feature = keyof typeof FEATURES`. */
+/** Returns whether a node is the `keyof` in an alias such as `type Feature = keyof typeof FEATURES`. */
 export const isTableNames = (node: ts.Node): boolean =>
   ts.isTypeOperatorNode(node) &&
   node.operator === ts.SyntaxKind.KeyOfKeyword &&
   ts.isTypeAliasDeclaration(node.parent);
 
-/** Stands for all names of a table. */
+/** The key under which `Choices` stores a `keyof` alias as a whole. */
 export const TABLE_NAMES = "keyof";
 
-/** What tells a member from the others: its word, its name, or the first field of it that is a word. */
+/**
+ * Returns the text that identifies a union member: its string literal, its type name, or its first
+ * string-literal field.
+ */
 export function choiceText(node: ts.TypeNode, file: ts.SourceFile): string | undefined {
   if (isWord(node)) return node.getText(file);
   if (ts.isTypeReferenceNode(node) && node.typeArguments === undefined) return node.getText(file);
@@ -54,7 +63,7 @@ export function choiceText(node: ts.TypeNode, file: ts.SourceFile): string | und
   return field === undefined ? undefined : `{ ${field.getText(file).replace(/;$/, "")} }`;
 }
 
-/** All choices of a state; `folder` is where its files stand for others. */
+/** Collects every list of choices in the declarations. `folder` is the import path of the declarations. */
 export function choicesOf(declarations: Declarations, folder: string): Choices {
   const home = new Map<string, string>();
   for (const [path, text] of declarations)
@@ -87,7 +96,7 @@ export function choicesOf(declarations: Declarations, folder: string): Choices {
     };
     visit(file);
   }
-  // Which of two lists at one place is meant cannot be told: the checker then judges them as they stand.
+  // Two lists at one location are ambiguous. Drop both, so that the type checker compares them unchanged.
   for (const place of twice) found.delete(place);
   return found;
 }

@@ -1,8 +1,8 @@
 /**
- * What scripts may rely on, as lines: commands, their arguments and options with defaults, settings, exit codes, and the
- * fields of the JSON that they print.
+ * Lists the CLI features that scripts may rely on: commands, arguments, options, defaults, settings, exit
+ * codes, and JSON output fields.
  *
- * A line is a name and, after a colon, what holds for it.
+ * Each line has the form `name` or `name: properties`.
  */
 import type { Command } from "commander";
 import { readShape, type Shape } from "../../lib/core/json-shape.ts";
@@ -40,7 +40,9 @@ function commandLines(command: Command, above = ""): string[] {
   ];
 }
 
-/** Fields of a shape by their paths; a field that is always there says so. */
+/**
+ * Returns a line for each field of a JSON shape, giving its path, whether it is always present, and its kind.
+ */
 function fieldLines(shape: Shape, path: string): string[] {
   if (shape === "leaf" || shape === "any") return [];
   if (!(shape instanceof Map)) return fieldLines((shape as readonly [Shape])[0], `${path}[]`);
@@ -100,13 +102,13 @@ function settingLines(): string[] {
   return [...shared, ...own, ...models];
 }
 
-/** What `--fault` understands. */
+/** Returns a line for each fault kind and option that `--fault` accepts. */
 const faultLines = (): string[] =>
   Object.entries(KINDS).flatMap(([kind, { options }]) =>
     ["", ...options, ...TIMES].map((option) => `fault ${kind} ${option}`.trimEnd()),
   );
 
-/** The exit codes that the help lists. */
+/** Returns a line for each exit code that `--help` lists. */
 async function exitLines(): Promise<string[]> {
   const terminal = recordingTerminal();
   await runCli(["--help"], terminal);
@@ -114,7 +116,7 @@ async function exitLines(): Promise<string[]> {
   return (list.match(/\b\d+(?= )/g) ?? []).map((code) => `exit code ${code}`);
 }
 
-/** All lines, in order. */
+/** Returns all lines, sorted and without duplicates. */
 export async function commandRecord(): Promise<string[]> {
   const program = buildProgram(recordingTerminal(), () => {});
   const lines = [

@@ -1,8 +1,10 @@
 /**
- * Declarations rewritten so that the type checker compares what a user can see, and strictly.
+ * Rewrites type declarations so that the type checker compares only their public parts, and compares them
+ * strictly.
  *
- * As they stand, two states of a class with a private member never fit, nor do two brands; and the checker lets the
- * parameters of methods and constructors vary either way, which would hide an option that became required.
+ * Without this, two versions of a branded type or of a class with private members would never be compatible.
+ * Also, TypeScript checks method and constructor parameters bivariantly, which would hide an option that
+ * became required.
  */
 import ts from "typescript";
 import {
@@ -15,10 +17,13 @@ import {
   TABLE_NAMES,
 } from "./choices.ts";
 
-/** Fields whose text or number describes and does not decide: another word in a meaning is no other type. */
+/**
+ * Descriptive fields. Their literal types are widened, so that editing a description is not a breaking
+ * change.
+ */
 const DESCRIBING = new Set(["tex", "meaning", "title", "default", "min", "max", "above", "below", "source"]);
 
-/** Classes that only the library makes: users get them as results, and how they are made is no promise. */
+/** Classes that only the library instantiates. Their constructors are not part of the public API. */
 const RESULTS = new Set([
   "AvailabilityResult",
   "ElectionResult",
@@ -28,10 +33,15 @@ const RESULTS = new Set([
   "StudyResult",
 ]);
 
-/** What only the library makes and hands to users' functions: a member more breaks none of them. */
+/**
+ * Interfaces that the library implements and passes to user callbacks. Adding a member breaks no user code.
+ */
 export const HANDED_OUT: ReadonlySet<string> = new Set(["Context", "SystemFacts"]);
 
-/** What users write and the library calls. Where the library gives one it is to be handed on, not to be called. */
+/**
+ * Interfaces that users implement and the library calls. Users may pass the library's instances along, but
+ * not call them.
+ */
 export const HANDED_IN: ReadonlySet<string> = new Set(["Protocol"]);
 
 /**
@@ -40,10 +50,13 @@ export const HANDED_IN: ReadonlySet<string> = new Set(["Protocol"]);
  */
 export const BY_CHOICE: ReadonlySet<string> = new Set(["ValueOf"]);
 
-/** What a later state has added that is no break: this one is to know it too. */
+/**
+ * Compatible additions in the current version, which are merged into the released declarations before
+ * comparing.
+ */
 export interface Later {
   readonly choices: Choices;
-  /** Those of `HANDED_OUT` and `HANDED_IN`. */
+  /** The current versions of the types in `LIBRARY_IMPLEMENTED`, `USER_IMPLEMENTED`, and `BY_CHOICE`. */
   readonly members: Members;
 }
 
@@ -79,12 +92,12 @@ class Rewriter {
     return applied(this.#file.text, this.#edits(this.#file, 0));
   }
 
-  /** The text of a node as it stands. */
+  /** Returns a node's original text. */
   #plain(node: ts.Node): string {
     return node.getText(this.#file);
   }
 
-  /** The text of a node, rewritten. */
+  /** Returns a node's rewritten text. */
   #text(node: ts.Node): string {
     return (
       this.#replacement(node) ?? applied(this.#plain(node), this.#edits(node, node.getStart(this.#file)))
@@ -102,7 +115,7 @@ class Rewriter {
     return edits;
   }
 
-  /** What stands in place of a node; undefined where only its parts may change. */
+  /** Returns the replacement for a whole node, or undefined if only its children may need rewriting. */
   #replacement(node: ts.Node): string | undefined {
     if (ts.isClassDeclaration(node)) return this.#class(node);
     const current =
@@ -128,7 +141,10 @@ class Rewriter {
     return this.#choices(node);
   }
 
-  /** The members that an interface has got since, as one more type that it extends. */
+  /**
+   * Returns an `extends` clause that adds the members an interface has gained since the release, or "" if
+   * there are none.
+   */
   #added({ name, members, typeParameters = [], heritageClauses = [] }: Interface): string {
     const later = HANDED_OUT.has(name.text) ? this.#later.members.get(name.text) : undefined;
     const own = members.map((member) => member.name && this.#plain(member.name));
@@ -139,7 +155,10 @@ class Rewriter {
     return `${heritageClauses.length === 0 ? "extends" : ","} Pick<${later.named}${given}, ${keys}> `;
   }
 
-  /** An interface of `HANDED_IN` as either what it was or what it is: given is then any, and taken is what it was. */
+  /**
+   * Rewrites a user-implemented interface as the union of its released and current versions. The library may
+   * then return either version, but must still accept the released one.
+   */
   #orLater(node: ts.InterfaceDeclaration, text: string): string {
     const name = node.name.text;
     const later = HANDED_IN.has(name) ? this.#later.members.get(name) : undefined;
@@ -149,7 +168,7 @@ class Rewriter {
     return `${own}\nexport type ${name}${this.#generics(node)} = Released${name}${given} | ${later.named}${given};`;
   }
 
-  /** A list of choices with those that came later. */
+  /** Rewrites a list of choices to include the choices added since the release. */
   #choices(node: ts.Node): string | undefined {
     if (isTableNames(node)) {
       const names = this.#later.choices.get(placeOf(node, this.#file))?.get(TABLE_NAMES);
@@ -169,7 +188,7 @@ class Rewriter {
     return ts.isTupleTypeNode(node) ? `(${all})[]` : all;
   }
 
-  /** `<T>(a: A): B`, as a call signature has it. */
+  /** Formats a call signature, such as `<T>(a: A): B`. */
   #signature(node: Callable, result: string): string {
     const parameters = node.parameters.map((one) => this.#text(one)).join(", ");
     return `${this.#generics(node)}(${parameters}): ${result}`;
@@ -181,7 +200,9 @@ class Rewriter {
     return typeParameters === undefined ? "" : `<${typeParameters.map((one) => this.#text(one)).join(", ")}>`;
   }
 
-  /** Members of an interface: methods as properties that hold functions, all forms of one together. */
+  /**
+   * Formats interface members. Each method becomes a function-valued property that holds all its overloads.
+   */
   #members(members: readonly (ts.TypeElement | ts.ClassElement)[]): string {
     const methods = new Map<string, string[]>();
     const others: string[] = [];
@@ -201,7 +222,9 @@ class Rewriter {
     );
   }
 
-  /** A field as an interface has it: `readonly name = "x"` is a type there, and no value. */
+  /**
+   * Formats a field as an interface member. For example, `readonly name = "x"` becomes `readonly name: "x"`.
+   */
   #field(member: ts.TypeElement | ts.ClassElement): string {
     const text = this.#text(member).replace(/^(?:static |abstract |override )+/, "");
     return ts.isPropertyDeclaration(member) && member.initializer !== undefined
@@ -209,7 +232,7 @@ class Rewriter {
       : text;
   }
 
-  /** A class as the interface of what it makes and a constant that makes it. */
+  /** Rewrites a class as an interface for its instances and a constant for its constructor. */
   #class(node: ts.ClassDeclaration): string {
     const name = node.name?.text as string;
     const visible = node.members.filter(isVisible);
@@ -242,14 +265,14 @@ type Interface = Pick<ts.InterfaceDeclaration, "name" | "members"> & {
 };
 type Callable = ts.MethodDeclaration | ts.MethodSignature | ts.ConstructorDeclaration;
 
-/** `<Settings, Message>`, as another type is given them. */
+/** Formats type parameters as type arguments, such as `<Settings, Message>`. */
 const namesOf = (parameters: readonly ts.TypeParameterDeclaration[] = []): string =>
   parameters.length === 0 ? "" : `<${parameters.map((one) => one.name.text).join(", ")}>`;
 
 const has = (node: ts.Node, kind: ts.SyntaxKind): boolean =>
   ts.canHaveModifiers(node) && (ts.getModifiers(node) ?? []).some((one) => one.kind === kind);
 
-/** Whether a user sees a member of a class. */
+/** Returns whether a class member is public. */
 const isVisible = (member: ts.ClassElement): boolean =>
   !(member.name !== undefined && ts.isPrivateIdentifier(member.name)) &&
   !has(member, ts.SyntaxKind.PrivateKeyword) &&

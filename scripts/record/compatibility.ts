@@ -1,8 +1,10 @@
 /**
- * Whether programs written against released declarations still fit the present ones, as the type checker judges it.
+ * Uses the type checker to verify that programs written for the released API still compile against the
+ * current one.
  *
- * What the door gives must be assignable to what it gave. So a new optional parameter or option is growth, a new
- * required one a break; a member more in a result is growth, one less a break; a parameter may take more and not less.
+ * Each exported value must be assignable to its released type. Adding an optional parameter, adding a result
+ * field, or widening a parameter is therefore compatible. Adding a required parameter, removing a result
+ * field, or narrowing a parameter is a breaking change.
  */
 import ts from "typescript";
 import { choicesOf, interfacesOf } from "./choices.ts";
@@ -10,15 +12,15 @@ import { BY_CHOICE, comparable, HANDED_IN, HANDED_OUT } from "./comparable.ts";
 import { compilerOptions, type Declarations, packageHost } from "./declarations.ts";
 import { isGroup, libraryLines } from "./library-lines.ts";
 
-/** One public name whose new type does not fit its released one. */
+/** A public name whose current type is incompatible with its released type. */
 export interface Break {
-  /** `raft`, `network.lan`. */
+  /** The public name, such as `raft` or `network.lan`. */
   readonly name: string;
-  /** What the type checker says, the cause last. */
+  /** The root cause from the type checker's message, or `GONE`. */
   readonly reason: string;
 }
 
-/** The reason of a name that is no longer there. */
+/** The reason given for a name that was removed. */
 export const GONE = "is gone";
 
 interface Host {
@@ -29,7 +31,7 @@ interface Host {
 
 const AREAS = ["released", "current"] as const;
 
-/** A compiler that sees both states side by side, in folders that are not there. */
+/** Creates a compiler host that serves both versions from the virtual folders `released` and `current`. */
 function hostOf(root: string, released: Declarations, current: Declarations): Host {
   const options: ts.CompilerOptions = { ...compilerOptions(root), types: ["node"], noEmit: true };
   const texts = new Map<string, string>();
@@ -65,7 +67,10 @@ function hostOf(root: string, released: Declarations, current: Declarations): Ho
   return { host, options, texts };
 }
 
-/** The values that a door gives: its own names, and those of objects that only hold others, as `network.lan`. */
+/**
+ * Returns the types of a module's exported values, including the members of namespace objects such as
+ * `network.lan`.
+ */
 function valuesOf(program: ts.Program, path: string): Map<string, ts.Type> {
   const checker = program.getTypeChecker();
   const file = program.getSourceFile(path) as ts.SourceFile;
@@ -84,18 +89,18 @@ function valuesOf(program: ts.Program, path: string): Map<string, ts.Type> {
 }
 
 /**
- * Functions whose result depends on an open type by a condition: of two such types the checker never says that they fit,
- * not even of one with itself. Their parameters' types stand in the record by name.
+ * Functions that return a conditional type over a type parameter. The checker never considers two such types
+ * assignable, even identical ones, so they are skipped. Their parameter types are still recorded by name.
  */
 const UNDECIDABLE = new Set(["defineFlowModel"]);
 
-/** The public names of the present state, and everything released that no longer fits, each in order. */
+/** Sorted lists of the current public names and of the breaking changes since the release. */
 export interface Compared {
   readonly lines: readonly string[];
   readonly breaks: readonly Break[];
 }
 
-/** Holds present declarations against released ones. */
+/** Compares the current declarations with the released ones. */
 export function compared(root: string, released: Declarations, current: Declarations): Compared {
   const { host, options, texts } = hostOf(root, released, current);
   const doors = AREAS.map((area) => `${root}/${area}/index.d.ts`);
@@ -108,7 +113,7 @@ export function compared(root: string, released: Declarations, current: Declarat
   });
   const names = broken
     .map(([name]) => name)
-    // A group is broken where one of its members is: that one is named.
+    // If a member of a namespace object is incompatible, report the member and not the object.
     .filter((name, _, all) => !all.some((other) => other.startsWith(`${name}.`)))
     .sort((a, b) => (a < b ? -1 : 1));
   const lines = libraryLines(program, doors[1]);
@@ -118,7 +123,10 @@ export function compared(root: string, released: Declarations, current: Declarat
   return { lines, breaks };
 }
 
-/** The type checker's own words, by writing down what a user's program does: an old name that holds a new value. */
+/**
+ * Gets the type checker's explanation for each name, by compiling an assignment of the current value to the
+ * released type.
+ */
 function reasonsOf(
   names: readonly string[],
   { host, options, texts }: Host,
@@ -144,10 +152,13 @@ function reasonsOf(
   return reasons;
 }
 
-/** Characters of a type that a reason shows. */
+/** Maximum number of characters of a type to show in a reason. */
 const SHOWN = 100;
 
-/** The last line of a chain of reasons, with the two states of a type told apart in words. */
+/**
+ * Returns the last line of a compiler message, which is its root cause. Import paths are removed, and types
+ * from the release are prefixed with "released".
+ */
 function causeOf(message: string): string {
   const last = message.split("\n").at(-1)?.trim() ?? message;
   return last

@@ -1,17 +1,18 @@
 /**
- * The declarations of the package's door: what a program that imports "protolab" is checked against.
+ * Emits the type declarations of the public API, which programs that import "protolab" compile against.
  *
- * Only files that the door leads to are emitted, and their bodies are not checked: a few seconds of one core.
+ * To keep this to a few seconds, it emits only the files reachable from `lib/index.ts` and does not check
+ * function bodies.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import ts from "typescript";
 
-/** Text of each declaration file by its path from the door, `core/units.ts`. */
+/** The text of each declaration file, keyed by its path within `lib`, such as `core/units.ts`. */
 export type Declarations = ReadonlyMap<string, string>;
 
-/** The compiler's options of a project. */
+/** Reads the compiler options from a project's `tsconfig.json`. */
 export function compilerOptions(root: string): ts.CompilerOptions {
   const { config } = ts.readConfigFile(`${root}/tsconfig.json`, ts.sys.readFile);
   return ts.parseJsonConfigFileContent(config, ts.sys, root).options;
@@ -19,7 +20,7 @@ export function compilerOptions(root: string): ts.CompilerOptions {
 
 const libraries = new Map<string, ts.SourceFile | undefined>();
 
-/** The usual host, but for what packages declare: that is read once for all programs. */
+/** Creates a compiler host that parses each file in `node_modules` only once, across all programs. */
 export function packageHost(options: ts.CompilerOptions): ts.CompilerHost {
   const plain = ts.createCompilerHost(options);
   return {
@@ -32,7 +33,7 @@ export function packageHost(options: ts.CompilerOptions): ts.CompilerHost {
   };
 }
 
-/** The files that a declaration file names. */
+/** Returns the paths of a declaration file's relative imports. */
 export function importsOf(path: string, text: string): string[] {
   return [...text.matchAll(/(?:from|import)\s*\(?\s*"(\.[^"]+)"/g)].map(([, name]) =>
     posix.join(posix.dirname(path), name),
@@ -41,7 +42,10 @@ export function importsOf(path: string, text: string): string[] {
 
 const programs = new Map<string, ts.Program>();
 
-/** The compiler's program of `lib/index.ts` below a root: read once for the record and the manual. */
+/**
+ * Returns the compiler program for `lib/index.ts` under `root`. It is cached, because the API record and the
+ * manual share it.
+ */
 export function libraryProgram(root: string): ts.Program {
   const known = programs.get(root);
   if (known !== undefined) return known;
@@ -57,10 +61,11 @@ export function libraryProgram(root: string): ts.Program {
   return program;
 }
 
-/** Emits the declarations of `lib/index.ts` below a root. */
+/** Emits the declarations of `lib/index.ts` under `root`, and of the files that they import. */
 export function emitDeclarations(root: string): Declarations {
   const program = libraryProgram(root);
-  // The sixth argument, which the compiler's own language service gives, leaves out the check of all bodies.
+  // The internal sixth argument, which TypeScript's language service also uses, skips checking function
+  // bodies.
   const emit = program.emit as (
     file: ts.SourceFile | undefined,
     write: ts.WriteFileCallback,
@@ -81,12 +86,12 @@ export function emitDeclarations(root: string): Declarations {
   return new Map([...texts].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Keeps declarations in one compressed file; the same ones give the same bytes. */
+/** Writes the declarations to one compressed file. The output is deterministic. */
 export function writeDeclarations(path: string, declarations: Declarations): void {
   writeFileSync(path, gzipSync(JSON.stringify(Object.fromEntries(declarations)), { level: 9 }));
 }
 
-/** Reads what `writeDeclarations` has kept. */
+/** Reads a file written by `writeDeclarations`. */
 export function readDeclarations(path: string): Declarations {
   const texts = JSON.parse(gunzipSync(readFileSync(path)).toString("utf8")) as Record<string, string>;
   return new Map(Object.entries(texts));

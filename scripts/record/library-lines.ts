@@ -1,10 +1,13 @@
-/** The public names of the package as lines: one for each function, constant, type, and member of those that have some. */
+/** Lists the package's public API, with one line for each function, constant, type, and member. */
 import ts from "typescript";
 
-/** From this length on what a table holds of each entry is left out: the type checker, which judges, sees it. */
+/**
+ * In a line of this length or more, nested object types are abbreviated to `{…}`. The type checker still
+ * compares them.
+ */
 const LONG = 160;
 
-/** A declaration's text in one line. */
+/** Collapses a declaration to one line. */
 function oneLine(text: string): string {
   const line = text
     .replace(/import\("[^"]*"(?:, \{[^}]*\})?\)\./g, "")
@@ -14,10 +17,10 @@ function oneLine(text: string): string {
   return line.length < LONG ? line : line.replace(/(?<=: )\{[^{}]*\}/g, "{…}");
 }
 
-/** Interfaces that only give a family of builders a short name, for editors. */
+/** Matches interfaces that exist only to give a group of builders a short name in editors. */
 const FAMILY = /^\w+Builders$/;
 
-/** An object whose members are what matters: no function, no class, no list. */
+/** Returns whether a type is a plain namespace object, as opposed to a function, class, or array. */
 export function isGroup(checker: ts.TypeChecker, type: ts.Type): boolean {
   return (
     (type.flags & ts.TypeFlags.Object) !== 0 &&
@@ -29,7 +32,7 @@ export function isGroup(checker: ts.TypeChecker, type: ts.Type): boolean {
   );
 }
 
-/** A name with what its declaration says: `studentQuantile(p: number, df: number): number`. */
+/** Formats a symbol's declarations, such as `studentQuantile(p: number, df: number): number`. */
 function declared(checker: ts.TypeChecker, symbol: ts.Symbol, prefix: string): string[] {
   return (symbol.declarations ?? []).flatMap((node) => {
     const name = ts.getNameOfDeclaration(node);
@@ -38,7 +41,7 @@ function declared(checker: ts.TypeChecker, symbol: ts.Symbol, prefix: string): s
       .getText()
       .slice(name.end - node.getStart())
       .replace(/;$/, "");
-    // Methods stand as fields that hold functions, with all their forms.
+    // `comparable` turned methods into properties that hold their overloads. Print them as methods again.
     const forms = /^(\??): \{ ((?:<|\().*) \}$/s.exec(text);
     const other = /: typeof \w+$/.test(text)
       ? `: ${checker.typeToString(checker.getTypeOfSymbol(symbol), undefined, ts.TypeFormatFlags.NoTruncation)}`
@@ -69,11 +72,13 @@ function linesOf(checker: ts.TypeChecker, name: string, symbol: ts.Symbol): stri
   return lines;
 }
 
-/** Not what every error of JavaScript has. */
+/**
+ * Returns whether Protolab declares a member. This excludes inherited built-ins, such as those of `Error`.
+ */
 const isOurs = (member: ts.Symbol): boolean =>
   (member.declarations ?? []).some((node) => !node.getSourceFile().fileName.includes("node_modules"));
 
-/** All lines of a door, in order. */
+/** Returns the sorted lines for every export of an entry point. */
 export function libraryLines(program: ts.Program, door: string): string[] {
   const checker = program.getTypeChecker();
   const module = checker.getSymbolAtLocation(program.getSourceFile(door) as ts.SourceFile) as ts.Symbol;

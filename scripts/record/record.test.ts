@@ -1,4 +1,4 @@
-/** The first promise to users: programs and scripts written against the release keep working. */
+/** Checks backward compatibility: programs and scripts written for the last release must keep working. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compared } from "./compatibility.ts";
@@ -12,7 +12,7 @@ test("no public name, command, setting or JSON field is gone or narrower; what i
   assert.ok(grown.length === 0, `new, and not in the record (npm run record):\n${grown.join("\n")}`);
 });
 
-/** The names that break when one door takes the place of another. */
+/** Returns the names that break when the declarations `before` are replaced with `after`. */
 function brokenBy(before: string, after: string): string[] {
   const door = (text: string) => new Map([["index.ts", text]]);
   return compared(root, door(before), door(after)).breaks.map(({ name }) => name);
@@ -62,13 +62,13 @@ export declare class Sample<T> { private readonly other; #hidden; constructor(le
   assert.deepEqual(brokenBy(before, grown), []);
   const everything = ["Sample", "name", "network.lan", "network.star", "plan", "run", "simulate", "words"];
   const narrowed = grown
-    .replace("readonly signal?", "readonly signal") // an option that must be given
+    .replace("readonly signal?", "readonly signal") // An option becomes required.
     .replace("text: string | number", "text: 'a'")
     .replace("nodes: number) =>", "nodes: number, rtt: number) =>")
     .replace("readonly star: () => number; ", "")
     .replace('| { readonly fault: "pause" } ', "")
     .replace("times?: number", "times: number")
-    .replace("Protocol<T> {", "Protocol<T> { readonly source: string;") // of users' own protocols
+    .replace("Protocol<T> {", "Protocol<T> { readonly source: string;") // User protocols lack this field.
     .replace("declare const words", "declare const wordList");
   assert.deepEqual(brokenBy(before, narrowed), everything);
   assert.deepEqual(brokenBy(before, grown.replace("readonly mean: number; ", "")), ["run"]);

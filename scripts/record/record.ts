@@ -1,9 +1,10 @@
 /**
- * The record of what programs and scripts may rely on, and what of it a present state has broken.
+ * Maintains the record of the public API and CLI, and detects breaking changes.
  *
- * `data/golden/library.txt` and `commands.txt` hold a line for each public thing, so that a change of them can be read.
- * `released.json.gz` holds the declarations of the release itself, by which the type checker judges. What was given up on
- * purpose stands in `given-up.txt`, as the test named it.
+ * - `data/golden/library.txt` and `commands.txt` have one line per public item, so that changes show up in
+ *   diffs.
+ * - `released.json.gz` holds the released type declarations, which the type checker compares against.
+ * - `given-up.txt` lists the intentional breaking changes, worded exactly as the test reports them.
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,16 +16,16 @@ const FOLDER = join("data", "golden");
 const RELEASED = join(FOLDER, "released.json.gz");
 const GIVEN_UP = join(FOLDER, "given-up.txt");
 
-/** Files of the record by what they list. */
+/** Paths of the two lists. */
 const FILES = { library: join(FOLDER, "library.txt"), commands: join(FOLDER, "commands.txt") } as const;
 
 type Lists = Readonly<Record<keyof typeof FILES, readonly string[]>>;
 
-/** How the present state stands to the record. */
+/** The differences between the current code and the record. */
 export interface Standing {
-  /** What was promised and no longer holds, a line each. */
+  /** The breaking changes, one per line. */
   readonly broken: readonly string[];
-  /** What is new or says more, a line each. */
+  /** Lines that are not yet in the record. */
   readonly grown: readonly string[];
   readonly lists: Lists;
 }
@@ -36,17 +37,22 @@ const readLines = (path: string): string[] =>
         .filter((line) => line !== "")
     : [];
 
-/** The name that a line of the library begins with: `Study.run`, `type Verdict`, `StudyResult.[inspect.custom]`. */
+/**
+ * Returns the name at the start of a line in `library.txt`, such as `Study.run`, `type Verdict`, or
+ * `StudyResult.[inspect.custom]`.
+ */
 const nameOf = (line: string): string => /^(?:new |type )?(?:[^(:<?=\s]|\s(?![=(]))+/.exec(line)?.[0] ?? line;
 
-/** Names that are no longer there. What became of the others the type checker tells. */
+/**
+ * Returns a message for each name that was removed. The type checker covers changes to the remaining names.
+ */
 export function lostNames(known: readonly string[], now: readonly string[]): string[] {
   const present = new Set(now.map(nameOf));
   const lost = known.map(nameOf).filter((name) => !present.has(name));
   return [...new Set(lost)].map((name) => `${name}: is gone`);
 }
 
-/** What a command may come to say instead, to do more than it did. */
+/** Backward-compatible changes to the properties in `commands.txt`, as `[before, after]` pairs. */
 const GROWTH = [
   ["required", "optional"],
   ["one", "any number"],
@@ -65,7 +71,10 @@ const grew = (before: readonly string[], after: readonly string[]): boolean =>
     (word, i) => word === after[i] || GROWTH.some(([less, more]) => word === less && after[i] === more),
   );
 
-/** Commands, options, settings and fields that are gone or ask for more than they did. */
+/**
+ * Returns a message for each command, option, setting, or field that was removed, changed incompatibly, or
+ * added as required.
+ */
 export function lostCommands(known: readonly string[], now: readonly string[]): string[] {
   const [before, after] = [new Map(known.map(said)), new Map(now.map(said))];
   const changed = [...before].flatMap(([name, words]) => {
@@ -73,7 +82,8 @@ export function lostCommands(known: readonly string[], now: readonly string[]): 
     if (present === undefined) return [`${name}: is gone`];
     return grew(words, present) ? [] : [`${name}: was ${words.join(", ")}; is ${present.join(", ")}`];
   });
-  // `protolab export argument 2` belongs to `protolab export`, `model mm1 input servers` to `model mm1`.
+  // A new required item breaks only an owner that already existed. For example, `model mm1` owns `model mm1
+  // input servers`.
   const asked = [...after].flatMap(([name, words]) => {
     const owner = name.split(" ").slice(0, -2).join(" ");
     return words[0] === "required" && !before.has(name) && before.has(owner)
@@ -83,10 +93,12 @@ export function lostCommands(known: readonly string[], now: readonly string[]): 
   return [...changed, ...asked];
 }
 
-/** Names shown of those that one cause breaks. */
+/** Maximum number of names to list for one cause. */
 const SHOWN = 4;
 
-/** A line a cause, for one option that became required breaks whatever takes it. */
+/**
+ * Groups breaking changes by cause, because one newly required option breaks every function that takes it.
+ */
 function causes(breaks: readonly Break[]): string[] {
   const names = new Map<string, string[]>();
   for (const { name, reason } of breaks) names.set(reason, [...(names.get(reason) ?? []), name]);
@@ -96,7 +108,7 @@ function causes(breaks: readonly Break[]): string[] {
   });
 }
 
-/** Holds the state below a root against the record. */
+/** Compares the code under `root` with the record. */
 export async function standing(root: string): Promise<Standing> {
   const current = emitDeclarations(root);
   const released = existsSync(RELEASED) ? readDeclarations(RELEASED) : current;
@@ -116,7 +128,7 @@ export async function standing(root: string): Promise<Standing> {
   return { broken: [...new Set(broken)], grown, lists };
 }
 
-/** Writes the lists; what is broken is then given up, in so many words. */
+/** Writes the current lists, and adds any breaking changes to `given-up.txt`. */
 export function writeRecord({ lists, broken }: Standing): void {
   for (const list of ["library", "commands"] as const)
     writeFileSync(FILES[list], `${lists[list].join("\n")}\n`);
@@ -127,7 +139,7 @@ export function writeRecord({ lists, broken }: Standing): void {
     );
 }
 
-/** Makes the present state the one that is promised from now on. */
+/** Saves the current declarations as the release that future changes must stay compatible with. */
 export function writeRelease(root: string): void {
   writeDeclarations(RELEASED, emitDeclarations(root));
   rmSync(GIVEN_UP, { force: true });

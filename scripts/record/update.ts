@@ -1,8 +1,8 @@
 /**
- * `npm run record`: writes down what is new among the public names, commands and fields.
+ * `npm run record`: adds new public names, commands, and fields to the record in `data/golden`.
  *
- * It refuses while something promised is broken; `-- --give-up` breaks the promise on purpose, and `-- --release` makes
- * the present state what is promised from now on.
+ * It fails if there are breaking changes. `-- --give-up` accepts them, and `-- --release` makes the current
+ * API the baseline for future checks.
  */
 import { standing, writeRecord, writeRelease } from "./record.ts";
 

@@ -1,4 +1,7 @@
-/** The three checks of a setting: it has an effect somewhere, it says why if it has none, and its warnings are true. */
+/**
+ * Three checks for each setting: it has an effect in some scenario, a warning explains when it has none, and
+ * those warnings are true.
+ */
 import { readFileSync } from "node:fs";
 import { randomStreams } from "../../lib/core/random.ts";
 import { productIndex } from "../../lib/products/index.ts";
@@ -23,10 +26,11 @@ export const isReleased = (name: string, setting: string): boolean =>
 const claimsNoEffect = ({ idle }: Pick<Trial, "idle">, setting: string): boolean =>
   idle.some((one) => one.name === setting && one.isExact);
 
-/** Returns a problem unless some scenario shows an effect of the setting, or it is declared to have none. */
+/** Returns a problem unless the setting has an effect in some scenario, or is exempt from this check. */
 export function missingEffect(name: string, setting: string): string[] {
   const hasEffect = scenariosFor(name, setting).some((scenario) => {
-    // Some pairs of settings are rejected if either has its default, so two other values may be compared.
+    // The scenario may be rejected while this setting has its default. In that case, compare two other
+    // values.
     let first = trialOf(scenario);
     return valuesFor(scenario, setting).some((value) => {
       const trial = trialOf(withSettings(scenario, { [setting]: value }));
@@ -40,8 +44,8 @@ export function missingEffect(name: string, setting: string): string[] {
 }
 
 /**
- * Returns a problem if, with all other settings at their defaults, the setting changes nothing and nothing says why. Each
- * choice must be accounted for. For a number, one value suffices.
+ * Returns a problem if the setting has no effect in the default scenario and no warning says so. Every choice
+ * must have an effect or a warning. For a numeric setting, one effective value is enough.
  */
 export function silentlyIdle(name: string, setting: string): string[] {
   const scenario = plain(name);
@@ -62,7 +66,7 @@ export function silentlyIdle(name: string, setting: string): string[] {
   ];
 }
 
-/** Returns a problem if a value of a setting is said to have no effect, and the run differs from the default's. */
+/** Returns a problem if a warning claims that a value has no effect, but the value changes the run. */
 export function falseWarning(scenario: Scenario, setting: string, value: string): string[] {
   const { [setting]: _, ...others } = scenario.set;
   const without = { ...scenario, set: { ...others, ...NEUTRAL[setting] } };
@@ -80,7 +84,7 @@ export function falseWarning(scenario: Scenario, setting: string, value: string)
 /** Number of warnings that `falseWarning` has checked against a run. */
 export const compared = { count: 0 };
 
-/** Values of the shared settings that conditions can be about. */
+/** Test values for the shared settings that no-effect warnings can apply to. */
 export const SHARED_VALUES: Readonly<Record<string, string>> = {
   cores: "4",
   cpuPerByte: "1e-8 s/B",
@@ -90,7 +94,7 @@ export const SHARED_VALUES: Readonly<Record<string, string>> = {
 };
 const NEUTRAL: Readonly<Record<string, Scenario["set"]>> = { payload: { payload: "0 B" } };
 
-/** Checks the warnings of some settings in random scenarios. */
+/** Checks the no-effect warnings of the given settings in `count` random scenarios. */
 export function falseWarnings(name: string, settings: readonly string[], count: number, seed = 1): string[] {
   const random = randomStreams(seed).stream(name);
   return Array.from({ length: count }, () => randomScenario(name, random)).flatMap((scenario) =>

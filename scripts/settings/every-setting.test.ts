@@ -1,4 +1,7 @@
-/** The quick part of varying every setting: all unreleased settings, and a few systems. The campaign has the rest. */
+/**
+ * Varies all unreleased settings, and all settings of a few systems. `every-setting.campaign.test.ts` covers
+ * the rest.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { conditionsOf } from "../../lib/protocols/conditions/index.ts";

@@ -1,8 +1,11 @@
-/** What the tests of all settings must be told about each protocol and product. */
+/** Per-system hints and exemptions for the tests that vary every setting. */
 
 type Table<Value> = Readonly<Record<string, Value | undefined>>;
 
-/** The nodes and the seconds that a system needs for a failure and its recovery, if they are not 5 and 2. */
+/**
+ * The node count and simulated seconds that a system needs to fail and recover. The default is 5 nodes and 2
+ * s.
+ */
 export const SCALES: Table<
   readonly [nodes: number, seconds: number, set?: Readonly<Record<string, string>>]
 > = {
@@ -54,8 +57,8 @@ const STORE = "clients=every node; rate=0.01 1/s; payload=5 MB; readShare=0.5; k
 const SLOW_CLIENT = "hold=0.1 s; keys=1; lease=0.3 s; writeDelay=0.4 s";
 
 /**
- * What a setting needs to show an effect: other settings, faults, and values of its own, separated by semicolons. Most
- * settings need no entry, because values and scenarios are generated.
+ * The conditions under which a setting has an effect: other settings, faults, and values to try, separated by
+ * semicolons. Most settings need no entry, because their values and scenarios are generated.
  */
 export const HINTS: Table<Table<string>> = {
   raft: {
@@ -214,14 +217,14 @@ export const HINTS: Table<Table<string>> = {
 /** Settings that never change a timed run, with the reason. */
 export const PERMISSIONS: Table<string> = { unsafe: "it only allows other settings and faults" };
 
-/** Settings whose effect needs something that only the library can express. `idle-settings.test.ts` shows it. */
+/** Settings whose effect can be shown only through the library API. `idle-settings.test.ts` covers them. */
 export const LIBRARY_ONLY: Table<string> = { "sharded-store": "scanTime", nats: "sync_interval" };
 
 const ELECTION = "electionTimeoutMin electionTimeoutMax";
 
 /**
- * Settings that the default scenario does not reach, by reason. A warning would be wrong, because a run without faults can
- * reach them too, through jitter or a long queue.
+ * Settings that have no effect in the default scenario, grouped by reason. They get no warning, because
+ * jitter or a long queue can trigger them even without faults.
  */
 export const THRESHOLDS: Readonly<Record<string, Table<string>>> = {
   "a timeout that did not expire, or what happens after one": {

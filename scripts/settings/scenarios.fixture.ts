@@ -1,4 +1,4 @@
-/** The scenarios in which settings are varied, and the values that they are varied to. */
+/** Generates the scenarios and values for the tests that vary every setting. */
 import type { Parameter } from "../../lib/core/parameters.ts";
 import type { RandomStream } from "../../lib/core/random.ts";
 import { SI_UNIT } from "../../lib/core/units.ts";
@@ -20,14 +20,17 @@ function scaleOf(name: string): { nodes: number; seconds: number; set: Scenario[
   return { nodes, seconds, set };
 }
 
-/** The defaults of `protolab simulate`, with fewer nodes if they are many. */
+/** Returns the default scenario of `protolab simulate`, scaled down if it has more than seven nodes. */
 export function plain(name: string): Scenario {
   const { nodes, seconds, set } = scaleOf(name);
   const isLarge = Number(usualOf(protocolOf(name)).nodes) > 7;
   return { name, set: isLarge ? { nodes: String(nodes), ...set } : set, faults: [], seconds };
 }
 
-/** Reads and writes of several keys from every node, with disks, jitter, and a bandwidth. */
+/**
+ * Returns a scenario with reads and writes of several keys from every node, plus disks, jitter, and limited
+ * bandwidth.
+ */
 function mixed(name: string, speed = 1): Scenario {
   const { nodes, seconds, set } = scaleOf(name);
   const usual = usualOf(protocolOf(name));
@@ -54,7 +57,7 @@ function faultsOf(name: string): string[][] {
   ];
 }
 
-/** Splits a hint into the settings that go with a varied setting, its values, and the faults. */
+/** Parses a hint into accompanying settings, values to try, and faults. */
 function hintOf(name: string, setting: string): { set: Scenario["set"]; values: string[]; faults: string[] } {
   const parts = HINTS[name]?.[setting]?.split("; ") ?? [];
   const isFault = (part: string): boolean => /^[a-z-]+ [a-z]+=/.test(part);
@@ -66,7 +69,7 @@ function hintOf(name: string, setting: string): { set: Scenario["set"]; values: 
   };
 }
 
-/** The scenarios in which to look for an effect of a setting, the cheapest first. */
+/** Returns the scenarios in which to look for a setting's effect, cheapest first. */
 export function scenariosFor(name: string, setting: string): Scenario[] {
   const { set, faults } = hintOf(name, setting);
   const faulty = (faults.length > 0 ? [faults] : faultsOf(name)).map((one) => ({
@@ -77,7 +80,7 @@ export function scenariosFor(name: string, setting: string): Scenario[] {
   return [...healthy, ...faulty].map((scenario) => withSettings(scenario, set));
 }
 
-/** Values of a setting other than the one that it has in a scenario. */
+/** Returns alternative values to try for a setting in a scenario. */
 export function valuesFor(scenario: Scenario, setting: string): string[] {
   const { name } = scenario;
   const hinted = hintOf(name, setting).values;
@@ -112,7 +115,7 @@ function otherValues(parameter: Parameter, current: number | boolean | string): 
     .map((value) => `${value}${unit}`);
 }
 
-/** Changes of the machines and of the load. Each one takes away something that settings may depend on, or adds it. */
+/** Variations of the hardware and network. Each adds or removes something that a setting may depend on. */
 const MACHINES: readonly Scenario["set"][] = [
   { nodes: "1" },
   { nodes: "2" },
@@ -136,7 +139,7 @@ const LOADS = [
   { payload: "30 kB" },
 ] as readonly Scenario["set"][];
 
-/** A random mix of machines, load, faults, and up to two of the system's own settings. */
+/** Returns a random combination of hardware, load, faults, and up to two of the system's own settings. */
 export function randomScenario(name: string, random: RandomStream): Scenario {
   const pick = <T>(list: readonly T[]): T => list[random.integer(list.length)];
   const base = mixed(name, pick([1, 1, 50]));

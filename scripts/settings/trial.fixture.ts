@@ -8,16 +8,16 @@ import { readSystem } from "../../lib/scenario/systems.ts";
 import { type RunResult, simulateRun } from "../../lib/simulation/timed/run.ts";
 
 export interface Scenario {
-  /** A protocol or a product. */
+  /** Name of a protocol or product. */
   readonly name: string;
   readonly set: Readonly<Record<string, string>>;
   readonly faults: readonly string[];
-  /** Length of a run without clients. A run with clients may take three times as long. */
+  /** Simulated duration of a run without clients. A run with clients may last three times as long. */
   readonly seconds: number;
 }
 
 export interface Trial {
-  /** Equal for two runs exactly if all their numbers are. A violated invariant counts as a result. */
+  /** Hash of the run's results, or "violation" if an invariant was violated. */
   readonly fingerprint: string;
   readonly idle: readonly IdleSetting[];
 }
@@ -30,7 +30,7 @@ export const withSettings = (scenario: Scenario, set: Scenario["set"]): Scenario
   set: { ...scenario.set, ...set },
 });
 
-/** The arguments of `protolab simulate` for a scenario, for failure messages. */
+/** Formats a scenario as `protolab simulate` arguments, for failure messages. */
 export const commandOf = ({ name, set, faults }: Scenario): string =>
   [
     name,
@@ -38,7 +38,7 @@ export const commandOf = ({ name, set, faults }: Scenario): string =>
     ...faults.map((f) => `--fault '${f}'`),
   ].join(" ");
 
-/** Returns null if the settings are rejected. */
+/** Parses a scenario's settings and faults. Returns null if they are rejected. */
 export function inputOf({ name, set, faults }: Scenario): SimulateInput | null {
   try {
     const texts = Object.entries(set).map(([key, text]) => `${key}=${text}`);
@@ -51,7 +51,10 @@ export function inputOf({ name, set, faults }: Scenario): SimulateInput | null {
 
 const trials = new Map<string, Trial | null>();
 
-/** Returns null if the settings are rejected, or if the run takes too many events. */
+/**
+ * Runs a scenario, with caching. Returns null if the settings are rejected or the run exceeds the event
+ * limit.
+ */
 export function trialOf(scenario: Scenario): Trial | null {
   const key = JSON.stringify(scenario);
   if (!trials.has(key)) trials.set(key, simulate(scenario));
@@ -82,7 +85,9 @@ function simulate(scenario: Scenario): Trial | null {
   }
 }
 
-/** Rounds to 9 digits, because the order of additions may change the last ones. */
+/**
+ * Hashes a run's results, rounded to 9 significant digits because summation order can change the last ones.
+ */
 function fingerprintOf(run: RunResult): string {
   const { history, messages, utilisation, own, diskWrites, operations, throughput } = run;
   const requests = history.map(({ invoked, completed, outcome, value }) => [

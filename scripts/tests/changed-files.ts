@@ -1,12 +1,13 @@
-/** What is not as it was in a revision. */
+/** Finds the files that have changed since a git revision. */
 import { execFileSync } from "node:child_process";
 import { UsageError } from "../../lib/core/errors.ts";
 
 /**
- * Files that differ from a revision, those that git does not know yet included.
+ * Returns the files that differ from a revision, including untracked files.
  *
- * @param base of a branch the revision where ours began: what others added to it since is no change of ours
- * @throws UsageError where git knows no such revision
+ * @param base a revision. The comparison uses its merge base with HEAD, so later commits on another branch
+ *   are ignored.
+ * @throws UsageError if the revision does not exist
  */
 export function changedFiles(base = "HEAD"): string[] {
   let from: string;
@@ -21,7 +22,7 @@ export function changedFiles(base = "HEAD"): string[] {
   ];
 }
 
-/** The lines that git answers. */
+/** Runs git and returns the non-empty lines of its output. */
 function git(...words: string[]): string[] {
   const answer = execFileSync("git", ["-c", "core.quotePath=false", ...words], {
     encoding: "utf8",

@@ -1,8 +1,9 @@
 /**
- * Test files as plain JavaScript.
+ * Compiles the test files to plain JavaScript.
  *
- * Reading some hundred sources through a loader of TypeScript took most processes longer than their tests. Here all tests
- * are compiled at once; processes share the compiled files. Formulas are read once, as in the built package.
+ * Loading hundreds of source files through a TypeScript loader takes longer than most tests. Instead, all
+ * tests are compiled together, and the test processes share the output. Models are precompiled, as in the
+ * built package.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -15,26 +16,26 @@ const { preparedFormulas } = createRequire(import.meta.url)("../../lib/runs/prog
 };
 
 const DOOR = resolve("lib/index.ts");
-/** In the project, so that the compiled files find its packages. */
+/** Output folder. It is inside the project so that the compiled files can resolve `node_modules`. */
 const CACHE = ".protolab";
 
-/** Takes the place of `lib/formula/mathjs.ts`: loads mathjs when a formula is read that is not prepared. */
+/** Replacement for `lib/formula/mathjs.ts` that loads mathjs only for equations that are not precompiled. */
 const LAZY_MATHJS = `import { createRequire } from "node:module";
 const require = createRequire(import.meta.url);
 export const loadMathjs = () => require("mathjs/lib/browser/math.js");`;
 
 /**
- * Compiles lists of test files; they are removed when this process exits.
+ * Compiles lists of test files. The output is deleted when this process exits.
  *
- * @returns for each list the file that runs it
- * @throws Error with esbuild's messages when a source does not compile
+ * @returns the path of a compiled entry point for each list
+ * @throws Error with esbuild's messages, if a source file does not compile
  */
 export async function compileTests(lists: readonly (readonly string[])[]): Promise<string[]> {
   mkdirSync(CACHE, { recursive: true });
   const folder = mkdtempSync(resolve(CACHE, "tests-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
   const importLine = (file: string): string => `import ${JSON.stringify(resolve(file))};\n`;
-  // Studies that tests write into files get the library of the process that loads them: see `study/study-file.ts`.
+  // Make study files that tests write use this process's copy of the library. See `study/study-file.ts`.
   const offer = `globalThis[Symbol.for("protolab.library")] = () => import(${JSON.stringify(DOOR)});\n`;
   writeFileSync(join(folder, "library.ts"), offer);
   const entryPoints = lists.map((files, i) => {
@@ -62,7 +63,10 @@ export async function compileTests(lists: readonly (readonly string[])[]): Promi
   return lists.map((_, i) => join(folder, `tests-${i}.mjs`));
 }
 
-/** Each module keeps finding the files next to its source. */
+/**
+ * Sets up module loading for esbuild. Each module keeps its original `import.meta.url`, so it can find
+ * neighboring files.
+ */
 function readSources(build: PluginBuild, formulas: string): void {
   build.onResolve({ filter: /^protolab$/ }, () => ({ path: DOOR }));
   build.onLoad({ filter: /[\\/]formula[\\/]prepared-formulas\.ts$/ }, () => ({ contents: formulas }));

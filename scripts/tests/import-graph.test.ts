@@ -45,7 +45,7 @@ test("the nearest come first: a file itself, who imports it, who imports those; 
       ["far.test.ts", 3],
     ],
   );
-  // A file that is no source is read by who names a folder that it is in.
+  // Code that mentions a folder depends on the data files inside it.
   const readers = [...distances(graph, ["data/texts/one.csv"]).keys()].slice(1);
   assert.deepEqual(new Set(readers), new Set(["texts.test.ts", "other.test.ts"]));
 });

@@ -1,21 +1,21 @@
 /**
- * Which file needs which: imports, and files named by a path of their own (workers, commands, tables).
+ * Builds the dependency graph of the source files.
  *
- * Read from the text, as every relative path in quotes: so that a process that is started or a table that is read counts
- * as an import does. What is imported for its types alone does not: no test can tell the difference.
+ * Any quoted path counts as a dependency, so the graph covers workers, commands, and data files as well as
+ * imports. Type-only imports are ignored, because they cannot affect a test.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, posix } from "node:path";
 
 const SOURCE = /\.(ts|mjs|cjs|js)$/;
 const FOLDERS = ["lib", "scripts"];
-/** What notebooks and studies of users import. */
+/** The module that `import … from "protolab"` resolves to. */
 const DOOR = "lib/index.ts";
 
-/** Paths from the project's root to the paths that each names. */
+/** Maps each file to the paths that it depends on. All paths are relative to the project root. */
 export type ImportGraph = ReadonlyMap<string, readonly string[]>;
 
-/** The graph of all sources under lib and scripts. */
+/** Builds the graph of all source files under `lib` and `scripts`. */
 export function importGraph(): ImportGraph {
   const sources = FOLDERS.flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: "utf8" }).map(
@@ -25,23 +25,26 @@ export function importGraph(): ImportGraph {
   return new Map(sources.map((file) => [file, neededBy(file, readFileSync(file, "utf8"))]));
 }
 
-/** A text without the comments that have lines of their own. */
+/** Removes comments that occupy whole lines. */
 export const withoutComments = (text: string): string =>
   text.replace(/^\s*\/\*[\s\S]*?\*\/\s*$/gm, "").replace(/^\s*\/\/.*\n/gm, "");
 
-/** Paths that a source names, relative ones and those from the project's root; folders end with a slash. */
+/**
+ * Returns the paths that a source file mentions, resolved from the project root. Folder paths end with a
+ * slash.
+ */
 export function neededBy(file: string, text: string): string[] {
   const code = withoutComments(text).replace(/^(?:import|export) type [^;]*;/gm, "");
   const relative = [...code.matchAll(/["'`](\.\.?\/[^"'`\s$]*|\.)["'`]/g)].map(([, path]) =>
     posix.normalize(`${dirname(file)}/${path}`),
   );
   const folders = relative.map((path) => (isFolder(path) && !path.endsWith("/") ? `${path}/` : path));
-  // The root holds everything: whoever only asks where it is needs nothing of it.
+  // Ignore the project root. A file that only locates the root does not depend on everything in it.
   const named = folders.filter((path) => path !== "./" && !path.startsWith("../"));
   const fromRoot = [...code.matchAll(/["'`]([\w-]+(?:\/[\w.-]+)*\.\w+)["'`]/g)]
     .map(([, path]) => path)
     .filter((path) => existsSync(path));
-  // Of a path put together at run time the folder is known.
+  // For a path that is built at run time, depend on its folder.
   const templates = [...code.matchAll(/`([\w-]+\/(?:[\w.-]+\/)*)[\w.-]*\$\{/g)]
     .map(([, folder]) => folder)
     .filter(isFolder);
@@ -51,20 +54,26 @@ export function neededBy(file: string, text: string): string[] {
 
 const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 
-/** Every file that needs one of those given, with the fewest steps to it; those given are at 0. */
+/**
+ * Maps each file that depends on a changed file to its distance in the graph. The changed files have distance
+ * 0.
+ */
 export function distances(graph: ImportGraph, changed: readonly string[]): Map<string, number> {
   const neededFrom = new Map<string, string[]>();
   for (const [file, needs] of graph)
     for (const need of needs) neededFrom.set(need, [...(neededFrom.get(need) ?? []), file]);
   const steps = new Map(changed.map((file) => [file, 0]));
-  // A map is gone through in the order in which it grows.
+  // Breadth-first search: iterating over a Map also visits the entries added along the way.
   for (const [file, step] of steps)
     for (const user of namesOf(file).flatMap((name) => neededFrom.get(name) ?? []))
       if (!steps.has(user)) steps.set(user, step + 1);
   return steps;
 }
 
-/** A file that is no source is also read by who names a folder that it is in. */
+/**
+ * Returns the paths through which code can depend on a file. For a data file, these include its parent
+ * folders.
+ */
 function namesOf(file: string): string[] {
   if (SOURCE.test(file)) return [file];
   const parts = file.split("/");

@@ -1,4 +1,7 @@
-/** Test files through Node's own runner, several at a time: a line for each, and whatever failed in full. */
+/**
+ * Runs batches of test files in parallel with Node's test runner. Prints one line per batch, and failures in
+ * full.
+ */
 import { relative } from "node:path";
 import { Readable } from "node:stream";
 import { run } from "node:test";
@@ -6,16 +9,16 @@ import { spec } from "node:test/reporters";
 import { inLanes } from "../../lib/runs/lanes.ts";
 import { compileTests } from "./compiled-tests.ts";
 
-/** What one process runs. */
+/** The tests that one process runs. */
 export interface Batch {
   readonly files: readonly string[];
-  /** Only the tests whose name matches one of these patterns. */
+  /** If set, only tests whose names match one of these patterns are run. */
   readonly names?: readonly string[];
-  /** Printed in place of the files. */
+  /** Label to print instead of the file names. */
   readonly title?: string;
 }
 
-/** An event of Node's runner, as far as it is read here. */
+/** An event from Node's test runner, limited to the fields used here. */
 interface Told {
   readonly type: string;
   readonly data: {
@@ -28,36 +31,39 @@ interface Told {
   };
 }
 
-/** What Node gives as the reason where a test is not of the names asked for. */
+/** The skip reason that Node reports for a test that the name patterns exclude. */
 const NOT_ASKED = "test name does not match pattern";
 
-/** What came of a process of tests. */
+/** The outcome of one batch. */
 export interface BatchResult {
   readonly batch: Batch;
-  /** Tests that are no suites. */
+  /** Number of tests that passed, not counting suites. */
   readonly passed: number;
   readonly failed: readonly string[];
   readonly skipped: readonly string[];
   readonly seconds: number;
-  /** What the tests said of themselves by `t.diagnostic`. */
+  /** Messages that the tests logged with `t.diagnostic`. */
   readonly notes: readonly string[];
 }
 
 export interface RunOptions {
-  /** Processes at a time. */
+  /** Number of concurrent processes. */
   readonly atOnce: number;
-  /** Minutes after which a process is ended and counts as failed. */
+  /** Timeout in minutes, after which a process is killed and counts as failed. */
   readonly minutes: number;
-  /** Ends what runs; those results are not given. */
+  /** Stops the running batches when aborted. Their results are discarded. */
   readonly signal: AbortSignal;
   readonly done?: (result: BatchResult) => void;
 }
 
-/** Runs batches in their order and prints each as it ends; resolves to those that ended. */
+/**
+ * Starts the batches in order and prints each result as it arrives. Resolves to the results of the completed
+ * batches.
+ */
 export async function runBatches(batches: readonly Batch[], options: RunOptions): Promise<BatchResult[]> {
   const results: BatchResult[] = [];
   const entries = await compileTests(batches.map(({ files }) => files));
-  // Node's runner starts its processes with the flags of this one: they need no loader, and places in the sources.
+  // Test processes inherit these flags. The compiled tests need source maps, but no TypeScript loader.
   process.execArgv = ["--enable-source-maps"];
   const runOne = async (batch: Batch, entry: string): Promise<void> => {
     const begun = performance.now();
@@ -106,7 +112,7 @@ function resultOf(batch: Batch, events: readonly Told[], seconds: number): Batch
   };
 }
 
-/** One line for what passed; of what failed all that Node's own report says. */
+/** Formats a result as one summary line, followed by Node's full report of any failures. */
 async function text(result: BatchResult, events: readonly Told[]): Promise<string> {
   const { batch, passed, failed, skipped, seconds } = result;
   const count = `${passed} passed${failed.length > 0 ? `, ${failed.length} failed` : ""}${skipped.length > 0 ? `, ${skipped.length} skipped` : ""}`;
@@ -118,7 +124,7 @@ async function text(result: BatchResult, events: readonly Told[]): Promise<strin
   const report: string[] = [];
   const failures = events.filter(({ type }) => type === "test:fail");
   for await (const part of Readable.from(failures).compose(new spec())) report.push(String(part));
-  // Told twice: as they come, and at the end with their places.
+  // Node reports each failure twice. Keep only the final list, which includes source locations.
   const told = report.join("");
   return `${line}\n${printed.join("")}${told.slice(Math.max(0, told.lastIndexOf("failing tests:"))).trimEnd()}`;
 }

@@ -1,12 +1,12 @@
-/** The tests by file: what `npm test` runs, what is left to campaigns, and which files may share a process. */
+/** Finds the test files and groups them into batches that can share a process. */
 import { readdirSync } from "node:fs";
 
-/** Long campaigns stand in files of this ending, and have a command of their own. */
+/** File suffix of the long-running tests, which run under `npm run campaign` instead of `npm test`. */
 export const CAMPAIGN = ".campaign.test.ts";
 
 const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Every test file of the project, by path from its root. */
+/** Returns the sorted paths of all test files, relative to the project root. */
 export function testFiles(): string[] {
   return ["lib", "scripts"]
     .flatMap((folder) =>
@@ -18,21 +18,29 @@ export function testFiles(): string[] {
     .sort(byText);
 }
 
-/** Files whose path contains one of the words; all where there is none. */
+/** Returns the files whose paths contain one of `words`, or all files if `words` is empty. */
 export const matching = (files: readonly string[], words: readonly string[]): string[] =>
   files.filter((file) => words.length === 0 || words.some((word) => file.includes(word)));
 
-/** Tests that change nothing which others in their process meet: no working folder, no environment. */
+/**
+ * Matches tests that can share a process, because they do not change the working directory or environment.
+ */
 const SHARED = new RegExp(
   "^lib/(core|models|statistics|checkers|simulation|protocols|charts|input|campaign|study|evidence|formula|lab|notebook|" +
     "products|semantics|scenario|catalog)/|^scripts/(reproduce|entry-points|as-meant|bad-|campaign/|docs/|house/|tests/|commands/(listing|names|notebook|set))",
 );
-/** Among them those that start a browser, a kernel or a server, end worker threads, or change the compiler's flags. */
+/**
+ * Matches the exceptions, which start a browser, kernel, or server, terminate worker threads, or change JIT
+ * flags.
+ */
 const ALONE = /(browser|export|execution|worker-bundle|long-runs|\/kernel|notebook-run|server)\.test\.ts$/;
-/** Tests that ask the TypeScript compiler about the sources: one process reads them once. */
+/**
+ * Matches tests that use the TypeScript compiler. They share a process so that the sources are parsed only
+ * once.
+ */
 const COMPILER = /^scripts\/(docs\/pages|house\/long-functions|record\/record)\.test\.ts$/;
 
-/** Files by the process that runs them, in the order given; `most` files that may share one do. */
+/** Groups files into batches in the given order, one per process. A batch has at most `most` files. */
 export function batchesOf(files: readonly string[], most: number): string[][] {
   const batches: string[][] = [];
   const open = new Map<RegExp, string[]>();

@@ -1,11 +1,13 @@
-// W2-balancing: SERVERS queues, each M/1 first come first served; a dispatcher sends each arrival to the shorter of two
-// different queues drawn at random (Mitzenmacher 2001). Service rate 1, arrival rate 0.8 a server; arrivals and
-// departures both go through the event queue, two events a customer. Reported: customers per second. Mean: time in system.
+// Workload W2-balancing: SERVERS FIFO queues with exponential service at rate 1, and Poisson arrivals at 0.8
+// per server. A dispatcher sends each arrival to the shorter of two distinct random queues (Mitzenmacher 2001).
+// Each customer causes two events, an arrival and a departure.
+//
+// Reports customers per second and the mean response time.
 #include <deque>
 
 #include "bench.hpp"
 
-// An event's payload: a server's number for a departure, ARRIVAL for an arrival.
+// The payload of an arrival event. A departure's payload is the server's index.
 constexpr std::uint32_t ARRIVAL = 0xffffffffu;
 
 template <class Queue>
@@ -14,7 +16,7 @@ void run(const bench::Arguments& given) {
   bench::Random random(given.seed);
   const std::size_t servers = given.size;
   const double gap = 1 / (0.8 * static_cast<double>(servers));
-  std::vector<std::deque<double>> present(servers);  // when each customer came, the one in service first
+  std::vector<std::deque<double>> present(servers);  // Arrival times per server, oldest first.
   std::size_t arrived = 0, departed = 0;
   double spent = 0;
   const bench::Stopwatch watch;

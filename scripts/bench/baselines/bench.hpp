@@ -1,7 +1,7 @@
-// What the C++ baselines share: random numbers, two event queues, a stopwatch, the report line.
+// Shared code for the C++ baselines: a random number generator, two event queues, a stopwatch, and reporting.
 //
-// The baselines are plain event-driven programs as a careful author writes them: value events in a standard heap, no
-// virtual calls, no allocation per event. They set the pace the project's engine is measured against.
+// The baselines are the reference for Protolab's speed. They are plain, carefully written event loops that store
+// events by value in a heap, with no virtual calls and no allocation per event.
 #pragma once
 #include <chrono>
 #include <cmath>
@@ -15,7 +15,7 @@
 
 namespace bench {
 
-// xoshiro256++ 1.0 (Blackman & Vigna, ACM TOMS 47(4), 2021), its state filled by SplitMix64.
+// xoshiro256++ 1.0 (Blackman & Vigna, ACM TOMS 47(4), 2021), seeded with SplitMix64.
 class Random {
  public:
   explicit Random(std::uint64_t seed) {
@@ -28,13 +28,13 @@ class Random {
     }
   }
 
-  // Exponential with mean 1, by inversion; 1 - u lies in (0, 1], so the logarithm is finite.
+  // Samples Exp(1) by inversion. 1 - u lies in (0, 1], so the logarithm is finite.
   double exponential() {
     const double u = static_cast<double>(next() >> 11) * 0x1p-53;
     return -std::log(1.0 - u);
   }
 
-  // Uniform on 0 ... n - 1 by the upper bits of a product (Lemire, ACM TOMACS 29(1), 2019); n below 2^32.
+  // Returns a uniform integer in [0, n), for n < 2^32 (multiply-shift; Lemire, ACM TOMACS 29(1), 2019).
   std::size_t below(std::size_t n) { return static_cast<std::size_t>(((next() >> 32) * n) >> 32); }
 
  private:
@@ -55,7 +55,7 @@ class Random {
   std::uint64_t state_[4];
 };
 
-// An event: earliest first, equal times in the order in which they were pushed.
+// Events are ordered by time, with ties broken by insertion order.
 template <class Payload>
 struct Event {
   double time;
@@ -68,7 +68,7 @@ inline bool before(const Event<Payload>& a, const Event<Payload>& b) {
   return a.time < b.time || (a.time == b.time && a.sequence < b.sequence);
 }
 
-// The baseline's queue: the standard library's binary heap.
+// The reference event queue, which uses the standard library's binary heap.
 template <class Payload>
 class StandardQueue {
  public:
@@ -89,7 +89,7 @@ class StandardQueue {
   std::uint32_t sequence_ = 0;
 };
 
-// For comparison: a heap of four children a node, which has half the levels.
+// A 4-ary heap, for comparison. It has half as many levels as a binary heap.
 template <class Payload>
 class FourAryQueue {
  public:
@@ -144,7 +144,7 @@ class Stopwatch {
   Clock::time_point start_ = Clock::now();
 };
 
-// The command line of every baseline: QUEUE SIZE OPERATIONS SEED.
+// The arguments of every baseline: QUEUE SIZE OPERATIONS SEED.
 struct Arguments {
   std::string queue;
   std::size_t size;

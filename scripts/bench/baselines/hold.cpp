@@ -1,6 +1,7 @@
-// W1, the hold model: a fixed number of pending events; each event that fires schedules one at now + Exp(1).
-// Reported: events fired per second once the first events are queued. Mean: of the increments, 1 by definition; read
-// from the end time, since N clocks of mean 1 fire N times a unit of time only if they fire in order of time.
+// Workload W1, the hold model: N events are pending, and each event that fires schedules another at now + Exp(1).
+//
+// Reports events per second, excluding the initial fill, and the mean increment, which must be 1. The mean is
+// derived from the final time, so it is correct only if the queue fires the events in time order.
 #include "bench.hpp"
 
 template <class Queue>

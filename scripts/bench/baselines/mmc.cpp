@@ -1,5 +1,7 @@
-// W2, M/M/c: first come first served, c servers, service rate 1, arrival rate 0.8 c; arrivals and departures both go
-// through the event queue, two events a customer. Reported: customers per second. Mean: wait in queue.
+// Workload W2: a FIFO M/M/c queue with service rate 1 and arrival rate 0.8 c. Each customer causes two events,
+// an arrival and a departure.
+//
+// Reports customers per second and the mean waiting time.
 #include <deque>
 
 #include "bench.hpp"
@@ -11,7 +13,7 @@ void run(const bench::Arguments& given) {
   Queue queue;
   bench::Random random(given.seed);
   const double gap = 1 / (0.8 * static_cast<double>(given.size));
-  std::deque<double> waiting;  // when each waiting customer came
+  std::deque<double> waiting;  // Arrival times of the waiting customers.
   std::size_t busy = 0, arrived = 0, departed = 0;
   double waited = 0;
   const bench::Stopwatch watch;

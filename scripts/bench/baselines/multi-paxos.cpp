@@ -1,10 +1,10 @@
-// W3, Multi-Paxos in steady state: node 0 leads; Poisson arrivals at the leader, 10,000/s. Every node has one FIFO
-// processor that takes 10 us a message (request, accept, ack); every link adds 250 us + Exp(50 us). On a request the
-// leader sends an accept to each follower; followers acknowledge; with the leader's own vote a majority of n is
-// reached at ack (n - 1) / 2, which commits. All acks are handled.
+// Workload W3: Multi-Paxos in steady state. Node 0 is the leader and receives Poisson arrivals at 10,000/s. Each
+// node has one FIFO CPU that takes 10 us per message (request, accept, or ack). Each link adds 250 us + Exp(50 us).
+// For each request, the leader sends an accept to every follower, and the followers acknowledge it. The leader's
+// own vote counts, so the operation commits after (n - 1) / 2 acks. Later acks are still processed.
 //
-// Everything is an event: for n = 5 that is 18 an operation (1 arrival, 8 messages on their way, 9 handled).
-// Reported: committed operations per second. Mean: commit latency in seconds.
+// With n = 5, an operation takes 18 events: 1 arrival, 8 message deliveries, and 9 handler completions.
+// Reports committed operations per second and the mean commit latency in seconds.
 #include <algorithm>
 
 #include "bench.hpp"

@@ -1,7 +1,9 @@
-// W1, W2 and W3 on ns-3's own simulator core: Simulator::Schedule with function pointers and plain arguments.
-// Usage: ns3 SCHEDULER hold|mmc|multi-paxos SIZE OPERATIONS SEED, with SCHEDULER one of Map, PriorityQueue, Calendar …
-// The workloads are those of hold.cpp, mmc.cpp and multi-paxos.cpp, where they are defined. ns-3 keeps time as an
-// integer of nanoseconds (its default), so W1 and W2 take a second as their unit.
+// Workloads W1, W2, and W3 on the ns-3 simulator core, using Simulator::Schedule with function pointers.
+// See hold.cpp, mmc.cpp, and multi-paxos.cpp for their definitions. By default, ns-3 stores time as integer
+// nanoseconds, so W1 and W2 use one second as their time unit.
+//
+// Usage: ns3 SCHEDULER hold|mmc|multi-paxos SIZE OPERATIONS SEED
+// SCHEDULER is an ns-3 scheduler such as Map, PriorityQueue, or Calendar.
 #include <ns3/core-module.h>
 
 #include <algorithm>
@@ -15,7 +17,7 @@
 
 namespace {
 
-// ns-3's events are plain functions, so the model's state stands at file level.
+// The event handlers are plain functions, so the model's state is global.
 bench::Random* random_ = nullptr;
 std::size_t size_ = 0, operations_ = 0, done_ = 0, arrived_ = 0;
 double sum_ = 0;

@@ -1,7 +1,7 @@
-"""W1, W2 and W3 in SimPy 3 and 4 (module simpy): generators that yield timeouts and resource requests.
+"""Workloads W1, W2, and W3 for SimPy 3 and 4 (module simpy).
 
 Usage: simpy-bench.py hold|mmc|multi-paxos SIZE OPERATIONS SEED
-The workloads are those of hold.cpp, mmc.cpp and multi-paxos.cpp, where they are defined.
+See hold.cpp, mmc.cpp, and multi-paxos.cpp for the definitions of the workloads.
 """
 import json
 import random
@@ -21,7 +21,7 @@ def run_hold(pending, operations, exponential):
     for _ in range(pending):
         env.process(clock())
     step = env.step
-    for _ in range(pending):  # a process begins by an event at time 0, which is not one of the workload's
+    for _ in range(pending):  # Exclude each process's startup event at time 0 from the timing.
         step()
     begun = time.perf_counter()
     for _ in range(operations):

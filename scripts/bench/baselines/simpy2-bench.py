@@ -1,7 +1,7 @@
-"""W1, W2 and W3 in SimPy 2 (module SimPy, Debian's python3-simpy): processes that hold, request and release.
+"""Workloads W1, W2, and W3 for SimPy 2 (module SimPy, in Debian's python3-simpy).
 
 Usage: simpy2-bench.py hold|mmc|multi-paxos SIZE OPERATIONS SEED
-The workloads are those of hold.cpp, mmc.cpp and multi-paxos.cpp, where they are defined.
+See hold.cpp, mmc.cpp, and multi-paxos.cpp for the definitions of the workloads.
 """
 import json
 import random
@@ -70,7 +70,7 @@ def run_multi_paxos(nodes, operations, exponential):
     needed = (nodes - 1) // 2
 
     class Message(Process):
-        """One message: on its way, at the receiver's processor, handled."""
+        """A message that crosses a link, queues for the receiver's CPU, and is handled."""
 
         def run(self, kind, sender, receiver, operation):
             if kind != "request":

@@ -1,9 +1,10 @@
 /**
- * Answers of a stated precision, from the study's definition to its rows in this thread.
+ * Times whole studies on one thread, from definition to result rows. Variants:
  *
- * - `plain`, `controlled`: the mean latency of Raft at `size` % load to ±2 %, as measured and with control variates;
- * - `full`, `brief`: the means of `size` loads between distant places to ±5 %, by full replications and by short ones first;
- * - `alone`, `points`: points of `size` operations, simulated and no more, and as a study.
+ * - `plain`, `controlled`: Raft's mean latency at `size`% load to ±2%, without and with control variates.
+ * - `full`, `brief`: Raft's mean latency over a WAN at `size` rates to ±5%, with full-length runs or with
+ *   short runs first.
+ * - `alone`, `points`: many points of `size` operations each, as bare simulations or as a study.
  */
 import { exponential } from "../../../lib/core/distributions.ts";
 import { cpu, disk } from "../../../lib/core/machines.ts";
@@ -27,7 +28,10 @@ const machine = {
 };
 const meanOf = (values: readonly number[]): number => values.reduce((sum, x) => sum + x / values.length, 0);
 
-/** The leader works 125 µs for an operation of five nodes. */
+/**
+ * Returns Raft's mean latency under load. With five nodes, the leader spends 125 µs of CPU time per
+ * operation.
+ */
 async function loadedRaft(controlVariate: boolean): Promise<number> {
   const system = raft({ network: networks.lan({ nodes: 5, rtt: ms(1), jitter: 0.05 }), ...machine });
   const one = study({ system, workload: workload.poisson(size / 100 / us(125)) });
@@ -52,7 +56,7 @@ async function distantRaft(more: Partial<RunOptions>): Promise<number> {
   return meanOf(means);
 }
 
-/** Five replications a point, as the fewest that a study takes. */
+/** Runs per point. A study requires at least five. */
 const REPLICATIONS = 5;
 const queue = station({
   network: networks.lan({ nodes: 1, rtt: 0 }),

@@ -1,8 +1,9 @@
 /**
- * W2-balancing on our engine: a dispatcher and `size` servers, two choices, 80 % load, on a network that takes no time.
+ * Runs the W2-balancing workload on Protolab: a dispatcher and `size` servers at 80% load, with the power of
+ * two choices and no network delay. Variants:
  *
- * - `study`: through a study, with audits and all its statistics;
- * - `bare`: one simulated run with its audits, without histories.
+ * - `study`: a full study, with audits and all statistics.
+ * - `bare`: a single run, with audits but without recording a history.
  */
 import { networks } from "../../../lib/core/networks.ts";
 import { workload } from "../../../lib/core/workloads.ts";

@@ -1,8 +1,10 @@
 /**
- * Walks of 200 actions and fault schedules of ten virtual seconds: `walks PROTOCOL` or `schedules PROTOCOL`.
+ * Times fuzzing runs. The variant is `walks PROTOCOL` (random walks of 200 actions) or `schedules PROTOCOL`
+ * (fault schedules of 10 simulated seconds).
  *
- * By the code that `protolab check` runs, in one file, whose making and loading do not count. Seconds are those of the
- * processor, so that a busy machine does not count either. The mean is the share that is right: all.
+ * It runs the same bundle as `protolab check`, but does not time building or loading it. It measures CPU
+ * time, so other load on the machine has little effect. The reported mean is the fraction of runs that pass,
+ * which must be 1.
  */
 import { partCode } from "../../../lib/campaign/campaign-code.ts";
 import { childArguments, report } from "../child.ts";

@@ -1,11 +1,13 @@
 /**
- * Judging histories: the monitor that reads along with a run, and the judge of a whole history.
+ * Times the streaming linearizability monitor and the offline linearizability checker.
  *
- * The history is made beforehand, of closed-loop clients on a store where each operation takes effect somewhere
- * between its invocation and its end, half of them reads. `size` is the number of keys. Variants:
+ * The history is generated in advance, from closed-loop clients of a linearizable store. Half of the
+ * operations are reads. `size` is the number of keys. Variants:
  *
- * - `monitor`: reads chunks as a run hands them on; `writes`: the same without reads, as in W3;
- * - `judge`: the judge of a whole history, by zones; `search`: the same by search.
+ * - `monitor`: the streaming monitor, fed in chunks as during a run.
+ * - `writes`: the same without reads, as in the Multi-Paxos workload (W3).
+ * - `judge`: the offline checker, using the zone algorithm.
+ * - `search`: the offline checker, using search.
  */
 import { LinearizabilityMonitor } from "../../../lib/checkers/linearizability-monitor.ts";
 import { linearizable } from "../../../lib/checkers/linearizable.ts";
@@ -20,7 +22,9 @@ const stream = randomStreams(seed).stream("bench");
 const reads = variant === "writes" ? 0 : 0.5;
 const history = longHistory(stream, { operations, keys: size, clients: 100, unknown: 0, reads });
 
-/** Chunks as a run hands them on, each with the earliest invocation of all that follow. */
+/**
+ * Splits a history into chunks as a run does. `openSince` is the earliest invocation time in any later chunk.
+ */
 function chunksOf(rows: readonly CheckedOperation[]): { chunk: OperationColumns; openSince: number }[] {
   const chunks: { chunk: OperationColumns; openSince: number }[] = [];
   let openSince = rows[rows.length - 1].completed;

@@ -1,12 +1,13 @@
 /**
- * What `checks.ts` measures, in a file of its own, for it is run as studies run: bundled into plain JavaScript.
+ * The code that `checks.ts` times. It is a separate file so that it can be bundled into plain JavaScript, as
+ * studies are. Variants:
  *
- * Variants:
- *
- * - `none`: Multi-Paxos as in W3 without claims, invariants and history; `claims`: with claims and invariants; `all`: also
- *   with its history, read by the monitor as it grows;
- * - `raft`: all of that on Raft;
- * - `run` and `judged`: W3 with half of it reads of 1,000 keys, its history kept; only the run, or only the judging, counts.
+ * - `none`: the Multi-Paxos workload (W3) without claims, invariants, or a history.
+ * - `claims`: with claims and invariants.
+ * - `all`: also with the streaming linearizability monitor.
+ * - `raft`: like `all`, but with Raft.
+ * - `run`: W3 with 50% reads over 1,000 keys, keeping the history.
+ * - `judged`: like `run`, but times only the linearizability check of that history.
  */
 import { LinearizabilityMonitor } from "../../../lib/checkers/linearizability-monitor.ts";
 import { linearizable } from "../../../lib/checkers/linearizable.ts";
@@ -24,10 +25,13 @@ import type { ChildArguments } from "../child.ts";
 
 const KEYS = 1000;
 
-/** Seconds of the processor since this process began. */
+/** Returns the user CPU time of this process so far, in seconds. */
 const used = (): number => process.cpuUsage().user / 1e6;
 
-/** Runs a variant: the seconds of the processor that count, and the share of operations that ended right. */
+/**
+ * Runs a variant. Returns the measured CPU seconds and the fraction of operations that succeeded, or a
+ * fraction of 0 if the history is not linearizable.
+ */
 export function runChecks({ variant, size, operations, seed }: ChildArguments): {
   seconds: number;
   right: number;

@@ -1,8 +1,8 @@
 /**
- * What checking costs: W3 with and without its checks, Raft on W3, and judging a history beside the run it is of.
+ * Measures the overhead of correctness checks. See `checks-run.ts` for the variants.
  *
- * By the code and with the compiler's budgets that studies have (`checks-run.ts` says which variants). Seconds are those of
- * the processor, so that a busy machine does not count.
+ * The code is bundled and run with the same JIT settings as a study. It measures CPU time, so other load on
+ * the machine has little effect.
  */
 import { fileURLToPath } from "node:url";
 import { raiseUsualBudget } from "../../../lib/runs/long-runs.ts";

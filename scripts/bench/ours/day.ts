@@ -1,4 +1,7 @@
-/** A recorded day with 10^8 requests, estimated from a sample: with a fixed number of servers, and with an autoscaler. */
+/**
+ * Times the sampled simulation of a recorded day of 10^8 requests, with a fixed server count or an
+ * autoscaler.
+ */
 import { networks } from "../../../lib/core/networks.ts";
 import { workload } from "../../../lib/input/recorded-load.ts";
 import { balancer } from "../../../lib/protocols/builders.ts";

@@ -1,8 +1,9 @@
 /**
- * What a decision of a balancing policy costs, with the bookkeeping that it needs: choose, note the request sent, note the
- * oldest of as many as there are servers answered. The variant is the policy, `size` the number of servers.
+ * Times the decisions of a load-balancing policy, including its bookkeeping. Each step chooses a server,
+ * records the request, and completes the oldest request, so there are as many outstanding requests as
+ * servers. The variant is `POLICY:SERVERS`, or just the policy, with `size` servers.
  *
- * The mean is of the chosen servers' numbers, scaled to 1: equal servers are chosen alike.
+ * The reported mean is the average chosen server index, scaled so that a uniform choice gives 1.
  */
 import { networks } from "../../../lib/core/networks.ts";
 import { randomStreams } from "../../../lib/core/random.ts";
@@ -27,7 +28,7 @@ class Dispatcher {
     for (let server = 0; server < settings.servers; server++) this.know.policy.idle?.(server);
   }
 
-  /** Makes so many decisions; returns the sum of the servers chosen. */
+  /** Makes `count` decisions and returns the sum of the chosen server indices. */
   decide(count: number): number {
     const { know, open, told, asked } = this;
     let sum = 0;
@@ -58,13 +59,13 @@ class Dispatcher {
 const { variant, size, operations, seed } = childArguments();
 const [policy, count] = variant.includes(":") ? variant.split(":") : [variant, String(size)];
 const servers = Number(count);
-// Settings of a small group, for as many servers as asked: no network is laid out for a hundred thousand.
+// Build the settings for 10 servers and override the count below, to avoid building a 100,000-node network.
 const small = balancer({
   network: networks.lan({ nodes: 11, rtt: 0 }),
   serviceTime: 1,
   policy: policy as BalancerSettings["policy"],
   ...(policy === "static-split" ? { plannedRate: 8 } : {}),
-  // What is reported is told in decide(), after each request: the interval is only asked for.
+  // The policy requires an interval, but it is unused here: decide() reports the load after every request.
   ...(policy === "least-loaded" ? { reportInterval: 1 } : {}),
 }).settings as unknown as BalancerSettings;
 const planned = policy === "static-split" ? 0.8 * servers : small.plannedRate;

@@ -1,16 +1,17 @@
 /**
- * A formula over a grid: our compiled model, a hand-written function, mathjs.
+ * Times the evaluation of an equation over a grid, as a compiled Protolab model, by hand, and with mathjs.
  *
- * Two formulas: `long`, about fifteen operations on one column and ten numbers, and `columns`, seven operations on
- * four columns, where reading and checking weigh most. All engines fill a new column of results. Ours does what its
- * users get: it reads the inputs, checks each value against its domain and each point for stability.
+ * The `long` equation has about 15 operations on one column and ten constants. The `columns` equation has
+ * seven operations on four columns, so reading and validating the inputs dominates. Every engine fills a new
+ * result column. The Protolab model does all its usual work: it validates each input and checks each point
+ * for stability.
  */
 import { defineModel } from "../../../lib/formula/model.ts";
 import { childArguments, report } from "../child.ts";
 
 const { variant, size, operations } = childArguments();
 
-/** What an engine must do: fill a new column. */
+/** Evaluates the equation at every point and returns a new result column. */
 type Pass = () => Float64Array;
 
 const RATES = Float64Array.from({ length: size }, (_, i) => 0.05 + (0.9 * (i + 0.5)) / size);
@@ -29,7 +30,7 @@ const FIXED = {
 const LONG =
   "(rate / serviceRate)^2 / (1 - rate / serviceRate) / rate + 2 * (delay + 8 * size / bandwidth) + takeIn * (nodes - 1) + jitter * sqrt(2 * log(nodes)) + min(near, far) / 2 - window * exp(-rate * window)";
 
-/** Spread over a column without order: the fractional parts of multiples of the golden ratio. */
+/** Returns a column of well-spread, unsorted values, using the golden-ratio low-discrepancy sequence. */
 const spread = (low: number, high: number): Float64Array =>
   Float64Array.from({ length: size }, (_, i) => low + (high - low) * ((i * 0.6180339887498949) % 1));
 const ARRIVALS = spread(100, 900);
@@ -38,7 +39,7 @@ const SIZES = spread(100, 1e6);
 const BANDWIDTHS = spread(1e7, 1e9);
 const DELAY = 0.001;
 
-/** The long formula by hand. */
+/** Hand-written version of the `long` equation. */
 function longByHand(rate: number, f: typeof FIXED): number {
   const load = rate / f.serviceRate;
   return (
@@ -51,7 +52,10 @@ function longByHand(rate: number, f: typeof FIXED): number {
   );
 }
 
-/** The one of four columns by hand: time in an M/M/1 queue, propagation, transmission. */
+/**
+ * Hand-written version of the `columns` equation: M/M/1 response time plus propagation and transmission
+ * delay.
+ */
 function columnsByHand(arrivals: number, service: number, bytes: number, bandwidth: number): number {
   return service / (1 - arrivals * service) + DELAY + (8 * bytes) / bandwidth;
 }
@@ -164,7 +168,7 @@ const PASSES: Readonly<Record<string, () => Pass | Promise<Pass>>> = {
 
 const pass = await PASSES[variant]();
 const passes = Math.max(1, Math.round(operations / size));
-let out = pass(); // once for the compiler
+let out = pass(); // Warm up the JIT compiler.
 const begun = performance.now();
 for (let i = 0; i < passes; i++) out = pass();
 const elapsed = (performance.now() - begun) / 1e3;

@@ -1,8 +1,10 @@
 /**
- * A rumour by push and pull over `size` nodes until everybody knows: what a message costs as the group grows.
+ * Measures how the cost of a message grows with cluster size, by spreading a rumor to `size` nodes with
+ * push-pull gossip.
  *
- * `operations` is how many such runs. The rate is of messages, by seconds of the processor; the engine's name says by how many
- * bytes a node the process has grown at most; the mean is the time until all know, in rounds. The variant is not read.
+ * `operations` is the number of runs, and the variant is ignored. The rate is in messages per CPU second. The
+ * mean is the number of rounds until every node has the rumor. The engine name includes the peak memory
+ * growth per node.
  */
 import { networks } from "../../../lib/core/networks.ts";
 import { gossip } from "../../../lib/protocols/builders.ts";

@@ -1,10 +1,10 @@
 /**
- * W1 on our engine. Variants:
+ * Runs the hold model (workload W1) on Protolab, with `size` pending events. Variants:
  *
- * - `messages`: two nodes pass messages to and fro over links of delay Exp(1); each arrival sends one on. Through the
- *   protocol contract, with its audits.
- * - `study`: as many clients as pending events, each thinks Exp(1), asks a station that answers in no time, and thinks
- *   again. Through a study, with audits, histories and all its statistics.
+ * - `messages`: two nodes bounce messages over links with Exp(1) delay. This uses the ordinary protocol
+ *   interface, with audits.
+ * - `study`: `size` closed-loop clients with Exp(1) think time send requests to a server that replies
+ *   instantly. This is a full study, with audits, histories, and all statistics.
  */
 import { exponential } from "../../../lib/core/distributions.ts";
 import { FREE_CPU } from "../../../lib/core/machines.ts";
@@ -22,7 +22,7 @@ interface Ball {
   readonly kind: "ball";
 }
 
-/** Passes every message back; node 0 begins with `balls` of them. */
+/** Returns a protocol that echoes every message. Node 0 starts by sending `balls` messages. */
 function juggling(balls: number): Protocol<Record<never, never>, { passed: number }, Ball> {
   return {
     name: "juggling",

@@ -1,4 +1,6 @@
-/** W2 on our engine, through a study with audits and histories: a station of c cores with exponential service. */
+/**
+ * Runs an M/M/c queue (workload W2) as a Protolab study, with audits and histories. `size` is the core count.
+ */
 import { exponential } from "../../../lib/core/distributions.ts";
 import { cpu } from "../../../lib/core/machines.ts";
 import { networks } from "../../../lib/core/networks.ts";
@@ -15,5 +17,5 @@ const system = buildSystem(protocolNamed("station"), {
   cpu: cpu({ receive: exponential(seconds(1)), cores: size }),
 });
 const { row, elapsed, measured } = await runStudy(system, workload.poisson(0.8 * size), operations, seed);
-// What a customer spends beyond its service, whose mean is 1.
+// Subtract the mean service time, which is 1, to get the waiting time.
 report("mmc", "protolab", measured, elapsed, latencyOf(row) - 1);

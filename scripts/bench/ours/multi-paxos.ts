@@ -1,7 +1,7 @@
 /**
- * W3 on our engine: the project's own Multi-Paxos. Variants:
+ * Runs Protolab's Multi-Paxos (workload W3). Variants:
  *
- * - `study`: through a study, with audits, histories and all its statistics;
+ * - `study`: a full study, with audits, histories, and all statistics.
  * - `bare`: the same without histories.
  */
 import { exponential, shifted } from "../../../lib/core/distributions.ts";
@@ -19,7 +19,7 @@ const protocol = protocolNamed("multi-paxos");
 const system = buildSystem(protocol, {
   network: networks.lan({ nodes: size, oneWay: shifted(exponential(us(50)), us(250)), order: "datagram" }),
   cpu: cpu({ receive: us(10) }),
-  // The workload commits an operation at its own majority, in whatever order, and sends nothing else.
+  // Match the baselines: reply as soon as a majority accepts, even out of order, and send no heartbeats.
   answerWhen: "chosen",
   heartbeatInterval: 1e6,
 });

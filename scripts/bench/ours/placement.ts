@@ -1,8 +1,12 @@
 /**
- * Placements of keys on `size` nodes. Variants: `hash`, the raw hash of the same keys; an algorithm, whose look-ups are
- * counted; `build-maglev` and `build-ring`, where an operation is one placement built.
+ * Times key placement on `size` nodes. Variants:
  *
- * The mean is the share of answers that can be: hashes below 2^32, owners among the nodes, placements of all nodes.
+ * - `hash`: only hashes the keys.
+ * - An algorithm name: each operation is one lookup.
+ * - `build-maglev`, `build-ring`: each operation builds one placement.
+ *
+ * The reported mean is the fraction of valid results: hashes below 2^32, owners that exist, or placements
+ * that include every node.
  */
 import { hashKey } from "../../../lib/protocols/sharding/placement/key-hash.ts";
 import type { Placement } from "../../../lib/protocols/sharding/placement/placement.ts";
@@ -10,7 +14,10 @@ import { placements } from "../../../lib/protocols/sharding/placements.ts";
 import { childArguments, report } from "../child.ts";
 
 const TWO_32 = 2 ** 32;
-/** The first prime above 100 entries a node for 10,000 nodes (Eisenbud et al. 2016, §5.3: M > 100 n). */
+/**
+ * Maglev table size: the first prime above 100 entries per node for 10,000 nodes (Eisenbud et al. 2016,
+ * §5.3).
+ */
 const ENTRIES = 1_000_003;
 const POINTS = 100;
 
@@ -26,7 +33,7 @@ const BUILD: Readonly<Record<string, (seed: number) => Placement>> = {
   "bounded loads": (s) => placements.boundedLoads({ nodes, keys: 1_000_000, seed: s }),
 };
 
-/** Looks keys up; how many answers can be. */
+/** Looks up `count` keys and returns how many have a valid owner. */
 function lookUps(placement: Placement, count: number): number {
   let right = 0;
   for (let i = 0; i < count; i++) {

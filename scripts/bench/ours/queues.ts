@@ -1,9 +1,12 @@
-/** W2 and W2-balancing by `simulateQueues`: queues and policies alone, no messages. Variants: `mmc`, `balancing`; `one`: two runs. */
+/**
+ * Times `simulateQueues`, which simulates queues and policies without messages. The variants are `mmc`
+ * (workload W2), `balancing` (W2-balancing), and `one` (W2-balancing in two long runs, to measure memory).
+ */
 import { simulateQueues } from "../../../lib/study/special/queues.ts";
 import { childArguments, report } from "../child.ts";
 
 const { variant, size, operations, seed } = childArguments();
-// An interval takes two runs at least; `one` measures memory, and each of its two has all operations.
+// A confidence interval needs at least two runs. To measure memory, `one` gives each run all the operations.
 const replications = variant === "one" ? 2 : 5;
 const customers = variant === "one" ? operations : Math.ceil(operations / replications);
 const group =

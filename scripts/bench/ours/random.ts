@@ -1,4 +1,6 @@
-/** Exponential draws: the ziggurat of our random streams against the logarithm of a uniform draw. */
+/**
+ * Compares two ways to sample the exponential distribution: Protolab's ziggurat and inversion, -log(1 - u).
+ */
 import { type RandomStream, randomStreams } from "../../../lib/core/random.ts";
 import { childArguments, report } from "../child.ts";
 

@@ -1,7 +1,9 @@
 /**
- * Formulas that are recursions in a population: Erlang B and C in the number of servers, exact mean value analysis in the
- * customers. `VARIANT:POPULATION`; an operation is a step of the recursion, so that a rate which does not fall with the
- * population says that the time is linear in it. Through the public models. The mean is 1 where the answer is finite.
+ * Times models that are computed by recursion, through the public API: Erlang B and C (over the number of
+ * servers) and exact mean value analysis (over the number of customers).
+ *
+ * The variant is `MODEL:POPULATION`. An operation is one recursion step, so a rate that is independent of the
+ * population shows linear running time. The reported mean is the fraction of results that are positive.
  */
 import { closedMva } from "../../../lib/models/queueing/closed-network.ts";
 import { erlangB } from "../../../lib/models/queueing/erlang-b.ts";
@@ -26,7 +28,7 @@ let finite = 0;
 const begun = performance.now();
 let steps = 0;
 for (let i = 0; i < times; i++) {
-  // Never the same point twice in a row: it could be remembered.
+  // Vary the population so that a cached result cannot be reused.
   const n = population + (i % NEIGHBOURS);
   steps += n;
   if (formula(n) > 0) finite++;

@@ -1,12 +1,12 @@
-/** One point of a study in this thread, timed: what our rows of the benchmark have in common. */
+/** Shared code for the benchmarks that time a one-point study on the main thread. */
 import type { SystemSpec, WorkloadSpec } from "../../../lib/core/system.ts";
 import type { StudyRow } from "../../../lib/study/results/row.ts";
 import { study } from "../../../lib/study/study.ts";
 
-/** The fewest a study takes; they share the operations. */
+/** The minimum number of runs that a study allows. The operations are divided evenly among the runs. */
 const REPLICATIONS = 5;
 
-/** Runs a study of one point and a fixed number of operations, and times it from definition to row. */
+/** Runs a one-point study with a fixed number of operations, and times it from definition to result row. */
 export async function runStudy(
   system: SystemSpec,
   workload: WorkloadSpec,
@@ -30,7 +30,7 @@ export async function runStudy(
   return { row, elapsed, measured: row.ended.ok };
 }
 
-/** The mean commit latency of a row, also of one that was too short to be called steady. */
+/** Returns a row's mean commit latency, even if the runs were too short to reach steady state. */
 export function latencyOf(row: StudyRow): number {
   return (row.measures.commitLatency ?? row.transient?.commitLatency)?.mean ?? Number.NaN;
 }

@@ -1,7 +1,9 @@
 /**
- * A request through four services, and four requests through one balancer: as many messages and pieces of work.
+ * Compares one request through a chain of four services with four requests through one load balancer. Both
+ * need the same number of messages and work items.
  *
- * Every service has one server, whose worker does not wait for its calls: each is an M/M/1 queue, so both have the same mean time.
+ * Each service has one server, whose worker does not block on its calls. Every service is therefore an M/M/1
+ * queue, and both variants have the same mean total time.
  */
 import { networks } from "../../../lib/core/networks.ts";
 import type { SystemSpec } from "../../../lib/core/system.ts";
@@ -14,7 +16,7 @@ import { childArguments, report } from "../child.ts";
 
 const { variant, size, operations, seed } = childArguments();
 
-/** `size` services, each of which works and then calls the next one. */
+/** Builds a chain of `size` services. Each does its work and then calls the next. */
 function chain(): SystemSpec {
   const names = Array.from({ length: size }, (_, i) => `service ${i + 1}`);
   const description = names.map((name, i) => {

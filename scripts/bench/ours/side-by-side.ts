@@ -1,6 +1,6 @@
 /**
- * The study of `workers.ts` in two processes at once, half of it in each: two programs that share nothing show how much
- * of a second core this machine has to give, and so what two threads could reach at most.
+ * Splits the study in `workers.ts` across two concurrent processes. The processes share nothing, so their
+ * speedup is an upper bound on the speedup of two threads on this machine.
  */
 import { fileURLToPath } from "node:url";
 import { childArguments, report } from "../child.ts";

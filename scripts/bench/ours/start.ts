@@ -1,4 +1,4 @@
-/** Starts a command some times, one after the other, and times them from outside, as a user does. */
+/** Runs a command several times in sequence and measures its wall-clock time, including process startup. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +6,8 @@ import { childArguments, report } from "../child.ts";
 import { ROOT } from "../tools.ts";
 
 const { variant, operations } = childArguments();
-// Inside the project, where a notebook finds the library; always the same, as a user's is.
+// Use a folder inside the project, so that the notebook can import the library. Keep its path fixed, as a
+// user's would be.
 const folder = join(ROOT, ".protolab", "start");
 mkdirSync(folder, { recursive: true });
 const notebook = join(folder, "import.ipynb");

@@ -1,6 +1,6 @@
 /**
- * Byzantine consensus under 10^5 transactions per second, in batches of 1,000. The variant is a protocol, of which each operation is a
- * simulated minute; or `PROTOCOL/NODES`, of which the operations are messages.
+ * Times Byzantine consensus at 10^5 transactions per second, in batches of 1,000. If the variant is
+ * `PROTOCOL`, an operation is one simulated minute. If it is `PROTOCOL/NODES`, an operation is one message.
  */
 import { networks } from "../../../lib/core/networks.ts";
 import { workload } from "../../../lib/core/workloads.ts";
@@ -11,7 +11,9 @@ import { childArguments, report } from "../child.ts";
 
 /** Batches per second. */
 const RATE = 100;
-/** What a large group would choose: PBFT's default orders nearly every request by itself. */
+/**
+ * Settings suited to a large cluster. With its defaults, PBFT would order almost every request separately.
+ */
 const SETTINGS: Readonly<Record<string, object>> = {
   hotstuff: { spread: "everyone" },
   pbft: { inFlight: 1 },

@@ -1,9 +1,11 @@
 /**
- * The workbench in a real browser. Variants:
+ * Times the workbench in a real browser. Variants:
  *
- * - `open SYSTEM`: Explore is opened until its first curve is there
- * - `curve SYSTEM`, `interval SYSTEM`: a slider is moved until the curve, or the first simulated interval, is there
- * - `worker`, `node`: the page's worker simulates a system at so many rates, in a browser or in this process
+ * - `open SYSTEM`: from opening the Explore page until the first curve appears.
+ * - `curve SYSTEM`: from moving a slider until the curve is redrawn.
+ * - `interval SYSTEM`: from moving a slider until the first simulated confidence interval appears.
+ * - `worker`, `node`: the page's worker script simulates Raft at `size` rates, in the browser or in this
+ *   process.
  */
 import type { Answer, Question } from "../../../lib/lab/messages.ts";
 import { LabInBrowser, skip } from "../../lab.fixture.ts";
@@ -18,7 +20,7 @@ if (skip !== false) {
 }
 const lab = await LabInBrowser.start();
 try {
-  // A page that is closed while it goes on from the printed address to Home may never close.
+  // Wait for the redirect to the home page to finish. Closing a page during that redirect can hang.
   const home = await lab.open(lab.address);
   await home.waitForSelector(".questions li");
   await home.close();
@@ -40,7 +42,7 @@ async function wait(): Promise<void> {
   report("workbench", variant, operations, seconds, 1);
 }
 
-/** The same script and the same seeds at both places. */
+/** Times the page's worker script, with the same seeds in the browser and in Node. */
 async function simulate(): Promise<void> {
   const studies = Math.ceil(operations / size);
   const states = Array.from({ length: studies }, (_, i) => `system=raft&seed=${1000 * seed + i}`);

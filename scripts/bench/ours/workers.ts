@@ -1,6 +1,6 @@
 /**
- * A study on one thread or two, start-up of the threads included: W3's system over a range of rates. The variant is
- * the number of threads, the size the number of points.
+ * Times a Multi-Paxos study over a range of rates, including thread startup. The variant is the number of
+ * threads, and `size` is the number of rates.
  */
 import { exponential, shifted } from "../../../lib/core/distributions.ts";
 import { cpu } from "../../../lib/core/machines.ts";
