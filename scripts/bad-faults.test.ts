@@ -27,7 +27,7 @@ async function refused(
   }
 }
 
-test("faults that do not exist, or not there", async () => {
+test("unknown faults, options, and nodes are rejected", async () => {
   await refused([
     [
       faulty("crush node=1 at=1s"),
@@ -50,7 +50,7 @@ test("faults that do not exist, or not there", async () => {
   ]);
 });
 
-test("faults that are misread or would do nothing are refused before the run", async () => {
+test("ambiguous or ineffective faults are rejected before the run", async () => {
   await refused([
     [faulty("partition groups=1,|2 at=1s"), 1, '--fault: groups must be like 0,1|2,3, got "1,|2"'],
     [
@@ -76,7 +76,7 @@ test("faults that are misread or would do nothing are refused before the run", a
   ]);
 });
 
-test("faults with values that cannot be", async () => {
+test("faults with invalid values are rejected", async () => {
   const mutants = paxosMutants.map(({ id }) => id).join(", ");
   await refused([
     [faulty("loss probability=1.5"), 1, "loss: probability must be >= 0 and <= 1, got 1.5"],
@@ -113,7 +113,7 @@ test("faults with values that cannot be", async () => {
   ]);
 });
 
-test("settings that break promises, from the command line: of simulate and of check", async () => {
+test("simulate and check both reject settings that break a protocol's guarantees", async () => {
   const simulate = (protocol: string, ...set: string[]): string[] => [
     "simulate",
     protocol,

@@ -43,7 +43,7 @@ const FILES: readonly (readonly [name: string, content: string | Uint8Array, mes
   ],
 ];
 
-test("data files that are not what they must be", async () => {
+test("malformed data files are rejected", async () => {
   for (const [name, content] of FILES) writeFileSync(join(folder, name), content);
   const read = (path: string): string[] => simulate("raft", `rttMatrix=${path}`, "place=A=1,B=1");
   const missing = join(folder, "nowhere.csv");
@@ -83,7 +83,7 @@ test("data files that are not what they must be", async () => {
   ]);
 });
 
-test("a file of another kind is named for what it is, whichever way it comes", async () => {
+test("every reader names the actual format of a file of the wrong type", async () => {
   const parquet = fileURLToPath(new URL("../data/golden/stored/study/rows.parquet", import.meta.url));
   const [study, one] = [join(folder, "small.ts"), join(folder, "one-parameter.ipynb")];
   writeStudy(study, "[10, 20]", "seed: 1");
@@ -110,7 +110,7 @@ test("a file of another kind is named for what it is, whichever way it comes", a
   ]);
 });
 
-test("a place where nothing can be written is refused before the work", async () => {
+test("an unwritable output path is rejected before any work starts", async () => {
   const [study, good, file] = ["small.ts", "good.ipynb", "a-file"].map((name) => join(folder, name));
   writeStudy(study, "[10, 20]", "seed: 1");
   writeFileSync(good, book(parameterCell("a", ["parameters"])));
@@ -174,7 +174,7 @@ function parameterCell(id: string, tags: readonly string[]): object {
   return { cell_type: "code", id, source: "let nodes = 3;", ...rest };
 }
 
-test("parameters of notebooks that they do not have, or not so", async () => {
+test("unknown or invalid notebook parameters are rejected", async () => {
   const [none, one, two] = ["none", "one", "two"].map((name) => join(folder, `${name}-tagged.ipynb`));
   writeFileSync(none, book(parameterCell("a", [])));
   writeFileSync(one, book(parameterCell("a", ["parameters"])));
@@ -205,7 +205,7 @@ test("parameters of notebooks that they do not have, or not so", async () => {
   ]);
 });
 
-test("notebooks, sweep files and results that are none", async () => {
+test("invalid notebooks, study files, and result files are rejected", async () => {
   for (const [name, content] of NOTEBOOKS) writeFileSync(join(folder, name), content);
   writeFileSync(join(folder, "no-study.ts"), "export const x = 1;\n");
   writeFileSync(join(folder, "throws.ts"), 'export const mine = 1;\nthrow new Error("not today");\n');
@@ -254,7 +254,7 @@ test("notebooks, sweep files and results that are none", async () => {
   ]);
 });
 
-test("the processes themselves end with these codes, in one line", async () => {
+test("a real process exits with the right code and a one-line message", async () => {
   const command = fileURLToPath(new URL("./protolab.mjs", import.meta.url));
   const run = (words: readonly string[]): Promise<{ code: number | null; err: string }> =>
     new Promise((resolve) => {
@@ -277,7 +277,7 @@ test("the processes themselves end with these codes, in one line", async () => {
   for (const { err } of results) assert.ok(err.split("\n").length <= 2, err);
 });
 
-test("a Node that is too old is told so in one line, before anything is loaded", async () => {
+test("an outdated Node version gets a one-line error before anything is loaded", async () => {
   const command = fileURLToPath(new URL("./protolab.mjs", import.meta.url));
   const runAs = (version: string): Promise<object> =>
     new Promise((resolve) => {

@@ -28,7 +28,7 @@ import { type Case, group, load, model, refused, seedRule, set, simulate } from 
 const WRITE = { id: 0, client: 1, kind: "write", key: 3, value: 7, invoked: 0, completed: 1, outcome: "ok" };
 const raftKeys = Object.keys(protocolNamed("raft").parameters);
 
-test("names that do not exist, or come twice", async () => {
+test("unknown and duplicate names are rejected", async () => {
   const settings = raftKeys.length + SHARED_KEYS.length;
   await refused([
     [
@@ -147,7 +147,7 @@ test("names that do not exist, or come twice", async () => {
   ]);
 });
 
-test("settings without effect are refused, not ignored", async () => {
+test("settings that would have no effect are rejected", async () => {
   await refused([
     [
       simulate("raft", "jitter=0.5", "rtt=exponential(mean=1 ms)"),
@@ -192,7 +192,7 @@ test("settings without effect are refused, not ignored", async () => {
   ]);
 });
 
-test("too little for an interval, and seeds that are none", async () => {
+test("too little data for a confidence interval and invalid seeds are rejected", async () => {
   await refused([
     [() => replicationInterval([1]), 1, "replicationInterval: needs at least 2 replications, got 1"],
     [() => batchMeans([1, 2, 3], { batches: 2 }), 1, "batchMeans: batches must be an integer >= 10, got 2"],
@@ -267,7 +267,7 @@ test("too little for an interval, and seeds that are none", async () => {
   ]);
 });
 
-test("ranges that are empty or too large, and runs without end", async () => {
+test("empty or oversized ranges and runs that never end are rejected", async () => {
   const rates = perSecond.linspace(1, 1e4, 1001);
   await refused([
     [() => load.sweep({ rate: [] }), 1, "study: sweep rate must hold at least 1 value, got []"],

@@ -6,7 +6,7 @@ import { model, refused, set, simulate } from "./bad-input.fixture.ts";
 import { runCli } from "./cli.ts";
 import { recordingTerminal } from "./commands/recording-terminal.ts";
 
-test("a number that is none, or not in its domain", async () => {
+test("a value that is not a number or is out of range is rejected", async () => {
   const mg1 = (serviceTime: unknown) => () => models.mg1({ arrivalRate: 100, serviceTime } as never);
   await refused([
     [mg1(Number.NaN), 1, "mg1: serviceTime must be > 0 s, got NaN"],
@@ -84,7 +84,7 @@ test("a number that is none, or not in its domain", async () => {
   ]);
 });
 
-test("a unit that is missing, of another kind, or unknown", async () => {
+test("a missing, mismatched, or unknown unit is rejected", async () => {
   await refused([
     [
       model("mm1", "arrivalRate=100", "serviceTime=1 ms"),
@@ -162,7 +162,7 @@ test("a unit that is missing, of another kind, or unknown", async () => {
   ]);
 });
 
-test("values that do not go together name both", async () => {
+test("the error for conflicting values names both of them", async () => {
   await refused([
     [
       model("quorumAvailability", "nodes=3", "quorum=4", "nodeAvailability=0.9"),
@@ -216,7 +216,7 @@ test("values that do not go together name both", async () => {
   ]);
 });
 
-test("a load that cannot be carried", async () => {
+test("an unsustainable load is reported as unstable", async () => {
   await refused([
     [
       model("mm1", "arrivalRate=1000 1/s", "serviceTime=1 ms"),

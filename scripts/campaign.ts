@@ -45,12 +45,14 @@ async function main(): Promise<number> {
       ? all
       : [...new Set(words.flatMap((word) => all.filter(({ name }) => name.includes(word))))];
   if (asked.length === 0)
-    throw new UsageError(`campaign: words must be part of a part's name, got ${words.join(" ")}`);
+    throw new UsageError(
+      `campaign: at least one argument must occur in the name of a part, got ${words.join(" ")}`,
+    );
   const due = dueParts(asked, readRecord());
   const chosen = values.due || values.list ? due : asked;
   const failed = values.list ? 0 : await runParts(all, chosen, minutesOf(values.minutes));
   const left = dueParts(all, readRecord()).map(({ name }) => `\n  ${name}`);
-  console.log(left.length === 0 ? "no campaign is due" : `due, the longest untried first:${left.join("")}`);
+  console.log(left.length === 0 ? "no campaign is due" : `due, least recently run first:${left.join("")}`);
   return failed > 0 ? 1 : 0;
 }
 

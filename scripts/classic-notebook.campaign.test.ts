@@ -83,7 +83,7 @@ async function openPage(address: string): Promise<Page> {
 const press = (page: Page, action: string): Promise<void> =>
   page.click(`button[data-jupyter-action="jupyter-notebook:${action}"]`);
 
-test("a cell shows its output, Stop ends a study, a restart forgets", {
+test("a cell shows its output, Stop interrupts a study, and a restart clears the variables", {
   skip,
   timeout: 400_000,
 }, async () => {

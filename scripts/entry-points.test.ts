@@ -65,7 +65,7 @@ function describedBy(definition: Parameters<typeof study>[0]): string {
   return canonicalJson([made.systemAt({}), made.workloadAt({})]);
 }
 
-test("every command and MCP tool builds the library's description of every protocol and product", async () => {
+test("every command and MCP tool builds the same system as the library, for every protocol and product", async () => {
   const [settings, faults] = [{ cpuSend: "7 us" }, ["pause node=0 at=1s lasts=1ms"]];
   const given = {
     settings,
@@ -85,7 +85,7 @@ test("every command and MCP tool builds the library's description of every proto
   }
 });
 
-test("the typed builder of every product gives the scenario's settings and CPU costs", () => {
+test("each product's typed builder gives the same settings and CPU costs as its scenario", () => {
   for (const [name, build] of Object.entries(products)) {
     const system = study(scenario(name.replace("S", "-s"))).systemAt({});
     const typed = build({ network: system.network, ...(system.disk === null ? {} : { disk: system.disk }) });
@@ -95,7 +95,7 @@ test("the typed builder of every product gives the scenario's settings and CPU c
   }
 });
 
-test("Explore builds the system of the same command, and reads the old names of its sliders", async () => {
+test("Explore builds the same system as the equivalent command, and accepts old slider names", async () => {
   for (const explored of EXPLORED) {
     const state = readState(`system=${explored.id}`);
     const set = Object.entries(settingsOf(explored, state.values)).map((pair) => pair.join("="));
@@ -136,7 +136,7 @@ for (const name of few(
     assert.deepEqual(rows, plain((await made.sweep({ cpuSend: ["7 us"] }).run(RUN)).rows));
   });
 
-test("the command and the script of a result repeat it", async () => {
+test("a result's printed command and script both reproduce it", async () => {
   const queue = study(scenario("station", { serviceTime: 0.001, rate: 500 }));
   const paired = { ...RUN, precision: 0.5, operations: 400 };
   const short = {
@@ -205,7 +205,7 @@ test("a study rejects a stream of requests to single-decree Paxos, whose later r
   assert.ok(Math.abs(Number(row.measures.commitLatency?.mean) - 0.002) < 1e-9);
 });
 
-test("--set and --over replace what a study file sweeps", async () => {
+test("--set and --over override the values that a study file sweeps", async () => {
   const file = writeStudy(join(folder, "study.mts"), "[100, 200]", "operations: 100, seed: 1");
   const { rows } = await json("sweep", file);
   assert.deepEqual((await json("sweep", file, "--set", "rate=200/s")).rows, [rows[1]]);
@@ -232,7 +232,7 @@ const FLEET = [
   "seed=1",
 ];
 
-test("a fault strikes at its time of day", async () => {
+test("a fault in a simulated day occurs at its scheduled time", async () => {
   const { measures, timeline } = await json(
     "day",
     ...FLEET,

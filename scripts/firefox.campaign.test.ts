@@ -45,7 +45,7 @@ for (const [address, [place, wanted]] of Object.entries(looks)) {
 }
 </script>`;
 
-test("the site computes in Firefox", {
+test("the site runs its simulations in Firefox", {
   skip: FIREFOX === undefined ? "no firefox-esr found" : false,
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-firefox-"));

@@ -24,7 +24,7 @@ function limited(...words: readonly string[]): Promise<{ code: unknown; out: str
 
 const FULL = "cannot be written (EFBIG: file too large)";
 
-test("a sweep shows its table, keeps the files that have room, and goes on without its journal", {
+test("a sweep prints its table, keeps the files that fit, and continues without its journal", {
   skip,
 }, async () => {
   const study = writeStudy(join(folder, "small.ts"), "[10, 20]", "seed: 1, operations: 100");
@@ -37,7 +37,7 @@ test("a sweep shows its table, keeps the files that have room, and goes on witho
   assert.ok(existsSync(join(out, "rows.csv")));
 });
 
-test("a notebook whose page has no room does not keep the next one from running", { skip }, async () => {
+test("failing to write one notebook's report does not stop the next notebook", { skip }, async () => {
   const files = ["first", "second"].map((name) => writeCells(join(folder, `${name}.ipynb`), "1 + 1"));
   const report = join(folder, "pages");
   const { code, err } = await limited("notebook", ...files, "--report", report);

@@ -26,7 +26,7 @@ async function ran(...words: readonly string[]): Promise<{ code: number; out: st
 const DATA = ["rows.csv", "rows.parquet", "columns.json", "result.json"];
 const data = (of: string): readonly string[] => DATA.map((name) => readFileSync(join(of, name), "latin1"));
 
-test("parts killed at any moment, and begun again, are collected to the bytes of a whole sweep", async () => {
+test("parts that are killed and restarted give the same bytes as an unsplit sweep", async () => {
   const parts = at("parts-of-three");
   const moments = randomStreams(26).stream("moments");
   const killed = [1, 2].map(async (part) => {

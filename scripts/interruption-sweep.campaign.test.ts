@@ -26,7 +26,7 @@ interface Stored {
   readonly rows: readonly { readonly point: { readonly rate: number } }[];
 }
 
-test("a sweep leaves the points that are finished, with the bytes that an undisturbed run gives", async () => {
+test("an interrupted sweep keeps its finished points, which match an uninterrupted run", async () => {
   const at = (name: string): string => join(folder, name);
   const options = "operations: 500, workers: 1";
   const endless = writeStudy(at("endless.mts"), "Array.from({ length: 400 }, (_, i) => 10 + i)", options);
@@ -47,7 +47,7 @@ test("a sweep leaves the points that are finished, with the bytes that an undist
   assert.equal(JSON.stringify(storedIn(at("again")).rows), JSON.stringify(some));
 });
 
-test("a sweep that is killed goes on by its journal, and writes the files that an undisturbed one writes", async () => {
+test("a killed sweep resumes from its journal and writes the same files as an uninterrupted one", async () => {
   const at = (name: string): string => join(folder, name);
   const file = writeStudy(
     at("killed.mts"),

@@ -43,7 +43,7 @@ function pressedAt(word: string): RecordingTerminal {
   };
 }
 
-test("a notebook's outputs so far are written beside those of the last whole run, and it is left alone", async () => {
+test("an interrupted notebook writes its partial outputs to separate files and leaves the originals unchanged", async () => {
   const begun = join(folder, "begun");
   const [copy, report] = [join(folder, "copy.ipynb"), join(folder, "report")];
   mkdirSync(report);
@@ -75,7 +75,7 @@ test("a notebook's outputs so far are written beside those of the last whole run
   assert.ok(!readdirSync(folder, { recursive: true }).some((name) => String(name).endsWith(".tmp")));
 });
 
-test("reproduce and check give what is finished as whole JSON", async () => {
+test("interrupted reproduce and check commands print their finished results as valid JSON", async () => {
   const tables = ["queue_erlang_c", "queue_forkjoin_nelson_tantawi"];
   const reproduce = pressedAt("queue_forkjoin");
   assert.equal(await runCli(["reproduce", ...tables, "--json"], reproduce), 130);
@@ -92,7 +92,7 @@ test("reproduce and check give what is finished as whole JSON", async () => {
   );
 });
 
-test("policies judges the points that are finished, with the numbers of an undisturbed run", async () => {
+test("an interrupted policies command evaluates its finished points, which match an uninterrupted run", async () => {
   const policies = ["random", "round-robin"].map(
     (name) => POLICIES.find(({ policy }) => policy === name) as PolicyCase,
   );
@@ -113,7 +113,7 @@ test("policies judges the points that are finished, with the numbers of an undis
   assert.equal(early.written.out, "stopped: 0 of 12 points are finished\n");
 });
 
-test("bench gives the workloads that are finished", async () => {
+test("an interrupted bench command reports its finished workloads", async () => {
   const file = join(folder, "bench", "rows.json");
   const words = ["bench", "random", "event-queue", "--quick", "--runs", "1"];
   const stopped = pressedAt("event-queue");
@@ -125,7 +125,7 @@ test("bench gives the workloads that are finished", async () => {
   assert.deepEqual([...new Set(rows.map(({ workload }) => workload))], ["random"]);
 });
 
-test("export says what is written, and no browser stays behind", {
+test("an interrupted export reports the files written and leaves no browser running", {
   skip: browser === undefined ? "no Chromium on this machine" : false,
 }, async () => {
   process.env["PROTOLAB_BROWSER"] = browser?.path;

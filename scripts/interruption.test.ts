@@ -13,7 +13,7 @@ after(() => rmSync(folder, { recursive: true }));
 
 process.env["PROTOLAB_BROWSER"] = "none";
 
-test("Ctrl-C ends a long simulation with 130, SIGTERM with 143", async () => {
+test("a long simulation exits with 130 on Ctrl-C and 143 on SIGTERM", async () => {
   const length = ["--set", "operations=1000000", "--set", "replications=50", "--workers", "2"];
   const codes = (["SIGINT", "SIGTERM"] as const).map(async (signal) => {
     const child = startCommand(["simulate", "raft", ...length]);
@@ -23,7 +23,7 @@ test("Ctrl-C ends a long simulation with 130, SIGTERM with 143", async () => {
   assert.deepEqual(await Promise.all(codes), [130, 143]);
 });
 
-test("a simulation that looks short and grows long hears a signal before it is done", async () => {
+test("a simulation that runs longer than estimated still responds to a signal", async () => {
   const child = startCommand(["simulate", "raft", ...set("seed=1", "nodes=31", "operations=28000")]);
   let shown = "";
   child.stderr?.on("data", (text) => {
@@ -34,7 +34,7 @@ test("a simulation that looks short and grows long hears a signal before it is d
   assert.doesNotMatch(shown, /replication 5/);
 });
 
-test("a study file that never rests ends with its signal", async () => {
+test("a study file with an infinite loop can be interrupted", async () => {
   const begun = join(folder, "endless-begun");
   const file = join(folder, "loop.mts");
   writeFileSync(

@@ -10,7 +10,7 @@ function hold(value: unknown, shape: Shape, path: string): void {
   if (shape === "leaf") {
     assert.ok(
       typeof value !== "object",
-      `${path} must be told with its fields, got ${JSON.stringify(value)}`,
+      `${path} must be documented with its fields, got ${JSON.stringify(value)}`,
     );
   } else if (!(shape instanceof Map)) {
     assert.ok(Array.isArray(value), `${path} must be a list`);
@@ -21,13 +21,13 @@ function hold(value: unknown, shape: Shape, path: string): void {
     const [only] = shape.keys();
     for (const [name, inner] of Object.entries(given)) {
       const said = isAnyName(only) ? only : shape.has(name) ? name : `${name}?`;
-      assert.ok(shape.has(said), `${path}.${name} is printed and not told by --help`);
+      assert.ok(shape.has(said), `${path}.${name} is printed but not documented in --help`);
       hold(inner, shape.get(said) as Shape, `${path}.${said}`);
     }
     for (const name of shape.keys())
       assert.ok(
         isAnyName(name) || name.endsWith("?") || Object.hasOwn(given, name),
-        `${path}.${name} is told by --help and not printed`,
+        `${path}.${name} is documented in --help but not printed`,
       );
   }
 }

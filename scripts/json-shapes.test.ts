@@ -22,7 +22,7 @@ async function held(command: string, words: readonly string[], index = 0): Promi
   return value;
 }
 
-test("the JSON of a sweep, a list of tables, a bug walked again and an export has the fields that help tells", async (t) => {
+test("the JSON of sweep, export, reproduce --list, and a replayed walk has the documented fields", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-json-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const study = join(folder, "study.ts");
@@ -45,7 +45,7 @@ export const run = { seed: 1, operations: 100, attribution: true, warmUp: { rule
   await held("check", ["paxos", "--mutant", "P5", "--seed", "44"], 1);
 });
 
-test("fits of files: their JSON, and the law that made the numbers", async (t) => {
+test("fit prints the documented JSON and recovers the parameters that generated the data", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-fit-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const [latencies, scaling] = ["latency.txt", "scaling.csv"].map((name) => join(folder, name));
@@ -104,22 +104,22 @@ test("day prints JSON and text, and rejects invalid settings", async () => {
   ]);
 });
 
-test("a name that is printed and not told fails, and one that is told and not printed", () => {
+test("the shape check rejects both undocumented and missing fields", () => {
   const told = [{ notebook: "a", ok: true, error: null, seconds: 1, findings: [], files: ["b"] }];
   holdJson("notebook", told);
   const { ok: _, ...less } = told[0];
-  assert.throws(() => holdJson("notebook", [less]), /notebook\[\]\.ok is told by --help and not printed/);
+  assert.throws(() => holdJson("notebook", [less]), /notebook\[\]\.ok is documented in --help but not printed/);
   assert.throws(
     () => holdJson("notebook", [{ ...told[0], more: 1 }]),
-    /notebook\[\]\.more is printed and not told/,
+    /notebook\[\]\.more is printed but not documented/,
   );
   assert.throws(
     () => holdJson("notebook", [{ ...told[0], seconds: {} }]),
-    /seconds must be told with its fields/,
+    /seconds must be documented with its fields/,
   );
 });
 
-test("a failing walk and a failing schedule each name a command that prints the same trace hash", async () => {
+test("failing walks and schedules print a command that reproduces the same trace hash", async () => {
   const counts = ["--walks", "20", "--schedules", "5", "--workers", "1", "--quiet"];
   const campaign = recordingTerminal();
   const words = ["check", "zab", "--mutant", "Z14", "--nodes", "3", "--set", "heartbeatInterval=40 ms"];
@@ -136,7 +136,7 @@ test("a failing walk and a failing schedule each name a command that prints the 
   await held("check", ["zab", "--mutant", "Z14", "--schedule", "0"], 2);
 });
 
-test("a schedule that is run again stands alone", async () => {
+test("--schedule cannot be combined with --seed, --diagram, or --mutants", async () => {
   for (const [option, ...value] of [["--seed", "1"], ["--diagram", "a.svg"], ["--mutants"]]) {
     const terminal = recordingTerminal();
     assert.equal(await runCli(["check", "raft", "--schedule", "1", option, ...value], terminal), 2);

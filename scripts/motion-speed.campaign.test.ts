@@ -42,7 +42,9 @@ const MEASURE = `(async () => {
   return { count, rate: (1000 * count) / (performance.now() - begun), shown };
 })()`;
 
-test("sixty pictures a second", { skip: found === undefined ? "no browser found" : false }, async (t) => {
+test("the animation is fast enough for 60 frames per second", {
+  skip: found === undefined ? "no browser found" : false,
+}, async (t) => {
   const { outputFiles } = await loadEsbuild().build({
     entryPoints: [SCENE],
     bundle: true,
@@ -68,11 +70,11 @@ test("sixty pictures a second", { skip: found === undefined ? "no browser found"
     >;
     const each = ((await computed()) - before) / count;
     t.diagnostic(
-      `${shown} messages: ${rate.toFixed(1)} pictures a second, ${each.toFixed(1)} ms of processor time each`,
+      `${shown} messages: ${rate.toFixed(1)} frames per second, ${each.toFixed(1)} ms of CPU time each`,
     );
     assert.ok(shown >= 2000, `${shown}`);
     // Check CPU time per frame rather than the frame rate, which depends on other load on the machine.
-    assert.ok(each < 1000 / 60, `a picture took ${each} ms of processor time`);
+    assert.ok(each < 1000 / 60, `a frame took ${each} ms of CPU time`);
   } finally {
     await browser.close();
   }

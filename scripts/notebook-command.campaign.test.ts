@@ -21,7 +21,7 @@ async function run(...argv: readonly string[]): Promise<{ code: number; out: str
   return { code, ...terminal.written };
 }
 
-test("notebook: one that is broken does not keep the next from running, and findings are told", async () => {
+test("notebook: a broken notebook does not stop the next one, and findings are reported", async () => {
   const broken = join(folder, "broken.ipynb");
   writeFileSync(broken, "{");
   const fine = writeCells(
@@ -49,7 +49,7 @@ test("notebook: one that is broken does not keep the next from running, and find
   assert.match(readFileSync(page, "utf8"), /Finding 1: 5 nodes/);
 });
 
-test("notebook: outputs go into the notebook when asked, only where all of it ran; else it says they are gone", async () => {
+test("notebook: --in-place saves only successful runs, and without it the command says that outputs were not kept", async () => {
   const whole = writeCells(join(folder, "whole.ipynb"), "console.log('Finding 1: seven')");
   const failing = writeCells(join(folder, "failing.ipynb"), "console.log(1)", "throw new Error('no')");
   const before = readFileSync(failing);
@@ -67,7 +67,7 @@ test("notebook: outputs go into the notebook when asked, only where all of it ra
   assert.deepEqual(readFileSync(failing), before, "a notebook whose run fails keeps what it had");
 });
 
-test("notebook: run in place with a page, it keeps no cell that was added for the run", async () => {
+test("notebook: --in-place with --report does not save the injected parameter cell", async () => {
   const path = writeCells(join(folder, "both.ipynb"), '#plet reportFolder = "own";', "reportFolder");
   const page = join(folder, "both");
   const { code, err } = await run("notebook", path, "--in-place", "--report", page);
@@ -81,7 +81,7 @@ test("notebook: run in place with a page, it keeps no cell that was added for th
   assert.match(readFileSync(join(page, "both.html"), "utf8"), /reportFolder = /);
 });
 
-test("notebook: a run that drew charts where no browser is says in one line what installs one", async () => {
+test("notebook: drawing charts without a browser prints one line on how to install one", async () => {
   const drawn = writeCells(
     join(folder, "drawn.ipynb"),
     '#plet reportFolder = "";',

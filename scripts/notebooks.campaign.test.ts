@@ -24,8 +24,12 @@ for (const file of notebookFiles())
     const { ok, failedCell, notebook } = await runNotebook(resolve(file));
     assert.ok(ok, `${file}: ${JSON.stringify(failedCell)}`);
     const shipped = printedBy(readNotebook(file).cells);
-    assert.ok(shipped.length > 0, "it has its outputs");
+    assert.ok(shipped.length > 0, "the notebook must have saved outputs");
     // Notebooks print how many files they wrote, and that number is smaller without a browser.
     if (findBrowser() !== undefined)
-      assert.deepEqual(printedBy(notebook.cells), shipped, "run it in place again, and read what is new");
+      assert.deepEqual(
+        printedBy(notebook.cells),
+        shipped,
+        "the output changed: rerun the notebook with --in-place and review the difference",
+      );
   });

@@ -47,7 +47,7 @@ async function onOneThread(seed: number): Promise<string> {
   return rowsIn(name);
 }
 
-describe("sweeps by a queue in Redis", { skip: NO_REDIS }, () => {
+describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
   let redis: TestRedis;
   const running = new Map<ChildProcess, Promise<number | null>>();
   before(async () => {
@@ -74,7 +74,7 @@ describe("sweeps by a queue in Redis", { skip: NO_REDIS }, () => {
     return keys;
   }
 
-  test("one of three workers dies: the same bytes", async () => {
+  test("the results are unchanged when one of three workers dies", async () => {
     const [first] = [startWorker(), startWorker(), startWorker()];
     const child = sweep(1, "three", "--on", redis.url);
     while ((await results()).length < TASKS / 4 && child.exitCode === null) await wait(100);
@@ -88,7 +88,7 @@ describe("sweeps by a queue in Redis", { skip: NO_REDIS }, () => {
     running.clear();
   });
 
-  test("after Ctrl-C a worker's jobs wait for others, and after Ctrl-C of the sweep nobody", async () => {
+  test("Ctrl-C on a worker requeues its jobs, and Ctrl-C on the sweep removes them", async () => {
     const long = writeStudy(join(folder, "long.mts"), "[10, 20]", "operations: 1000000");
     const worker = startWorker();
     const child = startCommand(["sweep", long, "--seed", "1", "--on", redis.url]);
@@ -111,7 +111,7 @@ describe("sweeps by a queue in Redis", { skip: NO_REDIS }, () => {
     end();
   });
 
-  test("sweep and workers die at twenty random moments: nothing is lost, nothing is there twice", async () => {
+  test("no result is lost or duplicated when the sweep and workers are killed at 20 random times", async () => {
     const random = randomStreams(26).stream("kills");
     const workers = [startWorker(), startWorker()];
     const before = (await results()).length;

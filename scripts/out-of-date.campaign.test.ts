@@ -29,7 +29,7 @@ const writeCells = (file: string): void =>
   });
 
 test(
-  "a changed file marks what was computed from it at once, and it is brought up to date by itself",
+  "changing a file immediately marks its dependent cells as stale, and they can rerun automatically",
   { skip },
   () =>
     withLab(async (lab) => {
@@ -65,7 +65,7 @@ test(
       assert.equal(
         await textOf(page, '[data-cell="apart"] .count'),
         counts,
-        "what does not depend on it has not run",
+        "an independent cell must not rerun",
       );
       await page.click("text=Save");
       // The app view shows the same notebook without its code, and reuses the kernel's state.

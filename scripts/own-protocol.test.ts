@@ -31,7 +31,7 @@ async function run(...words: string[]): Promise<{ code: number | null; out: stri
   return { code, ...terminal.written };
 }
 
-test("check finds nothing in the store, the bug that the page plants, and the walk that shows it", async () => {
+test("check passes the example store, catches the manual's injected bug, and replays the failing walk", async () => {
   const right = await run("check", store, "--walks", "500", "--schedules", "5", "--workers", "2");
   assert.equal(right.code, 0, right.err);
   assert.match(right.out, /^my-store\n +500 walks +0 violations\n +5 fault schedules +0 violations\n$/);
@@ -45,13 +45,13 @@ test("check finds nothing in the store, the bug that the page plants, and the wa
   assert.match(again.out, new RegExp(`trace ${hash}\nhistory history: key`));
 });
 
-test("a study that imports the store sweeps it on two threads, and the formula agrees", async () => {
+test("a study that imports the store runs on two threads and agrees with the model", async () => {
   const { code, out, err } = await run("sweep", join(folder, "store-study.ts"), "--workers", "2");
   assert.equal(code, 0, err);
   assert.equal(out.match(/agrees/g)?.length, 3, out);
 });
 
-test("a file stands for a protocol's name, and one that is none is refused in a line", async () => {
+test("a protocol file can replace a protocol name, and an invalid file gets a one-line error", async () => {
   const shown = await run("simulate", store, "nodes=3", "rtt=1 ms", "rate=100 1/s", "--seed", "1", "--json");
   assert.equal(JSON.parse(shown.out).protocol, "my-store", shown.err);
   const plain = join(folder, "plain.js");
@@ -78,7 +78,7 @@ export default defineProtocol({ name: "echo", boot: () => ({}), ${echo} });\n`,
   }
 });
 
-test("what a handler throws in a walk is told with its file and line", async () => {
+test("an exception in a handler is reported with its file and line", async () => {
   const slip = join(folder, "slip.ts");
   writeFileSync(
     slip,

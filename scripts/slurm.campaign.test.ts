@@ -13,7 +13,7 @@ import { writeStudy } from "./command.fixture.ts";
 import { recordingTerminal } from "./commands/recording-terminal.ts";
 import { lacksSlurm, startSlurm } from "./slurm.fixture.ts";
 
-test("200 points, a part that fails once, one that is killed, and a follower that leaves", {
+test("a 200-point sweep survives a failed part, a killed part, and an interrupted client", {
   skip: lacksSlurm(),
   timeout: 600_000,
 }, async (t) => {

@@ -48,7 +48,7 @@ const sbatch = (does: string): string => `for script; do echo "$script" >> '${at
 cd "\${script%/*}"; ${does}
 echo 41`;
 
-test("what failed is told with its last words; the same line again submits that alone, and collects", async () => {
+test("a failed part is reported with its last log line, and rerunning the command resubmits only that part", async () => {
   const out = at("swept");
   const words = [
     "--on",
@@ -107,7 +107,7 @@ function makeForeign(journal: string): void {
   writeFileSync(journal, text.replaceAll(/^(\S{43}) [0-9a-f]{8} /gm, "$1 "));
 }
 
-test("Slurm's refusals, its absence and a folder of another study are one line each", async () => {
+test("Slurm errors, a missing Slurm, and another study's folder each give a one-line error", async () => {
   const refusal = async (...words: readonly string[]): Promise<string> => {
     const { code, out, err } = await ran("--on", "slurm", ...words);
     assert.deepEqual([code > 0, out], [true, ""]);
@@ -177,7 +177,7 @@ function playSlurm(settings: PlayedSlurm): { readonly lines: (name: "calls" | "r
   return { lines: (name) => readFileSync(join(played, name), "utf8").split("\n").slice(0, -1) };
 }
 
-test("only the part that failed is requeued, and preemptions before do not count as failures", async () => {
+test("only the failed part is requeued, and earlier preemptions do not count as failures", async () => {
   const failed = at("failed once");
   const failing = at("failing.mts");
   writeFileSync(
@@ -201,7 +201,7 @@ ${readFileSync(study, "utf8")}`,
   );
 });
 
-test("a running job is followed on its cluster, whatever the environment says", async () => {
+test("a running job is polled on its own cluster, regardless of Slurm environment variables", async () => {
   const listed = { 41: [["1|RUNNING|None"], ["2|RUNNING|None"], []] };
   const slurm = playSlurm({ listed });
   const variables = {
@@ -225,7 +225,7 @@ test("a running job is followed on its cluster, whatever the environment says", 
   assert.equal(readFileSync(at("on alpha", "parts", "job"), "utf8"), "41;alpha\n");
 });
 
-test("more parts than an array may have are several arrays", async () => {
+test("parts that exceed the array size limit are split across several job arrays", async () => {
   const submit = (name: string, most: number, more: Partial<Submission> = {}): Promise<PartsJob[]> => {
     mkdirSync(at(name, "parts"), { recursive: true });
     const unfinished = Array.from({ length: most }, (_, i) => i + 1);
@@ -268,7 +268,7 @@ test("more parts than an array may have are several arrays", async () => {
   assert.match(said.join("\n"), /Job violates .*; 501 parts are not submitted: the same line/);
 });
 
-test("a number of parts that Slurm refused can be changed; options that are Protolab's are refused", async () => {
+test("the part count can change after Slurm rejects it, and options that Protolab sets itself are rejected", async () => {
   playSlurm({ maxJobs: 0 });
   const words = ["--on", "slurm", "--seed", "3", "--out", at("too many")];
   assert.match((await ran(...words, "--parts", "3")).err, /^protolab: slurm: sbatch refuses: .*Job violates/);
@@ -282,7 +282,7 @@ test("a number of parts that Slurm refused can be changed; options that are Prot
   );
 });
 
-test("numbers as Slurm lists them, words as a shell parts them", () => {
+test("arrayOf formats Slurm ranges, and wordsOf splits arguments like a shell", () => {
   assert.equal(arrayOf([1, 2, 3, 7, 9, 10]), "1-3,7,9-10");
   assert.deepEqual(wordsOf(` --a=1  --b="x y"z '--c=d "e"' `), ["--a=1", "--b=x yz", '--c=d "e"']);
   assert.deepEqual(wordsOf(""), []);

@@ -39,7 +39,7 @@ function holds(now: unknown, before: unknown, path: string): void {
   }
 }
 
-test("a stored result has every row, setting, comparison, figure and its provenance", () => {
+test("a stored result keeps all its rows, settings, comparisons, figures, and provenance", () => {
   const path = join(STORED, "study", "result.json");
   const result = readStoredResult(path);
   const { format, ...now } = JSON.parse(JSON.stringify(result)) as Json;
@@ -58,7 +58,7 @@ test("a stored result has every row, setting, comparison, figure and its provena
   assert.match(result.table().toString(), /200 +1 KiB +11\.132 ± 0\.011 .* agrees/);
 });
 
-test("export gives the tables that the release gave", async () => {
+test("export writes the same tables as the release did", async () => {
   const before = join(STORED, "study");
   const terminal = recordingTerminal();
   const words = ["export", before, "--out", folder, "--formats", "csv,parquet"];
@@ -81,7 +81,7 @@ test("export gives the tables that the release gave", async () => {
   assert.equal(provenance(folder), provenance(before));
 });
 
-test("a result without a field, or of a later version, is refused by that name", () => {
+test("a result with a missing field or a newer format is rejected with a specific message", () => {
   const stored = readJson(join(STORED, "study", "result.json"));
   const path = join(folder, "result.json");
   const refuse = (value: unknown, message: RegExp): void => {
@@ -106,7 +106,7 @@ test("a result without a field, or of a later version, is refused by that name",
   });
 });
 
-test("a journal has every replication that was whole", () => {
+test("a stored journal yields every run that was completely written", () => {
   const seen = ["whole", "cut"].map((name) => {
     const path = join(STORED, `${name}.journal`);
     const { places, damaged, isCut } = readJournal(path, null);
@@ -125,7 +125,7 @@ test("a journal has every replication that was whole", () => {
   ]);
 });
 
-test("a study goes on by a journal of the release, whose bytes stay", async () => {
+test("a study resumes from a released journal without altering its existing bytes", async () => {
   const journal = join(folder, "cut.journal");
   copyFileSync(join(STORED, "cut.journal"), journal);
   const terminal = recordingTerminal();
@@ -140,7 +140,7 @@ test("a study goes on by a journal of the release, whose bytes stay", async () =
   assert.ok(readFileSync(journal, "latin1").startsWith(before));
 });
 
-test("an executed notebook has its outputs, on its page too, and is written again as it was", () => {
+test("a stored notebook keeps its outputs, shows them in its report, and is rewritten unchanged", () => {
   const path = join(STORED, "executed.ipynb");
   const notebook = readNotebook(path);
   assert.equal(notebookText(notebook), readFileSync(path, "utf8"));

@@ -48,8 +48,10 @@ async function testAll(words: readonly string[], names: readonly string[]): Prom
   const files = found.filter((file) => !file.endsWith(CAMPAIGN));
   const campaigns = found.filter((file) => file.endsWith(CAMPAIGN));
   if (files.length === 0) {
-    const told = campaigns.length > 0 ? `; npm run campaign runs ${campaigns.join(" ")}` : "";
-    throw new UsageError(`test: words must be part of a test's path, got ${words.join(" ")}${told}`);
+    const told = campaigns.length > 0 ? `; use npm run campaign to run ${campaigns.join(" ")}` : "";
+    throw new UsageError(
+      `test: at least one argument must occur in the path of a test, got ${words.join(" ")}${told}`,
+    );
   }
   // Build the CLI bundle once up front. Otherwise, each of the first tests to run a command or kernel would
   // build it.
@@ -65,7 +67,7 @@ async function testChanged(base?: string): Promise<number> {
   const files = testFiles()
     .filter((file) => !file.endsWith(CAMPAIGN) && steps.has(file))
     .sort((a, b) => near(a) - near(b));
-  console.log(`${changed.length} files changed; ${files.length} test files need one of them`);
+  console.log(`${changed.length} files changed; ${files.length} test files depend on them`);
   const timer = setTimeout(() => stop.abort(), MINUTE * 1000);
   // Use small batches, because a batch that is still running at the time limit reports no results.
   const results = await runAll(batchesOf(files, 3).map((batch) => ({ files: batch })));
@@ -89,7 +91,8 @@ function summary(results: readonly BatchResult[], left: readonly string[]): numb
   const all = <T>(of: (result: BatchResult) => readonly T[]): T[] => results.flatMap(of);
   for (const line of new Set(all(({ skipped }) => skipped))) console.log(`skipped: ${line}`);
   for (const name of all(({ failed }) => failed)) console.log(`failed: ${name}`);
-  if (left.length > 0) console.log(`left out after a minute, the nearest first:\n  ${left.join("\n  ")}`);
+  if (left.length > 0)
+    console.log(`not run within the one-minute limit, most direct dependents first:\n  ${left.join("\n  ")}`);
   const passed = results.reduce((sum, one) => sum + one.passed, 0);
   const failed = all((one) => one.failed).length;
   console.log(`${passed} passed, ${failed} failed in ${(performance.now() / 1000).toFixed(0)} s`);

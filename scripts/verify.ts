@@ -11,7 +11,9 @@ import { writeSources } from "./docs/write-sources.ts";
 const folders = process.argv.slice(2).map((folder) => folder.replace(/^\.\/|\/$/g, ""));
 const missing = folders.length === 0 ? "none" : folders.find((folder) => !existsSync(folder));
 if (missing !== undefined) {
-  console.error(`verify: give folders such as lib/protocols/consensus/raft, got ${missing}`);
+  console.error(
+    `verify: arguments must be existing folders, such as lib/protocols/consensus/raft, got ${missing}`,
+  );
   process.exit(2);
 }
 

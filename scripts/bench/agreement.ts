@@ -36,7 +36,7 @@ const ROUNDING = 1e-9;
  */
 export function agreements(engines: readonly EngineMeans[], expected: number | null): Agreement[] {
   if (engines.length === 0 || engines.some((engine) => engine.means.length === 0))
-    throw new DomainError("bench: agreement must be of engines with runs, got none");
+    throw new DomainError("bench: comparing means requires at least one engine and one run per engine");
   const totals = engines.map(total);
   const freedom = engines.reduce((sum, engine) => sum + engine.means.length - 1, 0);
   const scatter = engines.reduce((sum, engine, i) => sum + scatterOf(engine, totals[i].mean), 0);

@@ -17,7 +17,9 @@ async function runCpp(source: string, words: readonly (string | number)[]): Prom
   return readReport(source, result.out);
 }
 
-test("the C++ baseline of W2 finds the closed form, with either queue", { skip: noCompiler }, async () => {
+test("the C++ M/M/c baseline (W2) matches the closed-form waiting time with either queue", {
+  skip: noCompiler,
+}, async () => {
   const RUNS = 24;
   for (const [servers, expected] of [
     [1, 4],
@@ -38,7 +40,7 @@ test("the C++ baseline of W2 finds the closed form, with either queue", { skip: 
   }
 });
 
-test("C++ and the project agree on W1 and W3", { skip: noCompiler }, async () => {
+test("the C++ baselines and Protolab agree on W1 and W3", { skip: noCompiler }, async () => {
   for (const name of ["W1", "W3"]) {
     const whole = workloadsNamed([name])[0];
     const engines = whole.engines.filter(

@@ -50,12 +50,12 @@ const report = (rate: number, mean = 1, more: Partial<Report> = {}): Report => (
   ...more,
 });
 
-test("a report is the last line of JSON; a report that cannot be is refused", () => {
+test("a report is parsed from the last line of JSON, and an invalid report is rejected", () => {
   const line = '{"workload":"hold","engine":"x","rate":2,"mean":0.5,"operations":10,"seconds":5}';
   assert.equal(readReport("x", `warming up\n{"rate":1}\n${line}\ndone\n`).rate, 2);
   const refused: readonly (readonly [output: string, message: string])[] = [
-    ["", 'bench: x: output must have a line of JSON, got ""'],
-    ["{oops", 'bench: x: output must have a line of JSON, got "{oops"'],
+    ["", 'bench: x: output must contain a line of JSON, got ""'],
+    ["{oops", 'bench: x: output must contain a line of JSON, got "{oops"'],
     [line.replace('"rate":2', '"rate":0'), "bench: x: rate must be a number > 0, got 0"],
     [line.replace('"rate":2', '"rate":"2"'), 'bench: x: rate must be a number > 0, got "2"'],
     [line.replace('"seconds":5', '"seconds":null'), "bench: x: seconds must be a number > 0, got null"],
@@ -66,14 +66,14 @@ test("a report is the last line of JSON; a report that cannot be is refused", ()
     assert.throws(() => readReport("x", output), new DataError(message));
 });
 
-test("the median is the middle value, or the mean of the two in the middle", () => {
+test("the median is the middle value, or the mean of the two middle values", () => {
   assert.equal(median([5, 1, 9]), 5);
   assert.equal(median([4, 1, 9, 6]), 5);
   assert.equal(median([7]), 7);
   assert.throws(() => median([]), DomainError);
 });
 
-test("a ratio is the median of the ratios within rounds, not the ratio of medians", () => {
+test("a ratio is the median of the per-round ratios, not the ratio of the medians", () => {
   const rows = makeRows(workload([]), [
     // The machine's speed halves every round. The second engine's ratios are 0.5, 0.6, and 0.7.
     { engine: "base", warmUp: report(1), measured: [report(1000), report(500), report(250)] },
@@ -91,7 +91,7 @@ test("a ratio is the median of the ratios within rounds, not the ratio of median
   assert.equal(other.unit, "operations/s");
 });
 
-test("memory is read from the peak and held against its limit", () => {
+test("a memory workload compares the peak with its limit", () => {
   const limited = workload([], { reading: "peak", limit: { name: "limit", value: 600 }, unit: "MB" });
   const [row] = makeRows(limited, [
     { engine: "ours", warmUp: null, measured: [report(5, 1, { peak: 150 })] }, //
@@ -106,7 +106,7 @@ test("memory is read from the peak and held against its limit", () => {
   );
 });
 
-test("an engine whose mean disagrees is refused, by name", () => {
+test("an engine whose mean disagrees is rejected by name", () => {
   const means = (values: readonly number[]) => values.map((mean) => report(100, mean));
   const runs = (name: string, values: readonly number[]) => ({
     engine: name,
@@ -126,7 +126,7 @@ test("an engine whose mean disagrees is refused, by name", () => {
   assert.throws(() => makeRows(workload([]), [runs("base", [2, 2.01, 1.99, 2.01, 1.99, 2])]), /on base/);
 });
 
-test("the tolerance is Student's, from the scatter of all engines weighed by their operations", () => {
+test("the tolerance uses Student's t and the pooled variance, weighted by operation count", () => {
   // Engine a has means 1 ± d over n operations, and b has 1 ± d/2 over 4n. Each adds 2·n·d² to the sum of
   // squares.
   const d = 0.01;
@@ -165,7 +165,7 @@ function fakeWorld(answers: Readonly<Record<string, Command | { missing: string 
       order.push(engine);
       seeds.push(seed);
       operations.push(count);
-      if (engine === "broken") throw new DataError("bench: broken: run must end well, got code 1");
+      if (engine === "broken") throw new DataError("bench: broken: exit code must be 0, got 1");
       return report(engine === "base" ? 200 : 100, 1 + (seed % 2 === 0 ? 1e-3 : -1e-3), {
         operations: count,
       });
@@ -176,7 +176,7 @@ function fakeWorld(answers: Readonly<Record<string, Command | { missing: string 
 
 const there: Command = { file: "x", first: [] };
 
-test("engines take turns; what is missing or broken is left out with its reason", async () => {
+test("engines alternate, and missing or broken ones are skipped with a reason", async () => {
   const { world, order, seeds, operations } = fakeWorld({
     absent: { missing: "no compiler here" },
     base: there,
@@ -191,8 +191,8 @@ test("engines take turns; what is missing or broken is left out with its reason"
   assert.deepEqual(seeds, [1, 1, 1, 2, 2, 3, 3]);
   assert.ok(operations.every((count) => count === 10_000));
   assert.deepEqual(notes, [
-    "T: without absent: no compiler here",
-    "T: without broken: bench: broken: run must end well, got code 1",
+    "T: skipping absent: no compiler here",
+    "T: skipping broken: bench: broken: exit code must be 0, got 1",
   ]);
   assert.deepEqual(
     rows.map((row) => [row.engine, row.ratio, row.baseline, row.runs]),
@@ -203,17 +203,17 @@ test("engines take turns; what is missing or broken is left out with its reason"
   );
 });
 
-test("a broken engine of our own is an error, and so is a workload without engines", async () => {
+test("a broken Protolab engine is an error, and so is a workload with no available engine", async () => {
   const { world } = fakeWorld({ broken: there, absent: { missing: "gone" } });
   const own: Engine = { ...engine("broken"), tool: { kind: "typescript", script: "ours/x.ts" } };
   await assert.rejects(runWorkload(workload([own]), {}, world), DataError);
   await assert.rejects(
     runWorkload(workload([engine("absent")]), {}, world),
-    new DomainError("bench: T must have an engine at hand, got none"),
+    new DomainError("bench: T must have at least one available engine, got none"),
   );
 });
 
-test("quick runs are shorter and fewer; memory is measured once at full length", async () => {
+test("quick mode uses fewer, shorter runs, but memory is measured once at full length", async () => {
   const quick = fakeWorld({ base: there });
   const [row] = await runWorkload(workload([engine("base")]), { quick: true }, quick.world);
   assert.equal(row.runs, 3);
@@ -224,7 +224,7 @@ test("quick runs are shorter and fewer; memory is measured once at full length",
   assert.deepEqual(operations, [7e6]);
 });
 
-test("names and options are checked", async () => {
+test("workload names and options are validated", async () => {
   assert.deepEqual(
     workloadsNamed([]).map((w) => w.name),
     ["W1", "W2", "W3"],
@@ -238,7 +238,7 @@ test("names and options are checked", async () => {
   );
 });
 
-test("the waits of W2 are Erlang's", () => {
+test("the expected waiting times of W2 match Erlang C", () => {
   const [w2, w28] = ["W2", "W2-8"].map((name) => workloadsNamed([name])[0].mean.expected as number);
   assert.ok(Math.abs(w2 - 4) < 1e-12);
   // Compute Erlang C(8, 6.4) independently, from its textbook sum.
@@ -253,7 +253,7 @@ test("the waits of W2 are Erlang's", () => {
   assert.equal(w28.toFixed(5), "0.28603");
 });
 
-test("aborting ends the running program and rejects with the reason", async () => {
+test("aborting kills the running program and rejects with the abort reason", async () => {
   const controller = new AbortController();
   const reason = new Error("stop");
   const folder = mkdtempSync(join(tmpdir(), "bench-"));
@@ -278,7 +278,7 @@ test("aborting ends the running program and rejects with the reason", async () =
   rmSync(folder, { recursive: true });
 });
 
-test("a program that fails, or is not there, is a result", async () => {
+test("a failed or missing program returns a result instead of throwing", async () => {
   const failed = await runProgram(process.execPath, ["-e", "console.error('why'); process.exit(3)"], {
     cwd: ROOT,
   });
@@ -288,17 +288,17 @@ test("a program that fails, or is not there, is a result", async () => {
   assert.match(none.err, /ENOENT/);
 });
 
-test("tools that are not there say how to have them", async () => {
+test("a missing tool comes with installation instructions", async () => {
   const python = await commandOf({
     kind: "python",
     module: "no_such_module_at_all",
     script: "x.py",
     install: "apt",
   });
-  assert.deepEqual(python, { missing: "no python3 that has the module no_such_module_at_all (apt)" });
+  assert.deepEqual(python, { missing: "the Python 3 module no_such_module_at_all is not installed (apt)" });
 });
 
-test("the queues compared give one order, ties by push", () => {
+test("all event queues pop in the same order, breaking ties by insertion order", () => {
   const kinds: readonly (new () => BareQueue)[] = [
     EventQueue,
     BinaryHeap,

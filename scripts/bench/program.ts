@@ -50,7 +50,7 @@ export function runProgram(
     };
     child.on("error", (error) => end({ code: null, out, err: error.message }));
     child.on("close", (code, ended) =>
-      end({ code, out, err: ended === null ? err : `${err}\nended by ${ended}` }),
+      end({ code, out, err: ended === null ? err : `${err}\nkilled by ${ended}` }),
     );
   });
 }

@@ -27,12 +27,12 @@ export function readReport(engine: string, output: string): Report {
     .at(-1);
   const where = `bench: ${engine}`;
   if (line === undefined)
-    throw new DataError(`${where}: output must have a line of JSON, got ${show(output)}`);
+    throw new DataError(`${where}: output must contain a line of JSON, got ${show(output)}`);
   let given: unknown;
   try {
     given = JSON.parse(line);
   } catch {
-    throw new DataError(`${where}: output must have a line of JSON, got ${show(line)}`);
+    throw new DataError(`${where}: output must contain a line of JSON, got ${show(line)}`);
   }
   const report = given as Report;
   for (const name of ["rate", "operations", "seconds"] as const) {

@@ -39,7 +39,7 @@ export interface EngineRuns {
 
 /** Returns the median. For an even count, this is the mean of the two middle values. */
 export function median(values: readonly number[]): number {
-  if (values.length === 0) throw new DomainError("bench: median must be of at least 1 value, got 0");
+  if (values.length === 0) throw new DomainError("bench: median requires at least 1 value, got 0");
   const sorted = [...values].sort((a, b) => a - b);
   const half = sorted.length >> 1;
   return sorted.length % 2 === 1 ? sorted[half] : (sorted[half - 1] + sorted[half]) / 2;

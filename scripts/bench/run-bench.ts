@@ -94,9 +94,7 @@ function worldOf(signal: AbortSignal | undefined): World {
       const result = await runProgram(command.file, words, { cwd: ROOT, timeout: PATIENCE, ...stoppable });
       if (result.code !== 0) {
         const reason = result.err.trim().split("\n").at(-1) ?? "";
-        throw new DataError(
-          `bench: ${engine.engine}: run must end well, got code ${result.code} (${reason})`,
-        );
+        throw new DataError(`bench: ${engine.engine}: exit code must be 0, got ${result.code} (${reason})`);
       }
       return readReport(engine.engine, result.out);
     },
@@ -114,17 +112,17 @@ export async function runWorkload(
     integer: true,
     min: 1,
     max: 1000,
-    meaning: "measured rounds",
+    meaning: "number of measured rounds",
   });
   const candidates: { engine: Engine; command: Command; name: string; runs: Report[] }[] = [];
   for (const engine of workload.engines) {
     const command = await world.command(engine);
     if ("missing" in command)
-      options.note?.(`${workload.name}: without ${engine.engine}: ${command.missing}`);
+      options.note?.(`${workload.name}: skipping ${engine.engine}: ${command.missing}`);
     else candidates.push({ engine, command, name: nameOf(engine, command), runs: [] });
   }
   if (candidates.length === 0)
-    throw new DomainError(`bench: ${workload.name} must have an engine at hand, got none`);
+    throw new DomainError(`bench: ${workload.name} must have at least one available engine, got none`);
   // Peak memory needs only one run and no warm-up.
   const rounds = workload.reading === "peak" ? 1 : runs + 1;
   for (let round = 0; round < rounds; round++) {
@@ -138,7 +136,7 @@ export async function runWorkload(
       } catch (error) {
         // Skip a third-party or browser engine that fails its first run. Any other failure is a bug.
         if (!(error instanceof DataError) || round > 0 || isOurs(engine)) throw error;
-        options.note?.(`${workload.name}: without ${name}: ${error.message}`);
+        options.note?.(`${workload.name}: skipping ${name}: ${error.message}`);
         candidates.splice(candidates.indexOf(candidate), 1);
       }
     }

@@ -55,7 +55,7 @@ function python(module: string, script: string, install: string): Command | Miss
     });
     if (probe.status === 0) return { file, first: [join(HERE, script)], version: probe.stdout.trim() };
   }
-  return { missing: `no python3 that has the module ${module} (${install})` };
+  return { missing: `the Python 3 module ${module} is not installed (${install})` };
 }
 
 /** Returns the first line of `g++ --version`, or null if g++ is not installed. */
@@ -65,12 +65,13 @@ export function compiler(): string | null {
 }
 
 async function ns3(signal?: AbortSignal): Promise<Command | Missing> {
-  if (compiler() === null) return { missing: "no g++ (apt-get install g++)" };
+  if (compiler() === null) return { missing: "g++ is not installed (apt-get install g++)" };
   const header = spawnSync("g++", ["-E", "-x", "c++", "-o", "/dev/null", "-"], {
     input: "#include <ns3/core-module.h>\n",
     timeout: 60_000,
   });
-  if (header.status !== 0) return { missing: "no headers of ns-3 (apt-get install libns3-dev)" };
+  if (header.status !== 0)
+    return { missing: "the ns-3 headers are not installed (apt-get install libns3-dev)" };
   const probe = spawnSync("pkg-config", ["--modversion", "ns3-core"], { encoding: "utf8", timeout: 20_000 });
   const version = probe.status === 0 ? probe.stdout.trim() : "3";
   // The ns-3.37 headers use C++17. Suppress their warnings.
@@ -89,7 +90,7 @@ async function compiled(
   signal?: AbortSignal,
 ): Promise<Command | Missing> {
   const version = compiler();
-  if (version === null) return { missing: "no g++ (apt-get install g++)" };
+  if (version === null) return { missing: "g++ is not installed (apt-get install g++)" };
   const folder = join(HERE, "baselines");
   const all = ["-O3", "-march=native", ...flags];
   const hash = createHash("sha256");

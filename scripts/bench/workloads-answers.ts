@@ -9,11 +9,11 @@ import type { Workload } from "./workloads.ts";
  */
 const loaded = (load: number, studies: number, slowest: number): Workload => ({
   name: `answers-${load}`,
-  title: `mean latency of Raft at ${load} % load to ±2 %`,
+  title: `estimating Raft's mean latency at ${load}% load to ±2%`,
   unit: "answers/s",
   size: load,
   operations: studies,
-  mean: { of: "commit latencies, s", expected: null },
+  mean: { of: "commit latencies in seconds", expected: null },
   engines: [
     ours("as measured", "answers.ts", "plain", slowest),
     ours("control variates", "answers.ts", "controlled", 2 * slowest),
@@ -22,11 +22,11 @@ const loaded = (load: number, studies: number, slowest: number): Workload => ({
 
 const brief: Workload = {
   name: "answers-wide",
-  title: "mean latencies of Raft between distant places to ±5 %",
+  title: "estimating Raft's mean latency over a wide-area network to ±5%",
   unit: "answers/s",
   size: 20,
   operations: 40,
-  mean: { of: "commit latencies, s", expected: null },
+  mean: { of: "commit latencies in seconds", expected: null },
   engines: [
     ours("full replications", "answers.ts", "full", 20),
     ours("short ones first", "answers.ts", "brief", 40),
@@ -35,11 +35,11 @@ const brief: Workload = {
 
 const points: Workload = {
   name: "short-points",
-  title: "1,200 points of 2,500 operations each: the simulations alone, and a study with all its statistics",
+  title: "1,200 points of 2,500 operations each, as bare simulations and as a study with all statistics",
   unit: "points/s",
   size: 2500,
   operations: 1200,
-  mean: { of: "response times, s", expected: null },
+  mean: { of: "response times in seconds", expected: null },
   engines: [
     ours("simulations alone", "answers.ts", "alone", 400),
     ours("protolab study", "answers.ts", "points", 200),

@@ -6,11 +6,11 @@ import { ours } from "./engines.ts";
 import type { Workload } from "./workloads.ts";
 
 const PROTOCOLS = ["hotstuff", "tendermint", "pbft", "narwhal", "mysticeti"];
-const mean = { of: "share of the batches answered", expected: 1 };
+const mean = { of: "the fraction of batches completed", expected: 1 };
 
 export const validators: Workload = {
   name: "validators",
-  title: "a simulated minute of 100 validators with 10^5 transactions per second, in batches",
+  title: "simulating one minute of 100 validators at 10^5 transactions per second, in batches",
   unit: "ms",
   size: 100,
   operations: 1,
@@ -22,7 +22,7 @@ export const validators: Workload = {
 
 export const validatorMessages: Workload = {
   name: "validator-messages",
-  title: "messages of Byzantine consensus in groups of 4 and of 100",
+  title: "message throughput when simulating Byzantine consensus with 4 and with 100 nodes",
   unit: "messages/s",
   size: 100,
   mean,

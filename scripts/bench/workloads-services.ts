@@ -4,10 +4,10 @@ import type { Workload } from "./workloads.ts";
 
 export const chain: Workload = {
   name: "services",
-  title: "requests through four services, compared with four requests each through one balancer",
+  title: "one request through four services, compared with four requests through one load balancer",
   unit: "requests/s",
   size: 4,
-  mean: { of: "times of four services, in services", expected: 8 },
+  mean: { of: "total times over four services, in units of the mean service time", expected: 8 },
   engines: [
     ours("four requests through one balancer", "services.ts", "balancer", 2e5),
     ours("one request through four services", "services.ts", "services", 2e5),
@@ -16,11 +16,11 @@ export const chain: Workload = {
 
 export const recordedDay: Workload = {
   name: "day",
-  title: "a recorded day with 10^8 requests, estimated from a sample",
+  title: "simulating a recorded day of 10^8 requests by sampling",
   unit: "ms",
   size: 1e8,
   operations: 1,
-  mean: { of: "share of the requests answered", expected: 1 },
+  mean: { of: "the fraction of requests served", expected: 1 },
   engines: [
     ours("94 servers", "day.ts", "servers", 1),
     ours("Kubernetes' autoscaler", "day.ts", "autoscaler", 1),

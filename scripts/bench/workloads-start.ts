@@ -2,13 +2,13 @@
 import { ours } from "./engines.ts";
 import type { Engine, Workload } from "./workloads.ts";
 
-const RIGHT = { of: "starts that ended well, as a share", expected: 1 } as const;
+const RIGHT = { of: "the fraction of commands that succeeded", expected: 1 } as const;
 
 const started = (engine: string, variant: string): Engine => ours(engine, "start.ts", variant, 1);
 
 export const start: Workload = {
   name: "start",
-  title: "commands from the shell to their end",
+  title: "wall-clock time of commands, including startup",
   unit: "ms",
   size: 1,
   operations: 3,
@@ -25,7 +25,7 @@ export const start: Workload = {
 
 export const notebookStart: Workload = {
   name: "notebook",
-  title: "notebooks that have run before, from the shell to their end",
+  title: "wall-clock time of rerunning a notebook, including startup",
   unit: "ms",
   size: 1,
   operations: 1,

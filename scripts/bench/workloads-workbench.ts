@@ -11,11 +11,11 @@ const inBrowser = (engine: string, variant: string, pace: number): Engine => ({
 
 export const workbench: Workload = {
   name: "workbench",
-  title: "what Explore lets its user wait for in Chromium, how often it would fit into a second",
+  title: "responsiveness of the Explore page in Chromium, as updates per second",
   unit: "times/s",
   size: 1,
   operations: 10,
-  mean: { of: "drawings that are there, as a share", expected: 1 },
+  mean: { of: "the fraction of charts drawn", expected: 1 },
   engines: [
     inBrowser("Raft: opened to curve", "open raft", 1),
     inBrowser("Raft: slider to curve", "curve raft", 20),
@@ -27,10 +27,10 @@ export const workbench: Workload = {
 
 export const pageSimulation: Workload = {
   name: "page-simulation",
-  title: "Explore's simulation of Raft at eight rates, in Node and in Chromium",
+  title: "the Explore page's simulation of Raft at eight request rates, in Node and in Chromium",
   unit: "points/s",
   size: 8,
   operations: 40,
-  mean: { of: "latencies, s", expected: null },
+  mean: { of: "latencies in seconds", expected: null },
   engines: [inBrowser("Node", "node", 10), inBrowser("Chromium", "worker", 10)],
 };

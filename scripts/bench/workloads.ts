@@ -107,7 +107,7 @@ function others(program: string, paces: readonly number[]): Engine[] {
 function hold(name: string, pending: number, paces: readonly number[]): Workload {
   return {
     name,
-    title: `hold: ${pending} pending events`,
+    title: `the hold model (pop an event, schedule another) with ${pending} pending events`,
     unit: "events/s",
     size: pending,
     mean: { of: "increments", expected: 1 },
@@ -123,10 +123,10 @@ function hold(name: string, pending: number, paces: readonly number[]): Workload
 function mmc(name: string, servers: number, wait: number): Workload {
   return {
     name,
-    title: `M/M/${servers} at 80 % load`,
+    title: `an M/M/${servers} queue at 80% load`,
     unit: "customers/s",
     size: servers,
-    mean: { of: "waits, in service times", expected: wait },
+    mean: { of: "waiting times, in units of the mean service time", expected: wait },
     engines: [
       ...others("mmc", [1e7, 1e5, 8e4, 1e7, 4e6, 5e6]),
       // Run for 10 s. Starting a thread and JIT compilation would take up half of a 1.5 s run.
@@ -155,7 +155,7 @@ const multiPaxos: Workload = {
   title: "Multi-Paxos in steady state, 5 nodes",
   unit: "operations/s",
   size: 5,
-  mean: { of: "commit latencies, s", expected: null },
+  mean: { of: "commit latencies in seconds", expected: null },
   engines: [
     ...others("multi-paxos", [1e6, 2e4, 8e3, 1e6, 3.5e5, 4e5]),
     // Run for 20 s to amortize the startup cost of the study and its five runs.
@@ -166,11 +166,11 @@ const multiPaxos: Workload = {
 
 const memory: Workload = {
   name: "memory-W3",
-  title: "resident memory at its largest in one process of 10^7 operations of W3",
+  title: "peak resident memory of one process that runs 10^7 Multi-Paxos operations (W3)",
   unit: "MB",
   size: 5,
   operations: 1e7,
-  mean: { of: "commit latencies, s", expected: null },
+  mean: { of: "commit latencies in seconds", expected: null },
   engines: [ours("protolab", "multi-paxos.ts", "study", 4e5)],
   reading: "peak",
   limit: { name: "limit of 600 MB", value: 600 },
@@ -178,11 +178,11 @@ const memory: Workload = {
 
 const workers: Workload = {
   name: "workers",
-  title: "a study of ten seconds on one thread and on two, start-up included",
+  title: "a ten-second study on one thread and on two, including startup",
   unit: "operations/s",
   size: 8,
   operations: 1e7,
-  mean: { of: "commit latencies, s", expected: null },
+  mean: { of: "commit latencies in seconds", expected: null },
   engines: [
     ours("one thread", "workers.ts", "1", 3e5),
     ours("two threads", "workers.ts", "2", 6e5),
@@ -192,7 +192,7 @@ const workers: Workload = {
 
 const formulas: Workload = {
   name: "formulas",
-  title: "one equation over 10^6 points",
+  title: "evaluating one equation at 10^6 points",
   unit: "points/s",
   size: 1e6,
   mean: { of: "values", expected: null },
@@ -205,7 +205,7 @@ const formulas: Workload = {
 
 const formulasColumns: Workload = {
   name: "formulas-columns",
-  title: "an equation of seven operations on four columns of 10^6 points",
+  title: "evaluating an equation of seven operations on four columns of 10^6 points",
   unit: "points/s",
   size: 1e6,
   mean: { of: "values", expected: null },
@@ -218,7 +218,7 @@ const formulasColumns: Workload = {
 
 const random: Workload = {
   name: "random",
-  title: "exponential draws",
+  title: "sampling from the exponential distribution",
   unit: "draws/s",
   size: 1,
   mean: { of: "draws", expected: 1 },
@@ -228,11 +228,12 @@ const random: Workload = {
   ],
 };
 
-const RIGHT = { of: "runs that are right, as a share", expected: 1 } as const;
+const RIGHT = { of: "the fraction of correct results", expected: 1 } as const;
 
 const checks: Workload = {
   name: "checks",
-  title: "W3 without its checks, with claims and invariants, and with its history judged as it grows",
+  title:
+    "Multi-Paxos (W3) with no checks, with claims and invariants, and with linearizability checking as well",
   unit: "operations/s",
   size: 5,
   mean: RIGHT,
@@ -246,7 +247,7 @@ const checks: Workload = {
 
 const raftOnW3: Workload = {
   name: "raft-W3",
-  title: "complete Raft compared with Multi-Paxos on W3, both with every check",
+  title: "full Raft compared with Multi-Paxos on workload W3, both with all checks enabled",
   unit: "operations/s",
   size: 5,
   mean: RIGHT,
@@ -258,7 +259,7 @@ const raftOnW3: Workload = {
 
 const linearizability: Workload = {
   name: "linearizability",
-  title: "10^5 operations over 1,000 keys: running them, and judging their history",
+  title: "simulating 10^5 operations on 1,000 keys, compared with checking their history for linearizability",
   unit: "operations/s",
   size: 5,
   operations: 1e5,
@@ -285,7 +286,7 @@ const TRIED = [
 // that JIT compilation is amortized equally.
 const walks: Workload = {
   name: "walks",
-  title: "untimed walks of 200 actions, every action checked, 3 nodes",
+  title: "untimed random walks of 200 actions on 3 nodes, checked after every action",
   unit: "walks/s",
   size: 3,
   mean: RIGHT,
@@ -297,7 +298,7 @@ const walks: Workload = {
 
 const schedules: Workload = {
   name: "schedules",
-  title: "fault schedules of ten virtual seconds, histories judged, 3 nodes",
+  title: "fault schedules of 10 simulated seconds on 3 nodes, including history checks",
   unit: "schedules/s",
   size: 3,
   mean: RIGHT,
@@ -314,7 +315,7 @@ function queue(engine: string, variant: string, pace: number): Engine {
 function queues(name: string, pending: number): Workload {
   return {
     name,
-    title: `event queues alone: hold with ${pending} pending`,
+    title: `event queues in isolation: the hold model with ${pending} pending events`,
     unit: "events/s",
     size: pending,
     mean: { of: "increments", expected: 1 },

@@ -14,7 +14,7 @@ const path = fileURLToPath(new URL("../../data/golden/mutants.csv", import.meta.
 const text = readFileSync(path, "utf8");
 const rows = parseMutantTable(text, path);
 
-test("the committed table has a row for every known bug, and no other", () => {
+test("the committed table has exactly one row for each known bug", () => {
   const protocols = new Set(rows.map(({ protocol }) => protocol));
   const known = [...mutantIndex]
     .filter(([protocol]) => protocols.has(protocol))
@@ -28,7 +28,7 @@ test("the committed table has a row for every known bug, and no other", () => {
   assert.equal(mutantTable(rows), text); // Parsing loses no information.
 });
 
-test("every bug against safety was caught, and nothing was found of those said to be equivalent", () => {
+test("every safety bug was caught, and no equivalent mutant was flagged", () => {
   for (const row of rows) {
     const name = `${row.protocol} ${row.id}`;
     const caught = row.walkRate > 0 || row.scheduleRate > 0;
@@ -40,11 +40,12 @@ test("every bug against safety was caught, and nothing was found of those said t
     assert.ok(catches >= 30 || (row.walks >= 200_000 && row.schedules >= 2000), name);
     if (row.class === "safety") assert.ok(caught, `${name} was not caught`);
     if (row.class === "equivalent") assert.ok(!caught && row.stuckRate === 0, `${name} is not equivalent`);
-    if (row.class === "liveness") assert.ok(!caught && row.stuckRate > 0, `${name} leaves nobody unserved`);
+    if (row.class === "liveness")
+      assert.ok(!caught && row.stuckRate > 0, `${name} must cause stuck runs and no safety violations`);
   }
 });
 
-test("a rate that is halved fails, by walks, by schedules and by whom nobody serves; chance does not", () => {
+test("a halved detection rate is reported for walks, schedules, and stuck runs, but noise is not", () => {
   const before: MutantRow = {
     protocol: "raft",
     id: "R2",
@@ -61,17 +62,17 @@ test("a rate that is halved fails, by walks, by schedules and by whom nobody ser
   assert.deepEqual(fallen([before], [before]), []);
   assert.deepEqual(fallen([before], [{ ...before, walkRate: 0.0051 }]), []);
   assert.deepEqual(fallen([before], [{ ...before, walkRate: 0.004 }]), [
-    "raft R2: rate of walks must be >= half of 0.01, got 0.004 in 200000",
+    "raft R2: detection rate for walks must be at least half of the recorded 0.01, got 0.004 in 200000 runs",
   ]);
-  assert.match(fallen([before], [{ ...before, scheduleRate: 0.02 }])[0], /rate of schedules must be/);
-  assert.match(fallen([before], [{ ...before, stuckRate: 0 }])[0], /rate of schedules stuck must be/);
+  assert.match(fallen([before], [{ ...before, scheduleRate: 0.02 }])[0], /detection rate for schedules must be/);
+  assert.match(fallen([before], [{ ...before, stuckRate: 0 }])[0], /detection rate for stuck schedules must be/);
   // 20 walks are too few to detect a change in a 1% rate.
   assert.deepEqual(fallen([before], [{ ...before, walks: 20, walkRate: 0 }]), []);
   // A new mutant has no recorded rate to compare with.
   assert.deepEqual(fallen([], [before]), []);
 });
 
-test("a table that is no table is refused with file and line", () => {
+test("a malformed table is rejected with its file and line", () => {
   const refuse = (lines: string, message: RegExp): void =>
     assert.throws(() => parseMutantTable(lines, "a.csv"), { message });
   refuse("protocol,id\n", /^a\.csv:1: header must be protocol,id,name,class/);

@@ -113,13 +113,15 @@ export function fallen(before: readonly MutantRow[], now: readonly MutantRow[]):
     const kinds = [
       ["walks", old.walkRate, row.walkRate, row.walks],
       ["schedules", old.scheduleRate, row.scheduleRate, row.schedules],
-      ["schedules stuck", old.stuckRate, row.stuckRate, row.schedules],
+      ["stuck schedules", old.stuckRate, row.stuckRate, row.schedules],
     ] as const;
     return kinds.flatMap(([what, was, is, tried]) => {
       const half = was / 2;
       const slack = tried === 0 ? Number.POSITIVE_INFINITY : GRANTED * Math.sqrt((half * (1 - half)) / tried);
       if (is >= half - slack) return [];
-      return [`${row.protocol} ${row.id}: rate of ${what} must be >= half of ${was}, got ${is} in ${tried}`];
+      return [
+        `${row.protocol} ${row.id}: detection rate for ${what} must be at least half of the recorded ${was}, got ${is} in ${tried} runs`,
+      ];
     });
   });
 }

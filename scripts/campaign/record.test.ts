@@ -21,7 +21,7 @@ const tried = (name: string, minute: string, more: Partial<TriedPart> = {}): Tri
   ...more,
 });
 
-test("what was finished stays when another part ends; what is no part any more goes", async () => {
+test("updating the record keeps earlier results and drops parts that no longer exist", async () => {
   const path = join(folder, "record.csv");
   const parts = ["a", "b", "c"].map((name) => part(name));
   const failed = tried("c", "2026-01-02T00:00Z", { outcome: 'failed: "x", y' });
@@ -34,7 +34,7 @@ test("what was finished stays when another part ends; what is no part any more g
   assert.throws(() => readRecord(path), /record\.csv:1: columns must be part,tried/);
 });
 
-test("due is what is new, changed or failed, the longest untried first", () => {
+test("new, changed, and failed parts are due, least recently run first", () => {
   const parts = [part("passed"), part("changed", "2"), part("failed"), part("new")];
   const record = [
     tried("passed", "2026-01-01T00:00Z"),
@@ -47,7 +47,7 @@ test("due is what is new, changed or failed, the longest untried first", () => {
   );
 });
 
-test("a protocol's campaign rests on its own sources and the engine, not on other protocols", () => {
+test("a protocol's campaign depends on its own sources and the simulator, but not on other protocols", () => {
   const graph = importGraph();
   const without = (file: string): Map<string, readonly string[]> =>
     new Map([...graph].filter(([name]) => name !== file));
@@ -71,7 +71,7 @@ test("a protocol's campaign rests on its own sources and the engine, not on othe
   assert.ok(changes("lib/protocols/consensus/zab/zab.ts", memory));
 });
 
-test("every protocol that has known bugs has its campaign, and every notebook is a part", () => {
+test("parts have unique names and include protocol campaigns and notebooks", () => {
   const names = campaignParts().map(({ name }) => name);
   assert.equal(new Set(names).size, names.length);
   assert.ok(names.includes("lib/protocols/consensus/raft/raft"));

@@ -106,7 +106,7 @@ export function reproducedTables(): string {
     `Each table's file in \`data/published\` names its source and its caveats:`,
     legend.join("\n"),
     measuredTables(),
-    `**Others' formulas and simulators:** ${listed("theory")}.`,
+    `**Published models and simulators:** ${listed("theory")}.`,
     `**Computed or recalled by Protolab:** ${listed("computed")}.`,
     `**Not compared by \`reproduce\`:** ${unused.map((name) => `\`${name}\``).join(", ")}.`,
   ].join("\n\n");
@@ -126,7 +126,7 @@ export function randomSystems(): string {
         .flatMap(([one, title]) => (title === null ? [] : [[formulaOf(one, text), title[1], title[2]]])),
     );
   return table(
-    ["formula", "on", "held to"],
+    ["model", "tested on", "tested accuracy"],
     rows.map(([formula, on, within]) => [`\`${formula}\``, plain(on), plain(within)]),
   );
 }
@@ -149,9 +149,9 @@ export function reproducedMisses(): string {
   const rows = grouped(missed, reasonOf).map((group) => {
     const off = (row: ClassifiedCase): number => Math.abs(row.ours / row.published - 1);
     const worst = group.reduce((a, b) => (off(b) > off(a) ? b : a));
-    const farthest = `${worst.case}, ${worst.measure}: reference ${digits(worst.published)}, here ${digits(worst.ours)}`;
+    const farthest = `${worst.case}, ${worst.measure}: reference ${digits(worst.published)}, Protolab ${digits(worst.ours)}`;
     const note = (worst.note ?? "").replace("where it differs: ", "");
     return [`\`${worst.table}\``, `${group.length}`, plain(farthest), plain(note)];
   });
-  return table(["table", ">cases", "the farthest", "why"], rows);
+  return table(["table", ">cases", "largest difference", "explanation"], rows);
 }

@@ -22,7 +22,7 @@ export function commandList(): string {
     const name = nameOf(command);
     return [`[${code(name)}](#${name.replaceAll(" ", "-")})`, plain(command.description())];
   });
-  return table(["command", "what it does"], rows);
+  return table(["command", "description"], rows);
 }
 
 /** Generates a section for each command, with its arguments, flags, defaults, and JSON fields. */

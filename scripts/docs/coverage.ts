@@ -16,7 +16,7 @@ function shares(file: string, down: string, across: string): string {
     name,
     ...columns.map((column) => {
       const found = cells.find((row) => row[down] === name && row[across] === column);
-      return found === undefined ? "" : `${Number((100 * Number(found.share)).toPrecision(3))} %`;
+      return found === undefined ? "" : `${Number((100 * Number(found.share)).toPrecision(3))}%`;
     }),
   ]);
   return table([down, ...columns.map((name) => `>${name}`)], rows);

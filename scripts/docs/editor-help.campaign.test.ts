@@ -41,7 +41,7 @@ const OTHERS = ["study", "workload", "workload.poisson", "network", "network.lan
 const MORE = ["fault", "fault.crash", "disk", "disk.fsync", "cpu", "popularity", "popularity.zipf", "ms"];
 const asked = [...PROTOCOLS, ...OTHERS, ...MORE];
 
-test("help begins with a sentence and an example, and no type is a wall", () => {
+test("hover help starts with a sentence and an example, and its type is short", () => {
   const imports = [...new Set(asked.map((name) => name.split(".")[0]))];
   const lines = asked.map((name) => `${name};`);
   text = `import { ${imports.join(", ")} } from "protolab";\n${lines.join("\n")}\nraft({ quo });\n`;

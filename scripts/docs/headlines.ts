@@ -6,7 +6,7 @@ import { ratioOf } from "./speed.ts";
 export function headlines(): string {
   return [
     `- [Accuracy](docs/accuracy.md): ${accuracyHeadline()}`,
-    `- [Speed](docs/speed.md): Multi-Paxos on five nodes, checked while it runs, runs at ${ratioOf("W3", "protolab")} times the speed ` +
-      `of a bare event queue in C++ (\`std::priority_queue\`) with the same events; two threads are ${ratioOf("workers", "two threads")} times as fast as one.`,
+    `- [Speed](docs/speed.md): Simulating five-node Multi-Paxos with checks enabled runs at ${ratioOf("W3", "protolab")} times the speed ` +
+      `of a bare C++ event loop (\`std::priority_queue\`) that processes the same events. Two threads are ${ratioOf("workers", "two threads")} times as fast as one.`,
   ].join("\n");
 }

@@ -23,10 +23,10 @@ export function knownBugs(): string {
     [
       "protocol",
       ">known bugs",
-      ">caught by walks",
-      ">by fault schedules",
-      ">by a script only",
-      ">change nothing",
+      ">caught by random walks",
+      ">caught by fault schedules",
+      ">caught only by a script",
+      ">no observable effect",
     ],
     rows,
   );

@@ -49,7 +49,7 @@ export function publicNames(): string {
     .sort((a, b) => a.localeCompare(b, "en"));
   const homeless = others.find((name) => !Object.values(AUDIENCES).flat().includes(folderOf(name)));
   if (homeless !== undefined)
-    throw new Error(`docs: lib/${folderOf(homeless)} must have an audience in visible-names.ts`);
+    throw new Error(`docs: lib/${folderOf(homeless)} must be listed under AUDIENCES in visible-names.ts`);
   const section = (title: string, names: readonly string[]): string => {
     const rows = names.map((name) => [code(name), plain(firstSentence(commentOf(values.get(name)!)))]);
     return `### ${title}\n\n${table(["name", "purpose"], rows)}`;

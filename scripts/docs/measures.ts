@@ -11,5 +11,5 @@ export function measureTable(): string {
     const { dimension, meaning } = MEASURES[name];
     return [code(name), dimension === "one" ? "" : code(SI_UNIT[dimension]), plain(meaning)];
   });
-  return table(["measure", "unit", "meaning"], rows);
+  return table(["metric", "unit", "meaning"], rows);
 }

@@ -10,17 +10,17 @@ import { code, plain, table } from "./markdown.ts";
 const TOPICS: Readonly<Record<string, string>> = {
   queueing: "Queues and scalability",
   consensus: "Replication and consensus",
-  replication: "Stored data: staleness, quorums and loss",
+  replication: "Stored data: staleness, quorums, and loss",
   balancing: "Load balancing",
   services: "Services that call services",
-  applications: "Logs, storage and data processing",
+  applications: "Logs, storage, and data processing",
   ledger: "Blockchains and Byzantine consensus",
   sharding: "Sharding and caches",
-  membership: "Rumours and failure detection",
+  membership: "Gossip and failure detection",
   transactions: "Transactions",
   locks: "Locks",
   clocks: "Clocks",
-  textbook: "Textbook formulas and their readings",
+  textbook: "Textbook formulas and their interpretations",
 };
 
 /** Maps each model's name in `models` to the folder that contains it. */
@@ -46,7 +46,7 @@ export function formulaTopics(): string[] {
 export const newFormulaPage = (topic: string): string =>
   `# Formulas: ${TOPICS[topic]}
 
-Units are SI; an input without a default is required. How to evaluate one: [Formulas](../formulas.md).
+All units are SI. An input without a default is required. See [Formulas](../formulas.md) for how to evaluate a model.
 
 <!-- npm run docs: ${topic} formulas -->
 <!-- end -->
@@ -68,7 +68,7 @@ export function modelList(): string {
         plain(title),
         plain(cites[0] ?? ""),
       ]);
-      return `### ${TOPICS[topic]}\n\n${table(["formula", "what it is", "source"], rows)}`;
+      return `### ${TOPICS[topic]}\n\n${table(["model", "description", "source"], rows)}`;
     })
     .join("\n\n");
 }
@@ -84,7 +84,7 @@ export function questionTable(): string {
     formulas.map((id) => `[${code(id)}](${pages.get(id)}#${id.toLowerCase()})`).join(", "),
     protocols.map((name) => `[${code(name)}](protocols.md#${name})`).join(", "),
   ]);
-  return table(["question", "formulas", "simulated by"], rows);
+  return table(["question", "models", "simulated by"], rows);
 }
 
 /** Generates the full reference section for each model in a topic. */
@@ -115,7 +115,7 @@ function section(model: AnyModel): string {
     ["Source", model.cites],
     ["Assumes", model.assumes],
     ["Leaves out", model.ignores ?? []],
-    ["Reads systems of", model.reads ?? []],
+    ["Applies to protocols", model.reads ?? []],
   ];
   return [
     `### ${model.id}`,

@@ -21,7 +21,7 @@ function anchors(page: string): Set<string> {
   );
 }
 
-test("what is made from the code stands in the manual as the code has it", () => {
+test("the generated sections of the manual are up to date", () => {
   for (const path of manualPages()) {
     const page = readPage(path);
     const made = remade(page).split("\n");
@@ -34,11 +34,11 @@ test("what is made from the code stands in the manual as the code has it", () =>
   }
 });
 
-test("every public name says what it is", () => {
+test("every public name has a description", () => {
   assert.deepEqual(readPage("docs/names.md").match(/^\| `\w+` \| {2}\|$/gm) ?? [], []);
 });
 
-test("every link of the manual leads to a file and a heading that are there", () => {
+test("every link in the manual points to an existing file and heading", () => {
   for (const path of [...manualPages(), "CHANGELOG.md", "CONTRIBUTING.md"]) {
     const page = readPage(path).replace(/^```[\s\S]*?^```$/gm, "");
     for (const [, target] of page.matchAll(/\]\(([^)\s]+)\)/g)) {

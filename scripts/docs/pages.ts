@@ -71,7 +71,8 @@ export const readPage = (path: string): string => readFileSync(root + path, "utf
 /** Returns the page with its generated sections brought up to date. */
 export function remade(page: string): string {
   return page.replace(/(<!-- npm run docs: (.+?) -->\n).*?(<!-- end -->)/gs, (_, begin, name, end) => {
-    if (!Object.hasOwn(MAKERS, name)) throw new Error(`docs: nothing makes "${name}"`);
+    if (!Object.hasOwn(MAKERS, name))
+      throw new Error(`docs: there is no generator for the section "${name}"`);
     return `${begin}\n${MAKERS[name]()}\n\n${end}`;
   });
 }

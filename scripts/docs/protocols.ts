@@ -16,7 +16,7 @@ export function protocolList(): string {
     plain(title),
     plain(source),
   ]);
-  return table(["protocol", "what it is", "source"], rows);
+  return table(["protocol", "description", "source"], rows);
 }
 
 /** Generates a section for each protocol, with its guarantees, settings, and metrics. */
@@ -57,17 +57,17 @@ function section(protocol: AnyProtocol): string {
     `### ${name}`,
     `${plain(title)}.`,
     [
-      `- Promises: ${plain(promises)}.`,
+      `- Guarantees: ${plain(promises)}.`,
       `- Assumes: ${plain(assumes)}.`,
       `- Leaves out: ${plain(leavesOut)}.`,
-      `- Clients ask ${entry === "leader" ? "the leader" : "the nearest node"}.`,
+      `- Clients send requests to ${entry === "leader" ? "the leader" : "the nearest node"}.`,
       ...(orders.length === 0
         ? []
-        : [`- An operator may order (\`fault.command\`): ${orders.map(code).join(", ")}.`]),
-      `- Formulas that read its systems: ${readers.map(code).join(", ") || "none"}.`,
+        : [`- Operator commands (\`fault.command\`): ${orders.map(code).join(", ")}.`]),
+      `- Analytical models that apply: ${readers.map(code).join(", ") || "none"}.`,
     ].join("\n"),
     table(["setting", "default", "values", "meaning"], settings),
-    ...(own.length === 0 ? [] : [table(["own measure", "meaning"], own)]),
+    ...(own.length === 0 ? [] : [table(["protocol-specific metric", "meaning"], own)]),
   ].join("\n\n");
 }
 

@@ -76,12 +76,12 @@ export function typePages(): void {
       const made = /^npx protolab new (\S+)/.exec(line);
       if (made !== null) rmSync(join(folder, made[1]), { recursive: true, force: true });
       const { code, out, err } = await type(line);
-      assert.equal(code, 0, `${where}: ended with ${code}: ${err.slice(-2000)}`);
-      assert.notEqual(out.trim(), "", `${where}: shows nothing`);
+      assert.equal(code, 0, `${where}: exited with ${code}: ${err.slice(-2000)}`);
+      assert.notEqual(out.trim(), "", `${where}: printed nothing`);
     });
   }
   const files = typedPieces(false);
-  test("every piece of TypeScript, typed into a file, runs and shows something", async () => {
+  test("every TypeScript example runs and prints output", async () => {
     const imports = files.map(({ code }, i) => {
       writeFileSync(join(folder, `snippet-${i}.ts`), code);
       return `console.log("\\n=== next");\nawait import("./snippet-${i}.ts");\n`;
@@ -90,9 +90,9 @@ export function typePages(): void {
     writeFileSync(join(folder, "all.ts"), imports.join(""));
     const { code, out, err } = await type("npx tsx all.ts");
     const shown = out.split("\n=== next\n").slice(1);
-    assert.equal(code, 0, `${files[shown.length - 1]?.where}: ended with ${code}: ${err.slice(-2000)}`);
+    assert.equal(code, 0, `${files[shown.length - 1]?.where}: exited with ${code}: ${err.slice(-2000)}`);
     // A snippet that exports something does not need to print output.
     for (const [i, { where, code: text }] of files.entries())
-      assert.ok(shown[i].trim() !== "" || /^export /m.test(text), `${where}: shows nothing`);
+      assert.ok(shown[i].trim() !== "" || /^export /m.test(text), `${where}: printed nothing`);
   });
 }

@@ -22,8 +22,8 @@ for (const { where, line, long } of snippets()
     if (ofChecks.some((text) => `${text} `.startsWith(`${command} `))) continue;
     test(`${where}: ${command}`, async () => {
       const { code, out, err } = await type(command);
-      assert.equal(code, 0, `${where}: ended with ${code}: ${err.slice(-2000)}`);
-      assert.notEqual(out.trim(), "", `${where}: shows nothing`);
+      assert.equal(code, 0, `${where}: exited with ${code}: ${err.slice(-2000)}`);
+      assert.notEqual(out.trim(), "", `${where}: printed nothing`);
     });
   }
 }
@@ -33,6 +33,6 @@ for (const { where, code } of typedPieces(true)) {
     writeFileSync(join(folder, "piece.ts"), code);
     const seen = await type("npx tsx piece.ts");
     assert.equal(seen.code, 0, seen.err.slice(-2000));
-    assert.notEqual(seen.out.trim(), "", "shows nothing");
+    assert.notEqual(seen.out.trim(), "", "printed nothing");
   });
 }

@@ -9,7 +9,7 @@ import { snippets } from "./snippets.ts";
 /** Maximum line length that a code block can show without scrolling. */
 const PAGE_WIDTH = 98;
 
-test("every block of the manual names its language, so that it is run, and is seen without scrolling", () => {
+test("every code block in the manual names its language and fits the page width", () => {
   const all = snippets();
   const odd = all.filter(({ language }) => !["sh", "ts", "text", "json", "mermaid"].includes(language));
   assert.deepEqual(odd, []);

@@ -33,7 +33,7 @@ export function speedTables(): string {
         engine === baseline ? "" : ratioSpread.map(digits).join(" to "),
       ]);
       const title = WORKLOADS.find((workload) => workload.name === name)?.title ?? name;
-      const head = ["engine", `>${unit}`, `>times ${baseline}`, ">in the rounds"];
+      const head = ["engine", `>${unit}`, `>ratio to ${baseline}`, ">range of ratios"];
       const what = plain(title[0].toUpperCase() + title.slice(1));
       return `## ${name}\n\n${what} (\`npx protolab bench ${name}\`).\n\n${table(head, cells)}`;
     })
@@ -43,6 +43,6 @@ export function speedTables(): string {
 /** Returns an engine's measured ratio to the workload's baseline, to two significant digits. */
 export function ratioOf(workload: string, engine: string): string {
   const found = speeds().find((row) => row.workload === workload && row.engine === engine);
-  if (found === undefined) throw new Error(`docs: bench.json has no ${engine} on ${workload}`);
+  if (found === undefined) throw new Error(`docs: bench.json has no result for ${engine} on ${workload}`);
   return `${Number(found.ratio.toPrecision(2))}`;
 }

@@ -20,4 +20,4 @@ const pages = manualPages().filter((path) => {
   return after !== before;
 });
 const changed = [...made, ...pages];
-console.log(changed.length === 0 ? "docs: nothing to change" : `docs: wrote ${changed.join(", ")}`);
+console.log(changed.length === 0 ? "docs: already up to date" : `docs: wrote ${changed.join(", ")}`);

@@ -71,7 +71,7 @@ const evaluate = (code: string): unknown => {
   return run(...Object.values(protolab));
 };
 
-test("every example in a docstring does what it says", async () => {
+test("every docstring example evaluates to its stated value", async () => {
   const examples = sources("lib")
     .filter((source) => !source.path.endsWith(".test.ts"))
     .flatMap(examplesOf);

@@ -38,14 +38,14 @@ function longFunctions(path: string, text: string): [string, number][] {
   return found;
 }
 
-test(`no function is longer than ${LIMIT} lines, but for those that only become shorter`, () => {
+test(`no function is longer than ${LIMIT} lines, except the listed ones`, () => {
   const now = new Map(
     sources("lib", "scripts")
       .filter(({ path, text }) => !path.endsWith(".test.ts") && text.split("\n").length > LIMIT)
       .flatMap(({ path, text }) => longFunctions(path, text)),
   );
   const grown = [...now].filter(([name, lines]) => lines > (STILL_LONGER[name] ?? LIMIT));
-  assert.deepEqual(grown, [], "longer than they may be: split them");
+  assert.deepEqual(grown, [], "these functions are too long: split them");
   const gone = Object.keys(STILL_LONGER).filter((name) => !now.has(name));
-  assert.deepEqual(gone, [], "no longer too long: take them out of the table");
+  assert.deepEqual(gone, [], "these functions now fit the limit: remove them from STILL_LONGER");
 });

@@ -19,7 +19,7 @@ const PATTERNS = {
 const TEXTS =
   /(?:\b(?:meaning|title|leavesOut|promises|assumes):\s*|(?:Error|unknownName)\(\s*|\.option\(\s*"[^"]*",\s*)(?:"((?:[^"\\]|\\.)*)"|`((?:[^`\\]|\\.)*)`|'((?:[^'\\]|\\.)*)')/g;
 
-test("error messages, settings and options avoid the three commonest idioms that readers stumble over", () => {
+test("error messages, settings, and options avoid three common unclear idioms", () => {
   const found = sources("lib", "scripts").flatMap(({ path, text }) =>
     /\.(?:test|fixture|mutants)\.ts$/.test(path)
       ? []

@@ -24,8 +24,8 @@ const tracked = spawnSync("git", ["ls-files"], {
   encoding: "utf8",
 });
 
-test("of the files that are kept, the top level holds what the project states, and names that begin with a dot", {
-  skip: tracked.status === 0 ? false : "no git, or no repository of it here",
+test("the top level contains only the expected entries and dotfiles", {
+  skip: tracked.status === 0 ? false : "git is not installed, or this is not a git repository",
 }, () => {
   const tops = tracked.stdout.split("\n").map((path) => path.split("/")[0]);
   assert.deepEqual(new Set(tops.filter((name) => name !== "" && !name.startsWith("."))), new Set(STATED));

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { WORK_MODULES } from "../../lib/runs/work-modules.ts";
 import { sources } from "./sources.ts";
 
-test("modules of work are those that workers load", () => {
+test("the modules that define worker tasks match WORK_MODULES", () => {
   const named = sources("lib")
     .filter(({ path }) => !path.endsWith(".test.ts"))
     .flatMap(({ text }) => [...text.matchAll(/^ {2}module: "(lib\/[^"]+)",$/gm)].map(([, module]) => module));

@@ -17,7 +17,7 @@ export const myStore = defineProtocol({
   name: "my-store",
   entry: "leader",
   parameters: {
-    copies: { dimension: "one", integer: true, min: 1, default: 2, meaning: "copies of a write" },
+    copies: { dimension: "one", integer: true, min: 1, default: 2, meaning: "number of copies of a write" },
   },
   boot: (): Node => ({ values: new Map(), holders: new Map() }),
   bytes: (message: Message) => 64 + (message.kind === "store" ? message.write.bytes : 0),

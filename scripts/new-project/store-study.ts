@@ -5,7 +5,7 @@ import { myStore } from "./my-store.ts";
 const rtts = [ms(10), ms(40), ms(90)]; // Round-trip times from node 0 to the other nodes.
 
 export const copies = study({
-  title: "A write by the number of its copies",
+  title: "Write latency by number of copies",
   system: (point) =>
     myStore({ network: network.star({ rtts }), disk: disk.fsync(ms(1)), copies: point.copies }),
   workload: workload.poisson(50),

@@ -12,7 +12,7 @@ const regions = network.fromRttMatrix("ibm-cloud-regions-2026", {
 });
 
 export const writes = study({
-  title: "Writes over three regions",
+  title: "Writes across three regions",
   system: raft({ network: regions, leaderIn: "Frankfurt", disk: disk.fsync(ms(1)) }),
   workload: (point) => workload.poisson(point.rate, { payload: KiB(10) }),
 })

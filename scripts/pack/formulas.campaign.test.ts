@@ -44,7 +44,7 @@ function run(text: string): string {
   return execFileSync(process.execPath, flags, { cwd: folder, encoding: "utf8", maxBuffer: 1e8 });
 }
 
-test("every model answers to the last bit as from its text, without mathjs and without code from text", () => {
+test("every precompiled model gives bit-identical results without mathjs or code generation", () => {
   const built = JSON.parse(
     run(`import { modelAnswers } from "./scripts/pack/model-answers.fixture.js";
       console.log(JSON.stringify(modelAnswers()));`),
@@ -54,7 +54,7 @@ test("every model answers to the last bit as from its text, without mathjs and w
   for (const [id, answers] of Object.entries(read)) assert.deepEqual(built[id], answers, id);
 });
 
-test("a definition that has changed is read anew, and only then mathjs is loaded", async () => {
+test("a changed definition is recompiled, and mathjs is loaded only then", async () => {
   const at = (path: string): Promise<unknown> => import(pathToFileURL(join(folder, path)).href);
   const { defineModel } = (await at("lib/formula/model.js")) as { defineModel: typeof DefineModel };
   const { mm1 } = ((await at("lib/models/index.js")) as { models: typeof Models }).models;
@@ -76,7 +76,7 @@ test("a definition that has changed is read anew, and only then mathjs is loaded
   assert.match(defineModel({ ...same, inputs: tex } as never).latex(), /\\tau/);
 });
 
-test("a new formula where no code may be made from text is refused in one line", () => {
+test("defining a new model where code generation is disabled gives a one-line error", () => {
   const text = `import { defineModel } from "./lib/formula/model.js";
     const one = { tex: "x", dimension: "one", meaning: "x" };
     const given = { id: "own", title: "", cites: [], assumes: [], inputs: { x: one }, outputs: { y: one } };

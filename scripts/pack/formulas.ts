@@ -15,7 +15,7 @@ import { modelIndex } from "../../lib/models/index.ts";
 /**
  * Lazy replacement for `lib/formula/mathjs.ts`. Browser bundles have no `require`, so they keep the original.
  */
-const LAZY_MATHJS = `/** mathjs, loaded when the first formula is read. */
+const LAZY_MATHJS = `/** Loads mathjs on first use. */
 let loaded;
 export function loadMathjs() {
   loaded ??= process.getBuiltinModule("node:module").createRequire(import.meta.url)("mathjs/lib/browser/math.js");

@@ -48,14 +48,14 @@ before(() => {
   output("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", `../${tarball}`, "typescript@5");
 });
 
-test("the user's tsc is theirs: no command of what Protolab needs takes its place", () => {
+test("no dependency of Protolab shadows the user's tsc", () => {
   const { version } = JSON.parse(
     readFileSync(join(app, "node_modules", "typescript", "package.json"), "utf8"),
   ) as { readonly version: string };
   assert.equal(output("npx", "--no-install", "tsc", "--version"), `Version ${version}\n`);
 });
 
-test("is one package of JavaScript with declarations, without tests, under 200 MB with all it needs", () => {
+test("the package has JavaScript and declarations, no tests, and is under 200 MB with dependencies", () => {
   const installed = join(app, "node_modules", "protolab");
   const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
   assert.deepEqual(
@@ -70,7 +70,7 @@ test("is one package of JavaScript with declarations, without tests, under 200 M
   assert.ok(bytes < 200e6, `${(bytes / 1e6).toFixed(0)} MB`);
 });
 
-test("a git address installs it as the README says", () => {
+test("it installs from a git URL as the README describes", () => {
   const other = join(folder, "by-git");
   mkdirSync(other);
   const command = /`npm (install [^`]*)git\+ADDRESS`/.exec(readFileSync("README.md", "utf8"))?.[1] ?? "";
@@ -90,7 +90,7 @@ test("a git address installs it as the README says", () => {
   assert.match(`${simulated.stdout}${simulated.stderr}`, /serviceTime/);
 });
 
-test("an archive gives somebody else the same bytes", () => {
+test("an archive reproduces the same bytes in another folder", () => {
   protolab("new", "for-others");
   const study = "for-others/store-study.ts";
   protolab("sweep", study, "--seed", "5", "--out", "for-others/report");
@@ -106,7 +106,7 @@ test("an archive gives somebody else the same bytes", () => {
   assert.match(steps, /\ndiff /);
 });
 
-test("has every command but the benchmark", () => {
+test("every command is available except bench", () => {
   assert.match(protolab("--version"), /^\d+\.\d+\.\d+\n$/);
   assert.match(protolab("models", "mm1"), /M\/M\/1/);
   assert.match(protolab("protocols", "raft"), /nodes|network/);
@@ -127,13 +127,13 @@ test("has every command but the benchmark", () => {
   );
 });
 
-test("names the packages that Redis needs besides", () => {
+test("the worker command names the extra packages that Redis needs", () => {
   const { status, stderr } = run(app, "npx", "protolab", "worker", "--redis", "redis://127.0.0.1:1");
   assert.equal(status, 1);
   assert.equal(stderr, "protolab: worker: Redis needs two packages more: npm install bullmq ioredis\n");
 });
 
-test("the workbench serves its pages, and lists the notebooks that came with it", async () => {
+test("the workbench serves its pages and lists the bundled notebooks", async () => {
   const command = join("node_modules", "protolab", "scripts", "protolab.mjs");
   const child = spawn(process.execPath, [command, "lab", "--no-open"], { cwd: app, env: environment });
   const said = await new Promise<string>((resolve) =>
@@ -170,7 +170,7 @@ test("a study in plain Node runs on two threads and saves its charts", () => {
     );
 });
 
-test("a strict type check finds nothing in it, from TypeScript 5.0 on", () => {
+test("the declarations pass a strict type check on TypeScript 5.0 and later", () => {
   const compilerOptions = {
     strict: true,
     exactOptionalPropertyTypes: true,
@@ -194,7 +194,7 @@ test("a strict type check finds nothing in it, from TypeScript 5.0 on", () => {
     assert.equal(output("node", join(compiler, "bin", "tsc"), "-p", "."), "", compiler);
 });
 
-test("the shipped notebook runs, with its report", () => {
+test("a bundled notebook runs and writes its report", () => {
   const printed = protolab(
     "notebook",
     "notebooks/consensus/commit-latency.ipynb",
@@ -206,13 +206,13 @@ test("the shipped notebook runs, with its report", () => {
   assert.match(readFileSync(join(app, "report", "commit-latency.html"), "utf8"), /<h1/);
 });
 
-test("a new project runs at once", () => {
+test("a new project runs without changes", () => {
   protolab("new", "mine");
   assert.match(protolab("sweep", "mine/study.ts", "--out", "mine/report"), /agrees/);
   assert.match(protolab("sweep", "mine/store-study.ts", "--workers", "2"), /agrees/);
   assert.match(protolab("simulate", "mine/my-store.ts", "nodes=3", "rate=100 1/s", "--seed", "1"), /copies/);
   assert.match(protolab("check", "mine/my-store.ts", "--walks", "2000", "--schedules", "5"), /0 violations/);
-  assert.match(protolab("notebook", "mine/latency.ipynb", "--report", "mine/page"), /holds: the formula/);
+  assert.match(protolab("notebook", "mine/latency.ipynb", "--report", "mine/page"), /holds: the model/);
   const again = run(app, "npx", "--no-install", "protolab", "new", "mine");
   assert.equal(again.status, 1);
   assert.match(again.stderr, /^protolab: mine: must be a new or an empty folder, has README\.md\n$/);

@@ -144,7 +144,7 @@ function reasonsOf(
   const wordy = { ...options, noErrorTruncation: true };
   const program = ts.createProgram([...old.getRootFileNames(), path], wordy, host, old);
   const file = program.getSourceFile(path) as ts.SourceFile;
-  const reasons = names.map(() => "does not fit what was released");
+  const reasons = names.map(() => "is incompatible with the released type");
   for (const { start, messageText } of program.getSemanticDiagnostics(file)) {
     const line = file.getLineAndCharacterOfPosition(start ?? 0).line - head.length;
     if (line >= 0) reasons[line] = causeOf(ts.flattenDiagnosticMessageText(messageText, "\n"));

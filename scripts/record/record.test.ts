@@ -6,10 +6,10 @@ import { lostCommands, lostNames, standing } from "./record.ts";
 
 const root = process.cwd().replaceAll("\\", "/");
 
-test("no public name, command, setting or JSON field is gone or narrower; what is new is written down", async () => {
+test("no public name, command, setting, or JSON field is removed or narrowed, and additions are recorded", async () => {
   const { broken, grown } = await standing(root);
-  assert.ok(broken.length === 0, `promised, and broken:\n${broken.join("\n")}`);
-  assert.ok(grown.length === 0, `new, and not in the record (npm run record):\n${grown.join("\n")}`);
+  assert.ok(broken.length === 0, `breaking changes:\n${broken.join("\n")}`);
+  assert.ok(grown.length === 0, `missing from the record (run npm run record):\n${grown.join("\n")}`);
 });
 
 /** Returns the names that break when the declarations `before` are replaced with `after`. */
@@ -18,7 +18,7 @@ function brokenBy(before: string, after: string): string[] {
   return compared(root, door(before), door(after)).breaks.map(({ name }) => name);
 }
 
-test("the type checker tells growth from a break", () => {
+test("the type checker distinguishes compatible additions from breaking changes", () => {
   const before = `
 export interface Options { readonly seed: number; readonly level?: number }
 export interface Answer { readonly mean: number; readonly state: "steady" | "unstable" }
@@ -74,7 +74,7 @@ export declare class Sample<T> { private readonly other; #hidden; constructor(le
   assert.deepEqual(brokenBy(before, grown.replace("readonly mean: number; ", "")), ["run"]);
 });
 
-test("a name that is gone is told; a command may ask for less and give more, and nothing else", () => {
+test("removed names are reported, and commands may only require less or provide more", () => {
   const library = [
     "Study.run(options: RunOptions): void",
     "StudyResult.[inspect.custom](): string",

@@ -19,10 +19,10 @@ const { broken, grown } = state;
 for (const line of broken) console.log(`broken  ${line}`);
 if (broken.length > 0 && !flags.includes("--give-up")) {
   console.error(
-    `record: ${broken.length} promised lines are broken and nothing is written; mend them, or give them up by: npm run record -- --give-up`,
+    `record: found ${broken.length} breaking changes, so nothing was written. Fix them, or accept them with: npm run record -- --give-up`,
   );
   process.exit(1);
 }
 writeRecord(state);
 for (const line of grown) console.log(`new     ${line}`);
-console.log(`record: ${grown.length} lines are new, ${broken.length} given up`);
+console.log(`record: ${grown.length} new lines, ${broken.length} breaking changes accepted`);

@@ -15,18 +15,18 @@ const RANDOM_SCENARIOS = 30;
 
 for (const name of SYSTEMS) {
   const settings = settingsOf(name);
-  test(`${name}: every setting has an effect, or says why not`, () => {
+  test(`${name}: every setting has an effect or a warning`, () => {
     assert.deepEqual(
       settings.flatMap((one) => [...missingEffect(name, one), ...silentlyIdle(name, one)]),
       [],
     );
   });
-  test(`${name}: a setting that is said to have no effect leaves the run as it is`, () => {
+  test(`${name}: a setting that is reported as having no effect leaves the run unchanged`, () => {
     assert.deepEqual(falseWarnings(name, [...settings, ...Object.keys(SHARED_VALUES)], RANDOM_SCENARIOS), []);
   });
 }
 
-test("the random scenarios have checked many warnings", (t) => {
+test("the random scenarios checked more than 1,000 warnings", (t) => {
   t.diagnostic(`${compared.count} warnings`);
   assert.ok(compared.count > 1000, `${compared.count} warnings`);
 });

@@ -25,7 +25,7 @@ const unreleased = SYSTEMS.flatMap((name) =>
     .map((setting) => [name, setting] as const),
 );
 
-test("every unreleased setting has an effect, and says why if it has none", () => {
+test("every unreleased setting has an effect, and a warning where it has none", () => {
   const problems = unreleased.flatMap(([name, setting]) => [
     ...missingEffect(name, setting),
     ...silentlyIdle(name, setting),
@@ -34,7 +34,7 @@ test("every unreleased setting has an effect, and says why if it has none", () =
   assert.deepEqual(problems, []);
 });
 
-test("an idle setting is rejected if it is unreleased, and only warned about if it is released", () => {
+test("an ineffective setting is an error if it is unreleased, and a warning if it is released", () => {
   for (const [name, protocol] of protocolIndex)
     for (const setting of settingsOf(name))
       for (const condition of conditionsOf(protocol)[setting] ?? [])

@@ -43,7 +43,7 @@ const calling = (call: Options, db: Options = {}): Graph => ({
   db: { steps: [WORK], ...db },
 });
 
-test("an option of a call says what it needs", () => {
+test("an ineffective call option gets a warning that names its prerequisite", () => {
   const canFail = "the call can fail (a timeout, or queue or shed at the callee)";
   for (const [call, message] of [
     [{ retries: 2 }, `retries has no effect unless ${canFail}`],
@@ -57,7 +57,7 @@ test("an option of a call says what it needs", () => {
   assert.deepEqual(messagesOf(calling({ retries: 2, backoff: "1 ms", pool: 3 }, { queue: 5 })), []);
 });
 
-test("a hedge to one server, and one key with byKey or a cache, get a warning", () => {
+test("hedging to a single server, and byKey or a cache with a single key, get a warning", () => {
   assert.deepEqual(messagesOf(calling({ hedge: "1 ms" })), [
     "with web.steps[0].hedge, both copies go to the same server, because db has one server",
   ]);
@@ -103,7 +103,7 @@ function without(graph: Graph, path: string): Graph {
   return copy;
 }
 
-test("removing an option that is said to have no effect leaves the run as it is", () => {
+test("removing an option that is reported as having no effect leaves the run unchanged", () => {
   const random = randomStreams(1).stream("graphs");
   let checked = 0;
   for (let i = 0; i < cases(80); i++) {

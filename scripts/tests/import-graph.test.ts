@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { distances, importGraph, neededBy } from "./import-graph.ts";
 
-test("imports, workers and tables are needed, types and comments are not", () => {
+test("imports, workers, and data files count as dependencies, but type imports and comments do not", () => {
   const text = `/** Like \`"./told.ts"\`. */
 import type { Shape } from "./types.ts";
 import { type Other, run } from "../core/run.ts";
@@ -25,7 +25,7 @@ read(join(root, "README.md"), "no-such-file.md");
   ]);
 });
 
-test("the nearest come first: a file itself, who imports it, who imports those; once round a circle", () => {
+test("dependents are ordered by distance, and cycles are visited only once", () => {
   const graph = new Map([
     ["a.ts", ["b.ts"]],
     ["b.ts", ["a.ts", "c.ts"]],
@@ -50,7 +50,7 @@ test("the nearest come first: a file itself, who imports it, who imports those; 
   assert.deepEqual(new Set(readers), new Set(["texts.test.ts", "other.test.ts"]));
 });
 
-test("in this project: a protocol's own test is nearest to it, and commands are reached through the process", () => {
+test("in this project, a protocol's test depends on it directly, and the CLI test reaches the commands", () => {
   const graph = importGraph();
   const near = distances(graph, ["lib/protocols/consensus/zab/zab.ts"]);
   assert.equal(near.get("lib/protocols/consensus/zab/zab.test.ts"), 1);

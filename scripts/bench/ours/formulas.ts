@@ -114,7 +114,9 @@ function modelColumns(): Pass {
       bandwidth: positive("b", "bandwidth"),
       delay: positive("d", "time"),
     },
-    between: { utilisation: { tex: "\\rho", dimension: "one", meaning: "share of time busy" } },
+    between: {
+      utilisation: { tex: "\\rho", dimension: "one", meaning: "fraction of time that the server is busy" },
+    },
     outputs: { latency },
     equations: [
       "utilisation = arrivals * service",

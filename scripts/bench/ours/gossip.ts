@@ -26,7 +26,7 @@ for (let run = 0; run < operations; run++) {
 }
 report(
   "gossip",
-  `protolab, ${((most - before) / size).toFixed(0)} bytes a node`,
+  `protolab, ${((most - before) / size).toFixed(0)} bytes per node`,
   messages,
   seconds,
   rounds / operations,

@@ -29,7 +29,7 @@ function juggling(balls: number): Protocol<Record<never, never>, { passed: numbe
     title: "The hold model",
     source:
       "Jones, An empirical comparison of priority-queue and event-set implementations, CACM 29(4), 1986",
-    promises: "the number of messages on their way never changes",
+    promises: "the number of messages in flight is constant",
     assumes: "nothing fails",
     leavesOut: "everything else",
     parameters: {},
