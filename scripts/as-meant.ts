@@ -8,7 +8,7 @@ import { nearest, UsageError } from "../lib/core/errors.ts";
 import { SHARED_KEYS } from "../lib/scenario/names.ts";
 
 /** Options that take a `key=value` setting as their argument. */
-const FOR_SETTINGS = ["--set", "--parameter"];
+const SETTING_OPTIONS = ["--set", "--parameter"];
 
 /** Returns the command-line arguments with every setting and option in the form that the command expects. */
 export function asMeant(program: Command, words: readonly string[]): string[] {
@@ -17,26 +17,28 @@ export function asMeant(program: Command, words: readonly string[]): string[] {
   const options = new Map(command.options.map((option) => [option.long ?? option.flags, option]));
   // Without --over, sweep runs a study file, which takes no settings.
   const takesSettings = words[0] !== "sweep" || words.some((word) => word.startsWith("--over"));
-  const forSettings = takesSettings ? FOR_SETTINGS.find((name) => options.has(name)) : undefined;
-  const meant = [words[0]];
+  const settingOption = takesSettings ? SETTING_OPTIONS.find((name) => options.has(name)) : undefined;
+  const normalized = [words[0]];
   for (let i = 1; i < words.length; i++) {
     const word = words[i];
-    if (word === "--") return [...meant, ...words.slice(i)];
+    if (word === "--") return [...normalized, ...words.slice(i)];
     const [, name, value] = /^(--[\w-]+)(?:=(.*))?$/s.exec(word) ?? [];
     const next: string | undefined = words[i + 1];
-    if (name === undefined) meant.push(...(forSettings === undefined ? asOption(word, options) : [word]));
+    if (name === undefined)
+      normalized.push(...(settingOption === undefined ? asOption(word, options) : [word]));
     else if (options.has(name)) {
-      meant.push(word);
+      normalized.push(word);
       // Pass an option's value through unchanged, even if it looks like a setting.
       const takesNext = value === undefined && options.get(name)?.required === true;
-      if (takesNext && next !== undefined) meant.push(words[++i]);
-    } else if (forSettings === undefined || !isSetting(name, [...options.keys(), "--help"])) meant.push(word);
-    else if (value !== undefined) meant.push(forSettings, `${keyOf(name)}=${value}`);
+      if (takesNext && next !== undefined) normalized.push(words[++i]);
+    } else if (settingOption === undefined || !isSetting(name, [...options.keys(), "--help"]))
+      normalized.push(word);
+    else if (value !== undefined) normalized.push(settingOption, `${keyOf(name)}=${value}`);
     else if (next !== undefined && !next.startsWith("--"))
-      meant.push(forSettings, `${keyOf(name)}=${words[++i]}`);
+      normalized.push(settingOption, `${keyOf(name)}=${words[++i]}`);
     else throw new UsageError(`${words[0]}: ${word} needs a value`);
   }
-  return meant;
+  return normalized;
 }
 
 /** Converts an option name to a setting key: `--read-share` becomes `readShare`. */

@@ -40,16 +40,16 @@ async function main(): Promise<number> {
   });
   const all = campaignParts();
   // Keep the order of the arguments, so that the user can start the slowest part first.
-  const asked =
+  const requested =
     words.length === 0
       ? all
       : [...new Set(words.flatMap((word) => all.filter(({ name }) => name.includes(word))))];
-  if (asked.length === 0)
+  if (requested.length === 0)
     throw new UsageError(
       `campaign: at least one argument must occur in the name of a part, got ${words.join(" ")}`,
     );
-  const due = dueParts(asked, readRecord());
-  const chosen = values.due || values.list ? due : asked;
+  const due = dueParts(requested, readRecord());
+  const chosen = values.due || values.list ? due : requested;
   const failed = values.list ? 0 : await runParts(all, chosen, minutesOf(values.minutes));
   const left = dueParts(all, readRecord()).map(({ name }) => `\n  ${name}`);
   console.log(left.length === 0 ? "no campaign is due" : `due, least recently run first:${left.join("")}`);

@@ -16,10 +16,10 @@ import { type Batch, type BatchResult, runBatches } from "./tests/run-batches.ts
 import { batchesOf, CAMPAIGN, matching, testFiles } from "./tests/test-files.ts";
 
 /** Time limit for `--changed`, in seconds. */
-const MINUTE = 60;
+const CHANGED_LIMIT_SECONDS = 60;
 
 /** Matches slow tests. They start first, so that none of them is left running alone at the end. */
-const WAITS =
+const SLOW_TESTS =
   /(browser|export|kernel|kernel-check|notebook-run|interruption|cli|docs\/pages|long-functions|record\/record)\.test\.ts$/;
 
 const stop = new AbortController();
@@ -48,15 +48,18 @@ async function testAll(words: readonly string[], names: readonly string[]): Prom
   const files = found.filter((file) => !file.endsWith(CAMPAIGN));
   const campaigns = found.filter((file) => file.endsWith(CAMPAIGN));
   if (files.length === 0) {
-    const told = campaigns.length > 0 ? `; use npm run campaign to run ${campaigns.join(" ")}` : "";
+    const hint = campaigns.length > 0 ? `; use npm run campaign to run ${campaigns.join(" ")}` : "";
     throw new UsageError(
-      `test: at least one argument must occur in the path of a test, got ${words.join(" ")}${told}`,
+      `test: at least one argument must occur in the path of a test, got ${words.join(" ")}${hint}`,
     );
   }
   // Build the CLI bundle once up front. Otherwise, each of the first tests to run a command or kernel would
   // build it.
   if (words.length === 0) spawnSync(process.execPath, ["scripts/protolab.mjs", "--version"]);
-  const inOrder = [...files.filter((file) => WAITS.test(file)), ...files.filter((file) => !WAITS.test(file))];
+  const inOrder = [
+    ...files.filter((file) => SLOW_TESTS.test(file)),
+    ...files.filter((file) => !SLOW_TESTS.test(file)),
+  ];
   return summary(await runAll(batchesOf(inOrder, 12).map((batch) => ({ files: batch, names }))), []);
 }
 
@@ -68,7 +71,7 @@ async function testChanged(base?: string): Promise<number> {
     .filter((file) => !file.endsWith(CAMPAIGN) && steps.has(file))
     .sort((a, b) => near(a) - near(b));
   console.log(`${changed.length} files changed; ${files.length} test files depend on them`);
-  const timer = setTimeout(() => stop.abort(), MINUTE * 1000);
+  const timer = setTimeout(() => stop.abort(), CHANGED_LIMIT_SECONDS * 1000);
   // Use small batches, because a batch that is still running at the time limit reports no results.
   const results = await runAll(batchesOf(files, 3).map((batch) => ({ files: batch })));
   clearTimeout(timer);

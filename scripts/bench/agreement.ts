@@ -25,9 +25,9 @@ export interface Agreement {
 }
 
 /** False-positive probability of one comparison. */
-const ALARM = 1e-5;
+const FALSE_POSITIVE_RATE = 1e-5;
 /** Relative tolerance for floating-point rounding, which differs between engines even without randomness. */
-const ROUNDING = 1e-9;
+const ROUNDING_TOLERANCE = 1e-9;
 
 /**
  * Compares each engine's mean with `expected`, or with the first engine's mean if `expected` is null.
@@ -38,24 +38,26 @@ export function agreements(engines: readonly EngineMeans[], expected: number | n
   if (engines.length === 0 || engines.some((engine) => engine.means.length === 0))
     throw new DomainError("bench: comparing means requires at least one engine and one run per engine");
   const totals = engines.map(total);
-  const freedom = engines.reduce((sum, engine) => sum + engine.means.length - 1, 0);
-  const scatter = engines.reduce((sum, engine, i) => sum + scatterOf(engine, totals[i].mean), 0);
+  const degreesOfFreedom = engines.reduce((sum, engine) => sum + engine.means.length - 1, 0);
+  const pooledSquares = engines.reduce((sum, engine, i) => sum + sumOfSquares(engine, totals[i].mean), 0);
   // If every engine has only one run, the variance is unknown, so accept any mean.
-  const perOperation = freedom > 0 ? scatter / freedom : Number.POSITIVE_INFINITY;
-  const width = freedom > 0 ? studentQuantile(1 - ALARM / 2, freedom) : 1;
+  const perOperation = degreesOfFreedom > 0 ? pooledSquares / degreesOfFreedom : Number.POSITIVE_INFINITY;
+  const width = degreesOfFreedom > 0 ? studentQuantile(1 - FALSE_POSITIVE_RATE / 2, degreesOfFreedom) : 1;
   return engines.map(({ engine }, i) => {
     const { mean, operations } = totals[i];
     const reference = expected ?? totals[0].mean;
-    const own = expected === null && i === 0;
+    const isReference = expected === null && i === 0;
     const variance =
       perOperation / operations + (expected === null ? perOperation / totals[0].operations : 0);
-    const tolerance = own ? 0 : width * Math.sqrt(variance) + ROUNDING * Math.abs(reference);
+    const tolerance = isReference
+      ? 0
+      : width * Math.sqrt(variance) + ROUNDING_TOLERANCE * Math.abs(reference);
     return {
       engine,
       mean,
       expected: reference,
       tolerance,
-      agrees: own || Math.abs(mean - reference) <= tolerance,
+      agrees: isReference || Math.abs(mean - reference) <= tolerance,
     };
   });
 }
@@ -70,6 +72,6 @@ function total({ means, operations }: EngineMeans): { mean: number; operations: 
  * Returns the sum of squared deviations from `mean`, weighted so that each term estimates the variance per
  * operation.
  */
-function scatterOf({ means, operations }: EngineMeans, mean: number): number {
+function sumOfSquares({ means, operations }: EngineMeans, mean: number): number {
   return means.reduce((sum, m, i) => sum + operations[i] * (m - mean) ** 2, 0);
 }

@@ -11,15 +11,15 @@ export interface BareQueue {
 
 /** Number of distinct payloads. A tag is `sequence * PAYLOADS + payload`, so tags sort in insertion order. */
 const PAYLOADS = 1 << 20;
-const FIRST_LENGTH = 1 << 15;
+const CAPACITY = 1 << 15;
 
 /** A binary heap with separate arrays for times and tags. */
 export class BinaryHeap implements BareQueue {
   time = 0;
   private size = 0;
   private sequence = 0;
-  private readonly times = new Float64Array(FIRST_LENGTH);
-  private readonly tags = new Float64Array(FIRST_LENGTH);
+  private readonly times = new Float64Array(CAPACITY);
+  private readonly tags = new Float64Array(CAPACITY);
 
   push(time: number, payload: number): void {
     const { times, tags } = this;
@@ -67,7 +67,7 @@ export class InterleavedHeap implements BareQueue {
   time = 0;
   private size = 0;
   private sequence = 0;
-  private readonly cells = new Float64Array(2 * FIRST_LENGTH);
+  private readonly cells = new Float64Array(2 * CAPACITY);
 
   push(time: number, payload: number): void {
     const { cells } = this;
@@ -115,8 +115,8 @@ export class OpenRootHeap implements BareQueue {
   private size = 0;
   private sequence = 0;
   private open = false;
-  private readonly times = new Float64Array(FIRST_LENGTH);
-  private readonly tags = new Float64Array(FIRST_LENGTH);
+  private readonly times = new Float64Array(CAPACITY);
+  private readonly tags = new Float64Array(CAPACITY);
 
   push(time: number, payload: number): void {
     const tag = this.sequence++ * PAYLOADS + payload;
@@ -173,8 +173,8 @@ export class FourAryHeap implements BareQueue {
   time = 0;
   private size = 0;
   private sequence = 0;
-  private readonly times = new Float64Array(FIRST_LENGTH);
-  private readonly tags = new Float64Array(FIRST_LENGTH);
+  private readonly times = new Float64Array(CAPACITY);
+  private readonly tags = new Float64Array(CAPACITY);
 
   push(time: number, payload: number): void {
     const { times, tags } = this;
@@ -224,8 +224,8 @@ export class FourAryHeap implements BareQueue {
 export class SortedArray implements BareQueue {
   time = 0;
   private size = 0;
-  private readonly times = new Float64Array(FIRST_LENGTH);
-  private readonly payloads = new Int32Array(FIRST_LENGTH);
+  private readonly times = new Float64Array(CAPACITY);
+  private readonly payloads = new Int32Array(CAPACITY);
 
   push(time: number, payload: number): void {
     const { times, payloads } = this;

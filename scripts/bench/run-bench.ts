@@ -48,9 +48,9 @@ export interface World {
 
 const KEYS = ["only", "runs", "quick", "out", "signal", "progress", "note"];
 /** Timeout for one run, in milliseconds. It is generous, to allow for much slower machines. */
-const PATIENCE = 300_000;
+const RUN_TIMEOUT_MS = 300_000;
 /** Minimum number of operations in a run whose length is derived from the engine's `pace`. */
-const LEAST = 1000;
+const MIN_OPERATIONS = 1000;
 
 /**
  * Runs the benchmark.
@@ -69,7 +69,7 @@ export async function runBench(options: BenchOptions = {}): Promise<BenchRow[]> 
       progress: (done, text) => options.progress?.((i + done) / workloads.length, text),
     };
     try {
-      rows.push(...(await runWorkload(workload, part, worldOf(options.signal))));
+      rows.push(...(await runWorkload(workload, part, realWorld(options.signal))));
     } catch (error) {
       if (options.signal?.aborted) break;
       throw error;
@@ -85,13 +85,17 @@ function write(path: string, rows: readonly BenchRow[]): void {
 }
 
 /** Returns a `World` that runs real programs on this machine. */
-function worldOf(signal: AbortSignal | undefined): World {
+function realWorld(signal: AbortSignal | undefined): World {
   const stoppable = signal === undefined ? {} : { signal };
   return {
     command: (engine) => commandOf(engine.tool, signal),
     async run(engine, command, workload, operations, seed) {
       const words = [...command.first, ...engine.first, ...[workload.size, operations, seed].map(String)];
-      const result = await runProgram(command.file, words, { cwd: ROOT, timeout: PATIENCE, ...stoppable });
+      const result = await runProgram(command.file, words, {
+        cwd: ROOT,
+        timeout: RUN_TIMEOUT_MS,
+        ...stoppable,
+      });
       if (result.code !== 0) {
         const reason = result.err.trim().split("\n").at(-1) ?? "";
         throw new DataError(`bench: ${engine.engine}: exit code must be 0, got ${result.code} (${reason})`);
@@ -169,5 +173,5 @@ function operationsOf(workload: Workload, engine: Engine, options: BenchOptions)
   const share = options.quick && workload.reading !== "peak" ? whole / 5 : whole;
   // Apply the minimum only to derived counts. A workload may specify very few operations, such as 8 table
   // builds.
-  return Math.max(workload.operations === undefined ? LEAST : 1, Math.round(share));
+  return Math.max(workload.operations === undefined ? MIN_OPERATIONS : 1, Math.round(share));
 }

@@ -101,15 +101,15 @@ async function compiled(
     mkdirSync(CACHE, { recursive: true });
     // Compile to a temporary name and then rename, so that a concurrent benchmark never runs a partial
     // binary.
-    const half = `${binary}.${process.pid}`;
-    const args = [...all, join(folder, source), ...libraries, "-o", half];
+    const temporary = `${binary}.${process.pid}`;
+    const args = [...all, join(folder, source), ...libraries, "-o", temporary];
     const result = await runProgram("g++", args, { cwd: ROOT, ...(signal === undefined ? {} : { signal }) });
     if (result.code !== 0) {
       const reason =
         result.err.split("\n").find((line) => line.includes("error")) ?? result.err.slice(0, 200);
       return { missing: `${source} does not compile (${reason.trim()})` };
     }
-    renameSync(half, binary);
+    renameSync(temporary, binary);
   }
   return { file: binary, first: [] };
 }

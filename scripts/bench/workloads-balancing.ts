@@ -33,7 +33,7 @@ export const memoryBalancing: Workload = {
  * All balancing policies. A decision should cost O(1) or O(d), or O(log n) for least-loaded and weighted
  * round-robin.
  */
-const DECIDING = [
+const POLICIES = [
   "random",
   "round-robin",
   "static-split",
@@ -54,7 +54,7 @@ export const decisions: Workload = {
   unit: "decisions/s",
   size: 10,
   mean: { of: "scaled indices of the chosen servers", expected: 1 },
-  engines: DECIDING.flatMap((policy) =>
+  engines: POLICIES.flatMap((policy) =>
     [10, 1000, 100_000].map((servers) => ({
       ...ours(`${policy}, ${servers}`, "decisions.ts", `${policy}:${servers}`, 1e7),
       length: 1,

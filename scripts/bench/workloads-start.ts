@@ -2,9 +2,9 @@
 import { ours } from "./engines.ts";
 import type { Engine, Workload } from "./workloads.ts";
 
-const RIGHT = { of: "the fraction of commands that succeeded", expected: 1 } as const;
+const ALL_SUCCEED = { of: "the fraction of commands that succeeded", expected: 1 } as const;
 
-const started = (engine: string, variant: string): Engine => ours(engine, "start.ts", variant, 1);
+const commandEngine = (engine: string, variant: string): Engine => ours(engine, "start.ts", variant, 1);
 
 export const start: Workload = {
   name: "start",
@@ -12,13 +12,13 @@ export const start: Workload = {
   unit: "ms",
   size: 1,
   operations: 3,
-  mean: RIGHT,
+  mean: ALL_SUCCEED,
   engines: [
-    started("node --import tsx -e 0", "bare"),
-    started("protolab --help", "help"),
-    started("protolab models", "models"),
-    started("protolab model mm1", "model"),
-    started("protolab simulate raft", "simulate"),
+    commandEngine("node --import tsx -e 0", "bare"),
+    commandEngine("protolab --help", "help"),
+    commandEngine("protolab models", "models"),
+    commandEngine("protolab model mm1", "model"),
+    commandEngine("protolab simulate raft", "simulate"),
   ],
   reading: "time",
 };
@@ -29,10 +29,10 @@ export const notebookStart: Workload = {
   unit: "ms",
   size: 1,
   operations: 1,
-  mean: RIGHT,
+  mean: ALL_SUCCEED,
   engines: [
-    started("one cell that imports the library", "import"),
-    started("npm start", "study"), //
+    commandEngine("one cell that imports the library", "import"),
+    commandEngine("npm start", "study"), //
   ],
   reading: "time",
 };

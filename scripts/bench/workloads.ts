@@ -85,7 +85,7 @@ const SIMPY_2: Tool = {
  * Returns the C++, SimPy, and ns-3 engines for a workload. `paces` has one entry per engine, in the order
  * below.
  */
-function others(program: string, paces: readonly number[]): Engine[] {
+function baselineEngines(program: string, paces: readonly number[]): Engine[] {
   const tools: readonly (readonly [engine: string, tool: Tool, first: readonly string[]])[] = [
     ["C++ std::priority_queue", cpp(`${program}.cpp`), ["standard"]],
     ["SimPy", SIMPY, [program]],
@@ -112,7 +112,7 @@ function hold(name: string, pending: number, paces: readonly number[]): Workload
     size: pending,
     mean: { of: "increments", expected: 1 },
     engines: [
-      ...others("hold", paces),
+      ...baselineEngines("hold", paces),
       // Run for 10 s so that startup and JIT compilation are negligible compared with the event loop.
       ours("protolab", "hold.ts", "messages", 1e7, 10),
       ours("protolab study", "hold.ts", "study", 8e6, 10),
@@ -128,7 +128,7 @@ function mmc(name: string, servers: number, wait: number): Workload {
     size: servers,
     mean: { of: "waiting times, in units of the mean service time", expected: wait },
     engines: [
-      ...others("mmc", [1e7, 1e5, 8e4, 1e7, 4e6, 5e6]),
+      ...baselineEngines("mmc", [1e7, 1e5, 8e4, 1e7, 4e6, 5e6]),
       // Run for 10 s. Starting a thread and JIT compilation would take up half of a 1.5 s run.
       ours("protolab", "mmc.ts", "study", 1e7, 10),
       // Simulates the same queue with Lindley's recursion, which needs no event queue.
@@ -157,7 +157,7 @@ const multiPaxos: Workload = {
   size: 5,
   mean: { of: "commit latencies in seconds", expected: null },
   engines: [
-    ...others("multi-paxos", [1e6, 2e4, 8e3, 1e6, 3.5e5, 4e5]),
+    ...baselineEngines("multi-paxos", [1e6, 2e4, 8e3, 1e6, 3.5e5, 4e5]),
     // Run for 20 s to amortize the startup cost of the study and its five runs.
     ours("protolab", "multi-paxos.ts", "study", 1e6, 20),
     ours("protolab, histories off", "multi-paxos.ts", "bare", 1e6, 20),
@@ -228,7 +228,7 @@ const random: Workload = {
   ],
 };
 
-const RIGHT = { of: "the fraction of correct results", expected: 1 } as const;
+const ALL_CORRECT = { of: "the fraction of correct results", expected: 1 } as const;
 
 const checks: Workload = {
   name: "checks",
@@ -236,7 +236,7 @@ const checks: Workload = {
     "Multi-Paxos (W3) with no checks, with claims and invariants, and with linearizability checking as well",
   unit: "operations/s",
   size: 5,
-  mean: RIGHT,
+  mean: ALL_CORRECT,
   engines: [
     // Give each variant the same operation count, so that JIT compilation affects all of them equally.
     ours("no checks", "checks.ts", "none", 5e5, 6),
@@ -250,7 +250,7 @@ const raftOnW3: Workload = {
   title: "full Raft compared with Multi-Paxos on workload W3, both with all checks enabled",
   unit: "operations/s",
   size: 5,
-  mean: RIGHT,
+  mean: ALL_CORRECT,
   engines: [
     ours("Multi-Paxos", "checks.ts", "all", 5e5, 6),
     ours("Raft", "checks.ts", "raft", 5e5, 6), //
@@ -263,7 +263,7 @@ const linearizability: Workload = {
   unit: "operations/s",
   size: 5,
   operations: 1e5,
-  mean: RIGHT,
+  mean: ALL_CORRECT,
   engines: [
     ours("the run itself", "checks.ts", "run", 1e5),
     ours("judging its history", "checks.ts", "judged", 1e5),
@@ -273,7 +273,7 @@ const linearizability: Workload = {
 /**
  * Protocols for the fuzzing benchmarks, with their approximate random walks and fault schedules per second.
  */
-const TRIED = [
+const FUZZED_PROTOCOLS = [
   ["paxos", 3e4, 500],
   ["raft", 2e4, 400],
   ["multi-paxos", 2e4, 300],
@@ -289,8 +289,8 @@ const walks: Workload = {
   title: "untimed random walks of 200 actions on 3 nodes, checked after every action",
   unit: "walks/s",
   size: 3,
-  mean: RIGHT,
-  engines: TRIED.map(([name, pace]) =>
+  mean: ALL_CORRECT,
+  engines: FUZZED_PROTOCOLS.map(([name, pace]) =>
     ours(name, "campaigns.ts", `walks ${name}`, pace, name === "raft" ? 10 : undefined),
   ),
   limit: { name: "prototype, 0.02 ms a walk", value: 50_000 },
@@ -301,8 +301,8 @@ const schedules: Workload = {
   title: "fault schedules of 10 simulated seconds on 3 nodes, including history checks",
   unit: "schedules/s",
   size: 3,
-  mean: RIGHT,
-  engines: TRIED.map(([name, , pace]) =>
+  mean: ALL_CORRECT,
+  engines: FUZZED_PROTOCOLS.map(([name, , pace]) =>
     ours(name, "campaigns.ts", `schedules ${name}`, pace, name === "raft" ? 25 : undefined),
   ),
   limit: { name: "prototype, 1.6 ms a Raft schedule", value: 625 },

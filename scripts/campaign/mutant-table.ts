@@ -103,7 +103,7 @@ export function parseMutantTable(text: string, path: string): MutantRow[] {
 }
 
 /** Allowance for sampling noise, in standard errors below half of the recorded rate. */
-const GRANTED = 3;
+const STANDARD_ERRORS = 3;
 
 /** Returns a message for each detection rate that is significantly below half of its recorded value. */
 export function fallen(before: readonly MutantRow[], now: readonly MutantRow[]): string[] {
@@ -115,12 +115,13 @@ export function fallen(before: readonly MutantRow[], now: readonly MutantRow[]):
       ["schedules", old.scheduleRate, row.scheduleRate, row.schedules],
       ["stuck schedules", old.stuckRate, row.stuckRate, row.schedules],
     ] as const;
-    return kinds.flatMap(([what, was, is, tried]) => {
+    return kinds.flatMap(([label, was, is, tried]) => {
       const half = was / 2;
-      const slack = tried === 0 ? Number.POSITIVE_INFINITY : GRANTED * Math.sqrt((half * (1 - half)) / tried);
+      const slack =
+        tried === 0 ? Number.POSITIVE_INFINITY : STANDARD_ERRORS * Math.sqrt((half * (1 - half)) / tried);
       if (is >= half - slack) return [];
       return [
-        `${row.protocol} ${row.id}: detection rate for ${what} must be at least half of the recorded ${was}, got ${is} in ${tried} runs`,
+        `${row.protocol} ${row.id}: detection rate for ${label} must be at least half of the recorded ${was}, got ${is} in ${tried} runs`,
       ];
     });
   });

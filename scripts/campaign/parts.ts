@@ -38,18 +38,20 @@ export function campaignParts(): CampaignPart[] {
   const whole = files.map((file) => {
     // The part for `x.campaign.test.ts` is named `x`, and the part for `x.test.ts` is named `x.test`.
     const name = file.slice(0, file.endsWith(CAMPAIGN) ? -CAMPAIGN.length : -".ts".length);
-    return partOf({ name, file }, () => sourceHash(graph, file));
+    return withLazyHash({ name, file }, () => sourceHash(graph, file));
   });
   const notebooks = Object.entries(BY_NOTEBOOK).flatMap(([file, before]) =>
     notebookFiles().map((test) => {
-      return partOf({ name: before + test, file, test }, () => sourceHash(graph, file, notebookCode(test)));
+      return withLazyHash({ name: before + test, file, test }, () =>
+        sourceHash(graph, file, notebookCode(test)),
+      );
     }),
   );
   return [...whole, ...notebooks];
 }
 
 /** Returns a part whose source hash is computed on first use. */
-function partOf(part: Omit<CampaignPart, "sources">, hash: () => string): CampaignPart {
+function withLazyHash(part: Omit<CampaignPart, "sources">, hash: () => string): CampaignPart {
   let known: string | undefined;
   return {
     ...part,
@@ -78,14 +80,14 @@ const INDICES = /^lib\/(index|api\/\w+|protocols\/(index|builders|mutants)|model
 /**
  * Matches a use of a whole index. A test that does this depends on every entry, not just those that it names.
  */
-const WHOLE = /\b(protocol|mutant|model)Index\b/;
+const USES_WHOLE_INDEX = /\b(protocol|mutant|model)Index\b/;
 
 /** Cache of source files with their comments removed, kept per import graph. */
-const textsOf = new WeakMap<ImportGraph, Map<string, string>>();
+const sourceCache = new WeakMap<ImportGraph, Map<string, string>>();
 
 function sourceText(graph: ImportGraph, file: string): string {
-  const texts = textsOf.get(graph) ?? new Map<string, string>();
-  textsOf.set(graph, texts);
+  const texts = sourceCache.get(graph) ?? new Map<string, string>();
+  sourceCache.set(graph, texts);
   const text = texts.get(file) ?? withoutComments(readFileSync(file, "utf8"));
   texts.set(file, text);
   return text;
@@ -103,9 +105,9 @@ export function sourceHash(graph: ImportGraph, file: string, more = ""): string 
     if (texts.has(source) || !graph.has(source)) continue;
     const text = sourceText(graph, source);
     texts.set(source, text);
-    const whole = source.endsWith(".test.ts") && WHOLE.test(text);
+    const whole = source.endsWith(".test.ts") && USES_WHOLE_INDEX.test(text);
     for (const need of graph.get(source) ?? [])
-      queue.push(...behindIndices(need, whole ? null : more === "" ? text : `${text}\n${more}`));
+      queue.push(...resolveIndex(need, whole ? null : more === "" ? text : `${text}\n${more}`));
   }
   const hash = createHash("sha256").update(more);
   for (const [source, text] of [...texts].sort(([a], [b]) => (a < b ? -1 : 1)))
@@ -145,18 +147,18 @@ function entriesOf(index: string): readonly Entry[] {
  * An entry is used if `text` names it, for example as `fastPaxos`, `fastPaxosMutants`, or `fast-paxos`. An
  * `export *` entry is always followed. If `text` is null, every entry is used.
  */
-function behindIndices(file: string, text: string | null): readonly string[] {
+function resolveIndex(file: string, text: string | null): readonly string[] {
   if (!INDICES.test(file)) return [file];
-  const found = behind.get(file) ?? new Map<string | null, readonly string[]>();
-  behind.set(file, found);
+  const found = resolvedIndices.get(file) ?? new Map<string | null, readonly string[]>();
+  resolvedIndices.set(file, found);
   const known = found.get(text);
   if (known !== undefined) return known;
   const files = entriesOf(file).flatMap((entry) =>
-    text === null || entry.named === null || entry.named.test(text) ? behindIndices(entry.file, text) : [],
+    text === null || entry.named === null || entry.named.test(text) ? resolveIndex(entry.file, text) : [],
   );
   found.set(text, files);
   return files;
 }
 
 /** Cache for `resolveIndex`, by index file and text. Most source files are shared by most parts. */
-const behind = new Map<string, Map<string | null, readonly string[]>>();
+const resolvedIndices = new Map<string, Map<string | null, readonly string[]>>();

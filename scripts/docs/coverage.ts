@@ -8,7 +8,7 @@ import { table } from "./markdown.ts";
  * Pivots a coverage CSV file into a table, with one row per value of `down` and one column per value of
  * `across`.
  */
-function shares(file: string, down: string, across: string): string {
+function pivotCoverage(file: string, down: string, across: string): string {
   const cells = readCells(file);
   const distinct = (column: string): string[] => [...new Set(cells.map((row) => row[column]))];
   const columns = distinct(across);
@@ -23,8 +23,8 @@ function shares(file: string, down: string, across: string): string {
 }
 
 /** Tabulates confidence interval coverage for latencies, by load and statistic. */
-export const coverageTable = (): string => shares("data/golden/coverage.csv", "load", "statistic");
+export const coverageTable = (): string => pivotCoverage("data/golden/coverage.csv", "load", "statistic");
 
 /** Tabulates confidence interval coverage for event counts, by metric and event frequency. */
 export const countedCoverageTable = (): string =>
-  shares("data/golden/coverage-counted.csv", "measure", "level");
+  pivotCoverage("data/golden/coverage-counted.csv", "measure", "level");

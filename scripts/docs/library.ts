@@ -14,10 +14,10 @@ interface Library {
   readonly names: ReadonlyMap<string, ts.Symbol>;
 }
 
-let known: Library | undefined;
+let cached: Library | undefined;
 
 function library(): Library {
-  if (known !== undefined) return known;
+  if (cached !== undefined) return cached;
   const program = libraryProgram(root);
   const checker = program.getTypeChecker();
   const module = checker.getSymbolAtLocation(program.getSourceFile(`${root}/lib/index.ts`)!)!;
@@ -27,8 +27,8 @@ function library(): Library {
       name.name,
       name.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(name) : name,
     ]);
-  known = { checker, names: new Map(names) };
-  return known;
+  cached = { checker, names: new Map(names) };
+  return cached;
 }
 
 const commentOf = (symbol: ts.Symbol): string =>
@@ -47,9 +47,9 @@ export function publicNames(): string {
   const others = [...values.keys()]
     .filter((name) => !core.includes(name) && !UNLISTED.includes(name))
     .sort((a, b) => a.localeCompare(b, "en"));
-  const homeless = others.find((name) => !Object.values(AUDIENCES).flat().includes(folderOf(name)));
-  if (homeless !== undefined)
-    throw new Error(`docs: lib/${folderOf(homeless)} must be listed under AUDIENCES in visible-names.ts`);
+  const unassigned = others.find((name) => !Object.values(AUDIENCES).flat().includes(folderOf(name)));
+  if (unassigned !== undefined)
+    throw new Error(`docs: lib/${folderOf(unassigned)} must be listed under AUDIENCES in visible-names.ts`);
   const section = (title: string, names: readonly string[]): string => {
     const rows = names.map((name) => [code(name), plain(firstSentence(commentOf(values.get(name)!)))]);
     return `### ${title}\n\n${table(["name", "purpose"], rows)}`;

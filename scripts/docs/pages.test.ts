@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { manualPages, readPage, remade } from "./pages.ts";
+import { manualPages, readPage, regenerate } from "./pages.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -24,7 +24,7 @@ function anchors(page: string): Set<string> {
 test("the generated sections of the manual are up to date", () => {
   for (const path of manualPages()) {
     const page = readPage(path);
-    const made = remade(page).split("\n");
+    const made = regenerate(page).split("\n");
     const line = page.split("\n").findIndex((text, i) => text !== made[i]);
     assert.equal(
       line,

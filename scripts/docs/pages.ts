@@ -24,7 +24,7 @@ import { notebookList } from "./notebooks.ts";
 import { protocolList, protocolSettings, simulateSettings } from "./protocols.ts";
 import { speedTables } from "./speed.ts";
 
-const MAKERS: Readonly<Record<string, () => string>> = {
+const GENERATORS: Readonly<Record<string, () => string>> = {
   headlines,
   "protocol list": protocolList,
   "protocol settings": protocolSettings,
@@ -69,10 +69,10 @@ export function manualPages(): string[] {
 export const readPage = (path: string): string => readFileSync(root + path, "utf8");
 
 /** Returns the page with its generated sections brought up to date. */
-export function remade(page: string): string {
+export function regenerate(page: string): string {
   return page.replace(/(<!-- npm run docs: (.+?) -->\n).*?(<!-- end -->)/gs, (_, begin, name, end) => {
-    if (!Object.hasOwn(MAKERS, name))
+    if (!Object.hasOwn(GENERATORS, name))
       throw new Error(`docs: there is no generator for the section "${name}"`);
-    return `${begin}\n${MAKERS[name]()}\n\n${end}`;
+    return `${begin}\n${GENERATORS[name]()}\n\n${end}`;
   });
 }

@@ -41,8 +41,10 @@ export function simulateSettings(): string {
 
 function section(protocol: AnyProtocol): string {
   const { name, title, promises, assumes, leavesOut, entry, parameters, measures = {} } = protocol;
-  const orders = Object.keys(protocol.commands ?? {});
-  const readers = [...modelIndex.values()].filter(({ reads }) => reads?.includes(name)).map(({ id }) => id);
+  const operatorCommands = Object.keys(protocol.commands ?? {});
+  const applicableModels = [...modelIndex.values()]
+    .filter(({ reads }) => reads?.includes(name))
+    .map(({ id }) => id);
   const settings = Object.entries(parameters).map(([key, parameter]) => [
     code(preferredName(parameters, key)),
     code(defaultOf(parameter)),
@@ -61,10 +63,10 @@ function section(protocol: AnyProtocol): string {
       `- Assumes: ${plain(assumes)}.`,
       `- Leaves out: ${plain(leavesOut)}.`,
       `- Clients send requests to ${entry === "leader" ? "the leader" : "the nearest node"}.`,
-      ...(orders.length === 0
+      ...(operatorCommands.length === 0
         ? []
-        : [`- Operator commands (\`fault.command\`): ${orders.map(code).join(", ")}.`]),
-      `- Analytical models that apply: ${readers.map(code).join(", ") || "none"}.`,
+        : [`- Operator commands (\`fault.command\`): ${operatorCommands.map(code).join(", ")}.`]),
+      `- Analytical models that apply: ${applicableModels.map(code).join(", ") || "none"}.`,
     ].join("\n"),
     table(["setting", "default", "values", "meaning"], settings),
     ...(own.length === 0 ? [] : [table(["protocol-specific metric", "meaning"], own)]),

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { commandLines, snippets, typedPieces } from "./snippets.ts";
+import { commandLines, snippets, typeScriptSnippets } from "./snippets.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const SEEN = ["node_modules", "package.json", "tsconfig.json", "lib", "scripts", "data", "notebooks"];
@@ -80,7 +80,7 @@ export function typePages(): void {
       assert.notEqual(out.trim(), "", `${where}: printed nothing`);
     });
   }
-  const files = typedPieces(false);
+  const files = typeScriptSnippets(false);
   test("every TypeScript example runs and prints output", async () => {
     const imports = files.map(({ code }, i) => {
       writeFileSync(join(folder, `snippet-${i}.ts`), code);

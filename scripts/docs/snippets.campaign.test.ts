@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { reader } from "./reader.fixture.ts";
-import { commandLines, snippets, typedPieces } from "./snippets.ts";
+import { commandLines, snippets, typeScriptSnippets } from "./snippets.ts";
 
 const { folder, type, leave } = reader();
 after(leave);
@@ -28,7 +28,7 @@ for (const { where, line, long } of snippets()
   }
 }
 
-for (const { where, code } of typedPieces(true)) {
+for (const { where, code } of typeScriptSnippets(true)) {
   test(where, async () => {
     writeFileSync(join(folder, "piece.ts"), code);
     const seen = await type("npx tsx piece.ts");

@@ -27,11 +27,11 @@ export function snippets(): Snippet[] {
  * Matches the comment that marks a slow example: `# about 2 min` after a command, or `// about 10 s` at the
  * top of a block.
  */
-const LONG = /^about \d+ (s|min)\b/;
+const SLOW_MARKER = /^about \d+ (s|min)\b/;
 
 /** Returns the slow TypeScript blocks if `long` is true, and the fast ones otherwise. */
-export const typedPieces = (long: boolean): Snippet[] =>
-  snippets().filter(({ language, code }) => language === "ts" && LONG.test(code.slice(3)) === long);
+export const typeScriptSnippets = (long: boolean): Snippet[] =>
+  snippets().filter(({ language, code }) => language === "ts" && SLOW_MARKER.test(code.slice(3)) === long);
 
 /** One command in an `sh` block. */
 export interface CommandLine {
@@ -47,6 +47,6 @@ export function commandLines({ where, code }: Snippet): CommandLine[] {
   return [...code.matchAll(/^(?!#)(?:.*\\\n)*.+$/gm)].map(({ 0: text, index }) => {
     const [line, comment = ""] = text.split(/\s+# /);
     const before = code.slice(0, index).split("\n").length - 1;
-    return { where: `${path}:${Number(first) + before}`, line, long: LONG.test(comment) };
+    return { where: `${path}:${Number(first) + before}`, line, long: SLOW_MARKER.test(comment) };
   });
 }

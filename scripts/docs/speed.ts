@@ -34,8 +34,8 @@ export function speedTables(): string {
       ]);
       const title = WORKLOADS.find((workload) => workload.name === name)?.title ?? name;
       const head = ["engine", `>${unit}`, `>ratio to ${baseline}`, ">range of ratios"];
-      const what = plain(title[0].toUpperCase() + title.slice(1));
-      return `## ${name}\n\n${what} (\`npx protolab bench ${name}\`).\n\n${table(head, cells)}`;
+      const description = plain(title[0].toUpperCase() + title.slice(1));
+      return `## ${name}\n\n${description} (\`npx protolab bench ${name}\`).\n\n${table(head, cells)}`;
     })
     .join("\n\n");
 }

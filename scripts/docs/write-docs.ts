@@ -5,7 +5,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { formulaTopics, newFormulaPage } from "./models.ts";
-import { manualPages, readPage, remade } from "./pages.ts";
+import { manualPages, readPage, regenerate } from "./pages.ts";
 import { writeSources } from "./write-sources.ts";
 
 for (const topic of formulaTopics()) {
@@ -15,7 +15,7 @@ for (const topic of formulaTopics()) {
 const made = writeSources();
 const pages = manualPages().filter((path) => {
   const before = readPage(path);
-  const after = remade(before);
+  const after = regenerate(before);
   if (after !== before) writeFileSync(fileURLToPath(new URL(`../../${path}`, import.meta.url)), after);
   return after !== before;
 });

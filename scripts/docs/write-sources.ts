@@ -2,11 +2,11 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { madeSources } from "./editor-help.ts";
+import { generatedSources } from "./editor-help.ts";
 
 /** Rewrites the generated files that are missing or out of date, and returns their paths. */
 export function writeSources(): string[] {
-  return Object.entries(madeSources()).flatMap(([path, made]) => {
+  return Object.entries(generatedSources()).flatMap(([path, made]) => {
     const file = fileURLToPath(new URL(`../../${path}`, import.meta.url));
     if (existsSync(file) && readFileSync(file, "utf8") === made) return [];
     mkdirSync(dirname(file), { recursive: true });

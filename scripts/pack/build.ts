@@ -28,9 +28,9 @@ const LOADED = ["lib/notebook/kernel-entry.ts", "lib/lab/app/cell-runtime.ts", "
 /** The compiler's entry points. */
 const ENTRIES = ["lib/index.ts", "scripts/cli.ts", ...BUNDLED, ...LOADED];
 /** Matches the benchmarks, which need C++ and Python sources that the package does not include. */
-const LEFT_OUT = /\/scripts\/(bench\/|commands\/bench\.ts$)/;
+const EXCLUDED = /\/scripts\/(bench\/|commands\/bench\.ts$)/;
 /** Files and folders that are copied unchanged. */
-const AS_THEY_ARE = [
+const COPIED = [
   "lib/notebook/kernel-launcher.cjs",
   "lib/runs/program.cjs",
   "lib/charts/space-time-page",
@@ -49,7 +49,7 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
   rmSync(folder, { recursive: true, force: true });
   compile(folder);
   writeFormulas(folder);
-  for (const path of AS_THEY_ARE) cpSync(join(ROOT, path), join(folder, path), { recursive: true });
+  for (const path of COPIED) cpSync(join(ROOT, path), join(folder, path), { recursive: true });
   for (const source of BUNDLED)
     writeFileSync(join(folder, source.replace(/ts$/, "cjs")), bundle(join(ROOT, source)).contents);
   const program = await bundleProgram(folder, "js");
@@ -97,19 +97,19 @@ function compile(folder: string): void {
   const isOurs = (file: ts.SourceFile): boolean =>
     !file.isDeclarationFile &&
     !program.isSourceFileFromExternalLibrary(file) &&
-    !LEFT_OUT.test(file.fileName);
-  const complaints = program
+    !EXCLUDED.test(file.fileName);
+  const errors = program
     .getSourceFiles()
     .filter(isOurs)
     .flatMap((file) => {
       const { diagnostics } = program.emit(file, write);
       return [...program.getSyntacticDiagnostics(file), ...diagnostics];
     });
-  if (complaints.length === 0) return;
+  if (errors.length === 0) return;
   const host = {
     getCanonicalFileName: (name: string) => name,
     getCurrentDirectory: () => ROOT,
     getNewLine: () => "\n",
   };
-  throw new Error(`pack: the sources do not compile\n${ts.formatDiagnostics(complaints.slice(0, 5), host)}`);
+  throw new Error(`pack: the sources do not compile\n${ts.formatDiagnostics(errors.slice(0, 5), host)}`);
 }

@@ -29,10 +29,10 @@ export function loadMathjs() {
  * @param build the folder that contains the compiled `lib`
  */
 export function writeFormulas(build: string): void {
-  const room = join(build, "lib", "formula");
+  const folder = join(build, "lib", "formula");
   writeFileSync(
-    join(room, "prepared-formulas.js"),
+    join(folder, "prepared-formulas.js"),
     preparedSource([...modelIndex.values()] as unknown as AnyDefinition[]),
   );
-  writeFileSync(join(room, "mathjs.js"), LAZY_MATHJS);
+  writeFileSync(join(folder, "mathjs.js"), LAZY_MATHJS);
 }

@@ -21,7 +21,7 @@ export type Members = ReadonlyMap<string, { readonly named: string; readonly nam
 /**
  * Returns the names of the declarations that enclose a node, outermost first, such as `IsolationFault way`.
  */
-export function placeOf(node: ts.Node, file: ts.SourceFile): string {
+export function locationOf(node: ts.Node, file: ts.SourceFile): string {
   const names: string[] = [];
   for (let at = node.parent; at !== undefined && !ts.isSourceFile(at); at = at.parent) {
     const { name } = at as Partial<ts.NamedDeclaration>;
@@ -33,71 +33,73 @@ export function placeOf(node: ts.Node, file: ts.SourceFile): string {
 /** Returns the members of a union or of a tuple of string literals, or undefined for any other type. */
 export function membersOf(node: ts.Node): readonly ts.TypeNode[] | undefined {
   if (ts.isUnionTypeNode(node)) return node.types;
-  const isList = ts.isTupleTypeNode(node) && node.elements.length > 0 && node.elements.every(isWord);
+  const isList =
+    ts.isTupleTypeNode(node) && node.elements.length > 0 && node.elements.every(isStringLiteralType);
   return isList ? (node.elements as readonly ts.TypeNode[]) : undefined;
 }
 
-const isWord = (node: ts.Node): boolean => ts.isLiteralTypeNode(node) && ts.isStringLiteral(node.literal);
+const isStringLiteralType = (node: ts.Node): boolean =>
+  ts.isLiteralTypeNode(node) && ts.isStringLiteral(node.literal);
 
 /** Returns whether a node is the `keyof` in an alias such as `type Feature = keyof typeof FEATURES`. */
-export const isTableNames = (node: ts.Node): boolean =>
+export const isKeyofAlias = (node: ts.Node): boolean =>
   ts.isTypeOperatorNode(node) &&
   node.operator === ts.SyntaxKind.KeyOfKeyword &&
   ts.isTypeAliasDeclaration(node.parent);
 
 /** The key under which `Choices` stores a `keyof` alias as a whole. */
-export const TABLE_NAMES = "keyof";
+export const ALL_KEYS = "keyof";
 
 /**
  * Returns the text that identifies a union member: its string literal, its type name, or its first
  * string-literal field.
  */
 export function choiceText(node: ts.TypeNode, file: ts.SourceFile): string | undefined {
-  if (isWord(node)) return node.getText(file);
+  if (isStringLiteralType(node)) return node.getText(file);
   if (ts.isTypeReferenceNode(node) && node.typeArguments === undefined) return node.getText(file);
   if (!ts.isTypeLiteralNode(node)) return undefined;
   const field = node.members.find(
     (member): member is ts.PropertySignature =>
-      ts.isPropertySignature(member) && member.type !== undefined && isWord(member.type),
+      ts.isPropertySignature(member) && member.type !== undefined && isStringLiteralType(member.type),
   );
   return field === undefined ? undefined : `{ ${field.getText(file).replace(/;$/, "")} }`;
 }
 
 /** Collects every list of choices in the declarations. `folder` is the import path of the declarations. */
 export function choicesOf(declarations: Declarations, folder: string): Choices {
-  const home = new Map<string, string>();
+  const importTypes = new Map<string, string>();
   for (const [path, text] of declarations)
     for (const [, name] of text.matchAll(/^export (?:interface|type) (\w+)/gm))
-      home.set(name, `import("${folder}/${path}").${name}`);
+      importTypes.set(name, `import("${folder}/${path}").${name}`);
   const found = new Map<string, Map<string, string>>();
-  const twice = new Set<string>();
+  const ambiguous = new Set<string>();
   for (const [path, text] of declarations) {
     const file = ts.createSourceFile(path, text, ts.ScriptTarget.ES2022, true);
     const visit = (node: ts.Node): void => {
-      const table = isTableNames(node) ? home.get(placeOf(node, file)) : undefined;
-      if (table !== undefined) found.set(placeOf(node, file), new Map([[TABLE_NAMES, table]]));
+      const table = isKeyofAlias(node) ? importTypes.get(locationOf(node, file)) : undefined;
+      if (table !== undefined) found.set(locationOf(node, file), new Map([[ALL_KEYS, table]]));
       const members = membersOf(node) ?? [];
-      const place = members.length === 0 ? "" : placeOf(node, file);
+      const location = members.length === 0 ? "" : locationOf(node, file);
       const choices = new Map<string, string>();
       for (const member of members) {
         const choice = choiceText(member, file);
-        const within = home.get(place);
-        const named = isWord(member)
+        const within = importTypes.get(location);
+        const named = isStringLiteralType(member)
           ? choice
           : ts.isTypeReferenceNode(member)
-            ? home.get(choice ?? "")
+            ? importTypes.get(choice ?? "")
             : within && `Extract<${within}, ${choice}>`;
         if (choice === undefined || named === undefined) continue;
         choices.set(choice, named);
       }
-      if (found.has(place)) twice.add(place);
-      if (members.length > 0) found.set(place, choices);
+      if (found.has(location)) ambiguous.add(location);
+      if (members.length > 0) found.set(location, choices);
       ts.forEachChild(node, visit);
     };
     visit(file);
   }
   // Two lists at one location are ambiguous. Drop both, so that the type checker compares them unchanged.
-  for (const place of twice) found.delete(place);
+  for (const location of ambiguous) found.delete(location);
   return found;
 }
 

@@ -8,23 +8,33 @@
  */
 import ts from "typescript";
 import {
+  ALL_KEYS,
   type Choices,
   choiceText,
-  isTableNames,
+  isKeyofAlias,
+  locationOf,
   type Members,
   membersOf,
-  placeOf,
-  TABLE_NAMES,
 } from "./choices.ts";
 
 /**
  * Descriptive fields. Their literal types are widened, so that editing a description is not a breaking
  * change.
  */
-const DESCRIBING = new Set(["tex", "meaning", "title", "default", "min", "max", "above", "below", "source"]);
+const DESCRIPTIVE_FIELDS = new Set([
+  "tex",
+  "meaning",
+  "title",
+  "default",
+  "min",
+  "max",
+  "above",
+  "below",
+  "source",
+]);
 
 /** Classes that only the library instantiates. Their constructors are not part of the public API. */
-const RESULTS = new Set([
+const RESULT_CLASSES = new Set([
   "AvailabilityResult",
   "ElectionResult",
   "PointResult",
@@ -36,13 +46,13 @@ const RESULTS = new Set([
 /**
  * Interfaces that the library implements and passes to user callbacks. Adding a member breaks no user code.
  */
-export const HANDED_OUT: ReadonlySet<string> = new Set(["Context", "SystemFacts"]);
+export const LIBRARY_IMPLEMENTED: ReadonlySet<string> = new Set(["Context", "SystemFacts"]);
 
 /**
  * Interfaces that users implement and the library calls. Users may pass the library's instances along, but
  * not call them.
  */
-export const HANDED_IN: ReadonlySet<string> = new Set(["Protocol"]);
+export const USER_IMPLEMENTED: ReadonlySet<string> = new Set(["Protocol"]);
 
 /**
  * Types that map each choice of a union to another type. A released union is extended by its later choices, so its map
@@ -54,22 +64,22 @@ export const BY_CHOICE: ReadonlySet<string> = new Set(["ValueOf"]);
  * Compatible additions in the current version, which are merged into the released declarations before
  * comparing.
  */
-export interface Later {
+export interface Additions {
   readonly choices: Choices;
   /** The current versions of the types in `LIBRARY_IMPLEMENTED`, `USER_IMPLEMENTED`, and `BY_CHOICE`. */
   readonly members: Members;
 }
 
-const NOTHING: Later = { choices: new Map(), members: new Map() };
+const NO_ADDITIONS: Additions = { choices: new Map(), members: new Map() };
 
 type Edit = readonly [from: number, to: number, text: string];
 
 /** Rewrites one declaration file. */
-export function comparable(path: string, text: string, later = NOTHING): string {
+export function comparable(path: string, text: string, later = NO_ADDITIONS): string {
   return new Rewriter(ts.createSourceFile(path, text, ts.ScriptTarget.ES2022, true), later).whole();
 }
 
-function applied(text: string, edits: readonly Edit[]): string {
+function applyEdits(text: string, edits: readonly Edit[]): string {
   let out = "";
   let at = 0;
   for (const [from, to, replacement] of edits) {
@@ -81,15 +91,15 @@ function applied(text: string, edits: readonly Edit[]): string {
 
 class Rewriter {
   readonly #file: ts.SourceFile;
-  readonly #later: Later;
+  readonly #later: Additions;
 
-  constructor(file: ts.SourceFile, later: Later) {
+  constructor(file: ts.SourceFile, later: Additions) {
     this.#file = file;
     this.#later = later;
   }
 
   whole(): string {
-    return applied(this.#file.text, this.#edits(this.#file, 0));
+    return applyEdits(this.#file.text, this.#edits(this.#file, 0));
   }
 
   /** Returns a node's original text. */
@@ -100,7 +110,7 @@ class Rewriter {
   /** Returns a node's rewritten text. */
   #text(node: ts.Node): string {
     return (
-      this.#replacement(node) ?? applied(this.#plain(node), this.#edits(node, node.getStart(this.#file)))
+      this.#replacement(node) ?? applyEdits(this.#plain(node), this.#edits(node, node.getStart(this.#file)))
     );
   }
 
@@ -135,7 +145,7 @@ class Rewriter {
     if (ts.isTypeOperatorNode(node) && node.operator === ts.SyntaxKind.UniqueKeyword)
       return `"~${this.#plain((node.parent as ts.VariableDeclaration).name)}"`;
     if (ts.isLiteralTypeNode(node) && ts.isPropertySignature(node.parent)) {
-      if (!DESCRIBING.has(this.#plain(node.parent.name))) return undefined;
+      if (!DESCRIPTIVE_FIELDS.has(this.#plain(node.parent.name))) return undefined;
       return ts.isStringLiteral(node.literal) ? "string" : "number";
     }
     return this.#choices(node);
@@ -146,7 +156,7 @@ class Rewriter {
    * there are none.
    */
   #added({ name, members, typeParameters = [], heritageClauses = [] }: Interface): string {
-    const later = HANDED_OUT.has(name.text) ? this.#later.members.get(name.text) : undefined;
+    const later = LIBRARY_IMPLEMENTED.has(name.text) ? this.#later.members.get(name.text) : undefined;
     const own = members.map((member) => member.name && this.#plain(member.name));
     const names = (later?.names ?? []).filter((one) => !own.includes(one));
     if (later === undefined || names.length === 0) return "";
@@ -161,7 +171,7 @@ class Rewriter {
    */
   #orLater(node: ts.InterfaceDeclaration, text: string): string {
     const name = node.name.text;
-    const later = HANDED_IN.has(name) ? this.#later.members.get(name) : undefined;
+    const later = USER_IMPLEMENTED.has(name) ? this.#later.members.get(name) : undefined;
     if (later === undefined) return text;
     const given = namesOf(node.typeParameters);
     const own = text.replace(`interface ${name}`, `interface Released${name}`);
@@ -170,14 +180,14 @@ class Rewriter {
 
   /** Rewrites a list of choices to include the choices added since the release. */
   #choices(node: ts.Node): string | undefined {
-    if (isTableNames(node)) {
-      const names = this.#later.choices.get(placeOf(node, this.#file))?.get(TABLE_NAMES);
+    if (isKeyofAlias(node)) {
+      const names = this.#later.choices.get(locationOf(node, this.#file))?.get(ALL_KEYS);
       return names && `${this.#plain(node)} | ${names}`;
     }
     const members = membersOf(node);
     if (members === undefined) return undefined;
     const known = members.map((member) => choiceText(member, this.#file));
-    const later = [...(this.#later.choices.get(placeOf(node, this.#file)) ?? [])].filter(
+    const later = [...(this.#later.choices.get(locationOf(node, this.#file)) ?? [])].filter(
       ([choice]) => !known.includes(choice),
     );
     const text = (member: ts.TypeNode): string => {
@@ -245,7 +255,7 @@ class Rewriter {
     const base = node.heritageClauses?.find((one) => one.token === ts.SyntaxKind.ExtendsKeyword)?.types[0];
     const inherited =
       base === undefined ? "" : `...given: ConstructorParameters<typeof ${this.#plain(base.expression)}>`;
-    const makes = RESULTS.has(name)
+    const makes = RESULT_CLASSES.has(name)
       ? [`new ${generics}(...given: never): ${made};`]
       : constructors.length === 0
         ? [`new ${generics}(${inherited}): ${made};`]

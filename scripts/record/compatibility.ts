@@ -8,7 +8,7 @@
  */
 import ts from "typescript";
 import { choicesOf, interfacesOf } from "./choices.ts";
-import { BY_CHOICE, comparable, HANDED_IN, HANDED_OUT } from "./comparable.ts";
+import { BY_CHOICE, comparable, LIBRARY_IMPLEMENTED, USER_IMPLEMENTED } from "./comparable.ts";
 import { compilerOptions, type Declarations, packageHost } from "./declarations.ts";
 import { isGroup, libraryLines } from "./library-lines.ts";
 
@@ -29,20 +29,24 @@ interface Host {
   readonly texts: Map<string, string>;
 }
 
-const AREAS = ["released", "current"] as const;
+const VERSIONS = ["released", "current"] as const;
 
 /** Creates a compiler host that serves both versions from the virtual folders `released` and `current`. */
 function hostOf(root: string, released: Declarations, current: Declarations): Host {
   const options: ts.CompilerOptions = { ...compilerOptions(root), types: ["node"], noEmit: true };
   const texts = new Map<string, string>();
-  const folder = `${root}/${AREAS[1]}`;
+  const folder = `${root}/${VERSIONS[1]}`;
   const later = {
     choices: choicesOf(current, folder),
-    members: interfacesOf(current, folder, new Set([...HANDED_IN, ...HANDED_OUT, ...BY_CHOICE])),
+    members: interfacesOf(
+      current,
+      folder,
+      new Set([...USER_IMPLEMENTED, ...LIBRARY_IMPLEMENTED, ...BY_CHOICE]),
+    ),
   };
   const place = (area: string, path: string): string => `${root}/${area}/${path.replace(/\.ts$/, ".d.ts")}`;
-  for (const [path, text] of released) texts.set(place(AREAS[0], path), comparable(path, text, later));
-  for (const [path, text] of current) texts.set(place(AREAS[1], path), comparable(path, text));
+  for (const [path, text] of released) texts.set(place(VERSIONS[0], path), comparable(path, text, later));
+  for (const [path, text] of current) texts.set(place(VERSIONS[1], path), comparable(path, text));
   const plain = packageHost(options);
   const parsed = new Map<string, ts.SourceFile | undefined>();
   const host: ts.CompilerHost = {
@@ -50,7 +54,7 @@ function hostOf(root: string, released: Declarations, current: Declarations): Ho
     fileExists: (path) => texts.has(path) || plain.fileExists(path),
     readFile: (path) => texts.get(path) ?? plain.readFile(path),
     directoryExists: (path) =>
-      AREAS.some((area) => path.startsWith(`${root}/${area}`)) || plain.directoryExists?.(path) !== false,
+      VERSIONS.some((area) => path.startsWith(`${root}/${area}`)) || plain.directoryExists?.(path) !== false,
     getSourceFile: (path, language) => {
       if (!parsed.has(path)) {
         const text = texts.get(path);
@@ -74,9 +78,9 @@ function hostOf(root: string, released: Declarations, current: Declarations): Ho
 function valuesOf(program: ts.Program, path: string): Map<string, ts.Type> {
   const checker = program.getTypeChecker();
   const file = program.getSourceFile(path) as ts.SourceFile;
-  const door = checker.getSymbolAtLocation(file) as ts.Symbol;
+  const entryPoint = checker.getSymbolAtLocation(file) as ts.Symbol;
   const values = new Map<string, ts.Type>();
-  for (const exported of checker.getExportsOfModule(door)) {
+  for (const exported of checker.getExportsOfModule(entryPoint)) {
     const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
     if (!(symbol.flags & ts.SymbolFlags.Value)) continue;
     const type = checker.getTypeOfSymbol(symbol);
@@ -95,17 +99,17 @@ function valuesOf(program: ts.Program, path: string): Map<string, ts.Type> {
 const UNDECIDABLE = new Set(["defineFlowModel"]);
 
 /** Sorted lists of the current public names and of the breaking changes since the release. */
-export interface Compared {
+export interface Comparison {
   readonly lines: readonly string[];
   readonly breaks: readonly Break[];
 }
 
 /** Compares the current declarations with the released ones. */
-export function compared(root: string, released: Declarations, current: Declarations): Compared {
+export function compareDeclarations(root: string, released: Declarations, current: Declarations): Comparison {
   const { host, options, texts } = hostOf(root, released, current);
-  const doors = AREAS.map((area) => `${root}/${area}/index.d.ts`);
-  const program = ts.createProgram(doors, options, host);
-  const [before, after] = doors.map((door) => valuesOf(program, door));
+  const entryPoints = VERSIONS.map((area) => `${root}/${area}/index.d.ts`);
+  const program = ts.createProgram(entryPoints, options, host);
+  const [before, after] = entryPoints.map((entryPoint) => valuesOf(program, entryPoint));
   const checker = program.getTypeChecker();
   const broken = [...before].filter(([name, type]) => {
     const now = after.get(name);
@@ -116,7 +120,7 @@ export function compared(root: string, released: Declarations, current: Declarat
     // If a member of a namespace object is incompatible, report the member and not the object.
     .filter((name, _, all) => !all.some((other) => other.startsWith(`${name}.`)))
     .sort((a, b) => (a < b ? -1 : 1));
-  const lines = libraryLines(program, doors[1]);
+  const lines = libraryLines(program, entryPoints[1]);
   if (names.length === 0) return { lines, breaks: [] };
   const reasons = reasonsOf(names, { host, options, texts }, root, program);
   const breaks = names.map((name, i) => ({ name, reason: after.has(name) ? reasons[i] : GONE }));
@@ -136,9 +140,9 @@ function reasonsOf(
   const access = (area: string, name: string): string =>
     name.split(".").reduce((object, member) => `${object}[${JSON.stringify(member)}]`, area);
   const lines = names.map(
-    (name, i) => `export const c${i}: typeof ${access(AREAS[0], name)} = ${access(AREAS[1], name)};`,
+    (name, i) => `export const c${i}: typeof ${access(VERSIONS[0], name)} = ${access(VERSIONS[1], name)};`,
   );
-  const head = AREAS.map((area) => `import * as ${area} from "./${area}/index.ts";`);
+  const head = VERSIONS.map((area) => `import * as ${area} from "./${area}/index.ts";`);
   const path = `${root}/checks.ts`;
   texts.set(path, [...head, ...lines].join("\n"));
   const wordy = { ...options, noErrorTruncation: true };
@@ -153,7 +157,7 @@ function reasonsOf(
 }
 
 /** Maximum number of characters of a type to show in a reason. */
-const SHOWN = 100;
+const MAX_TYPE_LENGTH = 100;
 
 /**
  * Returns the last line of a compiler message, which is its root cause. Import paths are removed, and types
@@ -163,7 +167,9 @@ function causeOf(message: string): string {
   const last = message.split("\n").at(-1)?.trim() ?? message;
   return last
     .replace(/import\("[^"]*?\/(released|current)\/[^"]*"[^)]*\)\./g, (_, area) =>
-      area === AREAS[0] ? "released " : "",
+      area === VERSIONS[0] ? "released " : "",
     )
-    .replace(/'([^']*)'/g, (all, type: string) => (type.length > SHOWN ? `'${type.slice(0, SHOWN)}…'` : all));
+    .replace(/'([^']*)'/g, (all, type: string) =>
+      type.length > MAX_TYPE_LENGTH ? `'${type.slice(0, MAX_TYPE_LENGTH)}…'` : all,
+    );
 }

@@ -5,7 +5,7 @@ import ts from "typescript";
  * In a line of this length or more, nested object types are abbreviated to `{…}`. The type checker still
  * compares them.
  */
-const LONG = 160;
+const ABBREVIATE_AT = 160;
 
 /** Collapses a declaration to one line. */
 function oneLine(text: string): string {
@@ -14,7 +14,7 @@ function oneLine(text: string): string {
     .replace(/\s+/g, " ")
     .replace(/[;,] \}/g, " }")
     .trimEnd();
-  return line.length < LONG ? line : line.replace(/(?<=: )\{[^{}]*\}/g, "{…}");
+  return line.length < ABBREVIATE_AT ? line : line.replace(/(?<=: )\{[^{}]*\}/g, "{…}");
 }
 
 /** Matches interfaces that exist only to give a group of builders a short name in editors. */
@@ -79,9 +79,9 @@ const isOurs = (member: ts.Symbol): boolean =>
   (member.declarations ?? []).some((node) => !node.getSourceFile().fileName.includes("node_modules"));
 
 /** Returns the sorted lines for every export of an entry point. */
-export function libraryLines(program: ts.Program, door: string): string[] {
+export function libraryLines(program: ts.Program, entryPoint: string): string[] {
   const checker = program.getTypeChecker();
-  const module = checker.getSymbolAtLocation(program.getSourceFile(door) as ts.SourceFile) as ts.Symbol;
+  const module = checker.getSymbolAtLocation(program.getSourceFile(entryPoint) as ts.SourceFile) as ts.Symbol;
   const lines = checker.getExportsOfModule(module).flatMap((exported) => {
     const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
     return linesOf(checker, exported.name, symbol);

@@ -1,13 +1,13 @@
 /** Checks backward compatibility: programs and scripts written for the last release must keep working. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { compared } from "./compatibility.ts";
-import { lostCommands, lostNames, standing } from "./record.ts";
+import { compareDeclarations } from "./compatibility.ts";
+import { compareWithRecord, lostCommands, lostNames } from "./record.ts";
 
 const root = process.cwd().replaceAll("\\", "/");
 
 test("no public name, command, setting, or JSON field is removed or narrowed, and additions are recorded", async () => {
-  const { broken, grown } = await standing(root);
+  const { broken, grown } = await compareWithRecord(root);
   assert.ok(broken.length === 0, `breaking changes:\n${broken.join("\n")}`);
   assert.ok(grown.length === 0, `missing from the record (run npm run record):\n${grown.join("\n")}`);
 });
@@ -15,7 +15,7 @@ test("no public name, command, setting, or JSON field is removed or narrowed, an
 /** Returns the names that break when the declarations `before` are replaced with `after`. */
 function brokenBy(before: string, after: string): string[] {
   const door = (text: string) => new Map([["index.ts", text]]);
-  return compared(root, door(before), door(after)).breaks.map(({ name }) => name);
+  return compareDeclarations(root, door(before), door(after)).breaks.map(({ name }) => name);
 }
 
 test("the type checker distinguishes compatible additions from breaking changes", () => {

@@ -9,7 +9,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { commandRecord } from "./command-lines.ts";
-import { type Break, compared, GONE } from "./compatibility.ts";
+import { type Break, compareDeclarations, GONE } from "./compatibility.ts";
 import { emitDeclarations, readDeclarations, writeDeclarations } from "./declarations.ts";
 
 const FOLDER = join("data", "golden");
@@ -22,7 +22,7 @@ const FILES = { library: join(FOLDER, "library.txt"), commands: join(FOLDER, "co
 type Lists = Readonly<Record<keyof typeof FILES, readonly string[]>>;
 
 /** The differences between the current code and the record. */
-export interface Standing {
+export interface RecordDiff {
   /** The breaking changes, one per line. */
   readonly broken: readonly string[];
   /** Lines that are not yet in the record. */
@@ -53,22 +53,23 @@ export function lostNames(known: readonly string[], now: readonly string[]): str
 }
 
 /** Backward-compatible changes to the properties in `commands.txt`, as `[before, after]` pairs. */
-const GROWTH = [
+const COMPATIBLE_CHANGES = [
   ["required", "optional"],
   ["one", "any number"],
   ["sometimes", "always"],
   ["with a value", "with or without a value"],
 ] as const;
 
-function said(line: string): readonly [name: string, words: readonly string[]] {
+function parseLine(line: string): readonly [name: string, words: readonly string[]] {
   const at = line.indexOf(": ");
   return at < 0 ? [line, []] : [line.slice(0, at), line.slice(at + 2).split(", ")];
 }
 
-const grew = (before: readonly string[], after: readonly string[]): boolean =>
+const isCompatible = (before: readonly string[], after: readonly string[]): boolean =>
   before.length === after.length &&
   before.every(
-    (word, i) => word === after[i] || GROWTH.some(([less, more]) => word === less && after[i] === more),
+    (word, i) =>
+      word === after[i] || COMPATIBLE_CHANGES.some(([less, more]) => word === less && after[i] === more),
   );
 
 /**
@@ -76,49 +77,49 @@ const grew = (before: readonly string[], after: readonly string[]): boolean =>
  * added as required.
  */
 export function lostCommands(known: readonly string[], now: readonly string[]): string[] {
-  const [before, after] = [new Map(known.map(said)), new Map(now.map(said))];
+  const [before, after] = [new Map(known.map(parseLine)), new Map(now.map(parseLine))];
   const changed = [...before].flatMap(([name, words]) => {
     const present = after.get(name);
     if (present === undefined) return [`${name}: is gone`];
-    return grew(words, present) ? [] : [`${name}: was ${words.join(", ")}; is ${present.join(", ")}`];
+    return isCompatible(words, present) ? [] : [`${name}: was ${words.join(", ")}; is ${present.join(", ")}`];
   });
   // A new required item breaks only an owner that already existed. For example, `model mm1` owns `model mm1
   // input servers`.
-  const asked = [...after].flatMap(([name, words]) => {
+  const newlyRequired = [...after].flatMap(([name, words]) => {
     const owner = name.split(" ").slice(0, -2).join(" ");
     return words[0] === "required" && !before.has(name) && before.has(owner)
       ? [`${name}: is new and required`]
       : [];
   });
-  return [...changed, ...asked];
+  return [...changed, ...newlyRequired];
 }
 
 /** Maximum number of names to list for one cause. */
-const SHOWN = 4;
+const MAX_NAMES = 4;
 
 /**
  * Groups breaking changes by cause, because one newly required option breaks every function that takes it.
  */
-function causes(breaks: readonly Break[]): string[] {
+function groupByCause(breaks: readonly Break[]): string[] {
   const names = new Map<string, string[]>();
   for (const { name, reason } of breaks) names.set(reason, [...(names.get(reason) ?? []), name]);
   return [...names].map(([reason, all]) => {
-    const more = all.length > SHOWN ? ` and ${all.length - SHOWN} more` : "";
-    return `${all.slice(0, SHOWN).join(", ")}${more}: ${reason}`;
+    const more = all.length > MAX_NAMES ? ` and ${all.length - MAX_NAMES} more` : "";
+    return `${all.slice(0, MAX_NAMES).join(", ")}${more}: ${reason}`;
   });
 }
 
 /** Compares the code under `root` with the record. */
-export async function standing(root: string): Promise<Standing> {
+export async function compareWithRecord(root: string): Promise<RecordDiff> {
   const current = emitDeclarations(root);
   const released = existsSync(RELEASED) ? readDeclarations(RELEASED) : current;
-  const { lines, breaks } = compared(root, released, current);
+  const { lines, breaks } = compareDeclarations(root, released, current);
   const lists = { library: lines, commands: await commandRecord() };
   const known = { library: readLines(FILES.library), commands: readLines(FILES.commands) };
   const givenUp = readLines(GIVEN_UP);
   const broken = [
     ...breaks.filter(({ reason }) => reason === GONE).map(({ name }) => `${name}: ${GONE}`),
-    ...causes(breaks.filter(({ reason }) => reason !== GONE)),
+    ...groupByCause(breaks.filter(({ reason }) => reason !== GONE)),
     ...lostNames(known.library, lists.library),
     ...lostCommands(known.commands, lists.commands),
   ].filter((line) => !givenUp.includes(line));
@@ -129,7 +130,7 @@ export async function standing(root: string): Promise<Standing> {
 }
 
 /** Writes the current lists, and adds any breaking changes to `given-up.txt`. */
-export function writeRecord({ lists, broken }: Standing): void {
+export function writeRecord({ lists, broken }: RecordDiff): void {
   for (const list of ["library", "commands"] as const)
     writeFileSync(FILES[list], `${lists[list].join("\n")}\n`);
   if (broken.length > 0)

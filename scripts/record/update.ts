@@ -4,7 +4,7 @@
  * It fails if there are breaking changes. `-- --give-up` accepts them, and `-- --release` makes the current
  * API the baseline for future checks.
  */
-import { standing, writeRecord, writeRelease } from "./record.ts";
+import { compareWithRecord, writeRecord, writeRelease } from "./record.ts";
 
 const flags = process.argv.slice(2);
 const unknown = flags.find((flag) => !["--give-up", "--release"].includes(flag));
@@ -14,7 +14,7 @@ if (unknown !== undefined) {
 }
 const root = process.cwd().replaceAll("\\", "/");
 if (flags.includes("--release")) writeRelease(root);
-const state = await standing(root);
+const state = await compareWithRecord(root);
 const { broken, grown } = state;
 for (const line of broken) console.log(`broken  ${line}`);
 if (broken.length > 0 && !flags.includes("--give-up")) {

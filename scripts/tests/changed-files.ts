@@ -24,9 +24,9 @@ export function changedFiles(base = "HEAD"): string[] {
 
 /** Runs git and returns the non-empty lines of its output. */
 function git(...words: string[]): string[] {
-  const answer = execFileSync("git", ["-c", "core.quotePath=false", ...words], {
+  const output = execFileSync("git", ["-c", "core.quotePath=false", ...words], {
     encoding: "utf8",
     stdio: ["ignore", "pipe", "pipe"],
   });
-  return answer.split("\n").filter((line) => line !== "");
+  return output.split("\n").filter((line) => line !== "");
 }

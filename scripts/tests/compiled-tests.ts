@@ -15,7 +15,7 @@ const { preparedFormulas } = createRequire(import.meta.url)("../../lib/runs/prog
   preparedFormulas(root: string): Promise<{ readonly text: string }>;
 };
 
-const DOOR = resolve("lib/index.ts");
+const LIBRARY_INDEX = resolve("lib/index.ts");
 /** Output folder. It is inside the project so that the compiled files can resolve `node_modules`. */
 const CACHE = ".protolab";
 
@@ -36,7 +36,7 @@ export async function compileTests(lists: readonly (readonly string[])[]): Promi
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
   const importLine = (file: string): string => `import ${JSON.stringify(resolve(file))};\n`;
   // Make study files that tests write use this process's copy of the library. See `study/study-file.ts`.
-  const offer = `globalThis[Symbol.for("protolab.library")] = () => import(${JSON.stringify(DOOR)});\n`;
+  const offer = `globalThis[Symbol.for("protolab.library")] = () => import(${JSON.stringify(LIBRARY_INDEX)});\n`;
   writeFileSync(join(folder, "library.ts"), offer);
   const entryPoints = lists.map((files, i) => {
     const source = join(folder, `source-${i}.ts`);
@@ -68,7 +68,7 @@ export async function compileTests(lists: readonly (readonly string[])[]): Promi
  * neighboring files.
  */
 function readSources(build: PluginBuild, formulas: string): void {
-  build.onResolve({ filter: /^protolab$/ }, () => ({ path: DOOR }));
+  build.onResolve({ filter: /^protolab$/ }, () => ({ path: LIBRARY_INDEX }));
   build.onLoad({ filter: /[\\/]formula[\\/]prepared-formulas\.ts$/ }, () => ({ contents: formulas }));
   build.onLoad({ filter: /\.ts$/ }, ({ path }) => {
     const isMathjs = /[\\/]formula[\\/]mathjs\.ts$/.test(path);

@@ -10,7 +10,7 @@ import { dirname, posix } from "node:path";
 const SOURCE = /\.(ts|mjs|cjs|js)$/;
 const FOLDERS = ["lib", "scripts"];
 /** The module that `import … from "protolab"` resolves to. */
-const DOOR = "lib/index.ts";
+const LIBRARY_INDEX = "lib/index.ts";
 
 /** Maps each file to the paths that it depends on. All paths are relative to the project root. */
 export type ImportGraph = ReadonlyMap<string, readonly string[]>;
@@ -48,8 +48,8 @@ export function neededBy(file: string, text: string): string[] {
   const templates = [...code.matchAll(/`([\w-]+\/(?:[\w.-]+\/)*)[\w.-]*\$\{/g)]
     .map(([, folder]) => folder)
     .filter(isFolder);
-  const door = /(from |import\(?)\s*["']protolab["']/.test(code) ? [DOOR] : [];
-  return [...new Set([...named, ...fromRoot, ...templates, ...door])];
+  const library = /(from |import\(?)\s*["']protolab["']/.test(code) ? [LIBRARY_INDEX] : [];
+  return [...new Set([...named, ...fromRoot, ...templates, ...library])];
 }
 
 const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
@@ -59,13 +59,13 @@ const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: fal
  * 0.
  */
 export function distances(graph: ImportGraph, changed: readonly string[]): Map<string, number> {
-  const neededFrom = new Map<string, string[]>();
+  const dependents = new Map<string, string[]>();
   for (const [file, needs] of graph)
-    for (const need of needs) neededFrom.set(need, [...(neededFrom.get(need) ?? []), file]);
+    for (const need of needs) dependents.set(need, [...(dependents.get(need) ?? []), file]);
   const steps = new Map(changed.map((file) => [file, 0]));
   // Breadth-first search: iterating over a Map also visits the entries added along the way.
   for (const [file, step] of steps)
-    for (const user of namesOf(file).flatMap((name) => neededFrom.get(name) ?? []))
+    for (const user of namesOf(file).flatMap((name) => dependents.get(name) ?? []))
       if (!steps.has(user)) steps.set(user, step + 1);
   return steps;
 }

@@ -19,7 +19,7 @@ export interface Batch {
 }
 
 /** An event from Node's test runner, limited to the fields used here. */
-interface Told {
+interface RunnerEvent {
   readonly type: string;
   readonly data: {
     readonly name?: string;
@@ -32,7 +32,7 @@ interface Told {
 }
 
 /** The skip reason that Node reports for a test that the name patterns exclude. */
-const NOT_ASKED = "test name does not match pattern";
+const FILTERED_OUT = "test name does not match pattern";
 
 /** The outcome of one batch. */
 export interface BatchResult {
@@ -70,7 +70,7 @@ export async function runBatches(batches: readonly Batch[], options: RunOptions)
     const events = await eventsOf(entry, batch, options);
     if (options.signal.aborted) return;
     const result = resultOf(batch, events, (performance.now() - begun) / 1000);
-    process.stdout.write(`${await text(result, events)}\n`);
+    process.stdout.write(`${await formatResult(result, events)}\n`);
     results.push(result);
     options.done?.(result);
   };
@@ -85,18 +85,18 @@ async function eventsOf(
   entry: string,
   { names = [] }: Batch,
   { signal, minutes }: RunOptions,
-): Promise<Told[]> {
-  const events: Told[] = [];
+): Promise<RunnerEvent[]> {
+  const events: RunnerEvent[] = [];
   const only = names.length === 0 ? {} : { testNamePatterns: names };
   for await (const event of run({ files: [entry], signal, timeout: minutes * 60_000, ...only }))
-    events.push(event as Told);
+    events.push(event as RunnerEvent);
   return events;
 }
 
-function resultOf(batch: Batch, events: readonly Told[], seconds: number): BatchResult {
+function resultOf(batch: Batch, events: readonly RunnerEvent[], seconds: number): BatchResult {
   const ended = events.filter(
     ({ type, data }) =>
-      /^test:(pass|fail)$/.test(type) && data.details?.type !== "suite" && data.skip !== NOT_ASKED,
+      /^test:(pass|fail)$/.test(type) && data.details?.type !== "suite" && data.skip !== FILTERED_OUT,
   );
   const skipped = ended.filter(({ data }) => data.skip !== undefined);
   const failed = ended.filter(({ type }) => type === "test:fail");
@@ -113,7 +113,7 @@ function resultOf(batch: Batch, events: readonly Told[], seconds: number): Batch
 }
 
 /** Formats a result as one summary line, followed by Node's full report of any failures. */
-async function text(result: BatchResult, events: readonly Told[]): Promise<string> {
+async function formatResult(result: BatchResult, events: readonly RunnerEvent[]): Promise<string> {
   const { batch, passed, failed, skipped, seconds } = result;
   const count = `${passed} passed${failed.length > 0 ? `, ${failed.length} failed` : ""}${skipped.length > 0 ? `, ${skipped.length} skipped` : ""}`;
   const line = `${failed.length > 0 ? "✖" : "✔"} ${count} in ${seconds.toFixed(1)} s  ${batch.title ?? batch.files.join(" ")}`;
@@ -125,6 +125,6 @@ async function text(result: BatchResult, events: readonly Told[]): Promise<strin
   const failures = events.filter(({ type }) => type === "test:fail");
   for await (const part of Readable.from(failures).compose(new spec())) report.push(String(part));
   // Node reports each failure twice. Keep only the final list, which includes source locations.
-  const told = report.join("");
-  return `${line}\n${printed.join("")}${told.slice(Math.max(0, told.lastIndexOf("failing tests:"))).trimEnd()}`;
+  const fullReport = report.join("");
+  return `${line}\n${printed.join("")}${fullReport.slice(Math.max(0, fullReport.lastIndexOf("failing tests:"))).trimEnd()}`;
 }

@@ -21,7 +21,7 @@ import { childArguments, report } from "../child.ts";
 import { latencyOf } from "./run-study.ts";
 
 const { variant, size, operations: answers, seed } = childArguments();
-const here: RunOptions = { seed, workers: 1, histories: false, progress: false };
+const singleThreaded: RunOptions = { seed, workers: 1, histories: false, progress: false };
 const machine = {
   cpu: cpu({ receive: us(20), send: us(5) }),
   disk: disk.fsync({ p50: ms(1), p99: ms(6) }),
@@ -38,7 +38,7 @@ async function loadedRaft(controlVariate: boolean): Promise<number> {
   const precise = { precision: 0.02, operations: 5000, maxReplications: 1000, controlVariate };
   const rows: StudyRow[] = [];
   for (let i = 0; i < answers; i++)
-    rows.push((await one.run({ ...here, ...precise, seed: seed * answers + i })).rows[0]);
+    rows.push((await one.run({ ...singleThreaded, ...precise, seed: seed * answers + i })).rows[0]);
   return meanOf(rows.map(latencyOf));
 }
 
@@ -50,7 +50,7 @@ async function distantRaft(more: Partial<RunOptions>): Promise<number> {
   }).sweep({ rate: linspace(100, 4000, size) });
   const means: number[] = [];
   for (let i = 0; i < answers / size; i++) {
-    const { rows } = await loads.run({ ...here, ...more, seed: seed * answers + i });
+    const { rows } = await loads.run({ ...singleThreaded, ...more, seed: seed * answers + i });
     means.push(meanOf(rows.map((row) => row.measures.commitLatency?.mean ?? Number.NaN)));
   }
   return meanOf(means);
@@ -89,7 +89,7 @@ async function asStudy(): Promise<number> {
   })
     .sweep({ rate: rates })
     .run({
-      ...here,
+      ...singleThreaded,
       operations: size / REPLICATIONS,
       warmUp: { rule: "fixed", operations: 0 },
       maxReplications: REPLICATIONS,

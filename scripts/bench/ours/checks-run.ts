@@ -26,7 +26,7 @@ import type { ChildArguments } from "../child.ts";
 const KEYS = 1000;
 
 /** Returns the user CPU time of this process so far, in seconds. */
-const used = (): number => process.cpuUsage().user / 1e6;
+const cpuSeconds = (): number => process.cpuUsage().user / 1e6;
 
 /**
  * Runs a variant. Returns the measured CPU seconds and the fraction of operations that succeeded, or a
@@ -51,7 +51,7 @@ export function runChecks({ variant, size, operations, seed }: ChildArguments): 
   const load = workload.poisson(10_000, mixed ? { reads: 0.5, keys: KEYS } : {});
   const monitor = variant === "all" || variant === "raft" ? new LinearizabilityMonitor() : null;
   let open: readonly HistoryRow[] = [];
-  let begun = used();
+  let begun = cpuSeconds();
   const run = simulateRun(protocol, system, load, {
     seed,
     operations,
@@ -63,10 +63,10 @@ export function runChecks({ variant, size, operations, seed }: ChildArguments): 
   });
   let linear = monitor === null || monitor.finish(open).verdict === "linearizable";
   if (variant === "judged") {
-    begun = used();
+    begun = cpuSeconds();
     linear = linearizable(run.history).verdict === "linearizable";
   }
-  const seconds = used() - begun;
+  const seconds = cpuSeconds() - begun;
   const { ok, failed, unknown } = run.operations;
   return { seconds, right: linear ? ok / (ok + failed + unknown) : 0 };
 }

@@ -15,30 +15,30 @@ import { childArguments, report } from "../child.ts";
 const KEYS = 2 ** 30;
 
 class Dispatcher {
-  private readonly know: Knowledge;
-  private readonly told: boolean;
+  private readonly knowledge: Knowledge;
+  private readonly reportsLoad: boolean;
   private readonly open: Int32Array;
-  private readonly asked = { id: 0, kind: "write", key: 0, bytes: 0, client: 0, handle: 0 } as const;
+  private readonly request = { id: 0, kind: "write", key: 0, bytes: 0, client: 0, handle: 0 } as const;
   private next = 0;
 
   constructor(settings: BalancerSettings, seed: number) {
-    this.know = new Knowledge(settings, randomStreams(seed).stream("policy"), settings.servers);
-    this.told = settings.information === "reported";
+    this.knowledge = new Knowledge(settings, randomStreams(seed).stream("policy"), settings.servers);
+    this.reportsLoad = settings.information === "reported";
     this.open = new Int32Array(settings.servers).fill(-1);
-    for (let server = 0; server < settings.servers; server++) this.know.policy.idle?.(server);
+    for (let server = 0; server < settings.servers; server++) this.knowledge.policy.idle?.(server);
   }
 
   /** Makes `count` decisions and returns the sum of the chosen server indices. */
   decide(count: number): number {
-    const { know, open, told, asked } = this;
+    const { knowledge, open, reportsLoad, request } = this;
     let sum = 0;
     for (let i = 0; i < count; i++) {
-      (asked as { key: number }).key = (i * 0x9e3779b1) % KEYS;
-      know.time += 1e-3;
-      const server = know.policy.choose(asked);
-      know.sent(server);
-      if (told) know.report(server, know.outstanding[server]);
-      this.answer(open[this.next]);
+      (request as { key: number }).key = (i * 0x9e3779b1) % KEYS;
+      knowledge.time += 1e-3;
+      const server = knowledge.policy.choose(request);
+      knowledge.sent(server);
+      if (reportsLoad) knowledge.report(server, knowledge.outstanding[server]);
+      this.complete(open[this.next]);
       open[this.next] = server;
       if (++this.next === open.length) this.next = 0;
       sum += server;
@@ -46,13 +46,13 @@ class Dispatcher {
     return sum;
   }
 
-  private answer(server: number): void {
+  private complete(server: number): void {
     if (server < 0) return;
-    const { know } = this;
-    know.over(server);
-    know.policy.answered?.(server, 1, 1);
-    if (know.outstanding[server] === 0) know.policy.idle?.(server);
-    if (this.told) know.report(server, know.outstanding[server]);
+    const { knowledge } = this;
+    knowledge.over(server);
+    knowledge.policy.answered?.(server, 1, 1);
+    if (knowledge.outstanding[server] === 0) knowledge.policy.idle?.(server);
+    if (this.reportsLoad) knowledge.report(server, knowledge.outstanding[server]);
   }
 }
 

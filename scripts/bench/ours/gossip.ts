@@ -15,18 +15,18 @@ import { childArguments, report } from "../child.ts";
 const { size, operations, seed } = childArguments();
 const before = process.memoryUsage().rss;
 const system = gossip({ network: networks.lan({ nodes: size, rtt: 0.01 }), mode: "push-pull" });
-let [messages, rounds, seconds, most] = [0, 0, 0, 0];
+let [messages, rounds, seconds, peakMemory] = [0, 0, 0, 0];
 for (let run = 0; run < operations; run++) {
   const begun = process.cpuUsage().user;
   const { messages: sent, own } = simulateRun(protocolNamed("gossip"), system, null, { seed: seed + run });
   seconds += (process.cpuUsage().user - begun) / 1e6;
   messages += sent.sent;
   rounds += own.untilAllKnow;
-  most = Math.max(most, process.memoryUsage().rss);
+  peakMemory = Math.max(peakMemory, process.memoryUsage().rss);
 }
 report(
   "gossip",
-  `protolab, ${((most - before) / size).toFixed(0)} bytes per node`,
+  `protolab, ${((peakMemory - before) / size).toFixed(0)} bytes per node`,
   messages,
   seconds,
   rounds / operations,

@@ -65,5 +65,5 @@ function work(count: number): () => number {
 
 const run = work(operations);
 const begun = performance.now();
-const right = run();
-report("placement", variant, operations, (performance.now() - begun) / 1e3, right / operations);
+const valid = run();
+report("placement", variant, operations, (performance.now() - begun) / 1e3, valid / operations);

@@ -16,7 +16,7 @@ const FORMULAS: Readonly<Record<string, (n: number) => number>> = {
   mva: (n) => closedMva({ demands: [1e-3, 2e-3, 5e-4], thinkTime: 1, customers: n }).responseTime,
 };
 
-const NEIGHBOURS = 10;
+const DISTINCT_POPULATIONS = 10;
 
 const { variant, operations } = childArguments();
 const [name, words] = variant.split(":");
@@ -29,7 +29,7 @@ const begun = performance.now();
 let steps = 0;
 for (let i = 0; i < times; i++) {
   // Vary the population so that a cached result cannot be reused.
-  const n = population + (i % NEIGHBOURS);
+  const n = population + (i % DISTINCT_POPULATIONS);
   steps += n;
   if (formula(n) > 0) finite++;
 }

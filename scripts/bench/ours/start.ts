@@ -42,10 +42,10 @@ const COMMANDS: Readonly<Record<string, readonly string[]>> = {
 };
 
 const begun = performance.now();
-let well = 0;
+let succeeded = 0;
 for (let i = 0; i < operations; i++) {
   const { status } = spawnSync(process.execPath, COMMANDS[variant], { cwd: ROOT, stdio: "ignore" });
-  if (status === 0) well++;
+  if (status === 0) succeeded++;
 }
 const seconds = (performance.now() - begun) / 1000;
-report("start", variant, operations, seconds, well / operations);
+report("start", variant, operations, seconds, succeeded / operations);

@@ -30,7 +30,7 @@ const load = workload.poisson(RATE, {
   payload: 512_000,
 });
 
-let [done, asked, answered] = [0, 0, 0];
+let [done, submitted, completed] = [0, 0, 0];
 const begun = performance.now();
 for (let run = seed; done < operations; run++) {
   const batches = (group === undefined ? 60 : 10) * RATE;
@@ -40,10 +40,10 @@ for (let run = seed; done < operations; run++) {
     operations: batches,
     history: "off",
     completion: () => {
-      answered++;
+      completed++;
     },
   });
-  asked += batches;
+  submitted += batches;
   done += group === undefined ? 1 : messages.sent;
 }
-report("validators", variant, done, (performance.now() - begun) / 1e3, answered / asked);
+report("validators", variant, done, (performance.now() - begun) / 1e3, completed / submitted);

@@ -13,7 +13,7 @@ import { firstCurve, slide } from "../../workbench-times.fixture.ts";
 import { childArguments, report } from "../child.ts";
 
 const { variant, size, operations, seed } = childArguments();
-const [what, system] = variant.split(" ");
+const [mode, system] = variant.split(" ");
 if (skip !== false) {
   console.error(skip);
   process.exit(1);
@@ -24,19 +24,19 @@ try {
   const home = await lab.open(lab.address);
   await home.waitForSelector(".questions li");
   await home.close();
-  if (what === "worker" || what === "node") await simulate();
-  else await wait();
+  if (mode === "worker" || mode === "node") await simulate();
+  else await timeInteraction();
 } finally {
   await lab.end();
 }
 
-async function wait(): Promise<void> {
+async function timeInteraction(): Promise<void> {
   let seconds = 0;
-  if (what === "open") for (let i = 0; i < operations; i++) seconds += await firstCurve(lab, system);
+  if (mode === "open") for (let i = 0; i < operations; i++) seconds += await firstCurve(lab, system);
   else {
     const page = await lab.open(`/explore?system=${system}&seed=${seed}`);
     await page.waitForSelector(".points tbody tr");
-    const times = await slide(page, operations, what === "curve" ? "curve" : "interval");
+    const times = await slide(page, operations, mode === "curve" ? "curve" : "interval");
     seconds = times.reduce((sum, time) => sum + time, 0);
   }
   report("workbench", variant, operations, seconds, 1);
@@ -46,7 +46,7 @@ async function wait(): Promise<void> {
 async function simulate(): Promise<void> {
   const studies = Math.ceil(operations / size);
   const states = Array.from({ length: studies }, (_, i) => `system=raft&seed=${1000 * seed + i}`);
-  const simulated = what === "node" ? await inNode(states) : await inWorker(states);
+  const simulated = mode === "node" ? await inNode(states) : await inWorker(states);
   const { seconds, means } = simulated;
   const mean = means.reduce((sum, one) => sum + one, 0) / means.length;
   report("page-simulation", variant, studies * size, seconds, mean);
