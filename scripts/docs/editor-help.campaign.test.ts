@@ -58,6 +58,7 @@ test("hover help starts with a sentence and an example, and its type is short", 
     ]);
     assert.equal(example[0], "example", name);
     assert.match(settings[1], /^Settings, as `name: unit = default`:\n- `network`/, name);
+    assert.doesNotMatch(settings[1], /\(means /, name);
   }
   const at = text.indexOf("quo ") + 3;
   const completion = service.getCompletionEntryDetails(file, at, "quorum", {}, undefined, {}, undefined);

@@ -152,7 +152,7 @@ const settingLines = ({ parameters }: AnyProtocol): string[] =>
  * there is none.
  */
 function meaningOfZero(p: Parameter): string {
-  const said = p.default === 0 ? /(?:^|[;,:] )0 (?:is )?([^;,]+)/.exec(p.meaning)?.[1] : undefined;
+  const said = p.default === 0 ? /(?:^|[;,:] )0 (?:is |means )?([^;,]+)/.exec(p.meaning)?.[1] : undefined;
   return said === undefined ? "" : ` (${said})`;
 }
 
