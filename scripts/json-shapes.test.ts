@@ -108,7 +108,10 @@ test("the shape check rejects both undocumented and missing fields", () => {
   const told = [{ notebook: "a", ok: true, error: null, seconds: 1, findings: [], files: ["b"] }];
   holdJson("notebook", told);
   const { ok: _, ...less } = told[0];
-  assert.throws(() => holdJson("notebook", [less]), /notebook\[\]\.ok is documented in --help but not printed/);
+  assert.throws(
+    () => holdJson("notebook", [less]),
+    /notebook\[\]\.ok is documented in --help but not printed/,
+  );
   assert.throws(
     () => holdJson("notebook", [{ ...told[0], more: 1 }]),
     /notebook\[\]\.more is printed but not documented/,

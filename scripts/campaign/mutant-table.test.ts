@@ -64,8 +64,14 @@ test("a halved detection rate is reported for walks, schedules, and stuck runs, 
   assert.deepEqual(fallen([before], [{ ...before, walkRate: 0.004 }]), [
     "raft R2: detection rate for walks must be at least half of the recorded 0.01, got 0.004 in 200000 runs",
   ]);
-  assert.match(fallen([before], [{ ...before, scheduleRate: 0.02 }])[0], /detection rate for schedules must be/);
-  assert.match(fallen([before], [{ ...before, stuckRate: 0 }])[0], /detection rate for stuck schedules must be/);
+  assert.match(
+    fallen([before], [{ ...before, scheduleRate: 0.02 }])[0],
+    /detection rate for schedules must be/,
+  );
+  assert.match(
+    fallen([before], [{ ...before, stuckRate: 0 }])[0],
+    /detection rate for stuck schedules must be/,
+  );
   // 20 walks are too few to detect a change in a 1% rate.
   assert.deepEqual(fallen([before], [{ ...before, walks: 20, walkRate: 0 }]), []);
   // A new mutant has no recorded rate to compare with.
