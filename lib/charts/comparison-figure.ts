@@ -250,15 +250,7 @@ function bandCorners(low: number, high: number, tolerance: number): { x: number[
 
 function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure {
   const { points, tolerance } = input;
-  if (points.length > MAX_LABELED_POINTS)
-    throw new DomainError(
-      `${where}: view "error" can show at most ${MAX_LABELED_POINTS} points (use view "scatter" for more), got ${points.length}`,
-    );
-  for (const [i, point] of points.entries())
-    if (point.predicted === 0)
-      throw new DomainError(
-        `${where}: points[${i}].predicted must be nonzero to plot a relative error, got 0`,
-      );
+  checkErrorPoints(where, points);
   const error = (point: ComparisonPoint, v: number) => (v - point.predicted) / Math.abs(point.predicted);
   const errors = points.flatMap((p) => [
     error(p, p.simulated),
@@ -324,4 +316,16 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
     },
     config: CONFIG,
   };
+}
+
+function checkErrorPoints(where: string, points: readonly ComparisonPoint[]): void {
+  if (points.length > MAX_LABELED_POINTS)
+    throw new DomainError(
+      `${where}: view "error" can show at most ${MAX_LABELED_POINTS} points (use view "scatter" for more), got ${points.length}`,
+    );
+  for (const [i, point] of points.entries())
+    if (point.predicted === 0)
+      throw new DomainError(
+        `${where}: points[${i}].predicted must be nonzero to plot a relative error, got 0`,
+      );
 }

@@ -112,6 +112,12 @@ function styleLegend(
         line: { width: 0, color },
       }),
     );
+  return [...keys, ...modelKeys(lines, styling, color, only?.dash)];
+}
+
+/** Returns the legend entries of the models' lines. `ownDash` is the dash of the only series, if there is one. */
+function modelKeys(lines: readonly SeriesLine[], styling: Styling, color: string, ownDash?: string): Data[] {
+  const keys: Data[] = [];
   const hasPrediction = (line: SeriesLine): boolean => line.model.some((point) => !("unstable" in point));
   const first = lines.filter((line) => !styling.extraDashes.has(line.measure) && hasPrediction(line));
   if (first.length > 0)
@@ -121,7 +127,7 @@ function styleLegend(
         line: {
           color,
           width: 2,
-          dash: (styling.extraDashes.size > 0 ? PRIMARY_DASH : (only?.dash ?? PRIMARY_DASH)) as Dash,
+          dash: (styling.extraDashes.size > 0 ? PRIMARY_DASH : (ownDash ?? PRIMARY_DASH)) as Dash,
         },
       }),
     );
