@@ -20,8 +20,6 @@ export interface NumberParameter {
   readonly tex?: string;
   /** Source of the default value. */
   readonly source?: string;
-  /** The name that users type, if it differs from the setting's key. Both are accepted. */
-  readonly preferredName?: string;
 }
 
 /**

@@ -26,8 +26,6 @@ export interface BooleanParameter {
   readonly meaning: string;
   readonly default: boolean;
   readonly source?: string;
-  /** The name that users type, if it differs from the setting's key. Both are accepted. */
-  readonly preferredName?: string;
 }
 
 /** Declares a parameter that takes one of a fixed list of strings. */

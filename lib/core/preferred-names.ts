@@ -8,6 +8,15 @@ import { UsageError } from "./errors.ts";
 
 type Table = Readonly<Record<string, object>>;
 
+/** Gives a setting or metric a documented name that differs from its key. */
+export const knownAs = <const Declaration extends object>(
+  name: string,
+  declaration: Declaration,
+): Declaration => ({
+  ...declaration,
+  preferredName: name,
+});
+
 /** Returns the documented name of the setting with this key. Other strings are returned unchanged. */
 export const preferredName = (table: Table, key: string): string =>
   (table[key] as { readonly preferredName?: string } | undefined)?.preferredName ?? key;

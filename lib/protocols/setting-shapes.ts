@@ -1,5 +1,7 @@
 /** Helpers for declaring common kinds of protocol settings. */
+
 import type { NumberParameter } from "../core/parameters.ts";
+import { knownAs } from "../core/preferred-names.ts";
 
 /** A numeric setting that has a default. */
 export type SettingWithDefault = NumberParameter & { readonly default: number };
@@ -24,14 +26,8 @@ export const timeSetting = (meaning: string, fallback: number, source?: string):
 });
 
 /** Declares the timeout of the requests that nodes send to each other. Its key is `patience`. */
-export const rpcTimeoutSetting = (
-  meaning: string,
-  fallback: number,
-  source?: string,
-): SettingWithDefault => ({
-  ...timeSetting(meaning, fallback, source),
-  preferredName: "rpcTimeout",
-});
+export const rpcTimeoutSetting = (meaning: string, fallback: number, source?: string): SettingWithDefault =>
+  knownAs("rpcTimeout", timeSetting(meaning, fallback, source));
 
 /**
  * The variability of a service time around its mean. It has no effect if the time is given as a distribution.

@@ -55,8 +55,6 @@ export interface Moment {
 /** The definition of a protocol-specific metric. */
 export interface OwnMeasure {
   readonly dimension: Dimension;
-  /** The name that users type, if it differs from the key under which results store the metric. */
-  readonly preferredName?: string;
   /** Short label for chart axes and tables. */
   readonly title: string;
   readonly meaning: string;

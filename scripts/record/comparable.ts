@@ -54,6 +54,9 @@ export const LIBRARY_IMPLEMENTED: ReadonlySet<string> = new Set(["Context", "Sys
  */
 export const USER_IMPLEMENTED: ReadonlySet<string> = new Set(["Protocol"]);
 
+/** A string constant with this many words is a description, which may be reworded. */
+const SENTENCE_WORDS = 8;
+
 /**
  * Types that map each choice of a union to another type. A released union is extended by its later choices, so its map
  * must be too. `released-programs.test.ts` checks that the released choices still map to the same types.
@@ -145,7 +148,9 @@ class Rewriter {
     if (ts.isTypeOperatorNode(node) && node.operator === ts.SyntaxKind.UniqueKeyword)
       return `"~${this.#plain((node.parent as ts.VariableDeclaration).name)}"`;
     if (ts.isLiteralTypeNode(node) && ts.isPropertySignature(node.parent)) {
-      if (!DESCRIPTIVE_FIELDS.has(this.#plain(node.parent.name))) return undefined;
+      const isSentence =
+        ts.isStringLiteral(node.literal) && node.literal.text.split(" ").length >= SENTENCE_WORDS;
+      if (!isSentence && !DESCRIPTIVE_FIELDS.has(this.#plain(node.parent.name))) return undefined;
       return ts.isStringLiteral(node.literal) ? "string" : "number";
     }
     return this.#choices(node);

@@ -40,7 +40,7 @@ const leaderInput: StructuredInput<LeaderGiven, LeaderGiven> = {
   type: "leader",
   tex: "\\mathcal{M}",
   meaning: "inputs of leaderCommitLatency",
-  unit: "as in that model",
+  unit: "as there",
   read: readLeader,
 };
 

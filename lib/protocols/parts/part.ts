@@ -169,7 +169,7 @@ export class Part implements HandlerContext<Settings, MessageShape> {
   /**
    * Delivers a message to the embedded protocol's handler, translating the sender to its ID within the group.
    */
-  deliver(handle: PartHandler, message: MessageShape, from: NodeId, outer: object): void {
+  take(handle: PartHandler, message: MessageShape, from: NodeId, outer: object): void {
     this.begin(outer as Outer);
     const { members } = this;
     let sender = 0;

@@ -211,11 +211,11 @@ function handlerOf(kind: string, { protocols, groups }: Pick<Parts<never>, "prot
   if (groups === undefined)
     return ({ parts }: Holder, message: MessageShape, from: NodeId, ctx: object): void => {
       const part = parts[0];
-      part.deliver(handlers[part.which], message, from, ctx);
+      part.take(handlers[part.which], message, from, ctx);
     };
   return (node: Holder, { group, message }: GroupMessage, from: NodeId, ctx: object): void => {
     const part = partIn(node, group);
-    if (part !== undefined) part.deliver(handlers[part.which], message, from, ctx);
+    if (part !== undefined) part.take(handlers[part.which], message, from, ctx);
   };
 }
 

@@ -16,9 +16,11 @@
  *
  * Node 0 is the scheduler, and the rest are workers. Each operation submits one job.
  */
+
 import { distributionFrom, exponential } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
+import { knownAs } from "../../../core/preferred-names.ts";
 import { type Counts, observed, perOther } from "../../../simulation/own-measures.ts";
 import type { Context, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
@@ -70,13 +72,12 @@ const parameters = {
     default: 5,
     meaning: "slowdown factor for stragglers and slow workers",
   },
-  secondAttempts: {
-    preferredName: "speculation",
+  secondAttempts: knownAs("speculation", {
     kind: "boolean",
     default: true,
     meaning:
       "whether to use speculative execution: a free slot runs a second attempt of a slow task, and the first to finish wins",
-  },
+  }),
   doneShare: fractionSetting(
     "fraction of a stage's tasks that must finish before speculative execution starts",
     0.75,
@@ -88,11 +89,10 @@ const parameters = {
     source: SPARK,
     meaning: "multiple of the stage's median task time after which a task gets a speculative attempt",
   },
-  lookEvery: {
+  lookEvery: knownAs("speculationInterval", {
     ...timeSetting("interval between checks for stragglers", 0.1, SPARK),
     above: 0,
-    preferredName: "speculationInterval",
-  },
+  }),
   heartbeat: timeSetting(
     "heartbeat interval of the workers; 0 means the mean task time of the slowest stage, limited to between 100 ms and 10 s",
     0,

@@ -19,6 +19,7 @@
  */
 
 import { DomainError } from "../../../core/errors.ts";
+import { knownAs } from "../../../core/preferred-names.ts";
 import { type Counts, counted, type OwnMeasure, observed } from "../../../simulation/own-measures.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { RecordAudit } from "./audit.ts";
@@ -228,13 +229,13 @@ const acknowledgedRate = (counts: readonly Counts[], seconds: number): number =>
   counts.reduce((sum, { acknowledged }) => sum + acknowledged, 0) / seconds;
 
 const measures: Readonly<Record<string, OwnMeasure>> = {
-  untilConsumed: {
-    preferredName: "endToEndLatency",
-    ...observed({
+  untilConsumed: knownAs(
+    "endToEndLatency",
+    observed({
       title: "end-to-end latency",
       meaning: "consumer lag in time: from a client's request until a consumer has processed its records",
     }),
-  },
+  ),
   consumerPause: observed({
     title: "rebalance pause",
     meaning:

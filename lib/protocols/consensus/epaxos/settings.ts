@@ -2,7 +2,9 @@
  * EPaxos settings (Moraru, Andersen & Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP
  * 2013, §4).
  */
+
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
+import { knownAs } from "../../../core/preferred-names.ts";
 import { headerBytesSetting } from "../settings.ts";
 
 export const parameters = {
@@ -27,15 +29,14 @@ export const parameters = {
     source:
       "the authors' code uses the first replies and responds before it syncs the commit (efficient/epaxos, src/epaxos/epaxos.go, handlePreAcceptReply); Protolab also requires them to match the leader's attributes, which recovery depends on",
   },
-  patience: {
-    preferredName: "rpcTimeout",
+  patience: knownAs("rpcTimeout", {
     dimension: "time",
     min: 0,
     default: 0,
     meaning:
       "timeout after which a stalled command takes the slow path, is retransmitted, or is recovered, and after which a command blocked on dependencies holds back new ones on its key; below one round trip, recoveries can livelock; 0 means twice the longest round trip plus 20 ms",
     source: "Protolab's choice",
-  },
+  }),
 } as const satisfies ParameterTable;
 
 export type Settings = ValuesOf<typeof parameters>;

@@ -14,10 +14,12 @@
  * Node 0 is the router, and the rest are servers. Each operation is one request, which completes with its
  * last output token.
  */
+
 import { drawFrom } from "../../../core/data-settings.ts";
 import { distributionFrom, exponential } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
+import { knownAs } from "../../../core/preferred-names.ts";
 import { type Counts, observed, partOf, perOther } from "../../../simulation/own-measures.ts";
 import type { Context, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
@@ -70,15 +72,14 @@ const parameters = {
     "number of distinct questions that can follow each prefix, so that whole prompts repeat; 0 makes every question unique",
     0,
   ),
-  mostRunning: {
-    preferredName: "maxBatchSize",
+  mostRunning: knownAs("maxBatchSize", {
     ...countSetting(
       "maximum batch size: number of requests that a server runs at once (max_num_seqs); vLLM uses 1,024 on GPUs with at least 70 GiB, except the A100",
       256,
       1,
     ),
     source: SMALL_GPU,
-  },
+  }),
   stepTokens: {
     ...countSetting(
       "maximum number of tokens processed per step (max_num_batched_tokens); vLLM uses 8,192 on GPUs with at least 70 GiB, except the A100",
@@ -87,11 +88,10 @@ const parameters = {
     ),
     source: SMALL_GPU,
   },
-  memory: {
+  memory: knownAs("kvCacheTokens", {
     ...countSetting("KV cache capacity of a server, in tokens", 400_000, 1),
     max: 1e9,
-    preferredName: "kvCacheTokens",
-  },
+  }),
   stepBase: stepTimeSetting("fixed time of each step (one forward pass over the batch)", 0.0132),
   stepRequest: stepTimeSetting("additional step time per request in the batch", 20.4e-6),
   stepContext: stepTimeSetting("additional step time per context token in the KV cache", 87.8e-9),
