@@ -1,28 +1,31 @@
-/** What commands print of many things of a kind: a list, the part of it that a question is about, or one of them in full. */
+/** Lists, searches, and shows catalog entries for the `models`, `protocols`, and `products` commands. */
 
 import { show } from "../core/errors.ts";
 import { columns } from "../core/text-table.ts";
 import { QUESTIONS, type Question } from "./questions.ts";
 import { hits, subjectOf } from "./search-words.ts";
 
-/** Things of a kind, and how each is printed. */
+/** A catalog of models, protocols, or products, with functions to format its entries. */
 export interface Listing<T> {
-  /** The command that prints them. */
+  /** Name of the command that prints this catalog. */
   readonly command: string;
   readonly all: ReadonlyMap<string, T>;
-  /** One that is not in `all`, a file of the user's own; throws where there is none. */
+  /** Loads an entry that is not in `all`, such as one from the user's own file. Throws if there is none. */
   other(name: string): T | Promise<T>;
-  /** Name, title and source. */
+  /** Returns the columns of an entry's one-line summary: name, title, and source. */
   line(one: T): readonly [string, string, string];
-  /** What is searched besides its line. */
+  /** Returns additional text to search, besides the one-line summary. */
   about(one: T): readonly string[];
-  /** Names of those that answer a question, best first. */
+  /** Returns the names of the entries that are relevant to a common question, best first. */
   answers(question: Question): readonly string[];
   json(one: T): object;
   text(one: T, width: number): readonly string[];
 }
 
-/** Returns the text or JSON for all entries, for one entry by its name, or for a search. JSON needs an exact name. */
+/**
+ * Prints all entries, one named entry, or search results, as text or JSON. JSON output does not support
+ * searches.
+ */
 export async function lookUp<T>(
   listing: Listing<T>,
   name: string | undefined,
@@ -40,15 +43,16 @@ export async function lookUp<T>(
   return json ? JSON.stringify(listing.json(one), null, 2) : listing.text(one, width).join("\n");
 }
 
-/** What a question has in common with another, or with a thing. */
+/** A group of entries, and the number of query words that matched it. */
 interface Match<T> {
   readonly things: readonly T[];
   readonly hits: number;
 }
 
 /**
- * Those that answer the question come first, then those whose own text has all its words. Where nothing has all of them, a question of
- * several words lists those that answer the nearest ones.
+ * Searches the catalog. Entries for matching common questions come first, followed by entries whose own text
+ * contains every query word. If nothing matches a multi-word query in full, returns the entries for the
+ * closest questions.
  */
 function search<T>(
   listing: Listing<T>,
@@ -69,7 +73,7 @@ function search<T>(
   }));
   const found = thingsWith([...inQuestion, ...inWords, ...own], words.length);
   const most = Math.max(...inWords.map((match) => match.hits));
-  // A path is no question.
+  // Fall back to partial matches only for a multi-word query that does not look like a file path.
   if (found.length > 0 || most === 0 || !/^[^./\\]+ [^./\\]+$/.test(asked)) return { found, note: "" };
   return {
     found: thingsWith([...inQuestion, ...inWords], most),

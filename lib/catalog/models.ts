@@ -1,4 +1,6 @@
-/** `protolab models [NAME]`: the closed forms, their symbols and their equations. */
+/**
+ * Implements `protolab models [NAME]`, which lists the analytical models with their symbols and equations.
+ */
 
 import { columns, paragraph } from "../core/text-table.ts";
 import type { AnyModel, SymbolRow } from "../formula/model.ts";
@@ -51,7 +53,7 @@ function modelJson(model: AnyModel): object {
   };
 }
 
-/** What must hold for a formula's numbers, and what it leaves out of a system. */
+/** Formats a model's assumptions and the system features that it ignores. */
 export function limitLines(model: AnyModel, width: number): string[] {
   return [
     ...model.assumes.flatMap((text, i) => paragraph(i === 0 ? "  assumes" : "", text, 16, width)),
@@ -97,7 +99,7 @@ function described(
   return symbols.flatMap((symbol, i) => [heads[i], ...paragraph("", symbol.meaning, 8, width)]);
 }
 
-/** A model's equations and conditions as they were written. */
+/** Formats a model's equations, preconditions, and stability conditions in their source notation. */
 export function equationLines(model: AnyModel, indent = "    "): string[] {
   return [
     ...model.equations.map((line) => indent + line),

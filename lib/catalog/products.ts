@@ -1,4 +1,6 @@
-/** `protolab products [NAME]`: products that people run, their settings, and how well they were predicted; and their names elsewhere. */
+/**
+ * Implements `protolab products [NAME]`, which lists the product presets with their settings and accuracy.
+ */
 
 import { unknownName } from "../core/errors.ts";
 import { columns, paragraph } from "../core/text-table.ts";
@@ -80,7 +82,7 @@ function productText(product: Product, width: number): string[] {
   ];
 }
 
-/** How to replace the costs by those of the user's own machine. */
+/** Formats the instructions for calibrating a product on the user's own hardware. */
 function ownMeasurements(name: string, { measurements }: Calibration, width: number): string[] {
   const files = measurements.map((_, i) => `${i + 1}.txt`);
   return [

@@ -1,4 +1,4 @@
-/** `protolab protocols [NAME]`: what can be simulated, and with which settings. */
+/** Implements `protolab protocols [NAME]`, which lists the protocols with their settings and metrics. */
 
 import { type Parameter, type ParameterTable, valuesText } from "../core/parameters.ts";
 import { preferredName } from "../core/preferred-names.ts";
@@ -13,7 +13,10 @@ import { momentsOfProtocol } from "../simulation/moment-names.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import type { Listing } from "./listing.ts";
 
-/** @param load returns the name of the protocol in a file */
+/**
+ * Returns the protocol catalog.
+ * @param load loads a protocol from a file and returns its name
+ */
 export const protocolListing = (load: (name: string) => Promise<string>): Listing<AnyProtocol> => ({
   command: "protocols",
   all: protocolIndex,
@@ -29,7 +32,7 @@ export const protocolListing = (load: (name: string) => Promise<string>): Listin
   text: protocolText,
 });
 
-/** Models that read its systems. */
+/** Returns the IDs of the models that can derive their inputs from a system running this protocol. */
 const modelsOf = ({ name }: AnyProtocol): string[] =>
   [...modelIndex.values()].filter(({ reads }) => reads?.includes(name)).map(({ id }) => id);
 
@@ -58,7 +61,7 @@ function protocolJson(protocol: AnyProtocol): object {
   };
 }
 
-/** One parameter with stable field names; the default is in SI. */
+/** Describes one parameter as JSON, with stable field names. The default is in SI units. */
 export function parameterJson(name: string, p: Parameter): object {
   return {
     name,
@@ -104,7 +107,9 @@ function protocolText(protocol: AnyProtocol, width: number): string[] {
   ];
 }
 
-/** What it measures besides latency, throughput and utilisation. */
+/**
+ * Formats the protocol's own metrics, which it reports in addition to latency, throughput, and utilization.
+ */
 function measureLines({ measures = {} }: AnyProtocol, width: number): string[] {
   const lines = Object.entries(measures).flatMap(([name, { meaning }]) => [
     `    ${preferredName(measures, name)}`,
@@ -113,13 +118,13 @@ function measureLines({ measures = {} }: AnyProtocol, width: number): string[] {
   return lines.length === 0 ? [] : ["", "  its own measures", ...lines];
 }
 
-/** Says when a setting has no effect. Empty if it has no requirement. */
+/** Returns a note on the conditions that a setting needs to have an effect, or "" if there are none. */
 function conditionText(protocol: AnyProtocol, name: string): string {
   const needs = (conditionsOf(protocol)[name] ?? []).flatMap((one) => ("unless" in one ? [one.unless] : []));
   return needs.length === 0 ? "" : `no effect unless ${needs.join(", and ")}`;
 }
 
-/** A table of parameters as text: name, default, rule, meaning, source, and a note. */
+/** Formats each parameter's name, default, allowed values, description, source, and optional note. */
 export function parameterLines(
   table: ParameterTable,
   width: number,

@@ -1,12 +1,14 @@
 /**
- * Questions that people bring, with the formulas and protocols that answer them, best first. Searches look here first; the manual shows
- * it as a table. A formula or protocol that is missing here is still found by its own text.
+ * Common capacity-planning and design questions, each with its relevant models and protocols, best first.
+ *
+ * Catalog searches check these questions first, and the manual shows them as a table. Models and protocols
+ * that are not listed here can still be found by their own descriptions.
  */
 
-/** A question in the words of the job. */
+/** A common question, worded as a practitioner would put it. */
 export interface Question {
   readonly asks: string;
-  /** Other words for the same thing, for searches. */
+  /** Space-separated keywords and synonyms that should also match this question. */
   readonly words: string;
   readonly models: readonly string[];
   readonly protocols: readonly string[];

@@ -1,20 +1,22 @@
-/** Words as a search compares them: in one spelling and in any form, so that `balancing` finds a balancer. */
+/** Tokenizes and stems words for catalog searches, so that `balancing` matches `balancer`. */
 
-/** Words that say nothing about a subject. */
+/** Stop words, which are dropped from queries. */
 const SMALL = new Set(
   "a an and are at be by can do does for from had has have how i if in is it its me my need needed of on one or our should so take takes that the their them then there to we what when where which who why will with would you your".split(
     " ",
   ),
 );
 
-/** `how many servers` asks about servers. */
+/** Question phrases that are dropped from queries, so that `how many servers` searches for `servers`. */
 const HOW_MUCH = /\bhow (?:many|much|long|often|soon|fast|old|large|big|far|slow)\b/g;
 
-/** Endings with what takes their place, and the letters that must be left. */
+/**
+ * Stemming rules: a suffix, its replacement, and the minimum number of letters that must precede the suffix.
+ */
 const ENDINGS: readonly (readonly [ending: RegExp, instead: string, least: number])[] = [
   [/ies$/, "y", 3],
   [/bility$/, "ble", 4],
-  // A server is no service, and a leader does not only lead.
+  // Require five letters, so that "server" and "leader" are not reduced to "serv" and "lead".
   [/[eo]rs?$/, "", 5],
   ...[/ations?$/, /ates?$/, /ions?$/, /ances?$/, /ures?$/, /able$/, /ing$/, /ed$/, /es$/, /[ae]$/].map(
     (ending) => [ending, "", 4] as const,
@@ -22,9 +24,7 @@ const ENDINGS: readonly (readonly [ending: RegExp, instead: string, least: numbe
   [/(?<!s)s$/, "", 3],
 ];
 
-/**
- * What the forms of a word have in common.
- */
+/** Returns a word's stem, which is the same for its inflected forms, such as "balancing" and "balancer". */
 export function stemOf(word: string): string {
   for (const [ending, instead, least] of ENDINGS) {
     const rest = word.replace(ending, "");
@@ -33,7 +33,10 @@ export function stemOf(word: string): string {
   return word;
 }
 
-/** Words whole and, where a name is made of several, apart: TrueTime is found by `truetime` and by `time`; in one spelling. */
+/**
+ * Splits a string into lowercase words with American spelling. CamelCase names are included both whole and
+ * split, so TrueTime matches `truetime` and `time`.
+ */
 export const wordsOf = (text: string): string[] =>
   `${text}\n${text.replace(/(?<=[a-z\d])(?=[A-Z])/g, " ")}`
     .toLowerCase()
@@ -42,14 +45,14 @@ export const wordsOf = (text: string): string[] =>
     .split(/[^\p{L}\p{N}]+/u)
     .filter((word) => word !== "");
 
-/** The words of a question that say what it is about; all of them where none does. */
+/** Returns a query's keywords, without stop words. If that leaves none, returns all of its words. */
 export function subjectOf(question: string): string[] {
   const all = [...new Set(wordsOf(question))];
   const telling = wordsOf(question.toLowerCase().replace(HOW_MUCH, " ")).filter((word) => !SMALL.has(word));
   return telling.length === 0 ? all : [...new Set(telling)];
 }
 
-/** How many of the words a text has, each in any form or as the beginning of a longer one. */
+/** Counts how many of `words` occur in `text`, matching by stem or as a prefix. */
 export function hits(words: readonly string[], text: string): number {
   const told = [...new Set(wordsOf(text))];
   const stems = new Set(told.map(stemOf));

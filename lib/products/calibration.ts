@@ -1,28 +1,37 @@
-/** What a product's software costs on one's own machine, from three numbers measured there. */
+/** Calibrates a product's software overhead from up to three benchmarks run on the user's own hardware. */
 import { DomainError } from "../core/errors.ts";
 
-/** A number that is measured: the latency of a request or a disk write in seconds, or requests per second; and how. */
+/**
+ * A benchmark to run. Request and disk write latencies are in seconds, and throughput is in requests per
+ * second.
+ */
 interface Measurement {
   readonly what: "latency" | "write" | "throughput";
   readonly of: string;
-  /** With the product's own benchmark tool; its output is the file to read. */
+  /** The shell command that runs the benchmark. `protolab fit` reads its output. */
   readonly command: string;
-  /** May be left out. */
+  /** Whether the user may skip this benchmark. */
   readonly isOptional?: boolean;
 }
 
-/** The measurements of a product, in their order, and the settings that follow. */
+/**
+ * A product's benchmarks, and a function that converts their results, in the same order, to simulation
+ * settings.
+ */
 export interface Calibration {
   readonly measurements: readonly Measurement[];
   readonly settings: (...measured: readonly number[]) => Readonly<Record<string, string>>;
 }
 
-/** Synchronous writes of 8 KiB, as a log makes them. */
+/** A benchmark of synchronous 8 KiB writes, like those of a write-ahead log. */
 export const FSYNC = "fio --name=log --rw=write --bs=8k --size=100M --fdatasync=1";
 
 const inUs = (seconds: number): string => `${Number((1e6 * seconds).toPrecision(4))} us`;
 
-/** What is left of a latency; a little less than nothing is rounding of the tools' output. */
+/**
+ * Returns the latency that remains after subtracting its known parts. A result that is negative by up to 5%
+ * of the latency is treated as rounding error and becomes 0.
+ */
 function rest(latency: number, parts: number, what: string): string {
   if (latency - parts < -0.05 * latency)
     throw new DomainError(`latency of one client must be >= ${inUs(parts)}, ${what}, got ${inUs(latency)}`);
@@ -30,8 +39,11 @@ function rest(latency: number, parts: number, what: string): string {
 }
 
 /**
- * Of a server that answers by itself. Many clients keep its processor busy, so that a request takes 1/throughput of it. What is left of a
- * single client's latency, besides that and a disk write, delays it and occupies nothing.
+ * Returns the calibration for a server that handles requests itself.
+ *
+ * Many concurrent clients saturate the CPU, so the CPU time per request is 1/throughput. The rest of a single
+ * client's latency, after subtracting CPU time and the disk write, is modeled as a delay that uses no
+ * resources.
  */
 export const serverCalibration = (one: string, many: string, write?: string): Calibration => ({
   measurements: [
@@ -49,7 +61,7 @@ export const serverCalibration = (one: string, many: string, write?: string): Ca
   }),
 });
 
-/** Of a load balancer: what it adds to a server's own latency, and how much that server does at a time (Little's law). */
+/** Calibrates a load balancer's added latency, and the concurrency of a backend server (by Little's law). */
 export const balancerCalibration: Calibration = {
   measurements: [
     { what: "latency", of: "one client, through the balancer", command: "hey -c 1 -n 1000 http://BALANCER/" },

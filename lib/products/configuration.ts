@@ -1,13 +1,12 @@
-/** Settings of a product out of its own configuration file. */
+/** Reads settings from a product's native configuration file. */
 import { UsageError } from "../core/errors.ts";
 import type { Assignments, Product, ProductSetting } from "./product.ts";
 
 /**
- * What a configuration file says of the settings that are simulated: `name=value`, `name: value`, or words as in redis.conf and haproxy.cfg.
- * All else in it is passed over.
- *
- * @param where the file, for errors
- * @throws UsageError where the file has none of these settings
+ * Extracts the settings that Protolab simulates from a configuration file, and ignores everything else.
+ * Accepts `name=value`, `name: value`, and space-separated directives as in redis.conf and haproxy.cfg.
+ * @param where the file name, for error messages
+ * @throws UsageError if the file contains none of the supported settings
  */
 export function readConfiguration(product: Product, text: string, where: string): Assignments {
   const found: Record<string, string> = {};
@@ -16,7 +15,7 @@ export function readConfiguration(product: Product, text: string, where: string)
       .replace(/(^|\s)#.*$/, "")
       .replace(/[;\s]+$/, "")
       .trim();
-    // A block's name is no value.
+    // Skip blank lines and block headers. In `upstream backend {`, `backend` is a name and not a value.
     if (bare === "" || bare.endsWith("{")) continue;
     for (const [name, setting] of Object.entries(product.settings)) {
       const value = valueIn(bare, name, setting);
@@ -35,14 +34,15 @@ function valueIn(line: string, name: string, { as }: ProductSetting): string | n
   if (assigned !== null) return assigned[1] === name ? plain(assigned[2]) : null;
   const words = line.split(/\s+/);
   const at = words.indexOf(name);
-  // nginx names the method alone.
+  // nginx selects a balancing method with a bare directive, such as `least_conn;`.
   if (at < 0) return typeof as === "object" && words.length === 1 && Object.hasOwn(as, line) ? line : null;
   if (words[0] === "no") return "off";
-  // `sentinel down-after-milliseconds PRIMARY 30000`, `option redispatch`.
+  // Sentinel puts the value last (`sentinel down-after-milliseconds PRIMARY 30000`). A flag without a value
+  // (`option redispatch`) means "on".
   return plain((words[0] === "sentinel" ? words.at(-1) : words[at + 1]) ?? "on");
 }
 
-/** Without quotes; `5m` are minutes everywhere in such files. */
+/** Strips quotes, and rewrites a duration such as `5m` to `5 min`. */
 const plain = (value: string): string =>
   value
     .trim()

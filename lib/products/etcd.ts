@@ -1,4 +1,4 @@
-/** etcd: its flags, and what its software costs on one machine. */
+/** Preset for etcd: its configuration flags and measured software overhead. */
 import { parseQuantity } from "../core/units.ts";
 import { FSYNC, serverCalibration } from "./calibration.ts";
 import type { Product } from "./product.ts";

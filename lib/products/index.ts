@@ -1,4 +1,4 @@
-/** Products that people run, one line each. */
+/** Registry of presets for real products. */
 import { etcd } from "./etcd.ts";
 import { haproxy, nginx } from "./load-balancers.ts";
 import { postgres } from "./postgres.ts";
@@ -19,7 +19,7 @@ const all: readonly Product[] = [
   zookeeper,
 ];
 
-/** Every product by name. */
+/** All product presets, by name. */
 export const productIndex: ReadonlyMap<string, Product> = new Map(
   all.map((product) => [product.name, product]),
 );

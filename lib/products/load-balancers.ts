@@ -1,4 +1,4 @@
-/** HAProxy and nginx: the policies of their manuals, on the balancer. */
+/** Presets for HAProxy and nginx, which map their documented settings to the `balancer` protocol. */
 import { balancerCalibration } from "./calibration.ts";
 import type { Product, ProductSetting } from "./product.ts";
 
@@ -27,7 +27,7 @@ export const haproxy: Product = {
       as: {
         roundrobin: { policy: "round-robin" },
         leastconn: { policy: "least-connections" },
-        // Both draws may give the same server.
+        // HAProxy samples with replacement, so both choices may be the same server.
         random: { policy: "d-choices", choices: "2", replacement: "true" },
         "random(2)": { policy: "d-choices", choices: "2", replacement: "true" },
       },
@@ -49,7 +49,8 @@ export const haproxy: Product = {
       as: { off: {}, on: { abort: "true" } },
     },
   },
-  // Its setting `retries`, 3 by default, counts connections; `retries` here is that of requests.
+  // HAProxy's `retries` (default 3) counts connection attempts, so it maps to `reconnects`. Protolab's own
+  // `retries` setting counts resent requests.
   costs: { requestDelay: "0.42 ms", reconnects: "3" },
   calibration: balancerCalibration,
   costsSource: "time that sockets, proxy and scheduling added per request, new connections on both sides",

@@ -1,4 +1,4 @@
-/** Records that a system comes from a product, so that warnings name only the settings that the user gave. */
+/** Records which product preset built a system, so that warnings mention only settings that the user set. */
 import { readParameters } from "../core/parameters.ts";
 import { canonicalJson, type SystemSpec } from "../core/system.ts";
 import { givenOf, type ProductChange, recordGiven } from "../protocols/given-settings.ts";
@@ -6,9 +6,8 @@ import { protocolNamed } from "../protocols/index.ts";
 import { type Assignments, type Product, simulationSettings } from "./product.ts";
 
 /**
- * Marks a system as built from a product, and returns it.
- *
- * @param given the user's settings, by the product's names or the simulation's
+ * Marks a system as built from a product preset, and returns it.
+ * @param given the user's settings, under either the product's names or Protolab's
  */
 export function fromProduct(system: SystemSpec, product: Product, given: Assignments): SystemSpec {
   const isOwn = (name: string): boolean => Object.hasOwn(product.settings, name);
@@ -21,7 +20,10 @@ export function fromProduct(system: SystemSpec, product: Product, given: Assignm
   return system;
 }
 
-/** Describes what one of the product's settings changes. Returns nothing if it has its default value. */
+/**
+ * Returns the simulation settings that one product setting changes, or the reason that it has no effect. The
+ * list is empty if the setting has its default value.
+ */
 function changeOf(
   system: SystemSpec,
   product: Product,
@@ -49,7 +51,7 @@ function changeOf(
   return [{ name, changes: left }];
 }
 
-/** A text that is the same for equal values of a setting, such as `2 s` and `2000 ms`. */
+/** Returns a canonical form of a setting's value, so that `2 s` and `2000 ms` compare equal. */
 function meaningOf({ protocol }: Product, key: string, text: string | undefined): string | undefined {
   const parameter = protocolNamed(protocol).parameters[key];
   if (parameter === undefined) return text;

@@ -1,4 +1,4 @@
-/** PostgreSQL with streaming standbys: when a commit is answered. */
+/** Preset for PostgreSQL with streaming replication, covering the settings that control commit latency. */
 import { FSYNC, serverCalibration } from "./calibration.ts";
 import type { Product } from "./product.ts";
 
@@ -15,7 +15,8 @@ export const postgres: Product = {
       default: "on",
       source: MANUAL,
       as: {
-        // No process has to be woken after a disk write, which is most of what the software costs otherwise.
+        // Overhead is lower here. In the other modes, most of it comes from waking a process after the disk
+        // write.
         off: { mode: "asynchronous", fsync: "none", requestDelay: "lognormal(p50=0.36 ms, p99=0.9 ms)" },
         local: { mode: "asynchronous" },
         remote_write: { mode: "semi-synchronous" },

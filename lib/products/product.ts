@@ -1,20 +1,28 @@
-/** A product that people run: which protocol it is, what its settings are called, their defaults, and what its software costs. */
+/**
+ * Defines a product preset: the protocol that simulates a real product, its native settings and their
+ * defaults, and its software overhead.
+ */
 import { DomainError } from "../core/errors.ts";
 import type { Calibration } from "./calibration.ts";
 
-/** Settings of `npx protolab simulate` by name, as they are written there: `{ checkInterval: "2 s" }`. */
+/** Settings by name, with string values as on the command line: `{ checkInterval: "2 s" }`. */
 export type Assignments = Readonly<Record<string, string>>;
 
-/** A setting in the product's own words. */
+/** One of a product's native settings. */
 export interface ProductSetting {
   readonly meaning: string;
-  /** As the product's manual has it; absent: off. */
+  /** The product's documented default. Absent if the setting is off by default. */
   readonly default?: string;
-  /** What a number without a unit means in the product's own files. */
+  /** The unit that the product assumes for a bare number. */
   readonly unit?: "ms" | "s";
-  /** Page or file that states the default. */
+  /** The manual section or source file that documents the default. */
   readonly source: string;
-  /** The setting of the simulation that has the same value, or what a value means: by value, or worked out, also from other settings. */
+  /**
+   * How this setting maps to simulation settings. It is one of:
+   * - the name of a simulation setting that takes the same value
+   * - a table of simulation settings for each allowed value
+   * - a function of the value, which can also read the product's other settings
+   */
   readonly as:
     | string
     | Readonly<Record<string, Assignments>>
@@ -24,24 +32,29 @@ export interface ProductSetting {
 export interface Product {
   readonly name: string;
   readonly title: string;
-  /** Versions whose behaviour was measured or read. */
+  /** The product version that was measured or whose documentation was used. */
   readonly version: string;
   readonly protocol: string;
   readonly settings: Readonly<Record<string, ProductSetting>>;
-  /** What the software costs, and what it always does. */
+  /** Simulation settings for the product's software overhead and fixed behavior. */
   readonly costs: Assignments;
-  /** How to measure these costs on one's own machine; absent where they do not matter. */
+  /**
+   * Benchmarks for measuring the overhead on the user's own hardware. Absent if calibration is not supported.
+   */
   readonly calibration?: Calibration;
-  /** Where the costs come from. */
+  /** How the values in `costs` were obtained. */
   readonly costsSource: string;
-  /** How well it was predicted, and by which command that can be repeated. */
+  /**
+   * Accuracy of the preset against real measurements, and how to reproduce the comparison. Product listings
+   * show only the text before the first colon.
+   */
   readonly measured: string;
 }
 
 /**
- * What a product's settings are in the simulation. Settings that the product does not have, such as `rate` and `nodes`, stay as they are.
- *
- * @throws DomainError where a value is none that the setting has
+ * Translates a product's native settings to simulation settings. Other settings, such as `rate` and `nodes`,
+ * pass through unchanged.
+ * @throws DomainError if a value is not one of the setting's choices
  */
 export function simulationSettings(product: Product, given: Assignments): Assignments {
   const result: Record<string, string> = { ...product.costs };

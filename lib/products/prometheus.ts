@@ -1,4 +1,4 @@
-/** Prometheus with Alertmanager: the names of their configuration files. */
+/** Preset for Prometheus and Alertmanager, using the setting names from their configuration files. */
 import type { Product, ProductSetting } from "./product.ts";
 
 const PROMETHEUS = "Prometheus, config/config.go";

@@ -1,4 +1,4 @@
-/** Redis with Sentinel: the names of redis.conf and sentinel.conf. */
+/** Preset for Redis with Sentinel, using the setting names from redis.conf and sentinel.conf. */
 import { parseQuantity } from "../core/units.ts";
 import { serverCalibration } from "./calibration.ts";
 import type { Assignments, Product, ProductSetting } from "./product.ts";
@@ -6,7 +6,9 @@ import type { Assignments, Product, ProductSetting } from "./product.ts";
 const SENTINEL = "Redis 7.0, src/sentinel.c and sentinel.conf";
 const SERVER = "Redis 7.0, redis.conf";
 
-/** A time that Redis takes as a plain number, in its own unit; with a unit it is taken as written. */
+/**
+ * Defines a duration setting. A bare number is in `unit`, as in Redis, but an explicit unit is also accepted.
+ */
 const time = (
   [name, unit]: readonly [string, "ms" | "s"],
   ...[meaning, fallback, as, source]: readonly [string, string, string, string]

@@ -1,10 +1,10 @@
-/** ZooKeeper and NATS JetStream: what a replicated write takes between their servers. */
+/** Presets for ZooKeeper, NATS JetStream, and RabbitMQ, calibrated for replicated write latency. */
 import { parseQuantity } from "../core/units.ts";
 import type { Product } from "./product.ts";
 
 const SAMPLE = "ZooKeeper 3.8, conf/zoo_sample.cfg";
 
-/** Seconds of a time that ZooKeeper takes in ms. */
+/** Parses a ZooKeeper duration and returns it in seconds. A bare number is in milliseconds. */
 const ticks = (name: string, value: string): number =>
   parseQuantity(`zookeeper: ${name}`, /^[\d.]+$/.test(value) ? `${value} ms` : value, "time");
 

@@ -1,4 +1,4 @@
-/** Systems of products in code: `products.haproxy({ network, balance: "leastconn" })`. */
+/** Builds systems from product presets, as in `products.haproxy({ network, balance: "leastconn" })`. */
 import type { DistributionInput } from "../core/distributions.ts";
 import { type CpuOptions, cpu } from "../core/machines.ts";
 import type { SystemSpec } from "../core/system.ts";
@@ -13,10 +13,13 @@ import { prometheus } from "./prometheus.ts";
 import { redisSentinel } from "./redis-sentinel.ts";
 import { nats, rabbitmq, zookeeper } from "./replicated-logs.ts";
 
-/** Machines as for a protocol, and settings by the product's names or the protocol's, with units as on a command line. */
+/**
+ * Options of a product preset: the usual machine options, plus settings under either the product's names or
+ * the protocol's. Values may have units, as on the command line.
+ */
 export type ProductGiven = Machines & Readonly<Record<string, unknown>>;
 
-/** Names of a processor's costs among the settings of a simulation. */
+/** Maps the CPU-related simulation settings to their keys in `CpuOptions`. */
 const PROCESSOR: Readonly<Record<string, keyof CpuOptions>> = {
   cpuReceive: "receive",
   cpuSend: "send",
@@ -28,7 +31,7 @@ const PROCESSOR: Readonly<Record<string, keyof CpuOptions>> = {
   cores: "cores",
 };
 
-/** A system that runs the product. */
+/** Builds a system from a product preset and the user's settings. */
 function productSystem(product: Product, given: ProductGiven): SystemSpec {
   const { network, cpu: own, disk, machines, faults, leaderIn, ...others } = given;
   const isData = ([, value]: [string, unknown]): boolean => typeof value === "object";
@@ -40,7 +43,7 @@ function productSystem(product: Product, given: ProductGiven): SystemSpec {
     if (Object.hasOwn(PROCESSOR, name)) costs[PROCESSOR[name]] = text;
     else settings[name] = text;
   const measured = Object.keys(costs).length === 0 ? undefined : cpu(costs as CpuOptions);
-  // A setting may do without the disk.
+  // Some product settings, such as `synchronous_commit=off`, skip the disk write.
   const isUnwritten = settings["fsync"] === "none";
   delete settings["fsync"];
   const parts = { cpu: own ?? measured, disk: isUnwritten ? undefined : disk, machines, faults, leaderIn };
@@ -50,7 +53,8 @@ function productSystem(product: Product, given: ProductGiven): SystemSpec {
 }
 
 /**
- * Systems by the product's name, with its defaults and what its software costs. `npx protolab products` lists their settings.
+ * System builders for real products, each with the product's defaults and measured software overhead. `npx
+ * protolab products` lists their settings.
  *
  * @example products.haproxy({ network: network.lan({ nodes: 9, rtt: 0 }), balance: "leastconn" }).settings.policy; // => "least-connections"
  */

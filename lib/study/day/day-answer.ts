@@ -1,4 +1,4 @@
-/** The result of a day: its data, a summary, tables, and a chart. */
+/** The result of `simulateDay`, with its summary, table, and chart. */
 
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
@@ -25,73 +25,80 @@ import type { RowExportOptions } from "../results/row-export.ts";
 import type { DayMeasure } from "./day-measures.ts";
 import { countText } from "./day-warnings.ts";
 
-/** Pieces of the day with a similar load, and their latencies. */
+/** Results for one part of the day, such as the hours with the highest load. */
 export interface DayPartAnswer {
   readonly name: string;
-  /** Fraction of the day's requests. */
+  /** Fraction of the day's requests that arrive in this part. */
   readonly share: number;
   readonly pieces: number;
-  /** Pieces that at least one run simulated. */
+  /** Number of this part's pieces (time slices) that at least one run simulated. */
   readonly simulated: number;
-  /** Requests per second. */
+  /** Mean arrival rate, in requests per second. */
   readonly rate: number;
   readonly clientLatency: Interval;
   readonly p99: number;
-  /** Fraction of the part's requests that were not answered. */
+  /** Fraction of this part's requests that were rejected, failed, or got no reply. */
   readonly lostShare: number;
-  /** Start of its busiest piece, in seconds from the start of the day. */
+  /** Start of this part's busiest piece, in seconds from the start of the day. */
   readonly busiestAt: number;
 }
 
-/** One simulated piece, averaged over the runs that simulated it. */
+/** Results for one piece (time slice) of the day, averaged over the runs that simulated it. */
 export interface DayPoint {
-  /** Seconds from the start of the day. */
+  /** Start of the piece, in seconds from the start of the day. */
   readonly at: number;
-  /** Mean client latency of the answered requests, in seconds. Null if there were none. */
+  /** Mean client latency of successful requests, in seconds. Null if none succeeded. */
   readonly clientLatency: number | null;
   readonly lostShare: number;
 }
 
-/** The data of a `DayAnswer`. Times are in seconds. */
+/** The serializable fields of a `DayAnswer`. Times are in seconds. */
 export interface DayData {
   readonly requests: number;
   readonly length: number;
-  /** Requests that were simulated, in all runs and probes. */
+  /** Total number of requests simulated, across all runs and steady-state probes. */
   readonly simulated: number;
   readonly pieceLength: number;
   /** Number of independent runs. */
   readonly runs: number;
   /** Whether every run simulated the whole day. */
   readonly isFull: boolean;
-  /** `clientLatency`, its quantiles such as `clientLatency.p99`, `answeredShare`, the protocol's metrics, and costs. */
+  /**
+   * Metrics by name: `clientLatency`, its percentiles (such as `clientLatency.p99`), `answeredShare`, the
+   * protocol's own metrics, and costs.
+   */
   readonly measures: Readonly<Record<string, DayMeasure>>;
   readonly parts: readonly DayPartAnswer[];
   readonly timeline: readonly DayPoint[];
-  /** Overloads, losses, and anything that was cut short. */
+  /** Warnings about overloads, backlogs, lost requests, and runs that stopped early. */
   readonly warnings: readonly Warning[];
-  /** A sentence that says what was billed. Null for a system without prices. */
+  /** A sentence that lists the resources included in the cost. Null if the system has no prices. */
   readonly billed: string | null;
   readonly seed: number;
 }
 
-/** The result of `simulateDay`. `String(answer)` is its summary. */
+/** The result of `simulateDay`. Converting it to a string gives its summary. */
 export interface DayAnswer extends DayData, Result<DayPoint> {
-  /** The timeline. */
+  /** One row per simulated piece of the day. Same as `timeline`. */
   readonly rows: readonly DayPoint[];
   export(folder: string, options?: RowExportOptions): Promise<ExportedFiles>;
-  /** The main figures in one sentence, followed by the warnings. */
+  /** The main metrics in one sentence, followed by any warnings. */
   readonly summary: string;
-  /** One row per metric. The notes give the warnings and say what was billed. */
+  /**
+   * Returns a table with one row per metric. Its notes list the warnings, assumptions, and billed resources.
+   */
   table(): TextTable;
   /** Charts the mean latency over the day. */
   plot(options?: FigureWords): Chart;
   toJSON(): DayData & { readonly summary: string };
 }
 
-/** Times from this many seconds on are shown in hours. */
+/** Durations of at least this many seconds are shown in hours. */
 const HOURS_FROM = 1800;
 
-/** Formats an interval whose bounds may have been dropped. */
+/**
+ * Formats an estimate and its interval. An interval with no upper bound reads "at least …" or "no bounds".
+ */
 export function boundedText(interval: Interval, unit: ColumnUnit): string {
   const { mean, low, high } = interval;
   if (Number.isNaN(mean)) return "no replies";
@@ -101,7 +108,7 @@ export function boundedText(interval: Interval, unit: ColumnUnit): string {
   }
   const text = intervalText(interval, unit);
   if (!text.includes(" to ") || high === low) return text;
-  // Three digits cannot tell the bounds of a narrow interval apart.
+  // Use more than three digits if needed, so that the bounds of a narrow interval print differently.
   const needed = Math.min(9, Math.max(3, 2 + Math.ceil(Math.log10(Math.abs(high) / (high - low)))));
   const [value, from, to] = [mean, low, high].map((end) => digits(end / unit.factor, needed));
   return `${value} (${from} to ${to})`;
@@ -157,7 +164,7 @@ function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: Fi
   });
 }
 
-/** Adds the methods to a day's data. */
+/** Builds a `DayAnswer` by adding the summary and the display methods to the data. */
 export function answerOf(data: DayData): DayAnswer {
   const summary = summaryOf(data);
   const shown = () => withTable(summaryOf({ ...data, warnings: [] }), tableOf(answer));

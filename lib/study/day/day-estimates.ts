@@ -1,10 +1,12 @@
 /**
  * Combines independent runs of a day into prediction intervals for one full simulation of that day.
  *
- * A day is a sum of components: the pieces that were simulated without gaps, and one term per stratum. Let v be the
- * variance of a metric when only one component varies between the R runs. The component adds v/R to the variance of the
- * estimate. It adds at most v/w to the variance of the predicted day, where w is the number of pieces that a sampled
- * piece represents. The degrees of freedom are Satterthwaite's (Cochran, Sampling Techniques, 3rd ed. 1977, §5.4).
+ * The day's totals are a sum of components: one for the pieces (time slices) that were simulated
+ * continuously, and one for each stratum of sampled pieces. Let v be the variance of a metric when only one
+ * component varies across the R runs. That component adds v/R to the variance of the estimate. It adds at
+ * most v/w to the variance of the predicted day, where w is the number of pieces that each sample represents.
+ * The degrees of freedom come from Satterthwaite's approximation (Cochran, Sampling Techniques, 3rd ed. 1977,
+ * §5.4).
  */
 import { criticalValue } from "../../statistics/critical-value.ts";
 import { LatencyHistogram } from "../../statistics/histogram.ts";
@@ -12,7 +14,7 @@ import type { Interval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import type { Totals } from "./day-totals.ts";
 
-/** One run's sample of a stratum. */
+/** The piece of the day that one run sampled from a stratum. */
 export interface Sample {
   readonly totals: Totals;
   /** Number of pieces that the sampled piece represents. */
@@ -20,16 +22,21 @@ export interface Sample {
 }
 
 interface Component {
-  /** The day's totals with this component taken from a single run, for each run. */
+  /**
+   * One variant of the day's totals per run. Each takes this component from that run, and averages the rest.
+   */
   readonly variants: readonly Totals[];
   readonly weight: number;
 }
 
 export type Metric = (totals: Totals) => number;
 
-/** Level of each interval. A day has about ten metrics, and all of their intervals should hold on nine days in ten. */
+/**
+ * Coverage of each prediction interval. A day has about ten metrics, so at 99% each, all of them hold
+ * together about 90% of the time.
+ */
 export const DAY_LEVEL = 0.99;
-/** Late and lost requests come in bursts. Intervals allow for one unseen burst of this many requests. */
+/** Late and lost requests come in bursts. Intervals allow for one unobserved burst of this many requests. */
 const BURST = 10;
 
 export class DayEstimator {
@@ -40,8 +47,9 @@ export class DayEstimator {
   private readonly runs: number;
 
   /**
-   * @param followed by run, the totals of the pieces that were simulated without gaps
-   * @param strata by stratum and run
+   * Extrapolates the totals of the runs to the whole day.
+   * @param followed for each run, the totals of the pieces that it simulated continuously
+   * @param strata the sampled pieces, indexed by stratum and then by run
    */
   constructor(followed: readonly Totals[], strata: readonly (readonly Sample[])[]) {
     const runs = followed.length;
@@ -53,7 +61,8 @@ export class DayEstimator {
     this.runs = runs;
     this.followed = meanOf(followed.map((totals) => ({ totals, weight: 1 })));
     this.day = this.followed.plus(sampled);
-    // Runs follow backlogs for different times. The sampled pieces are rescaled to fill the rest of the day.
+    // Backlogs drain at different times in different runs, so the runs simulate different numbers of pieces
+    // continuously. Rescale the sampled pieces to cover the rest of the day.
     const rest = (totals: Totals): number =>
       (this.day.get("pieces") - totals.get("pieces")) / (sampled.get("pieces") || 1);
     const ofStrata = strata.map((samples, i): Component => {
@@ -68,55 +77,59 @@ export class DayEstimator {
     this.components = [{ weight: 1, variants }, ...ofStrata];
   }
 
-  /** Interval of a non-negative metric, such as a mean latency. `least` is the smallest half-width. */
+  /**
+   * Returns the interval of a non-negative metric, such as mean latency. `least` is the minimum half-width.
+   */
   mean(metric: Metric, least = 0): Interval {
     const value = metric(this.day);
     const half = this.halfWidth(metric);
-    // Where the noise is comparable to the value, the distribution has a long right tail.
+    // Widen the upper side. When the noise is comparable to the value, the distribution is right-skewed.
     const skew = value > 0 ? 1 + Math.min(1, half / (2 * value)) : 1;
     return this.interval(value, value - Math.hypot(half, least), value + Math.hypot(skew * half, least));
   }
 
   /**
-   * Corrects a metric that may be proportional to the load for the load of the sampled pieces (Cochran, §6.2). Returns
-   * the metric as it is if that is more precise.
-   *
-   * @param expected requests that the schedule has in the whole day
+   * Returns a ratio estimator (Cochran, §6.2) for a metric that may be proportional to the load. It corrects
+   * for samples that happen to be busier or quieter than average. Returns the original metric if that has a
+   * narrower interval.
+   * @param expected the expected number of requests in the whole day
    */
   perLoad(metric: Metric, expected: number): Metric {
     const corrected: Metric = (totals) => (metric(totals) * expected) / totals.get("expected");
     return this.halfWidth(corrected) < this.halfWidth(metric) ? corrected : metric;
   }
 
-  /** The fraction of the day's requests in a burst that all runs could have missed. */
+  /**
+   * Size of a burst of late or lost requests that every run could have missed, as a fraction of all requests.
+   */
   get unseenFraction(): number {
     return (BURST * this.unseenWeight(this.components)) / Math.max(1, this.day.get("requests"));
   }
 
-  /** Interval of the fraction of the requests that `count` counts. */
+  /** Returns the interval of `count` divided by the number of requests. */
   fraction(count: Metric): Interval {
     const rest = this.mean((totals) => 1 - count(totals) / totals.get("requests"), this.unseenFraction);
     return this.interval(count(this.day) / this.day.get("requests"), 1 - rest.high, 1 - rest.low);
   }
 
   /**
-   * Interval of a metric that adds up over pieces.
-   *
-   * @param unit amount by which an unseen piece may differ
-   * @param estimate a more precise estimate of the metric for the whole day
+   * Returns the interval of a metric that is a sum over the pieces of the day, such as machine time.
+   * @param unit how much a single unsampled piece could change the sum
+   * @param estimate a more precise estimator of the same metric, if there is one
    */
   sum(metric: Metric, unit: number, estimate = metric): Interval {
     const quiet = this.components.filter((one) => varianceOf(one, metric) <= (1e-6 * unit) ** 2);
     const { mean, low, high } = this.mean(estimate, unit * this.unseenWeight(quiet));
-    // Unseen pieces cannot undo what was simulated without gaps.
+    // The total cannot be lower than the amount already observed in the continuously simulated pieces.
     const seen = metric(this.followed) - this.halfWidth(metric) - unit;
     return this.interval(mean, seen > low ? Math.min(seen, mean) : low, high);
   }
 
   /**
-   * Interval of a latency quantile. It spans two intervals: one from the quantiles of the runs, and one of the latencies
-   * whose tail fraction may be 1 − p (Woodruff, JASA 47, 1952). The second matters where a quantile can jump between
-   * the latencies of calm and of overloaded hours.
+   * Returns the interval of a latency quantile, wide enough to cover two estimates. One comes from the spread
+   * of the quantile across runs. The other is Woodruff's interval (JASA 47, 1952): all latencies whose tail
+   * fraction could be 1 − p. Woodruff's matters when the quantile can jump between normal and overload
+   * latencies.
    */
   quantile(p: number): Interval {
     const { mean, low, high } = this.mean((totals) => totals.quantile(p));
@@ -133,7 +146,7 @@ export class DayEstimator {
     );
   }
 
-  /** Number of times that an event may happen in a day without happening in any run. */
+  /** Returns how many times a day an event could occur and still be missed by every run. */
   private unseenWeight(components: readonly Component[]): number {
     return 1 + Math.max(0, ...components.map(({ weight }) => weight)) / this.runs;
   }
@@ -148,7 +161,7 @@ export class DayEstimator {
       squares += term ** 2 / (runs - 1);
     }
     if (!(squares > 0)) return 0;
-    // Variances from a few skewed values are less reliable than Satterthwaite's formula assumes.
+    // Cap the degrees of freedom. Satterthwaite's formula overstates them for small, skewed samples.
     const degrees = Math.min(variance ** 2 / squares, 2 * (this.runs - 1));
     return criticalValue(DAY_LEVEL, Math.max(1, degrees)) * Math.sqrt(variance);
   }
@@ -164,7 +177,10 @@ function varianceOf({ variants }: Component, metric: Metric): number {
   return values.length < 2 ? 0 : Moments.of(values).variance;
 }
 
-/** Bisects for the first integer from `low` to `high` at which a condition holds. Returns `high` if there is none. */
+/**
+ * Returns the first integer from `low` to `high` that satisfies `holds`, by bisection, or `high` if none
+ * does.
+ */
 function firstWhere(low: number, high: number, holds: (index: number) => boolean): number {
   if (low >= high) return high;
   const middle = (low + high) >> 1;

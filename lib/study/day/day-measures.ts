@@ -1,4 +1,4 @@
-/** The metrics of a day. */
+/** Computes a day's latency, loss, SLO, and cost metrics. */
 import type { SystemSpec } from "../../core/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -23,12 +23,12 @@ export interface MeasureInput {
   readonly runs: readonly DayRun[];
   readonly system: SystemSpec;
   readonly pieceLength: number;
-  /** Requests that the schedule has in the whole day. */
+  /** Expected number of requests in the whole day. */
   readonly expected: number;
   readonly within: number | null;
 }
 
-/** Directions in which latencies and losses may be biased, because runs were cut short. */
+/** Directions in which latency and loss estimates may be biased, for example because a run stopped early. */
 export interface Bias {
   readonly mayBeTooLow: boolean;
   readonly mayBeTooHigh: boolean;
@@ -45,7 +45,10 @@ function between(interval: Interval, low: number, high: number): Interval {
 const atMost = (interval: Interval, most: number): Interval =>
   between(interval, interval.low, Math.max(interval.mean, Math.min(most, interval.high)));
 
-/** Drops the bounds that a bias makes unreliable. */
+/**
+ * Removes the upper bound of an estimate that may be too low, and the lower bound of one that may be too
+ * high.
+ */
 export const opened = (interval: Interval, bias: Bias, most = Number.POSITIVE_INFINITY): Interval =>
   between(interval, bias.mayBeTooHigh ? 0 : interval.low, bias.mayBeTooLow ? most : interval.high);
 
@@ -80,7 +83,7 @@ export function measuresOf(input: MeasureInput, bias: Bias): DayMeasures {
       ...opened(atMost(missed, length), bias, length),
     };
   }
-  // The direction of the bias is unknown for other metrics.
+  // Protocol metrics and costs could be biased in either direction, so any bias removes both bounds.
   const isBiased = bias.mayBeTooLow || bias.mayBeTooHigh;
   const either = { mayBeTooLow: isBiased, mayBeTooHigh: isBiased };
   return { ...found, ...ownMeasures(input, either), ...costMeasures(input, either) };
@@ -91,7 +94,7 @@ function ownMetric(name: string, { of, isObserved }: OwnMeasure, pieceLength: nu
   return (totals) => of(totals.counts, totals.get("pieces") * pieceLength);
 }
 
-/** The protocol's own metrics, evaluated on the counters of the whole day. */
+/** Returns the protocol's own metrics, computed from the counters of the whole day. */
 function ownMeasures(
   { estimator, runs, system, pieceLength, expected }: MeasureInput,
   bias: Bias,
@@ -116,7 +119,7 @@ function ownMeasures(
     const followsLoad = name === "machineTime" || name === "serversInUse";
     const estimate = followsLoad ? estimator.perLoad(metric, expected) : metric;
     const { tally, isShare } = measure.of as Partial<TalliedMeasure>;
-    // A total count is tallied per run, and not per request or per second.
+    // Detect metrics that are plain counts: their denominator is 1, rather than requests or seconds.
     const isTotal = isShare === false && tally?.([], 2).among === 1;
     const interval =
       measure.addsUp || isTotal

@@ -1,21 +1,24 @@
-/** Cuts a day into pieces, and groups the pieces by their load. */
+/** Splits a day into pieces (equal time slices), and groups the pieces by load. */
 import { LoadSchedule } from "../../core/load-schedule.ts";
 import type { ScheduleSpec } from "../../core/system.ts";
 
 export interface DayPiece {
   readonly index: number;
-  /** Seconds from the start of the day. */
+  /** Start of the piece, in seconds from the start of the day. */
   readonly from: number;
   readonly to: number;
   /** Expected number of requests. */
   readonly requests: number;
   /** Highest rate within the piece, in requests per second. */
   readonly peak: number;
-  /** Expected requests in the half hour after the start of the piece, minus those in the half hour before. */
+  /**
+   * How fast the load is rising: expected requests in the 30 minutes after the piece starts, minus those in
+   * the 30 minutes before. Longer pieces use their own length as the window.
+   */
   readonly rise: number;
 }
 
-/** Pieces with a similar load. A result reports each part in its own row. */
+/** A group of pieces with similar load. The result has one row per group. */
 export interface DayPart {
   readonly name: string;
   readonly pieces: readonly DayPiece[];
@@ -23,7 +26,7 @@ export interface DayPart {
 
 const RISE_SECONDS = 1800;
 
-/** Cuts a day into equal pieces of about `length` seconds. */
+/** Splits a day into equal pieces of about `length` seconds. */
 export function piecesOf(schedule: ScheduleSpec, length: number): DayPiece[] {
   const day = new LoadSchedule(schedule);
   const count = Math.max(1, Math.round(day.length / length));
@@ -45,18 +48,19 @@ export function piecesOf(schedule: ScheduleSpec, length: number): DayPiece[] {
 export const requestsOf = (pieces: readonly DayPiece[]): number =>
   pieces.reduce((sum, { requests }) => sum + requests, 0);
 
-/** Cumulative fractions of the pieces, from the highest load down. */
+/** Load levels, busiest first. Each number is the fraction of pieces at that level or above. */
 const LOADS = [
   ["highest load", 0.06],
   ["high load", 0.2],
   ["medium load", 0.5],
   ["low load", 1],
 ] as const;
+/** Maximum fraction of the pieces that go into the "steepest rise" group. */
 const STEEPEST = 0.06;
-/** Smaller rises are rounding errors, in requests. */
+/** A rise of at most this many requests is treated as a rounding error. */
 const LEAST_RISE = 1e-3;
 
-/** Groups the pieces into the steepest rise and four levels of load. Empty parts are left out. */
+/** Groups the pieces into the steepest ramp-up and four load levels. Omits empty groups. */
 export function partsOf(pieces: readonly DayPiece[]): DayPart[] {
   const steepest = [...pieces]
     .sort((a, b) => b.rise - a.rise || a.from - b.from)

@@ -1,16 +1,18 @@
-/** Decides which pieces of a day every run simulates, and how the others are sampled. */
+/** Decides which pieces (time slices) of a day every run must simulate, and how to sample the rest. */
 import type { LoadSchedule } from "../../core/load-schedule.ts";
 import { type DayPart, type DayPiece, requestsOf } from "./day-parts.ts";
 import type { Probed } from "./day-probe.ts";
 
-/** What each run simulates. Pieces are given by their indexes. */
+/** The sampling plan that all runs follow. Pieces are identified by index. */
 export interface DayPlan {
   readonly runs: number;
   /** Pieces that every run simulates. */
   readonly required: readonly number[];
-  /** Required pieces that may leave a backlog behind. A run goes on for at least a lead-in after them. */
+  /** Required pieces that may leave a backlog. A run continues for at least one warm-up period after each. */
   readonly stressed: readonly number[];
-  /** Groups of similar pieces, each sorted by load. A run samples one piece that it has not simulated from each group. */
+  /**
+   * Groups of similar pieces, sorted by load. Each run samples one not yet simulated piece from each group.
+   */
   readonly strata: readonly (readonly number[])[];
 }
 
@@ -18,33 +20,37 @@ export interface PlanInput extends Pick<Probed, "safeRate" | "lead"> {
   readonly day: LoadSchedule;
   readonly pieces: readonly DayPiece[];
   readonly parts: readonly DayPart[];
-  /** Requests that all runs together should simulate. */
+  /** Target number of simulated requests, summed over all runs. */
   readonly budget: number;
-  /** Requests after which a run stops simulating without gaps, unless it is following a backlog. */
+  /** Maximum number of requests that a run simulates continuously, not counting those during a backlog. */
   readonly limit: number;
-  /** Rate at which demand reaches the capacity of the bottleneck, or null if it is unknown. */
+  /** Arrival rate that saturates the bottleneck, in requests per second. Null if unknown. */
   readonly capacity: number | null;
   readonly isAutoscaled: boolean;
   /** Whether a fault begins or ends during the day. */
   readonly hasEvents: boolean;
-  /** Pieces in which an earlier attempt met a backlog. */
+  /** Pieces in which an earlier attempt found an unexpected backlog. */
   readonly surprises: readonly DayPiece[];
 }
 
 export const USUAL_RUNS = 6;
 const [LEAST_RUNS, MOST_RUNS] = [4, 10];
-/** Requests that all runs together may simulate even at the lowest effort, where accuracy needs them. */
+/** Minimum budget, in requests over all runs, for pieces that accuracy depends on. Applies at any effort. */
 export const LEAST_BUDGET = 3e6;
-/** This many requests take a fraction of a second, so they are spent on more runs at any effort. */
+/**
+ * This many requests simulate in under a second, so they are spent on extra runs even at the lowest effort.
+ */
 const NEGLIGIBLE = 1e5;
-/** A day gets fewer than the usual runs if these would simulate more than this many requests. */
+/** The number of runs is reduced if the default number would simulate more than this many requests. */
 const COSTLY = 1.3e7;
 const BUSIEST_PIECES = 2;
-/** An autoscaled fleet may fall behind if the rate exceeds the mean of the lead-in by this factor. */
+/** Autoscaling may fall behind when a piece's peak rate is this many times the mean rate just before it. */
 const SURGE = 1.3;
-/** A day is simulated in full if sampling would simulate this fraction of it anyway. */
+/**
+ * If sampling would cover at least this fraction of the day's requests, the whole day is simulated instead.
+ */
 const NEARLY_ALL = 0.7;
-/** Strata are split beyond the budget until the predicted relative error of a run is below this. */
+/** Target relative error of one run. Strata are split until it is met, even if that exceeds the budget. */
 const TARGET_ERROR = 0.1;
 const [MOST_EXTRA_STRATA, MOST_STRATA] = [24, 60];
 
@@ -81,12 +87,12 @@ export function planDay(input: PlanInput): DayPlan {
     runs: clamp(Math.floor(Math.max(budget, NEGLIGIBLE) / cost), runsFor(cost), MOST_RUNS),
     required: indexesOf(required).sort((a, b) => a - b),
     stressed: indexesOf(stressed),
-    // The required pieces are sampled only by a run that had to stop before it reached them all.
+    // Add the required pieces as a last stratum. Only a run that stopped before reaching them all samples it.
     strata: [...strata, highest([...required], ({ peak }) => -peak)].map(indexesOf),
   };
 }
 
-/** Ratio of a piece's highest rate to the mean rate of its lead-in. */
+/** Returns the ratio of a piece's peak rate to the mean rate during the warm-up before it. */
 function surgeOf({ day, lead }: PlanInput, { from, peak }: DayPiece): number {
   const requests = day.at(from).expected - day.at(from - lead).expected;
   return (peak * lead) / Math.max(1, requests);
@@ -111,8 +117,9 @@ function stressedPieces(input: PlanInput): DayPiece[] {
 }
 
 /**
- * Returns a rough guess of the time that a piece's requests spend in the system. It treats the system as an M/M/1 queue
- * whose busiest sampled piece has a utilization of 90%. A bad guess widens the intervals, but does not bias them.
+ * Returns a function that roughly estimates the total time a piece's requests spend in the system. It models
+ * the system as an M/M/1 queue that reaches 90% utilization in the busiest sampled piece. The estimate only
+ * guides stratification, so an error widens the intervals but does not bias them.
  */
 function difficultyOf(input: PlanInput, required: ReadonlySet<DayPiece>): (piece: DayPiece) => number {
   const { pieces, capacity, isAutoscaled } = input;
@@ -125,13 +132,13 @@ function difficultyOf(input: PlanInput, required: ReadonlySet<DayPiece>): (piece
   return ({ index }) => guesses[index];
 }
 
-/** Variance of the total of `values`, estimated from one random value. */
+/** Returns the variance of estimating the sum of `values` from a single randomly chosen value. */
 function samplingVariance(values: readonly number[]): number {
   const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
   return values.length * values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
 }
 
-/** Splits the group with the largest sampling variance at its mean, until there are enough groups. */
+/** Builds the strata by repeatedly splitting the group with the largest sampling variance at its mean. */
 function stratify(
   groups: readonly (readonly DayPiece[])[],
   difficulty: (piece: DayPiece) => number,
@@ -145,7 +152,7 @@ function stratify(
     const variances = strata.map((stratum) => samplingVariance(stratum.map(difficulty)));
     const error = Math.sqrt(variances.reduce((sum, variance) => sum + variance, 0));
     if (error <= TARGET_ERROR * total && strata.length >= affordable) break;
-    // Once the load explains little, the largest stratum has the most sampling noise.
+    // Once the load is nearly uniform within each stratum, halve the largest one, which is then the noisiest.
     const isFlat = error <= 0.1 * TARGET_ERROR * total;
     const sizes = isFlat ? strata.map((stratum) => requestsOf(stratum) * (stratum.length - 1)) : variances;
     const at = sizes.indexOf(Math.max(...sizes));

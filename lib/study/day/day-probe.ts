@@ -1,9 +1,10 @@
 /**
- * Finds the highest rate at which a system reaches a steady state within the lead-in.
+ * Finds the highest arrival rate at which a system reaches a steady state within the warm-up period.
  *
- * A piece of a day can be simulated on its own only if the system reaches a steady state during the lead-in. A probe
- * offers a constant rate and estimates the relaxation time of the backlog N as 2 var(N) / E[(ΔN)²] polls. For an M/M/1
- * queue, that is serviceTime / (1 − ρ)². It is unbounded under overload.
+ * A piece of a day can be simulated in isolation only if the system reaches a steady state during the warm-up
+ * (lead-in) before it. Each probe applies a constant rate, polls the backlog N, and estimates its relaxation
+ * time as 2 var(N) / E[(ΔN)²] polling intervals. For an M/M/1 queue, this is serviceTime / (1 − ρ)². Under
+ * overload, it is unbounded.
  */
 import { arrivalProcess } from "../../simulation/timed/arrivals.ts";
 import { OK } from "../../simulation/timed/history.ts";
@@ -19,41 +20,48 @@ import {
 
 export interface ProbeTask extends DaySystemTask {
   readonly pieces: readonly DayPiece[];
-  /** Seconds that queues are given to reach a steady state. */
+  /** Time allowed for queues to reach a steady state, in seconds. */
   readonly settle: number;
-  /** Seconds simulated before a piece. It exceeds `settle` with an autoscaler or with caches that expire. */
+  /**
+   * Warm-up before each piece, in seconds. Longer than `settle` if the system has autoscaling or cache TTLs.
+   */
   readonly lead: number;
-  /** Rate from which a backlog is known to grow without bound, or null. */
+  /** Arrival rate at or above which the backlog is known to grow without bound. Null if unknown. */
   readonly overloadRate: number | null;
-  /** Rate at which demand reaches the capacity of the bottleneck, or null if it is unknown. */
+  /** Arrival rate that saturates the bottleneck, in requests per second. Null if unknown. */
   readonly capacity: number | null;
-  /** Requests that one run can afford to simulate without gaps. Null forbids a longer lead-in. */
+  /**
+   * Number of requests that one run can afford to simulate continuously. If the day needs more, the probe
+   * tries a longer warm-up. Null if the user fixed the warm-up.
+   */
   readonly affordable: number | null;
 }
 
 export interface Probed {
-  /** Pieces whose rate exceeds this depend on earlier pieces. In requests per second. */
+  /** Highest rate at which a piece can be simulated in isolation, in requests per second. */
   readonly safeRate: number;
-  /** A backlog of up to this many jobs is ordinary at safe rates. */
+  /** Largest backlog, in jobs, that counts as normal fluctuation at or below `safeRate`. */
   readonly normalBacklog: number;
-  /** Seconds to simulate before a piece. */
+  /** Warm-up before each piece, in seconds. */
   readonly lead: number;
   readonly simulated: number;
 }
 
-/** The lead-in must last for this many relaxation times. */
+/** Minimum length of the warm-up, as a multiple of the backlog's relaxation time. */
 const RELAXATIONS = 6;
 const POLLS_PER_LEAD = 30;
 const [LEAST_POLLS, MOST_POLLS] = [120, 600];
-/** A probe takes more than the least number of polls only while it stays below this many requests. */
+/** A probe takes more than the minimum number of polls only if it stays within this many requests. */
 const CHEAP_REQUESTS = 20_000;
-/** A probe polls more often than its lead-in requires if it would otherwise exceed this many requests. */
+/** A probe shortens its polling interval if it would otherwise simulate more than this many requests. */
 const COSTLY_REQUESTS = 300_000;
-/** A backlog of this many jobs ends a probe, unless a lead-in has more requests. */
+/**
+ * A probe fails once the backlog exceeds this many jobs. High arrival rates raise the limit up to tenfold.
+ */
 const FLOOD = 50_000;
-/** Probes are noisy, so rates above this fraction of one that failed are not trusted. */
+/** Safety margin for noisy probes. The safe rate is at most this fraction of the lowest rate that failed. */
 const MARGIN = 0.95;
-/** Factor by which the lead-in is lengthened, if that saves simulating hours without gaps. */
+/** Factor by which the warm-up is extended if that avoids simulating hours of the day continuously. */
 const LONGER = 4;
 const MOST_WARMING_REQUESTS = 3e6;
 
@@ -67,7 +75,7 @@ class Prober {
     this.withSession = withSession;
   }
 
-  /** Fills the caches at the day's mean rate, so that probes see the load that reaches the backends later. */
+  /** Warms the caches at the day's mean rate, so that the probes see realistic load on the backends. */
   warm(): void {
     const watch = cacheWatchOf(this.task);
     if (watch.isWarm) return;
@@ -83,10 +91,10 @@ class Prober {
   }
 
   /**
-   * Returns the normal backlog at a rate, or null if the system does not settle within `factor` lead-ins.
+   * Returns the normal backlog at `rate`, or null if the system does not settle in `factor` warm-up periods.
    *
-   * A bounded queue settles quickly far above its capacity, where it is always full, and most slowly at its capacity.
-   * A rate above the capacity is therefore safe only if the capacity itself is.
+   * A bounded queue settles quickly under heavy overload, because it is always full, and most slowly right at
+   * its capacity. A rate above capacity therefore passes only if a probe at capacity also passes.
    */
   probe(rate: number, factor: number): number | null {
     const { overloadRate, capacity } = this.task;
@@ -98,7 +106,7 @@ class Prober {
     return this.observe(critical, factor).normalBacklog === null ? null : normalBacklog;
   }
 
-  /** Offers a constant rate. The goodput is in requests per second. */
+  /** Applies a constant rate, and returns the normal backlog and the goodput in requests per second. */
   private observe(
     rate: number,
     factor: number,
@@ -142,7 +150,7 @@ class Prober {
   }
 }
 
-/** Returns an upper bound on ordinary backlogs, or null if the backlogs are correlated for too long. */
+/** Returns an upper bound on normal backlog sizes, or null if the backlog relaxes too slowly. */
 function normalBacklogOf(backlogs: readonly number[]): number | null {
   const { mean, variance } = Moments.of(backlogs);
   const squaredStep = Moments.of(backlogs.slice(1).map((backlog, i) => (backlog - backlogs[i]) ** 2)).mean;
@@ -150,7 +158,7 @@ function normalBacklogOf(backlogs: readonly number[]): number | null {
   return mean + 2 * Math.sqrt(variance) + 2;
 }
 
-/** Bisects the peak rates of the pieces. */
+/** Finds the highest rate that passes a probe, by binary search over the sorted peak rates of the pieces. */
 function searchSafeRate(
   prober: Prober,
   rates: readonly number[],

@@ -1,4 +1,4 @@
-/** A day's result as the command line prints it. */
+/** Formats a day's result for the command line. */
 import { columns, significant } from "../../core/text-table.ts";
 import { SI_UNIT } from "../../core/units.ts";
 import { columnUnit, headed } from "../results/result-table.ts";

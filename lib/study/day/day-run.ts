@@ -1,8 +1,9 @@
 /**
- * One independent estimate of a day.
+ * Simulates one independent run of a day.
  *
- * A run first simulates the required pieces in order, and follows each backlog until it has drained. It starts with
- * the first piece of the day and goes on until the caches are warm. It then samples one piece from each stratum.
+ * A run first simulates the required pieces (time slices) in order, and continues after each until any
+ * backlog has drained. The first piece of the day is always required, and is extended until the caches are
+ * warm. The run then samples one piece from each stratum.
  */
 import { clockMeasures } from "../../simulation/timed/clock-judge.ts";
 import type { SteppedRun } from "../../simulation/timed/stepped-run.ts";
@@ -13,38 +14,49 @@ import { type BacklogPeriod, newTally, type OpenTally, Stretch, type Tally } fro
 
 export interface DayTask extends DaySystemTask {
   readonly pieces: readonly DayPiece[];
-  /** Index of the part of each piece. */
+  /** For each piece, the index of the `DayPart` that contains it. */
   readonly partOf: readonly number[];
   readonly plan: DayPlan;
-  /** A random number from 0 to 1 for each stratum. Run r samples the piece at position (r + offset) / runs. */
+  /**
+   * A random offset from 0 to 1 per stratum. Run r samples the piece at relative position (r + offset) /
+   * runs.
+   */
   readonly offsets: readonly number[];
-  /** Seconds simulated before a piece. */
+  /** Warm-up before each piece, in seconds. */
   readonly lead: number;
-  /** Seconds by which a lead-in is shortened at random, so that pieces do not depend on when cached entries expire. */
+  /**
+   * Each warm-up is shortened by a random time of up to this many seconds, so that cache expiry is not
+   * synchronized with the start of the piece.
+   */
   readonly jitter: number;
   readonly normalBacklog: number;
-  /** Requests after which a run stops simulating without gaps, unless it is following a backlog. */
+  /** Maximum number of requests that a run simulates continuously, not counting those during a backlog. */
   readonly limit: number;
   readonly within: number | null;
 }
 
-/** Where and why a run stopped simulating without gaps before it should have. */
+/** Records when and why a run had to stop continuous simulation early. */
 export interface Cut {
   readonly reason: "flood" | "cold caches" | "limit";
-  /** Seconds from the start of the day. */
+  /** Time of the stop, in seconds from the start of the day. */
   readonly at: number;
 }
 
 export interface DayRun {
-  /** Pieces that were simulated without gaps, by part. */
+  /** Tallies of the continuously simulated pieces, one per `DayPart`. */
   readonly followed: readonly Tally[];
-  /** By stratum: the sampled piece, and the number of pieces that it represents, which is 0 if none were left. */
+  /**
+   * The tally of the piece sampled from each stratum. `weight` is the number of pieces that it represents, or
+   * 0 if the stratum had no pieces left to sample.
+   */
   readonly sampled: readonly (Tally & { readonly weight: number })[];
   readonly backlogs: readonly BacklogPeriod[];
   readonly cuts: readonly Cut[];
-  /** Sampled pieces with a backlog that outlasted a lead-in. */
+  /** Indexes of sampled pieces that had an unexpected backlog lasting at least one warm-up period. */
   readonly surprises: readonly number[];
-  /** Metrics of the nodes' clocks. They do not add up over pieces, so they come from the first stretch. */
+  /**
+   * Metrics such as `clockError`. They cannot be summed over pieces, so they come from the first session only.
+   */
   readonly clocks: Readonly<Record<string, number>>;
   readonly simulated: number;
 }
@@ -57,7 +69,7 @@ class DayRunner {
   readonly cuts: Cut[] = [];
   readonly surprises: number[] = [];
   simulated = 0;
-  /** Requests that count toward the limit. Those during a backlog do not. */
+  /** Number of requests counted toward `task.limit`. Requests during a backlog are exempt. */
   private spent = 0;
   private readonly done = new Set<number>();
   private readonly task: DayTask;
@@ -77,7 +89,7 @@ class DayRunner {
     }
   }
 
-  /** Simulates one of a stratum's remaining pieces. `position`, from 0 to 1, selects it. */
+  /** Simulates one of the stratum's remaining pieces, selected by its relative `position` from 0 to 1. */
   sample(stratum: readonly number[], position: number): Tally & { readonly weight: number } {
     const { pieces, lead } = this.task;
     const left = stratum.filter((index) => !this.done.has(index));
@@ -94,7 +106,10 @@ class DayRunner {
     return { ...closed(tally), weight: left.length };
   }
 
-  /** Simulates from a required piece on, until the system has been calm for a lead-in. */
+  /**
+   * Simulates continuously from piece `first`, until the caches are warm and a full warm-up period has passed
+   * without a backlog or a high-load piece.
+   */
   private follow(first: number): void {
     const { pieces, partOf, plan, lead } = this.task;
     const stressed = new Set(plan.stressed);
@@ -118,7 +133,7 @@ class DayRunner {
     });
   }
 
-  /** Records a cut and returns true if a stretch that should go on cannot. */
+  /** Returns true if continuous simulation must stop early, and records the reason in `cuts`. */
   private isCut(stretch: Stretch, isBacklogged: boolean, isCold: boolean): boolean {
     const { pieces, limit } = this.task;
     if (stretch.floodedAt !== null) {
@@ -128,7 +143,7 @@ class DayRunner {
     }
     if (this.spent <= limit || isBacklogged || this.done.size === pieces.length) return false;
     this.cuts.push({ reason: isCold ? "cold caches" : "limit", at: stretch.time });
-    // After cold caches, the required pieces get a limit of their own.
+    // Reset the count, so that filling the caches does not use up the limit for the other required pieces.
     this.spent = 0;
     return true;
   }

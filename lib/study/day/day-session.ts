@@ -1,4 +1,4 @@
-/** Drives the simulator through stretches of a day, and watches the backlog and the caches. */
+/** Steps the simulator through parts of a day, drains backlogs between them, and tracks cache warm-up. */
 import { LoadSchedule } from "../../core/load-schedule.ts";
 import { type RandomStream, randomStreams } from "../../core/random.ts";
 import type { ScheduleSpec, WorkloadSpec } from "../../core/system.ts";
@@ -8,19 +8,19 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import type { SteppedRun } from "../../simulation/timed/stepped-run.ts";
 import { protocolOf, type SystemTask } from "../protocol-run.ts";
 
-/** A system under the load of a day. */
+/** A system and its scheduled workload. */
 export interface DaySystemTask extends SystemTask {
   readonly load: WorkloadSpec & { readonly arrivals: ScheduleSpec };
 }
 
-/** Receives what happens in a run. */
+/** Callbacks for a run's finished requests and observed values. */
 export interface Listener {
-  /** @param sentAt the run's time at which the request was sent, in seconds */
+  /** Called when a request ends. `sentAt` is its send time on the simulator's clock, in seconds. */
   ended(sentAt: number, latency: number, outcome: number): void;
   readonly observed: Observation;
 }
 
-/** One run of the simulator. */
+/** A running simulation that the caller advances step by step. */
 export interface Session {
   readonly run: SteppedRun;
   /** Random stream for arrivals and for the choice of pieces. */
@@ -28,27 +28,31 @@ export interface Session {
   listener: Listener | null;
 }
 
-/** The load before a session: a constant rate for a long time, or the day until a time in seconds. */
+/**
+ * The load that precedes a session: either a long period at a constant rate, or the day's schedule up to
+ * `time` seconds.
+ */
 export type Start = { readonly rate: number } | { readonly time: number };
 
-/** Provides a session whose system has adapted to the load before its start. */
+/**
+ * Calls `use` with a session whose system has already adapted to the preceding load, such as by autoscaling.
+ */
 export type WithSession = <Value>(start: Start, use: (session: Session) => Value) => Value;
 
-/** The caller ends a stepped run, so the engine's own limits on requests and events must never do so. */
+/** Disables the engine's request and event limits, because the caller decides when a stepped run ends. */
 const UNLIMITED = 2 ** 50;
-/** Draining stops if the backlog has not shrunk for this many seconds. */
+/** Waiting for a backlog to drain stops after this many seconds without progress. */
 export const STUCK_SECONDS = 600;
 
 const expiriesOf = (task: DaySystemTask): readonly number[] =>
   protocolOf(task).cacheExpiries?.(task.system.settings) ?? [];
 
 /**
- * Calls `body` with a source of sessions.
+ * Calls `body` with a function that provides simulator sessions.
  *
- * A system with caches keeps one session for all stretches, so that its caches stay warm. Any other system starts each
- * stretch afresh, with an autoscaler adapted to the earlier load.
- *
- * @returns the value of `body`, and the protocol's metrics of the first session
+ * A system with caches reuses a single session, so that its caches stay warm. Any other system gets a new
+ * session each time, with its autoscaler already adapted to the preceding load.
+ * @returns the result of `body`, and the protocol's metrics from the first session
  */
 export function withSessions<Value>(
   task: DaySystemTask,
@@ -107,7 +111,7 @@ function adaptedSettings(
   );
 }
 
-/** Stops the arrivals and waits until the system is empty. */
+/** Stops arrivals and simulates until the backlog is empty or stops shrinking. */
 function drain(run: SteppedRun): void {
   run.setArrivals(null);
   let [least, shrankAt] = [run.backlog(1), run.now];
@@ -118,7 +122,7 @@ function drain(run: SteppedRun): void {
   }
 }
 
-/** Poisson arrivals that follow the schedule from `start` seconds on. */
+/** Returns a Poisson arrival process that follows the schedule, beginning `start` seconds into the day. */
 export function arrivalsFrom(schedule: ScheduleSpec, start: number, random: RandomStream): ArrivalProcess {
   const day = new LoadSchedule(schedule);
   let [last, { expected }] = [start, day.at(start)];
@@ -132,18 +136,21 @@ export function arrivalsFrom(schedule: ScheduleSpec, start: number, random: Rand
   };
 }
 
-/** Caches are warm once they have not grown during this fraction of the requests so far. */
+/** Caches count as warm once they have not grown during the most recent 10% of requests. */
 const QUIET_FRACTION = 0.1;
 const LEAST_QUIET_REQUESTS = 500;
 
-/** Decides when caches that started empty have reached their steady state. */
+/** Detects when initially empty caches have reached a steady state. */
 export class CacheWatch {
   isWarm = false;
   private entries = 0;
   private grewAt = 0;
   private readonly expiry: number;
 
-  /** @param expiry seconds after which all cached entries have expired; Infinity if some never do */
+  /**
+   * @param expiry the longest cache TTL, in seconds; Infinity if some entries never expire, and 0 without
+   *   caches
+   */
   constructor(expiry: number) {
     this.expiry = expiry;
     this.isWarm = expiry === 0;
@@ -158,6 +165,6 @@ export class CacheWatch {
   }
 }
 
-/** Returns a watch for the caches of a task's system. */
+/** Creates a `CacheWatch` for the task's system. */
 export const cacheWatchOf = (task: DaySystemTask): CacheWatch =>
   new CacheWatch(Math.max(0, ...expiriesOf(task)));

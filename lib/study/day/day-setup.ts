@@ -1,4 +1,4 @@
-/** Validates the options of a day, and derives its pieces, time scales, and capacity. */
+/** Validates the options of `simulateDay`, and derives the day's pieces, warm-up times, and capacity. */
 
 import { DomainError, refuseMisplaced, show } from "../../core/errors.ts";
 import { LoadSchedule } from "../../core/load-schedule.ts";
@@ -18,21 +18,37 @@ import type { DayBottleneck } from "./day-warnings.ts";
 /** Options of `simulateDay`. */
 export interface DayOptions extends JobOptions {
   readonly system: SystemSpec;
-  /** A load that changes: `workload.schedule`. */
+  /** A time-varying load, built with `workload.schedule`. */
   readonly workload: WorkloadSpec;
-  /** Integer from 0 to 2^53 − 1. The same seed gives the same result. */
+  /** Random seed, an integer from 0 to 2^53 − 1. The same seed gives the same result. */
   readonly seed: number;
-  /** Scales the schedule to this many requests. By default, it is not scaled. */
+  /**
+   * Scales the schedule to this total number of requests, from 1000 to 10^13. By default, it is not scaled.
+   */
   readonly requests?: number;
-  /** Latency target. Adds the fraction of requests that meet it, and the time in which over 1% do not. */
+  /**
+   * Latency target (SLO). If set, the result also reports the fraction of requests that meet it, and the
+   * total time during which more than 1% are late or lost.
+   */
   readonly within?: TimeInput;
-  /** Length of the pieces of the day. Defaults to 2 min, or more with an autoscaler. */
+  /**
+   * Length of the pieces (time slices) that the day is split into. Defaults to 2 min, or more with
+   * autoscaling.
+   */
   readonly piece?: TimeInput;
-  /** Unmeasured lead-in before a piece. Defaults to 30 s, or more for systems that take longer to settle. */
+  /**
+   * Unmeasured warm-up (lead-in) before each piece. Defaults to 30 s, or more if the system settles slowly.
+   */
   readonly before?: TimeInput;
-  /** Multiplies the number of simulated requests, which is about 6 million by default. Overloads may need more. */
+  /**
+   * Multiplier on the simulation budget of about 6 million requests. Defaults to 1. Backlogs are simulated
+   * until they drain, even if that exceeds the budget.
+   */
   readonly effort?: number;
-  /** Machines that are down all day, written as for sizing: `"1 server"`, `"1 zone"`. The result is the worst case. */
+  /**
+   * Machines that are down all day, such as `"1 server"` or `"1 zone"`. If the failure can happen in several
+   * ways, the result is the worst case.
+   */
   readonly survive?: string | readonly string[];
 }
 
@@ -42,20 +58,20 @@ export interface DaySetup extends Pick<DaySystemTask, "system" | "load"> {
   readonly pieces: readonly DayPiece[];
   readonly parts: readonly DayPart[];
   readonly within: number | null;
-  /** Requests that all runs together should simulate. */
+  /** Target number of simulated requests, summed over all runs. */
   readonly budget: number;
-  /** Requests after which a run stops simulating without gaps, unless it is following a backlog. */
+  /** Maximum number of requests that a run simulates continuously, not counting those during a backlog. */
   readonly limit: number;
-  /** Seconds that queues are given to reach a steady state. */
+  /** Time allowed for queues to reach a steady state, in seconds. */
   readonly settle: number;
-  /** Seconds simulated before a piece. */
+  /** Warm-up before each piece, in seconds. */
   readonly lead: number;
-  /** Longest lifetime of cached entries that expire during the day, in seconds; 0 if none do. */
+  /** Longest cache TTL that is shorter than the day, in seconds. 0 if there is none. */
   readonly expiry: number;
   readonly bottleneck: DayBottleneck | null;
-  /** Rate from which a backlog is known to grow without bound, or null. */
+  /** Arrival rate at or above which the backlog is known to grow without bound. Null if unknown. */
   readonly overloadRate: number | null;
-  /** Whether a fault begins or ends during the day, so that no piece can be left out. */
+  /** Whether a fault begins or ends during the day. If so, the whole day must be simulated. */
   readonly hasEvents: boolean;
 }
 
@@ -73,7 +89,7 @@ const KEYS = [
 ] as const;
 const USUAL_BUDGET = 6e6;
 const USUAL_LIMIT = 1e7;
-/** A run simulates about this many lead-ins. */
+/** Approximate number of warm-ups per run, used to divide the request limit among them. */
 const USUAL_STRETCHES = 10;
 
 export function setupOf(options: DayOptions): DaySetup {
@@ -115,7 +131,7 @@ export function setupOf(options: DayOptions): DaySetup {
   };
 }
 
-/** Returns the schedule, scaled to the number of requests in the options. */
+/** Returns the workload's schedule, scaled to `options.requests` if that is set. */
 function arrivalsOf({ workload: { arrivals }, requests }: DayOptions): ScheduleSpec {
   if (arrivals.process !== "schedule")
     throw new DomainError(`${WHERE}: workload must be a schedule, got ${show(arrivals.process)}`);
@@ -141,7 +157,7 @@ function timeScalesOf(
   const { stay, adapts, cacheExpiries } = protocolNamed(system.protocol);
   const { settings } = system;
   const given = before === undefined ? null : readTime("before", before);
-  // A lasting fault strikes anew at the start of every lead-in.
+  // A permanent fault is injected again at the start of every warm-up, so allow time to recover from it.
   const recovery = system.faults?.some(isPermanent) ? 2 * recoveryTime(system, workload) : 0;
   const settle = given ?? Math.max(30, 3 * (stay?.(settings) ?? 0), recovery);
   const adapt = given ?? Math.max(settle, adapts?.seconds(settings) ?? 0);
@@ -151,7 +167,8 @@ function timeScalesOf(
       `${WHERE}: piece must be at most a fourth of the day, ${day.length / 4} s, got ${length} s`,
     );
   const expiry = Math.max(0, ...(cacheExpiries?.(settings) ?? []).filter((time) => time < day.length));
-  // One lifetime replaces the entries from earlier pieces, and a second one randomizes when they expire.
+  // Extend the warm-up by two cache TTLs, if affordable. The first flushes entries left by earlier pieces,
+  // and the second leaves room to randomize when the new entries expire.
   const affordable = day.whole <= limit ? day.length : ((limit / day.whole) * day.length) / USUAL_STRETCHES;
   return { settle, lead: given ?? adapt + Math.min(2 * expiry, affordable), expiry, length };
 }

@@ -1,39 +1,45 @@
-/** Simulates consecutive pieces of a day without gaps, and tallies what happens in each. */
+/** Simulates a continuous stretch of a day, and tallies the requests of each piece (time slice) in it. */
 import type { ScheduleSpec } from "../../core/system.ts";
 import { FAILED, OK } from "../../simulation/timed/history.ts";
 import { type HistogramData, LatencyHistogram } from "../../statistics/histogram.ts";
 import type { DayPiece } from "./day-parts.ts";
 import { arrivalsFrom, type Session, STUCK_SECONDS } from "./day-session.ts";
 
-/** What happened to the requests that were sent during one piece. */
+/** Outcomes of the requests sent during one piece. */
 export interface PieceTally {
   readonly index: number;
   requests: number;
   answered: number;
   rejected: number;
   timedOut: number;
-  /** Requests answered within the task's `within`. */
+  /** Number of requests that succeeded within the latency target. */
   inTime: number;
-  /** Sum of the latencies of the answered requests. */
+  /** Total latency of the successful requests, in seconds. */
   seconds: number;
 }
 
-/** The pieces that one run simulated from one part or stratum. */
+/** One run's measurements for a `DayPart` or a stratum. */
 export interface Tally<Latencies = HistogramData> {
   readonly pieces: PieceTally[];
   readonly latencies: Latencies;
-  /** Sums under the keys `expected` (requests), `count/NODE/NAME`, `carried/PAIR`, `observed/NAME`, and `observations/NAME`. */
+  /**
+   * Running totals, by key:
+   * - `expected`: expected number of requests
+   * - `count/NODE/NAME`: a protocol counter on one node
+   * - `carried/PAIR`: bytes sent between a pair of sites
+   * - `observed/NAME` and `observations/NAME`: the sum and the number of observed values
+   */
   readonly sums: Record<string, number>;
 }
 
 export type OpenTally = Tally<LatencyHistogram>;
 export const newTally = (): OpenTally => ({ pieces: [], latencies: new LatencyHistogram(), sums: {} });
 
-/** A period with more than the normal backlog. Times are seconds from the start of the day. */
+/** A period in which the backlog is above normal. Times are in seconds from the start of the day. */
 export interface BacklogPeriod {
   readonly from: number;
   to: number;
-  /** Largest number of jobs. */
+  /** Peak backlog, in jobs. */
   peak: number;
 }
 
@@ -41,36 +47,36 @@ export interface StretchSettings {
   readonly schedule: ScheduleSpec;
   readonly pieceLength: number;
   readonly normalBacklog: number;
-  /** Seconds within which a request should be answered, or null. */
+  /** Latency target in seconds, or null if there is none. */
   readonly within: number | null;
 }
 
-/** The engine holds at most a million requests. */
+/** Backlog at which arrivals are stopped, because the engine can hold at most a million requests. */
 export const MOST_BACKLOG = 900_000;
 const POLL_SECONDS = 5;
 const MOST_REQUESTS_PER_POLL = 50_000;
-/** A backlog above the normal level is taken seriously once it has lasted this many seconds, or once it is large. */
+/** A small but above-normal backlog counts only after it has lasted this many seconds. */
 const LASTING_SECONDS = 30;
 
 export class Stretch {
-  /** Periods with a large backlog, in order. */
+  /** Periods with a large backlog, in chronological order. */
   readonly backlogs: BacklogPeriod[] = [];
-  /** Last time of day with a large or lasting backlog. */
+  /** Most recent time of day at which the backlog was large or long-lasting. */
   backloggedAt = Number.NEGATIVE_INFINITY;
   /** Time of day at which arrivals were stopped because the backlog was too large, or null. */
   floodedAt: number | null = null;
   private period: BacklogPeriod | null = null;
   private readonly measured = new Map<number, readonly [PieceTally, LatencyHistogram]>();
   private current: OpenTally | null = null;
-  /** Measured requests that have not ended. */
+  /** Number of measured requests still in flight. */
   private pending = 0;
   private rate = 0;
-  /** Time of day minus the run's time. */
+  /** Seconds to add to the simulator's clock to get the time of day. */
   private readonly offset: number;
   private readonly session: Session;
   private readonly settings: StretchSettings;
 
-  /** Starts the day's arrivals at `start` seconds from the start of the day. */
+  /** Starts sending the scheduled load, beginning `start` seconds into the day. */
   constructor(session: Session, settings: StretchSettings, start: number) {
     this.session = session;
     this.settings = settings;
@@ -86,12 +92,12 @@ export class Stretch {
     };
   }
 
-  /** Seconds from the start of the day. */
+  /** Current time, in seconds from the start of the day. */
   get time(): number {
     return this.session.run.now + this.offset;
   }
 
-  /** Simulates a piece, and whatever lies before it as an unmeasured lead-in. */
+  /** Simulates up to the start of a piece as warm-up, then simulates the piece and adds it to `tally`. */
   measure(piece: DayPiece, tally: OpenTally): void {
     const { run } = this.session;
     this.rate = piece.peak;
@@ -111,7 +117,7 @@ export class Stretch {
     this.pending += counted.requests;
   }
 
-  /** Goes on with the day until all measured requests have ended, or until none has ended for a long time. */
+  /** Keeps simulating until all measured requests have ended, or none has ended for `STUCK_SECONDS`. */
   finish(): void {
     let [pending, endedAt] = [this.pending, this.time];
     while (this.pending > 0 && this.time - endedAt < STUCK_SECONDS) {
@@ -121,7 +127,7 @@ export class Stretch {
     this.session.listener = null;
   }
 
-  /** Simulates until a time of day, and polls the backlog on the way. */
+  /** Simulates up to the given time of day, polling the backlog at regular intervals. */
   advance(time: number): void {
     const { run } = this.session;
     const end = time - this.offset;

@@ -1,10 +1,10 @@
-/** The work that a day hands to workers. */
+/** Worker entry points for a day's probes and runs. */
 import type { Outcome, Outcomes, Work } from "../../runs/task.ts";
 import { outcomeOfTask, type SystemTask } from "../protocol-run.ts";
 import { type Probed, type ProbeTask, probeDay } from "./day-probe.ts";
 import { type DayRun, type DayTask, runDay } from "./day-run.ts";
 
-/** Runs each seed of a task, up to the first that fails. */
+/** Calls `run` for each of the task's seeds, stopping after the first failure. */
 function outcomesOf<Value>(task: SystemTask, run: (index: number, seed: number) => Value): Outcomes<Value> {
   const outcomes: Outcome<Value>[] = [];
   for (const [i, seed] of task.seeds.entries()) {

@@ -1,9 +1,9 @@
-/** Everything that adds up over the pieces of a day, as a vector that can be weighted and summed. */
+/** Stores a day's counters and latency histogram as one vector, so that pieces can be weighted and summed. */
 import type { Counts } from "../../simulation/own-measures.ts";
 import { LatencyHistogram } from "../../statistics/histogram.ts";
 import type { PieceTally, Tally } from "./day-stretch.ts";
 
-/** A piece counts as missed if more than this fraction of its requests is late or lost. */
+/** A piece misses the SLO if more than this fraction of its requests are late or lost. */
 const MOST_LATE = 0.01;
 
 const PIECE_SUMS = {
@@ -17,10 +17,12 @@ const PIECE_SUMS = {
   missedPieces: ({ requests, inTime }) => Number(requests - inTime > MOST_LATE * requests),
 } as const satisfies Readonly<Record<string, (piece: PieceTally) => number>>;
 
-/** Assigns a position in the vector to every sum and latency bucket that occurs in a set of tallies. */
+/** Maps each counter and latency bucket in a set of tallies to an index in the `Totals` vector. */
 export class Layout {
   readonly slots = new Map<string, number>();
-  /** Bounds of the latency buckets in use, in ascending order. Their counts follow the sums in a vector. */
+  /**
+   * Bounds of the non-empty latency buckets, ascending. In the vector, their counts come after the counters.
+   */
   readonly buckets: readonly { readonly low: number; readonly high: number }[];
   readonly nodes: number;
   private readonly bucketAt: ReadonlyMap<number, number>;
@@ -35,7 +37,7 @@ export class Layout {
     this.bucketAt = new Map(this.buckets.map(({ low }, i) => [low, this.slots.size + i]));
   }
 
-  /** Returns the totals of some tallies. */
+  /** Sums the tallies into one vector. */
   totalsOf(tallies: readonly Tally[]): Totals {
     const values = new Float64Array(this.slots.size + this.buckets.length);
     const slotOf = (key: string): number => this.slots.get(key) as number;
@@ -68,7 +70,7 @@ export class Totals {
     );
   }
 
-  /** @param key a key of `PIECE_SUMS` or of a tally's `sums` */
+  /** Returns a total by its key in `PIECE_SUMS` or in a tally's `sums`. Unknown keys give 0. */
   get(key: string): number {
     return this.values[this.layout.slots.get(key) ?? -1] ?? 0;
   }
@@ -85,14 +87,14 @@ export class Totals {
     return counts;
   }
 
-  /** Fraction of the answered requests that fall into latency bucket `first` or a later one. */
+  /** Returns the fraction of successful requests in latency bucket `first` or above. */
   fractionFrom(first: number): number {
     let count = 0;
     for (let i = this.layout.slots.size + first; i < this.values.length; i++) count += this.values[i];
     return count / this.get("answered");
   }
 
-  /** The p-quantile of the latencies, in seconds. NaN if no request was answered. */
+  /** Returns the p-quantile of latency, in seconds, or NaN if no request succeeded. */
   quantile(p: number): number {
     const { slots, buckets } = this.layout;
     let left = p * this.get("answered");

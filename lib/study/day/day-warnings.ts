@@ -1,4 +1,4 @@
-/** Describes a day's overloads, its losses, and whatever its runs had to cut short. */
+/** Builds a day's warnings about overloads, backlogs, lost requests, and runs that stopped early. */
 
 import type { LoadSchedule } from "../../core/load-schedule.ts";
 import type { SystemSpec } from "../../core/system.ts";
@@ -11,16 +11,16 @@ import type { Cut, DayRun } from "./day-run.ts";
 import { type BacklogPeriod, MOST_BACKLOG, type PieceTally } from "./day-stretch.ts";
 import type { Totals } from "./day-totals.ts";
 
-/** The resource with the least capacity, as far as the description of the system tells. */
+/** The resource that saturates first, calculated from the system's settings without simulating. */
 export interface DayBottleneck {
   readonly resource: string;
-  /** Requests per second at which it is fully used. */
+  /** Arrival rate that saturates the resource, in requests per second. */
   readonly capacity: number;
 }
 
 export const countText = (value: number): string => Math.round(value).toLocaleString("en");
 
-/** Formats seconds from the start of the day as `14:30`. Hours go on past 24. */
+/** Formats seconds from the start of the day as `14:30`. Hours do not wrap around at 24. */
 export function clockText(seconds: number): string {
   const minutes = Math.round(seconds / 60);
   return [Math.floor(minutes / 60), minutes % 60].map((part) => String(part).padStart(2, "0")).join(":");
@@ -50,7 +50,9 @@ function otherPeriodsText(periods: readonly Period[]): string {
   return `, and for ${time} in ${others} other ${others === 1 ? "period" : "periods"}`;
 }
 
-/** Warns of the times at which the schedule exceeds the capacity of the bottleneck. */
+/**
+ * Returns a warning that lists when the scheduled load exceeds the bottleneck's capacity, if it ever does.
+ */
 export function capacityWarnings(
   pieces: readonly DayPiece[],
   day: LoadSchedule,
@@ -75,7 +77,10 @@ export function capacityWarnings(
   return [{ kind: "overload", message }];
 }
 
-/** Describes the backlogs of a typical run among those that had any. */
+/**
+ * Returns a warning about backlogs. Among the runs that had any, it describes the one with the median
+ * duration.
+ */
 export function backlogWarnings(runs: readonly DayRun[], dayLength: number): Warning[] {
   const affected = runs
     .filter(({ backlogs }) => backlogs.length > 0)
@@ -101,7 +106,10 @@ export function backlogWarnings(runs: readonly DayRun[], dayLength: number): War
   return [{ kind: "overload", message }];
 }
 
-/** @param simulated every simulated piece, summed over the runs */
+/**
+ * Returns warnings about requests that were rejected, timed out, or never finished.
+ * @param simulated the tally of each simulated piece, summed over all runs
+ */
 export function lossWarnings(day: Totals, simulated: readonly PieceTally[], pieceLength: number): Warning[] {
   const [requests, answered, rejected, timedOut] = ["requests", "answered", "rejected", "timedOut"].map(
     (key) => day.get(key),
@@ -137,7 +145,7 @@ const CUT_MESSAGES: Readonly<Record<Cut["reason"], (at: string) => string>> = {
     `continuous simulation stopped at ${at}, while the caches were still filling, so hit rates may be higher and latencies lower than shown; increase "effort"`,
 };
 
-/** Warns of each kind of cut, at its earliest time. */
+/** Returns one warning for each reason that a run stopped early, with the earliest time that it happened. */
 export function cutWarnings(runs: readonly DayRun[], pieceLength: number): Warning[] {
   const cuts = runs.flatMap((run) => run.cuts).sort((a, b) => a.at - b.at);
   const messages = Object.entries(CUT_MESSAGES).flatMap(([reason, message]) => {
@@ -160,7 +168,7 @@ export function expiryWarning(expiry: number, lead: number): Warning {
   return { kind: "short-run", message };
 }
 
-/** Warns of faults that begin after a day of `length` seconds has ended. */
+/** Returns a warning for each fault that starts after the day has ended. `length` is in seconds. */
 export const lateFaultWarnings = ({ faults = [] }: SystemSpec, length: number): Warning[] =>
   faults
     .filter((fault) => startOf(fault) >= length)

@@ -1,8 +1,9 @@
 /**
- * Estimates the metrics of a whole day.
+ * Estimates latency, losses, and cost over a whole day of changing load.
  *
- * Probes first find the rates at which the system carries state from one piece of the day to the next. Several
- * independent runs then simulate those pieces without gaps, and sample the others. Small days are simulated in full.
+ * The day is split into pieces (time slices). Constant-rate probes first find the load above which a backlog
+ * carries over from one piece to the next. Several independent runs then simulate those pieces continuously,
+ * and sample the rest. Days with few requests are simulated in full.
  */
 
 import { DomainError, UsageError } from "../../core/errors.ts";
@@ -43,15 +44,16 @@ export type { DayAnswer, DayPartAnswer } from "./day-answer.ts";
 export type { DayMeasure } from "./day-measures.ts";
 export type { DayOptions } from "./day-setup.ts";
 
-/** A day is planned again if a sampled piece meets a backlog, up to this many attempts. */
+/** Maximum number of attempts. The day is replanned whenever a sampled piece has an unexpected backlog. */
 const MOST_ATTEMPTS = 3;
 
 /**
- * Simulates a day of changing load. Small days are simulated in full. Larger ones are sampled, except for their busiest
- * minutes, their backlogs, and the time in which their caches fill. Faults strike at their time of day.
+ * Simulates a day of changing load, and estimates its latency, losses, and cost.
  *
- * @throws DomainError for a load that does not change, a day with faults that is too large to simulate in full, or
- *   values outside their domain
+ * A day with few requests is simulated in full. A larger day is sampled, but its peaks, its backlogs, and its
+ * cache warm-up are always simulated. Fault times are measured from the start of the day.
+ * @throws DomainError if the workload is not a schedule, if a day with faults is too large to simulate in
+ *   full, or if an option is out of range
  * @example
  * (await simulateDay({ system: balancer({ network: network.lan({ nodes: 3, rtt: 0 }), serviceTime: ms(10) }), workload: workload.schedule("load_llm_day#chat"), requests: 1e6, seed: 1, effort: 0.001, workers: 1, progress: false })).length; // => 86_400
  */
@@ -59,7 +61,8 @@ export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
   const { system, survive = [] } = options;
   const { load, within } = setupOf(options);
   const failures = readFailures(survive, system).flatMap((failure) => failure(system));
-  // A failure can give a setting an effect.
+  // Reject unused settings only without failures. A setting such as a health check may matter only in a
+  // failure.
   if (failures.length === 0) rejectIdleSettings([options]);
   const { requests: _, ...scaled } = options;
   const days: DayAnswer[] = [];
@@ -68,7 +71,10 @@ export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
   return days.reduce((worst, day) => (isWorse(day, worst) ? day : worst));
 }
 
-/** Compares days by their losses if these clearly differ, and otherwise by their p99. */
+/**
+ * Whether the first day is worse: it loses significantly more requests, or loses about as many with a higher
+ * p99.
+ */
 function isWorse({ measures: one }: DayAnswer, { measures: other }: DayAnswer): boolean {
   if (one["answeredShare"].high < other["answeredShare"].low) return true;
   if (one["answeredShare"].low > other["answeredShare"].high) return false;
@@ -77,7 +83,10 @@ function isWorse({ measures: one }: DayAnswer, { measures: other }: DayAnswer): 
 
 type StagedDay = Staged & { readonly failure: string | null };
 
-/** Takes a scenario's machines down for a whole day. `limit` is the latency target in seconds, or 0. */
+/**
+ * Applies a failure scenario for the whole day. `limit` is the latency target in seconds, or 0 if there is
+ * none.
+ */
 export function stageDay(
   scenario: Scenario,
   system: SystemSpec,
@@ -94,7 +103,7 @@ export function stageDay(
   return { ...staged, failure: scenario.down.length === 0 ? null : `${scenario.text} all day${added}` };
 }
 
-/** Simulates the day of one system. */
+/** Simulates a day for a system and workload that `stageDay` has prepared. */
 export async function simulateStaged(
   { system, workload, failure }: StagedDay,
   given: Omit<DayOptions, "system" | "workload">,
@@ -244,7 +253,7 @@ function resultOf(
   });
 }
 
-/** Adds up the tallies of each piece, and sorts the pieces by time. */
+/** Sums each piece's tallies across runs, and returns them in chronological order. */
 function summedByPiece(tallies: readonly PieceTally[]): PieceTally[] {
   const sums = new Map<number, PieceTally>();
   for (const tally of tallies) {

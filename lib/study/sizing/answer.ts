@@ -1,4 +1,6 @@
-/** The result of a sizing search: one sentence, its reasons, every scenario, and every candidate that was tried. */
+/**
+ * The result of a sizing search: the required size, the evidence for it, and every candidate that was tried.
+ */
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -18,66 +20,75 @@ import { doubtText, formulaText, growthText, headlineOf, measuredText, reasonsOf
 import type { Trial } from "./trials.ts";
 import { type Sought, valueText } from "./value-words.ts";
 
-/** The cost of machines, and of traffic and requests if they have a price. */
+/** The cost of a sized system. It includes machines, and also traffic and requests if they have prices. */
 export interface SizingCost {
-  /** US dollars. */
+  /** Cost in US dollars per month. */
   readonly perMonth: number;
   readonly machines: number;
 }
 
-/** One candidate in one scenario, as plain data. */
+/** The result of simulating one candidate in one scenario. */
 export interface TriedCandidate {
   readonly point: PointShape;
   readonly scenario: string;
   readonly meets: boolean;
-  /** Probability that `meets` is wrong. */
+  /** Estimated probability that `meets` is wrong. */
   readonly doubt: number;
   readonly state: string;
   readonly operations: number;
   /** Fraction of the requests that were rejected or got no reply. Null if nothing was simulated. */
   readonly lost: number | null;
   readonly bottleneck: Bottleneck | null;
-  /** By target, such as `clientLatency.p99`, in SI units. Latencies describe the successful requests. */
+  /**
+   * Estimates in SI units, keyed by target metric, such as `clientLatency.p99`. Latencies include only
+   * successful requests.
+   */
   readonly measured: Readonly<
     Record<string, { readonly mean: number; readonly low: number; readonly high: number }>
   >;
 }
 
-/** One scenario that the result must survive. */
+/** A failure scenario in which the sized system must meet its targets. */
 export interface SizingScenario {
-  /** "1 fast server is down". */
+  /** Description of the scenario, such as "1 fast server is down". */
   readonly scenario: string;
-  /** The nodes that were crashed in the result, or in the last candidate if there is no result. */
+  /** IDs of the crashed nodes in the chosen candidate, or in the last candidate if none passes. */
   readonly crashed: readonly number[];
-  /** The first value that is enough for this scenario alone. Null if none is. */
+  /** The value that this scenario alone requires. Null if no candidate meets the targets in it. */
   readonly needs: PointValue | null;
-  /** Timeouts, retries, and health checks that were added for it. */
+  /** Timeouts, retries, and health checks that Protolab added so that the system can handle the failure. */
   readonly added: readonly string[];
-  /** What the result, or the last candidate, measured in it. */
+  /**
+   * Metrics of the chosen candidate in this scenario, in words. Describes the last candidate if none passes.
+   */
   readonly measured: string;
 }
 
-/** The result of `smallest` or `cheapest`. `String(answer)` is its text. */
+/** The result of `smallest` or `cheapest`. Converting it to a string gives the headline and the reasons. */
 export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
-  /** The values found, such as `{ servers: 11 }`. Null if no candidate meets the targets. */
+  /** The chosen parameter values, such as `{ servers: 11 }`. Null if no candidate meets the targets. */
   readonly answer: PointShape | null;
-  /** Lower bound on the probability that the result is right. */
+  /** Lower bound on the probability that the result is correct. */
   readonly confidence: number;
-  /** Null without a price. */
+  /** Monthly cost of the chosen candidate. Null if there is no price, or if no candidate passes. */
   readonly cost: SizingCost | null;
   readonly formula: FormulaAnswer | null;
-  /** Sentences that explain the result: why not fewer, what the model says, and what more load would need. */
+  /**
+   * Sentences that explain why a smaller size fails, how the model compares, and whether there is headroom.
+   */
   readonly reasons: readonly string[];
-  /** The scenario without failures, followed by every way in which the failures can strike. */
+  /**
+   * The failure-free scenario, followed by one scenario for each distinct way that the failures can happen.
+   */
   readonly scenarios: readonly SizingScenario[];
-  /** Warnings from the runs of the result, or of the last candidate if there is no result. */
+  /** Warnings from the runs of the chosen candidate, or of the last candidate if none passes. */
   readonly warnings: readonly Warning[];
   readonly tried: readonly TriedCandidate[];
   /** The result in one sentence. */
   readonly headline: string;
   readonly #sought: Sought;
   readonly #facts: Facts;
-  /** The candidate that the scenarios were measured with. */
+  /** Label of the candidate whose metrics appear in the table, such as "11 servers". */
   readonly #shown: string;
 
   constructor(facts: Facts) {
@@ -102,7 +113,7 @@ export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
     const doubt = deciding.reduce((sum, trial) => sum + trial.doubt, 0);
     this.confidence = doubt <= 1 - facts.confidence ? facts.confidence : Math.max(0, 1 - doubt);
     this.headline = headlineOf(facts);
-    // The evidence already states losses and the reasons for failing.
+    // Skip warnings about lost requests and overloads, which the other sentences already report.
     const isStated = ({ message }: Warning): boolean =>
       isRequestLoss(message) ||
       needs.some(({ trial }) => trial.failure !== null && message.includes(trial.failure));
@@ -116,7 +127,9 @@ export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
     ];
   }
 
-  /** One row per scenario: the crashed nodes, the value that it needs, what was added, and what was measured. */
+  /**
+   * Returns a table with one row per scenario: crashed nodes, required value, added settings, and metrics.
+   */
   table(): TextTable {
     const cells = this.scenarios.map(({ scenario, crashed, needs, added, measured }) => [
       scenario,
@@ -140,12 +153,12 @@ export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
     );
   }
 
-  /** The candidates that were tried. */
+  /** One row per candidate and scenario that was tried. Same as `tried`. */
   get rows(): readonly TriedCandidate[] {
     return this.tried;
   }
 
-  /** Charts the first target's metric over the simulated candidates, with a line for each scenario. */
+  /** Charts the first target's metric against the simulated candidates, with one line per scenario. */
   plot(words?: FigureWords): Chart {
     return sizingPlot(this.#facts, this.warnings, words);
   }
@@ -179,7 +192,8 @@ const plainAnswer = ({ model, title, value, note, ignores }: FormulaAnswer): For
 function warningsOf(trials: readonly Trial[]): Warning[] {
   const isEverywhere = ({ message }: Warning): boolean =>
     trials.every(({ warnings }) => warnings.some((one) => one.message === message));
-  // A setting that matters only during a failure is not idle in a search that includes one.
+  // Some settings matter only during a failure. Drop a "no effect" warning from the failure-free scenario
+  // unless every scenario has it.
   const relevant = ({ scenario, warnings }: Trial): readonly Warning[] =>
     warnings.filter((one) => one.kind !== "no-effect" || scenario.down.length > 0 || isEverywhere(one));
   return mergeWarnings(

@@ -1,4 +1,4 @@
-/** What a search may try: whole numbers from 1 to 200, times between two ends, or a list of words. */
+/** Parses the range of a sizing search into a list of candidate values. */
 
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { namesIn } from "../../core/names-in.ts";
@@ -6,23 +6,31 @@ import { type Dimension, parseQuantity } from "../../core/units.ts";
 import type { PointValue } from "../points.ts";
 import { dimensionOf } from "../sensitivity/ranges.ts";
 
-/** `[1, 200]`: all whole numbers between; of times, rates and sizes steps of about 2 %; or `{ values: [3, 5, 7] }`. */
+/**
+ * The values that a sizing search may try for one parameter.
+ * - `[1, 200]` covers every integer from 1 to 200.
+ * - Two times, rates, sizes, or non-integers cover that range in steps of about 2.4%.
+ * - `{ values: [3, 5, 7] }`, or any other array, lists the values explicitly.
+ */
 export type Range<Value extends PointValue = PointValue> =
   | readonly [from: number, to: number]
   | readonly Value[]
   | { readonly values: readonly Value[] };
 
-/** The values of one parameter, in the order of the search. */
+/** The candidate values of one parameter, in search order. */
 export interface Candidates {
   readonly name: string;
   readonly values: readonly PointValue[];
-  /** Numbers in their order, where good values lie together; words have none, and all are tried. */
+  /**
+   * True for numbers, which are sorted and bisected. Other values, such as region names, are tried one by
+   * one.
+   */
   readonly isOrdered: boolean;
 }
 
 const MOST_VALUES = 1_000_000;
 
-/** Reads the values of one parameter; `dimension` says whether its numbers are counted or measured. */
+/** Validates a range and expands it into candidates. Only dimensionless ranges are expanded into integers. */
 export function readCandidates(
   where: string,
   name: string,
@@ -60,7 +68,9 @@ function between(where: string, name: string, from: number, to: number, dimensio
   return roundValues(from, to);
 }
 
-/** To a power of ten: each about 2.4 % more than the one before, rounded to three digits (the E96 series of IEC 60063). */
+/**
+ * Steps per power of ten, so each value is about 2.4% above the previous one (the E96 series of IEC 60063).
+ */
 const STEPS = 96;
 
 function roundValues(from: number, to: number): number[] {
@@ -72,7 +82,7 @@ function roundValues(from: number, to: number): number[] {
   return [...values];
 }
 
-/** Reads a range from text: `1:200`, `2:64:2`, `10 ms:1 s`, or `Frankfurt,Tokyo`. The text's units give the dimension. */
+/** Parses a range such as `1:200`, `2:64:2`, `10 ms:1 s`, or `Frankfurt,Tokyo`, and infers its dimension. */
 export function parseRange(where: string, name: string, text: string): readonly [Range, Dimension] {
   const ends = text.split(":").map((part) => part.trim());
   const isRange = ends.length > 1 && /^[\d.+-]/.test(ends[0]);

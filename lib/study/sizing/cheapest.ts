@@ -1,29 +1,33 @@
 /**
- * The cheapest of several questions, each with its own machines or places: how many of which.
+ * Finds the cheapest of several configurations, such as machine types or regions, by sizing each one.
  *
- * Machines have a price before anything is simulated. So a combination is asked first whether it meets the targets for less than the best
- * so far, at the highest number that would still be cheaper; most end with that one simulation.
+ * Machine costs are known without simulating. Each configuration is therefore first tested at the largest
+ * size that would still be cheaper than the best result so far. That single test rules out most
+ * configurations.
  */
 import { isAutoscaled, machineCost } from "../run-cost.ts";
 import type { SizingAnswer } from "./answer.ts";
 import { type Question, type Run, Search } from "./decide.ts";
 
-/** Lower bound on a candidate's cost in US dollars per month. An autoscaled fleet has none until it is simulated. */
+/** Returns a lower bound on a candidate's cost, in US dollars per month. It is 0 for an autoscaled fleet. */
 function costOf({ from, points }: Question, index: number): number {
   const system = from.systemAt(points[index]);
   return isAutoscaled(system) ? 0 : (machineCost(system) ?? 0);
 }
 
-/** A question about the candidates that cost less than a sum: the first ones, as more machines cost more. */
+/**
+ * Restricts a search to the candidates that cost less than `most`, or returns null if none does. Assumes that
+ * candidates are in ascending order of cost.
+ */
 function below(question: Question, most: number): Question | null {
   const affordable = question.points.findIndex((_, i) => costOf(question, i) >= most);
   if (affordable === 0) return null;
   return affordable < 0 ? question : { ...question, affordable };
 }
 
-/** Answers the question whose answer costs least. */
+/** Solves the sizing problems and returns the cheapest result. */
 export async function cheapestOf(questions: readonly Question[], run: Run): Promise<SizingAnswer> {
-  // Cheap machines first: the sooner a cheap answer is known, the more others are passed over.
+  // Try the cheapest machines first. Finding a low cost early rules out more of the other configurations.
   const inOrder = [...questions].sort((a, b) => costOf(a, 0) - costOf(b, 0));
   let best: { readonly search: Search; readonly cost: number } | null = null;
   let last = new Search(inOrder[0], run);

@@ -1,32 +1,34 @@
-/** Enumerates the distinct ways in which a number of nodes or sites can crash. */
+/** Enumerates the distinct ways in which a given number of nodes or sites can fail. */
 import type { NodeId, SystemSpec } from "../../core/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 
 export interface Crash {
-  /** "1 fast server and 2 servers". */
+  /** Description of the crashed nodes, such as "1 fast server and 2 servers". */
   readonly name: string;
   readonly isPlural: boolean;
   readonly nodes: readonly NodeId[];
 }
 
-/** Interchangeable nodes. */
+/** A group of interchangeable nodes: crashing any one of them has the same effect. */
 interface NodeClass {
-  /** Names `count` of them. */
+  /** Returns a label for `count` nodes of this class, such as "2 followers". */
   readonly name: (count: number) => string;
   readonly nodes: NodeId[];
 }
 
-/** Up to this many nodes are tried one by one if the protocol does not say which are interchangeable. */
+/**
+ * If the protocol does not declare which nodes are interchangeable, groups up to this size have each node
+ * crashed separately.
+ */
 const FEW_NODES = 7;
-/** With more combinations than this, only those that take as many nodes as possible from one class are tried. */
+/** Above this many combinations, only crashes that are concentrated in one class of nodes are tried. */
 const MOST_COMBINATIONS = 35;
 
 const listed = (names: readonly string[]): string => new Intl.ListFormat("en-US").format(names);
 
 /**
- * Lists the ways in which `count` of some nodes can crash.
- *
- * @param text names the crash if all the nodes are interchangeable
+ * Lists the distinct ways in which `count` of the `members` can crash.
+ * @param text the label to use if there is only one way
  */
 export function crashesOf(
   system: SystemSpec,
@@ -45,7 +47,7 @@ export function crashesOf(
   }));
 }
 
-/** Lists the ways in which `count` sites can fail. Sites without nodes cannot fail. */
+/** Lists the ways in which `count` sites can fail. Sites without nodes are ignored. */
 export function siteCrashes(
   sites: readonly (readonly [name: string, nodes: NodeId[]])[],
   count: number,
@@ -59,7 +61,7 @@ export function siteCrashes(
   });
 }
 
-/** Groups nodes by the protocol's class, their site, their machine, and the faults that they already have. */
+/** Groups nodes into interchangeable classes by role, site, machine type, and existing faults. */
 function classesOf(system: SystemSpec, members: readonly NodeId[]): NodeClass[] {
   const { protocol, settings, network, machines = [], faults = [] } = system;
   const { nodeClass, role, entry } = protocolNamed(protocol);
@@ -91,7 +93,9 @@ function classesOf(system: SystemSpec, members: readonly NodeId[]): NodeClass[] 
   return [...classes.values()];
 }
 
-/** Lists the ways to take `count` items from classes of these sizes, as a number per class. */
+/**
+ * Lists the ways to pick `count` items from classes of the given sizes. Each result has one count per class.
+ */
 function splitsOf(sizes: readonly number[], count: number, most = MOST_COMBINATIONS): number[][] {
   const splits: number[][] = [];
   const limit = Math.max(most, sizes.length);
@@ -105,7 +109,10 @@ function splitsOf(sizes: readonly number[], count: number, most = MOST_COMBINATI
   return splits.length <= limit ? splits : sizes.map((_, first) => concentrated(sizes, count, first));
 }
 
-/** Takes as many items as possible from one class, and the rest from the classes after it. */
+/**
+ * Picks as many items as possible from class `first`, and the rest from the following classes, wrapping
+ * around.
+ */
 function concentrated(sizes: readonly number[], count: number, first: number): number[] {
   const split = sizes.map(() => 0);
   for (let step = 0, left = count; step < sizes.length; step++) {

@@ -1,4 +1,4 @@
-/** Judges one candidate by the metrics of a whole day. */
+/** Checks one sizing candidate against its targets over a whole day of load. */
 
 import { unknownName } from "../../core/errors.ts";
 import type { Interval } from "../../statistics/interval.ts";
@@ -27,8 +27,11 @@ const complement = (one: Interval): Interval => ({
 });
 
 /**
- * Simulates a day of one candidate in one scenario. An overload at the peak counts only through the latencies and losses
- * that it causes. The first target on a latency percentile counts lost requests as late. Without one, at most 0.5% may be lost.
+ * Simulates a day for one candidate in one scenario, and checks the targets.
+ *
+ * An overload at the peak fails the candidate only if it causes enough latency or loss to miss a target. The
+ * first client latency percentile target counts lost requests as late. If there is no such target, at most
+ * 0.5% of requests may be lost.
  */
 export async function runDayTrial(
   from: TrialSystem,

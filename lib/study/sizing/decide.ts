@@ -1,4 +1,4 @@
-/** Searches ordered candidates for the first one that meets the targets in every scenario. */
+/** Solves one sizing problem: finds the first candidate that meets every target in every failure scenario. */
 import { hasClients } from "../../core/no-clients.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { CompareSpec } from "../estimation/comparison.ts";
@@ -13,23 +13,26 @@ import { type Failure, type Scenario, UNDISTURBED } from "./scenarios.ts";
 import { firstGood, lowestGood } from "./search.ts";
 import type { Trial, TrialSystem } from "./trials.ts";
 
-/** The parts of a study that a search uses. */
+/** The parts of a study that the search needs. */
 export interface SizingSource extends TrialSystem {
   readonly compared: readonly CompareSpec[];
   unitOf(parameter: string): Dimension;
 }
 
+/** A validated sizing problem. */
 export interface Question {
   readonly from: SizingSource;
-  /** The parameter to search. */
+  /** The parameter to size, such as `servers`. */
   readonly name: string;
-  /** The candidates in order of preference. Among numbers, the good ones must be adjacent. */
+  /**
+   * Candidates in order of preference. If they are numeric, those that pass must form one contiguous range.
+   */
   readonly points: readonly PointShape[];
-  /** False for words, which are tried one by one. */
+  /** False for non-numeric candidates, such as region names, which are tried one by one. */
   readonly isOrdered: boolean;
-  /** Whether the candidates descend, so that the search finds the highest good one. */
+  /** If true, candidates are in descending order and the search finds the highest passing value. */
   readonly highest: boolean;
-  /** Number of leading candidates that may be the result. Defaults to all. */
+  /** Limits the result to the first `affordable` candidates. Defaults to all of them. */
   readonly affordable?: number;
   readonly requirements: readonly Requirement[];
   readonly failures: readonly Failure[];
@@ -39,10 +42,10 @@ export interface Question {
 /** Simulates one candidate in one scenario. */
 export type Run = (point: PointShape, scenario: Scenario) => Promise<Trial>;
 
-/** Factor on the load for the outlook. */
+/** Load multiplier for the headroom check. The result also reports the size needed for 10% more load. */
 const GROWTH = 1.1;
 
-/** The search for one question. It simulates each candidate at most once per scenario. */
+/** The search for one sizing problem. It simulates each candidate at most once per scenario and load. */
 export class Search {
   private readonly question: Question;
   private readonly run: Run;
@@ -50,7 +53,9 @@ export class Search {
   private readonly count: number;
   private impossible: string | null = null;
   private formula: Facts["formula"] = null;
-  /** Positions of the first good candidate without failures, and in all scenarios. */
+  /**
+   * Indexes of the first candidate that passes without failures, and of the first that passes every scenario.
+   */
   private undisturbed: number | null = null;
   private index: number | null = null;
 
@@ -60,7 +65,7 @@ export class Search {
     this.count = question.affordable ?? question.points.length;
   }
 
-  /** Finds the result. Returns its cost, or null if there is no result or no price. */
+  /** Runs the search. Returns the chosen candidate's cost, or null if none passes or there is no price. */
   async find(): Promise<SizingCost | null> {
     this.impossible = impossibility(this.question);
     if (this.impossible !== null) return null;
@@ -71,12 +76,14 @@ export class Search {
     return this.cost();
   }
 
-  /** Whether the last candidate that may be the result meets the targets in every scenario. */
+  /** Returns whether the last affordable candidate meets the targets in every scenario. */
   async canMeet(): Promise<boolean> {
     return (await this.firstMiss(this.count - 1)) === null;
   }
 
-  /** Finds what each scenario needs and what more load would need. Call it after `find`. */
+  /**
+   * Builds the result, including the size that each scenario needs and the headroom check. Call `find` first.
+   */
   async explain(): Promise<SizingAnswer> {
     const { from, name, points, highest, isOrdered, requirements, confidence } = this.question;
     const { index, impossible, formula } = this;
@@ -113,7 +120,10 @@ export class Search {
     });
   }
 
-  /** Lists the scenarios of the result, or of the last candidate if there is none, each with its own best candidate. */
+  /**
+   * Finds the size that each scenario would need on its own. The scenarios are those of the chosen candidate,
+   * or of the last candidate if none passes.
+   */
   private async needs(): Promise<Need[]> {
     const at = this.index ?? this.count - 1;
     const needs: Need[] = [];
@@ -121,7 +131,8 @@ export class Search {
       const trial = await this.trial(at, scenario);
       const meets = async (i: number): Promise<boolean> => {
         const ofFailure = this.scenariosAt(i).filter(({ asked }) => asked === scenario.asked);
-        // A smaller candidate may have other classes of nodes. It must then survive the whole failure.
+        // A smaller candidate may not have this exact scenario, for example if it has no spare servers. In
+        // that case, it must pass every scenario of the same failure.
         const same = ofFailure.filter(({ text }) => text === scenario.text);
         for (const one of same.length > 0 ? same : ofFailure) if (!(await this.meets(i, one))) return false;
         return true;
@@ -148,7 +159,10 @@ export class Search {
     return [UNDISTURBED, ...failures.flatMap((failure) => failure(system))];
   }
 
-  /** Returns a trial in which a candidate misses the targets, or null. A clear miss is preferred to a narrow one. */
+  /**
+   * Returns a trial in which the candidate misses a target, or null. Prefers a conclusive miss to a marginal
+   * one.
+   */
   private async firstMiss(index: number, load = 1): Promise<Trial | null> {
     let narrow: Trial | null = null;
     for (const scenario of this.scenariosAt(index)) {
@@ -171,7 +185,7 @@ export class Search {
     return trial;
   }
 
-  /** The measured cost without failures, which includes traffic and autoscaling. */
+  /** Returns the chosen candidate's cost as measured without failures, including traffic and autoscaling. */
   private cost(): SizingCost | null {
     if (this.index === null) return null;
     const system = this.question.from.systemAt(this.question.points[this.index]);
@@ -184,7 +198,10 @@ export class Search {
 
 const keyOf = (index: number, { text, load }: Scenario): string => `${index} ${text} ${load}`;
 
-/** Returns the result of the first analytical model that has one. */
+/**
+ * Estimates the result with the first analytical model that finds a passing candidate. If none does, returns
+ * the first model's result, whose `index` is null. Returns null if no model applies.
+ */
 async function estimateFromModel({ from, name, points, requirements }: Question): Promise<Facts["formula"]> {
   const last = points[points.length - 1];
   const isBesideServer = from.workloadAt(last).clients.every(({ at }) => at === "leader");

@@ -1,30 +1,35 @@
-/** Everything that a search found. The result and its sentences are built from it. */
+/** The raw findings of a sizing search, from which `SizingAnswer` and its text are built. */
 import type { PointShape } from "../points.ts";
 import type { SizingCost } from "./answer.ts";
 import type { FormulaAnswer } from "./formula.ts";
 import type { Trial } from "./trials.ts";
 import type { Sought } from "./value-words.ts";
 
-/** One scenario, and the first candidate that would be enough for it alone. */
+/** The size that one scenario requires on its own. */
 export interface Need {
-  /** The trial of the overall result in this scenario, or of the last candidate if there is no result. */
+  /** The chosen candidate's trial in this scenario, or the last candidate's if none passes. */
   readonly trial: Trial;
-  /** Null if no candidate is enough. */
+  /** Index of the first candidate that passes this scenario. Null if none does. */
   readonly index: number | null;
-  /** The trial of the candidate at `index`. */
+  /** The trial of the candidate at `index`. Falls back to `trial` if there is none. */
   readonly own: Trial;
 }
 
 export interface Facts {
   readonly sought: Sought;
   readonly points: readonly PointShape[];
-  /** Position of the result among the candidates. Null if none meets the targets. */
+  /** Index of the chosen candidate in `points`. Null if no candidate meets the targets. */
   readonly index: number | null;
-  /** The scenario without failures comes first. Empty if the targets are impossible. */
+  /** One entry per scenario, with the failure-free one first. Empty if the targets are infeasible. */
   readonly needs: readonly Need[];
-  /** Why the candidate before the result fails. For words, why each earlier one fails. */
+  /**
+   * A failed trial of the candidate just before the chosen one. For non-numeric values, one per earlier
+   * candidate.
+   */
   readonly misses: readonly Trial[];
-  /** The first candidate that is enough for a higher load. Null if that was not searched. */
+  /**
+   * The headroom check: the first candidate that passes at `load` times the stated load. Null if not checked.
+   */
   readonly withMoreLoad: { readonly load: number; readonly index: number | null } | null;
   readonly trials: readonly Trial[];
   readonly formula: (FormulaAnswer & { readonly index: number | null; readonly isExact: boolean }) | null;
@@ -32,7 +37,7 @@ export interface Facts {
   readonly protocol: string;
   readonly targets: readonly string[];
   readonly cost: SizingCost | null;
-  /** A sentence that says what the cost includes. */
+  /** A sentence that lists the resources included in the cost. */
   readonly billed: string | null;
   /** Why no candidate can meet the targets, if that is known without simulating. */
   readonly impossible: string | null;

@@ -1,4 +1,7 @@
-/** What the formula of a system says about a search: a first guess, and its own answer next to the simulated one. */
+/**
+ * Solves a sizing problem with an analytical model. The estimate is the starting point of the simulated
+ * search, and is also reported next to its result.
+ */
 import { unrepresented } from "../../core/features.ts";
 import { type CompareSpec, inputsOf, predict } from "../estimation/comparison.ts";
 import { LATENCY_NAMES, quantileOfLabel } from "../estimation/measures.ts";
@@ -10,34 +13,40 @@ import type { TrialSystem } from "./trials.ts";
 
 const isLatency = (name: string): boolean => (LATENCY_NAMES as string[]).includes(name);
 
-/** What one formula answers. */
+/** The size that an analytical model predicts. */
 export interface FormulaAnswer {
   readonly model: string;
   readonly title: string;
-  /** The lowest value that meets all targets by this formula; null where none does, or where it cannot say. */
+  /**
+   * The first value that meets all targets according to the model. Null if none does or the model does not
+   * apply.
+   */
   readonly value: PointValue | null;
-  /** Why it gives no value, or null. */
+  /** The reason that `value` is null. Null if there is a value. */
   readonly note: string | null;
-  /** What the system has and the formula ignores. */
+  /** Features of the system that the model ignores. */
   readonly ignores: readonly string[];
 }
 
-/** A formula with the outputs that predict the targets. */
+/** A model, together with the outputs that predict the targets. */
 interface Reader {
   readonly spec: CompareSpec;
-  /** The same comparison before the quantile of a target was set. */
+  /** The original comparison, before its `probability` input was set to the target's percentile. */
   readonly stated: CompareSpec;
-  /** One for each target. */
+  /** Name of the model output that predicts each target. */
   readonly outputs: readonly string[];
-  /** Whether each is the target's own measure, and not the mean in place of a quantile. */
+  /**
+   * Whether every output predicts its target directly, rather than approximating a percentile from the mean.
+   */
   readonly isExact: boolean;
 }
 
-/** A mean this far below a limit on the p99 is a fair guess: 4.6 times the mean is the p99 of an exponential law. */
+/** Ratio of p99 to the mean for an exponential distribution. Used if a model predicts only the mean. */
 const QUANTILE_TO_MEAN = 4.6;
 
 /**
- * The formulas that can answer, best first: those that a study compares with, then those that read the protocol's systems.
+ * Returns the models that can predict every target, best first. Exact predictions come before approximations.
+ * Within each group, the study's own comparisons come before the protocol's built-in models.
  */
 export function formulasFor(
   compared: readonly CompareSpec[],
@@ -68,7 +77,7 @@ function readerOf(
   return { spec: levels.length === 0 ? spec : atLevel(spec, levels[0]), stated: spec, outputs, isExact };
 }
 
-/** The same formula, asked for another quantile than by default. */
+/** Returns a copy of the comparison that evaluates the model at the given quantile. */
 function atLevel(spec: CompareSpec, probability: number): CompareSpec {
   return {
     ...spec,
@@ -79,12 +88,12 @@ function atLevel(spec: CompareSpec, probability: number): CompareSpec {
   };
 }
 
-/** An output that predicts a target. */
+/** A model output that predicts one target. */
 interface Output {
   readonly name: string;
-  /** false: the mean in place of a quantile. */
+  /** False if the output is a mean that approximates a percentile target. */
   readonly isExact: boolean;
-  /** The level that the formula must be asked for; absent where the output has a fixed one. */
+  /** The quantile to pass as the model's `probability` input. Absent if the output needs none. */
   readonly probability?: number;
 }
 
@@ -94,7 +103,7 @@ function outputFor(
   isBesideServer: boolean,
 ): Output | undefined {
   const { measure, statistic } = reference;
-  // Clients next to the node that serves them wait for the commit and for nothing else.
+  // For clients colocated with the leader, client latency equals commit latency, so either output will do.
   const measures = isBesideServer && isLatency(measure) ? [measure, ...LATENCY_NAMES] : [measure];
   const outputOf = (name: string, of: string): string | undefined => {
     const mapped = map.find((entry) => entry.reference.measure === name && entry.reference.statistic === of);
@@ -107,7 +116,7 @@ function outputFor(
   if (exact !== undefined) return { name: exact, isExact: true };
   const mean = find("mean");
   if (mean === undefined) return undefined;
-  // A formula that takes the level of a quantile as an input has an output named after its mean.
+  // By convention, a model with a `probability` input names its quantile output `<mean output>Quantile`.
   const quantile = `${mean}Quantile`;
   const probability = quantileOfLabel(statistic);
   return Object.hasOwn(model.outputs, quantile) && probability !== undefined
@@ -115,7 +124,10 @@ function outputFor(
     : { name: mean, isExact: false };
 }
 
-/** Whether a formula finds the targets met at a point; a text where it does not apply there. */
+/**
+ * Returns whether the model predicts that a candidate meets the targets, or the reason that it does not
+ * apply.
+ */
 function meets(
   { spec, outputs, isExact }: Reader,
   requirements: readonly Requirement[],
@@ -140,7 +152,7 @@ function meets(
   }
 }
 
-/** The lowest candidate by one formula. */
+/** Finds the first candidate that meets the targets according to one model. */
 export async function askFormula(
   reader: Reader,
   requirements: readonly Requirement[],

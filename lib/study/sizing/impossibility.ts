@@ -1,4 +1,4 @@
-/** Recognizes latency targets that the service times alone rule out. */
+/** Detects latency targets that service time alone violates, so that adding machines cannot help. */
 import { randomStreams } from "../../core/random.ts";
 import { canonicalJson } from "../../core/system.ts";
 import { formatQuantity } from "../../core/units.ts";
@@ -7,12 +7,15 @@ import { quantileOfLabel } from "../estimation/measures.ts";
 import type { Question } from "./decide.ts";
 import { allowsRejections, isLatency } from "./judgement.ts";
 
-/** Factor by which slow services must exceed a target's allowance, so that rounding cannot decide. */
+/**
+ * A target is infeasible only if slow requests exceed the allowed fraction by this factor, to allow for
+ * rounding.
+ */
 const INFEASIBILITY_MARGIN = 1.0001;
 
-/** Explains why no candidate can meet the targets, or returns null if some might. */
+/** Returns the reason that no candidate can meet the targets, or null if none is known. */
 export function impossibility({ from, points, requirements }: Question): string | null {
-  // Rejected requests would not count, and they may be the slow ones.
+  // Rejected requests do not count toward latency targets, and the rejected ones could be the slow ones.
   if (allowsRejections(requirements)) return null;
   const [service, other] = [points[0], points[points.length - 1]].map((point) => {
     const { protocol, settings } = from.systemAt(point);

@@ -1,8 +1,9 @@
 /**
- * Decides whether a candidate's runs meet the targets, and how likely that decision is to be wrong.
+ * Decides whether a candidate's runs meet the targets, and estimates how likely that verdict is to be wrong.
  *
- * Every target becomes a comparison of one mean with one limit. "The p99 is at most 100 ms" becomes "at most 1% of the
- * requests take longer than 100 ms," which a few thousand requests decide unless the p99 is close to the limit.
+ * Each target is tested by comparing a mean with a limit. For example, "p99 is at most 100 ms" is tested as
+ * "at most 1% of requests take longer than 100 ms." A few thousand requests are enough to decide that, unless
+ * the p99 is close to the limit.
  */
 import { studentCdf } from "../../core/special.ts";
 import type { SystemSpec } from "../../core/system.ts";
@@ -28,7 +29,10 @@ export interface Judgement {
   readonly doubt: number;
   /** The metric with its 95% confidence interval. Undefined if there are too few values. */
   readonly estimate: Interval | undefined;
-  /** For a latency percentile, the fraction of requests that were too slow or lost. The verdict rests on it. */
+  /**
+   * For a latency percentile target, the fraction of requests that were late or lost. This decides the
+   * verdict.
+   */
   readonly late?: Interval;
 }
 
@@ -36,28 +40,31 @@ export interface Judgement {
 export interface Evidence {
   readonly replications: readonly Replication[];
   readonly system: SystemSpec;
-  /** Requests that each run was to measure. */
+  /** Number of requests to measure in each run. */
   readonly operations: number;
-  /** Reduces the sampling noise of mean latencies. */
+  /** Control variates that reduce the sampling noise in mean latencies. */
   readonly control: ControlVariates | null;
-  /** For each run, the excess fraction of service times above a limit. Reduces the noise of percentiles. */
+  /**
+   * Returns each run's fraction of service times above `limit`, minus the expected fraction. This is a
+   * control variate for percentile targets.
+   */
   readonly lateServices: (limit: number) => readonly number[] | null;
 }
 
 /**
- * Most times that a candidate's runs are checked. Each check has about twice the runs of the one before, and the
- * allowed error is divided among the checks (Bonferroni).
+ * Maximum number of interim checks per candidate. Each check uses about twice as many runs as the previous
+ * one. The allowed error probability is split evenly among the checks (Bonferroni correction).
  */
 export const MOST_LOOKS = 8;
-/** Name of the implicit target that limits losses when no stated target does. */
+/** Name of the implicit target that limits lost requests when the user's targets do not. */
 export const LOST = "lostShare";
 
 const LEVEL = 0.95;
-/** Losses that pass without a target on them: next to a mean latency, and next to any other metric. */
+/** Default limits on the fraction of lost requests: 0.5% with a mean latency target, and 1% otherwise. */
 export const LOST_BESIDE_MEAN = 0.005;
 const LOST_OTHERWISE = 0.01;
 const REJECTION_METRICS = ["failedShare", "refusedShare", "rejectedShare", "abortShare"];
-/** Runs that are needed to estimate the slope of a control variate. */
+/** Minimum number of runs for estimating a control variate's coefficient. */
 const LEAST_FOR_SLOPE = 8;
 
 export const isLatency = (name: string): name is LatencyName => (LATENCY_NAMES as string[]).includes(name);
@@ -65,11 +72,14 @@ export const isLatency = (name: string): name is LatencyName => (LATENCY_NAMES a
 const limits = (requirements: readonly Requirement[], metrics: readonly string[]): boolean =>
   requirements.some(({ reference, isUpper }) => isUpper && metrics.includes(reference.measure));
 
-/** Whether a target limits rejections. Latency targets then apply to the requests that were not rejected. */
+/** Returns whether a target sets a limit on rejections. If so, latency targets exclude rejected requests. */
 export const allowsRejections = (requirements: readonly Requirement[]): boolean =>
   limits(requirements, REJECTION_METRICS);
 
-/** Judges every target from at least 2 runs. Adds a verdict on losses that no target covers. */
+/**
+ * Returns a verdict for each target, plus one on lost requests if no target covers them. Needs at least 2
+ * runs.
+ */
 export function judge(evidence: Evidence, requirements: readonly Requirement[]): Judgement[] {
   const stated = requirements.map((requirement) => {
     const { measure, statistic } = requirement.reference;
@@ -100,7 +110,7 @@ export function compare(
   limit: number,
   isUpper: boolean,
 ): Pick<Judgement, "isMet" | "doubt"> {
-  // Intervals of rare events are asymmetric, so use the side on which the limit lies.
+  // Intervals for rare events are asymmetric, so take the standard error from the side that faces the limit.
   const error = (limit > mean ? high - mean : mean - low) / criticalValue(level, n - 1);
   const doubt = error === 0 ? 0 : studentCdf(-Math.abs(mean - limit) / error, n - 1);
   return { isMet: isUpper ? mean <= limit : mean >= limit, doubt };
@@ -121,7 +131,8 @@ function judgePercentile(
   });
   const controlled = withoutNoise(fractions, lateServices(limit));
   const { mean, variance, count } = Moments.of(controlled);
-  // At the limit, the plain fraction varies at least as much as that of independent requests.
+  // Without a control variate, use at least the binomial variance of independent requests that are exactly on
+  // target.
   const least = controlled === fractions || variance === 0 ? (p * (1 - p)) / operations : 0;
   const halfWidth = criticalValue(LEVEL, count - 1) * Math.sqrt(Math.max(variance, least) / count);
   const late = { mean, low: mean - halfWidth, high: mean + halfWidth, halfWidth, level: LEVEL, n: count };
@@ -138,8 +149,9 @@ function withoutNoise(fractions: readonly number[], noise: readonly number[] | n
 }
 
 /**
- * Limits the losses that no target covers. Otherwise, a candidate could pass by dropping its slow requests.
- * A latency percentile counts lost requests as late, and a least throughput counts only successful ones.
+ * Checks an implicit limit on lost requests, so that a candidate cannot pass by dropping its slow requests.
+ * Latency percentile targets and minimum throughput targets already penalize losses, so they need no such
+ * check.
  */
 function judgeLosses({ replications, system }: Evidence, requirements: readonly Requirement[]): Judgement[] {
   const latencies = requirements.filter(({ reference, isUpper }) => isUpper && isLatency(reference.measure));
@@ -148,7 +160,8 @@ function judgeLosses({ replications, system }: Evidence, requirements: readonly 
   );
   if (hasGoodput || latencies.some(({ reference }) => reference.statistic !== "mean")) return [];
   const counts = countRequests(replications);
-  // Aborts and similar rejections are normal replies, unless they would make a mean latency look better.
+  // Aborts and similar rejections are normal replies. Count them as losses if there is a mean latency target,
+  // because excluding them would flatter the mean.
   const isFailure = latencies.length > 0 || unservedShare({ ...counts, unanswered: 0 }, system) > 0;
   const countsRejected = isFailure && !allowsRejections(requirements);
   const countsTimeouts = !limits(requirements, ["unansweredShare"]);

@@ -1,14 +1,14 @@
-/** Variants of a workload that sizing asks about: its peak, and a multiple of it. */
+/** Derives the workloads that sizing needs: the peak load, and a scaled load for the headroom check. */
 import { inEveryRole } from "../../core/load-roles.ts";
 import type { WorkloadSpec } from "../../core/system.ts";
 
-/** Multiplies the rate of a load, or its number of closed-loop clients. */
+/** Multiplies a workload's arrival rate, or its number of closed-loop clients, by `factor`. */
 export const scaled = (load: WorkloadSpec, factor: number): WorkloadSpec =>
   factor === 1 ? load : inEveryRole(load, (one) => scaledOne(one, factor));
 
 function scaledOne(load: WorkloadSpec, factor: number): WorkloadSpec {
   const { arrivals } = load;
-  if (arrivals.process === "mixed") return load; // its roles are scaled
+  if (arrivals.process === "mixed") return load; // The caller scales each client role separately.
   if (arrivals.process === "closed")
     return { ...load, arrivals: { ...arrivals, clients: Math.ceil(arrivals.clients * factor) } };
   const rate = arrivals.rate * factor;
@@ -26,11 +26,14 @@ function scaledOne(load: WorkloadSpec, factor: number): WorkloadSpec {
   return { ...load, arrivals: { ...arrivals, rate } };
 }
 
-/** Arrivals that a peak must hold at least, and the part of a record that counts as one. */
+/** The peak window of a trace spans 1/24 of its duration, but contains at least 1000 arrivals. */
 const LEAST_AT_PEAK = 1000;
 const PEAK = 1 / 24;
 
-/** The highest load of a day: its highest rate, or the recorded requests of its busiest hour. Other loads are always the same. */
+/**
+ * Returns a workload at its peak: a schedule's highest rate, or the busiest 1/24 of a replayed trace. Other
+ * workloads are returned unchanged.
+ */
 export const atPeak = (load: WorkloadSpec): WorkloadSpec => inEveryRole(load, peakOf);
 
 function peakOf(load: WorkloadSpec): WorkloadSpec {
@@ -49,7 +52,7 @@ function peakOf(load: WorkloadSpec): WorkloadSpec {
     const here = (next - first) / (instants[next] - instants[first]);
     if (here > rate) [from, to, rate] = [first, next, here];
   }
-  if (rate === 0) return load; // few requests are their own peak
+  if (rate === 0) return load; // The trace is too short to have a distinct peak.
   return {
     ...load,
     arrivals: {

@@ -9,10 +9,14 @@ import { plotEstimates } from "../results/common.ts";
 import { type FigureWords, WORD_KEYS } from "../results/figure-words.ts";
 import type { Facts } from "./facts.ts";
 
-/** The palette has no more colors than this. */
+/** Number of colors in the chart palette. */
 const MOST_LINES = 8;
 
-/** Overloaded candidates have no steady value and are left out. @throws DomainError if that leaves none */
+/**
+ * Charts the first target's metric for each candidate. Omits overloaded candidates, which have no steady
+ * state.
+ * @throws DomainError if no candidate reached a steady state
+ */
 export function sizingPlot(facts: Facts, warnings: readonly Warning[], words: FigureWords = {}): Chart {
   const { sought, protocol, points, index, targets } = facts;
   refuseUnknown("size: plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);

@@ -1,8 +1,11 @@
-/** The formulas that read the systems of a protocol. In a browser `in-page.ts` stands for this file: a page brings its own. */
+/**
+ * Looks up the analytical models for a protocol. Browser builds replace this module with `in-page.ts`,
+ * because each page bundles its own models.
+ */
 import { modelIndex } from "../../models/index.ts";
 import type { ComparableModel } from "../estimation/comparison.ts";
 
-/** All formulas whose inputs can be read from this protocol's systems. */
+/** Returns every model that can derive its inputs from a system running this protocol. */
 export const formulasReading = (protocol: string): ComparableModel[] =>
   [...modelIndex.values()]
     .filter(({ reads, fromSystem }) => reads?.includes(protocol) && fromSystem !== undefined)

@@ -1,4 +1,4 @@
-/** What must be met: `clientLatency.p99 <= 100 ms`, read from text or from an object. */
+/** Parses sizing targets (SLOs), such as `clientLatency.p99 <= 100 ms`. */
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, formatQuantity, parseQuantity } from "../../core/units.ts";
 import {
@@ -9,27 +9,30 @@ import {
   shownReference,
 } from "../estimation/measures.ts";
 
-/** Targets: `"clientLatency.p99 <= 100 ms"`, several of them, or `{ "clientLatency.p99": ms(100) }`. */
+/**
+ * The targets (SLOs) that a system must meet. Give a string such as `"clientLatency.p99 <= 100 ms"`, an array
+ * of such strings, or an object such as `{ "clientLatency.p99": ms(100) }`.
+ */
 export type Targets = string | readonly string[] | Readonly<Record<string, number | string>>;
 
-/** One target; SI units. */
+/** A parsed target, with its limit in SI units. */
 export interface Requirement {
   readonly reference: MeasureReference;
   readonly dimension: Dimension;
-  /** false: the measure must be at least the limit. */
+  /** True if the limit is a maximum, and false if it is a minimum. */
   readonly isUpper: boolean;
   readonly limit: number;
 }
 
 const EXAMPLE = '"clientLatency.p99 <= 100 ms"';
 
-/** Measures of which more is better: a plain number is then the least that is accepted. */
+/** Metrics for which a limit without a comparison operator is a minimum rather than a maximum. */
 const MORE_IS_BETTER = ["throughput"];
 
 /**
- * Reads the targets of a search.
- *
- * @throws UsageError for unknown measures and units, DomainError for limits that cannot be
+ * Parses and validates the targets of a search.
+ * @throws UsageError for an unknown metric or unit
+ * @throws DomainError for a negative limit, or a maximum time of 0
  */
 export function readRequirements(caller: string, given: Targets, protocol: string): Requirement[] {
   const where = `${caller}: meet`;
@@ -83,7 +86,7 @@ function requirement(
   return { reference, dimension, isUpper, limit };
 }
 
-/** A target in words: `clientLatency.p99 <= 100 ms`. */
+/** Formats a target, such as `clientLatency.p99 <= 100 ms`. */
 export function requirementText(requirement: Requirement, protocols: readonly string[] = []): string {
   const { reference, dimension, isUpper, limit } = requirement;
   const name = protocols.length === 0 ? referenceText(reference) : shownReference(reference, protocols);

@@ -1,9 +1,9 @@
 /**
- * Reads the failures that a system must survive: `"1 server"`, `"2 nodes"`, `"1 zone"`, `"Frankfurt"`, `"node 3"`, or
- * `"1 server within 30 s"`.
+ * Parses the failures that a system must survive: `"1 server"`, `"2 nodes"`, `"1 zone"`, `"Frankfurt"`,
+ * `"node 3"`, or `"1 server within 30 s"`.
  *
- * A failure stands for one scenario per way in which it can strike, such as the leader or a follower. A candidate
- * must meet its targets in all of them.
+ * Each failure expands into one scenario for every distinct way that it can happen. For example, "1 node" can
+ * be the leader or a follower. A candidate must meet its targets in all of these scenarios.
  */
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import type { NodeId, SystemSpec } from "../../core/system.ts";
@@ -11,20 +11,25 @@ import { parseQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { type Crash, crashesOf, siteCrashes } from "./crashes.ts";
 
-/** One situation in which a candidate is simulated. */
+/** The conditions under which a candidate is simulated: the nodes that are down, and the load. */
 export interface Scenario {
   /** The failure as the user wrote it. Null if nothing is down. */
   readonly asked: string | null;
-  /** "1 server is down", "Frankfurt is down", or "nothing is down". */
+  /** Description, such as "1 server is down", "Frankfurt is down", or "nothing is down". */
   readonly text: string;
   readonly down: readonly NodeId[];
-  /** Seconds after the crash from which the targets must hold. Null: once the system has adapted to the crash. */
+  /**
+   * Recovery deadline: the targets must hold from this many seconds after the crash. If null, they must hold
+   * once the system has adapted to the crash.
+   */
   readonly within: number | null;
-  /** Factor on the stated load. */
+  /** Multiplier on the stated load. */
   readonly load: number;
 }
 
-/** Lists the scenarios of one failure for a candidate. Node numbers depend on the candidate's size. */
+/**
+ * Expands one failure into scenarios for a given candidate, since node IDs depend on the candidate's size.
+ */
 export type Failure = (system: SystemSpec) => Scenario[];
 
 export const UNDISTURBED: Scenario = {
@@ -37,13 +42,12 @@ export const UNDISTURBED: Scenario = {
 
 const WHERE = "study: survive";
 const SITE_WORDS = ["zone", "region", "site", "place"];
-/** The role of a node that only represents the users of a system, and so cannot fail. */
+/** Role of the nodes that represent a system's users. They are excluded from failures. */
 const USERS = "clients";
 
 /**
- * Reads the failures. They are sorted, so that their order cannot affect the result.
- *
- * @param system one of the candidates, which determines the valid roles and sites
+ * Parses the failures, and sorts them so that the order in which they were given cannot affect the result.
+ * @param system any one of the candidates, used to validate role and site names
  * @throws UsageError for a role or site that the system does not have
  */
 export function readFailures(given: string | readonly string[], system: SystemSpec): Failure[] {

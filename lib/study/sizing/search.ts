@@ -1,17 +1,16 @@
 /**
- * The first of many ordered candidates that is good enough, by asking few of them.
+ * Finds the first passing candidate in an ordered list, with as few tests as possible.
  *
- * Good candidates must lie together: all from some place on, or all between two places. A guess says where to begin; a good
- * guess costs two questions, a bad one the logarithm of its distance.
+ * The passing candidates must form one contiguous range. The search gallops outward from an initial guess and
+ * then bisects. A correct guess takes two tests. Otherwise, the number of tests is logarithmic in the guess's
+ * error.
  */
 
 /**
- * Finds the lowest good candidate.
- *
- * @param count candidates, numbered from 0
- * @param guess where to begin
- * @param isGood asked once for each candidate that matters
- * @returns its number, or null where none was found
+ * Returns the index of the first passing candidate, or null if none was found.
+ * @param count number of candidates
+ * @param guess index at which to start
+ * @param isGood tests a candidate; called at most once per index
  */
 export async function lowestGood(
   count: number,
@@ -30,7 +29,7 @@ export async function lowestGood(
   return lowestOf(good, known, ask);
 }
 
-/** A good candidate on the way from one to another, in steps that double. */
+/** Searches from `from` toward `to` in doubling steps. Returns the first passing index found, or null. */
 async function nearestGood(
   from: number,
   to: number,
@@ -44,7 +43,7 @@ async function nearestGood(
   }
 }
 
-/** From a good candidate down to the lowest of those that lie together with it. */
+/** Returns the start of the range of passing candidates that contains `good`. */
 async function lowestOf(
   good: number,
   known: ReadonlyMap<number, boolean>,
@@ -66,7 +65,7 @@ async function lowestOf(
   return high;
 }
 
-/** The first good candidate of some that have no order. */
+/** Tests unordered candidates one by one. Returns the index of the first that passes, or null. */
 export async function firstGood(
   count: number,
   isGood: (candidate: number) => Promise<boolean>,

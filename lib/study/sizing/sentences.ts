@@ -1,4 +1,4 @@
-/** Puts the result of a search into words. */
+/** Writes the sentences that report a sizing result. */
 import { formatQuantity } from "../../core/units.ts";
 import { percent } from "../diagnosis/state.ts";
 import { measureTitle } from "../estimation/measures.ts";
@@ -10,7 +10,7 @@ import { type Judgement, LOST } from "./judgement.ts";
 import type { Trial } from "./trials.ts";
 import { isEnoughText, isNotEnoughText, shortText, valueText, verb } from "./value-words.ts";
 
-/** Formats dollars: `1,203` from 100 on, and `12.50` below. */
+/** Formats a dollar amount without the sign: `12.50` below 100, and `1,203` from 100 up. */
 export const moneyText = (dollars: number): string =>
   dollars >= 100
     ? Math.round(dollars)
@@ -18,13 +18,16 @@ export const moneyText = (dollars: number): string =>
         .replace(/\B(?=(?:\d{3})+$)/g, ",")
     : dollars.toFixed(2);
 
-/** A machine's name needs no label. */
+/**
+ * Formats a parameter as `name = value`. Machine types and regions are self-explanatory, so they omit the
+ * name.
+ */
 const otherText = (name: string, value: PointValue): string =>
   /^(?:price|machine|region)$/.test(name) ? String(value) : `${name} = ${String(value)}`;
 
 const whileText = ({ scenario }: Trial): string => (scenario.asked === null ? "" : ` while ${scenario.text}`);
 
-/** "11 servers, $644 a month." or "No: …". */
+/** Returns the headline, such as "11 servers, $644 a month." It starts with "No:" if no candidate passes. */
 export function headlineOf(facts: Facts): string {
   const { sought, points, index, cost, misses, targets, impossible } = facts;
   if (impossible !== null) return `No: ${impossible}.`;
@@ -47,7 +50,7 @@ export function headlineOf(facts: Facts): string {
   return `${parts.join(", ")}.`;
 }
 
-/** The evidence for a trial's verdict, with its losses: "p99 84 to 88 ms, 2.1% of the requests lost". */
+/** Describes a trial's metrics and losses, such as "p99 84 to 88 ms, 2.1% of the requests lost". */
 export function measuredText({ judgements, failure, lost }: Trial, protocol: string): string {
   if (failure !== null) return failure;
   const missed = judgements.filter(({ isMet }) => !isMet);
@@ -69,7 +72,8 @@ function evidenceText(judgement: Judgement, protocol: string, isLossy: boolean):
   const title = isMain ? statistic : statistic === "mean" ? name : `${name} ${statistic}`;
   const span = estimate && `${title} ${spanText(estimate.low, estimate.high, dimension)}`;
   if (late === undefined) return span ?? `too few values for the ${title}`;
-  // The percentile describes only successful requests, and it is noisier than the fraction that decides.
+  // The verdict depends on the fraction of late or lost requests. The percentile is noisier and excludes lost
+  // requests, so show it alone only if it clearly supports the verdict.
   const [isBelow, isAbove] =
     estimate === undefined ? [false, false] : [estimate.high <= limit, estimate.low > limit];
   const [supports, contradicts] = isMet === isUpper ? [isBelow, isAbove] : [isAbove, isBelow];
@@ -79,7 +83,9 @@ function evidenceText(judgement: Judgement, protocol: string, isLossy: boolean):
   return span === undefined || contradicts ? slow : `${span}, ${slow}`;
 }
 
-/** Explains why the candidate before the result is not enough, and what the result measures. */
+/**
+ * Returns sentences that explain why the previous candidate fails and give the chosen candidate's metrics.
+ */
 export function reasonsOf(facts: Facts): string[] {
   const { sought, points, index, needs, misses, protocol } = facts;
   const because = (trial: Trial): string => ` (${measuredText(trial, protocol)})`;
@@ -106,7 +112,9 @@ export function reasonsOf(facts: Facts): string[] {
   return [`${enough}, but ${but}${whileText(miss)}${because(miss)}.`, ...resultText(facts)];
 }
 
-/** The result's own numbers, in the scenario that needs the most. */
+/**
+ * Reports the chosen candidate's metrics in the most demanding scenario, and any settings that were added.
+ */
 function resultText({ needs, protocol }: Facts): string[] {
   const { trial } = needs.reduce((worst, need) => ((need.index ?? -1) >= (worst.index ?? -1) ? need : worst));
   const added = [...new Set(needs.flatMap((need) => need.trial.added))];
@@ -123,7 +131,7 @@ function bottleneckText({ bottleneck, failure, added }: Trial): string[] {
   return [`The busiest resource is the ${resource}, ${percent(utilization.mean)} busy.`, ...additions];
 }
 
-/** Names the deciding trials whose verdicts are less certain than was asked. */
+/** Returns a caveat for each deciding trial whose verdict falls short of the requested confidence. */
 export function doubtText({ sought, confidence }: Facts, deciding: readonly Trial[]): string[] {
   return deciding
     .filter(({ doubt }) => doubt > 1 - confidence)

@@ -1,16 +1,19 @@
 /**
- * How much of a replication's share of late requests is the luck of its service times.
+ * A control variate that reduces sampling noise in the fraction of late requests.
  *
- * A request whose service alone is longer than a limit is late however short the queue is. The law of service is known, so the
- * share of such services is a control variate with an exact mean (see `control-variates.ts`). Where queues are short it explains
- * nearly all of the noise, and neighbours that differ by a fraction of a per cent can be told apart.
+ * A request whose service time alone exceeds the latency target is late even without queueing. The service
+ * time distribution is known, so the fraction of such requests has a known mean and can serve as a control
+ * variate (see `control-variates.ts`). When queues are short, it explains nearly all of the noise. The search
+ * can then distinguish candidates that differ by a fraction of a percent.
  */
 import { randomStreams } from "../../core/random.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import type { PointPlan } from "../plan.ts";
 
-/** The candidates of a search have common random numbers, and most of them the same services. */
+/**
+ * Caches the control variate across candidates, which share random numbers and usually their service times.
+ */
 export class ServiceLuck {
   private readonly seed: number;
   private readonly known = new Map<string, number>();
@@ -20,9 +23,9 @@ export class ServiceLuck {
   }
 
   /**
-   * Share of each replication's measured services that are longer than a limit, less its mean.
+   * Returns each run's fraction of measured service times above `limit`, minus the expected fraction.
    *
-   * @returns null where requests do not bring their service with them, or where none can be that long
+   * Returns null if the protocol does not draw a service time per request, or if none can exceed `limit`.
    */
   shares(
     { protocol, system, operations }: PointPlan,

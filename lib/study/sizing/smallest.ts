@@ -1,9 +1,9 @@
 /**
- * "How many do I need, and what does it cost?": the lowest value of a parameter with which a system meets its targets, also while
- * machines are down; or the cheapest of all combinations of several parameters.
+ * Capacity sizing: finds the lowest value of a parameter, such as the number of servers, that meets the
+ * targets even during failures. With several parameters, finds the cheapest combination.
  *
- * The formula of the system says where to begin; simulation decides, and only near the boundary. Every candidate is simulated
- * on the same random numbers, and no longer than it takes to say on which side of the targets it lies.
+ * An analytical model provides the starting point, so only candidates near the boundary need to be simulated.
+ * All candidates use common random numbers, and each is simulated only until it clearly passes or fails.
  */
 
 import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
@@ -40,42 +40,54 @@ import { readFailures } from "./scenarios.ts";
 import { ServiceLuck } from "./service-luck.ts";
 import { runTrial, type TrialContext } from "./trials.ts";
 
-/** What machines cost: a name of the price table, US dollars an hour, or prices of traffic and requests as well. */
+/**
+ * A machine price: a name from the price table, US dollars per hour, or an object that also prices traffic
+ * and requests.
+ */
 export type Price = PriceOptions | PriceOptions["machine"];
 
-/** What is asked of the answer. */
+/** The targets, failure scenarios, prices, and confidence level of a sizing search. */
 export interface SizingOptions extends JobOptions {
-  /** The targets: `"clientLatency.p99 <= 100 ms"`, several of them, or `{ "clientLatency.p99": ms(100) }`. */
+  /**
+   * The targets (SLOs) to meet: a string such as `"clientLatency.p99 <= 100 ms"`, an array of such strings,
+   * or an object such as `{ "clientLatency.p99": ms(100) }`.
+   */
   readonly meet: Targets;
   /**
-   * Machines that may be down while the targets hold: `"1 server"`, `"1 zone"`, `"Frankfurt"`; `"1 server within 30 s"`: from then on.
-   * Default: none.
+   * Failures during which the targets must still hold, such as `"1 server"`, `"1 zone"`, or `"Frankfurt"`.
+   * `"1 server within 30 s"` allows 30 s to recover. Defaults to none.
    */
   readonly survive?: string | readonly string[];
   /**
-   * Where in a changing load the targets must hold. `"peak"` is its highest rate. `"day"` is all of a schedule, which
-   * is sampled as in `simulateDay`. By default, every run simulates the whole load.
+   * How to size for a time-varying load. `"peak"` sizes for its highest rate. `"day"` checks the targets over
+   * the whole schedule, sampled as in `simulateDay`. By default, every run simulates the whole load.
    */
   readonly during?: "peak" | "day";
-  /** What a machine costs: `"aws/c7g.large@eu-central-1"`, or US dollars an hour; a function where it depends on the point. */
+  /**
+   * Price per machine: a name such as `"aws/c7g.large@eu-central-1"`, or US dollars per hour. Pass a function
+   * if the price depends on the candidate.
+   */
   readonly price?: Price | ((point: never) => Price);
-  /** Whole number from 0 to 2^53 − 1; the same seed gives the same answer. */
+  /** Random seed, an integer from 0 to 2^53 − 1. The same seed gives the same result. */
   readonly seed: number;
-  /** true: the highest value that meets the targets, such as the highest rate; default: the lowest. */
+  /**
+   * If true, finds the highest value that meets the targets, such as the maximum request rate. Defaults to
+   * false.
+   */
   readonly highest?: boolean;
-  /** How sure the answer must be; default 0.95. */
+  /** Required probability that the result is correct. Defaults to 0.95. */
   readonly confidence?: number;
-  /** How many times the usual effort may be spent on a candidate that is close to a target; default 1. */
+  /** Multiplier on the simulation budget for candidates that are close to a target. Defaults to 1. */
   readonly effort?: number;
 }
 
 const KEYS = ["meet", "survive", "during", "price", "highest", "seed", "confidence", "effort"];
 
 /**
- * Finds the lowest value of a parameter that meets the targets, or with several parameters the cheapest combination.
- *
- * @param ranges the parameters and what they may be: `{ servers: [1, 200] }`
- * @throws UsageError and DomainError for what cannot be asked, before anything is simulated
+ * Finds the lowest value of a parameter that meets the targets, or the cheapest combination of several
+ * parameters.
+ * @param ranges the values to try for each parameter, such as `{ servers: [1, 200] }`
+ * @throws UsageError or DomainError for invalid ranges or options, before anything is simulated
  */
 export async function findSmallest(
   where: string,
@@ -93,7 +105,8 @@ export async function findSmallest(
   const questions = others.map((fixed) => questionOf(where, from, count, fixed, options));
   refuseIdle(where, from, all);
   const [{ points, requirements, confidence, failures }] = questions;
-  // A failure can give a setting an effect. The result then warns of those that still have none.
+  // Some settings matter only during a failure. With failures, unused settings get a warning instead of an
+  // error.
   if (failures.length === 0) rejectIdleSettings(casesOf(from, questions));
   if (questions.length > 1 && machineCost(from.systemAt(points[0])) === null)
     throw new UsageError(
@@ -110,7 +123,8 @@ export async function findSmallest(
     const context: TrialContext = {
       requirements,
       seed: options.seed,
-      // Two neighbours decide, the lowest that is enough and the one below it: each may be wrong half as often.
+      // The result depends on two verdicts: the chosen candidate passes, and the previous one fails. Each
+      // gets half of the allowed error probability.
       error: (1 - confidence) / 2,
       effort: options.effort ?? 1,
       services: new ServiceLuck(options.seed),
@@ -163,7 +177,7 @@ function checkOptions(where: string, ranges: unknown, options: SizingOptions): v
     throw new UsageError(`${where}: during must be "peak" or "day", got ${show(during)}`);
 }
 
-/** The study with prices, and at the peak of its load where that is asked. */
+/** Wraps a study to apply the `price` option, and to use the peak load if `during` is "peak". */
 async function priced(source: SizingSource, { price, during }: SizingOptions): Promise<SizingSource> {
   const unitOf = (name: string): Dimension => source.unitOf(name);
   const workloadAt: SizingSource["workloadAt"] =
@@ -183,10 +197,13 @@ async function priced(source: SizingSource, { price, during }: SizingOptions): P
   };
 }
 
-/** Combinations at most: each costs a simulation or more. */
+/** Maximum number of parameter combinations. Each may need one or more simulations. */
 const MOST_COMBINATIONS = 1000;
 
-/** The parameter that is counted up, the first one of numbers; and every combination of the others. */
+/**
+ * Picks the parameter to search (the first numeric one with several values), and lists all combinations of
+ * the others.
+ */
 function parted(
   where: string,
   all: readonly Candidates[],
@@ -224,7 +241,7 @@ function questionOf(
   };
 }
 
-/** Refuses a parameter that changes neither the system nor the load. */
+/** Rejects a parameter that affects neither the system nor the workload. */
 function refuseIdle(where: string, from: SizingSource, all: readonly Candidates[]): void {
   const [first, last] = [0, -1].map((at) =>
     Object.fromEntries(all.map(({ name, values }) => [name, values.at(at) as PointShape[string]])),
@@ -238,7 +255,7 @@ function refuseIdle(where: string, from: SizingSource, all: readonly Candidates[
   }
 }
 
-/** Builds the first and the last candidate of each question, on demand. */
+/** Lazily yields the system and workload of the first and last candidate of each sizing problem. */
 function* casesOf(
   from: SizingSource,
   questions: readonly Question[],

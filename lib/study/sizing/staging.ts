@@ -1,4 +1,7 @@
-/** Turns a scenario into a system and a workload to simulate, and records everything that had to be added. */
+/**
+ * Prepares a failure scenario for simulation. Injects the crashes, and adds any health checks, timeouts, and
+ * retries that the system needs to handle them.
+ */
 import { fault } from "../../core/faults.ts";
 import { inEveryRole } from "../../core/load-roles.ts";
 import { longestRtt } from "../../core/longest-rtt.ts";
@@ -15,33 +18,37 @@ import type { Scenario } from "./scenarios.ts";
 export interface Staged {
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
-  /** Virtual seconds before which the targets need not hold. */
+  /** Simulated time from which the targets must hold, in seconds. */
   readonly measureFrom: number;
-  /** Additions that the user did not state: "a client timeout of 10 s". */
+  /** Descriptions of the settings that Protolab added, such as "a client timeout of 10 s". */
   readonly added: readonly string[];
 }
 
-/** Seconds between health checks if the time until a crash is noticed matters. This is HAProxy's default. */
+/** Health check interval in seconds for scenarios with a recovery deadline. This is HAProxy's default. */
 const USUAL_CHECK = 2;
-/** Otherwise, requests between two checks: at least, and per server, so that the checks add little load. */
+/**
+ * Without a recovery deadline, health checks are spaced by request count so that they add little load. These
+ * are the minimum requests per interval, in total and per server.
+ */
 const REQUESTS_PER_CHECK = 100;
 const REQUESTS_PER_CHECK_AND_SERVER = 10;
-/** Retries that a client needs to find the new leader. */
+/** Number of retries that a client is assumed to need to find the new leader. */
 const SEARCHES = 3;
-/** The longest time, in seconds, that a system is given to notice a crash. */
+/** Maximum time allowed for a system to detect a crash and adapt to it, in seconds. */
 const LONGEST_RECOVERY = 900;
 
 const timeText = (seconds: number): string => formatQuantity(seconds, "time", 3);
 
-/** Requests per second. Closed-loop clients are assumed to send one each. */
+/**
+ * Returns the arrival rate in requests per second. Assumes that each closed-loop client sends one per second.
+ */
 export const rateOf = ({ arrivals }: WorkloadSpec): number =>
   (arrivals.process === "closed" || arrivals.process === "mixed" ? arrivals.clients : 0) +
   (arrivals.process === "closed" ? 0 : arrivals.rate);
 
 /**
- * Applies a scenario to a candidate.
- *
- * @param longestLimit the longest time that a target allows, in seconds
+ * Applies a failure scenario to a candidate's system and workload.
+ * @param longestLimit the largest time limit among the targets, in seconds
  */
 export function stage(
   scenario: Scenario,
@@ -71,7 +78,7 @@ export function stage(
   return { system, workload: clients.workload, measureFrom, added: [...added, ...clients.added] };
 }
 
-/** The time of a crash with a deadline: after the warm-up, and just after a health check has succeeded. */
+/** Returns the worst-case crash time: after the warm-up, and just after a successful health check. */
 function worstInstant(system: SystemSpec, workload: WorkloadSpec): number {
   const warm = defaultLengths(system, workload).warmUp / rateOf(workload);
   const interval = Number(system.settings.checkInterval ?? 0);
@@ -79,19 +86,22 @@ function worstInstant(system: SystemSpec, workload: WorkloadSpec): number {
   return (Math.ceil(warm / interval) + 0.01) * interval + longestRtt(system.network, "nodes");
 }
 
-/** An interval that notices a crash soon, but that a healthy server's reply always meets. */
+/** Returns a health check interval that detects crashes quickly, but leaves healthy servers time to reply. */
 function quickCheck({ network }: SystemSpec, workload: WorkloadSpec): number {
   const requests = Math.max(REQUESTS_PER_CHECK, REQUESTS_PER_CHECK_AND_SERVER * network.placement.length);
   return Math.max(requests / rateOf(workload), 4 * longestRtt(network, "nodes"));
 }
 
-/** A timeout that ends requests sent to a dead node, but is too long to affect requests that would succeed. */
+/** Returns a client timeout that ends requests to a dead node, but is too long to affect healthy requests. */
 function timeoutFor({ protocol, settings, network }: SystemSpec, longestLimit: number): number {
   const stay = protocolNamed(protocol).stay?.(settings) ?? 0;
   return Math.max(1, 10 * longestLimit, 10 * stay, 10 * longestRtt(network, "sites"));
 }
 
-/** Lets clients leave a dead node, and keeps them from waiting forever. A stated retry already does both. */
+/**
+ * Adds retries or timeouts, or moves clients to a live node, so that they do not wait forever on a dead one.
+ * A workload that already has `retry` is left unchanged.
+ */
 function failingOver(
   system: SystemSpec,
   stated: WorkloadSpec,
@@ -110,7 +120,8 @@ function failingOver(
     const retry = Math.min(seconds, (stated.timeout ?? Number.POSITIVE_INFINITY) / 2);
     const retries = `client retries after ${timeText(retry)}`;
     if (stated.timeout !== null) return { workload: { ...stated, retry }, added: [retries] };
-    // Unlimited retries could turn the backlog of the failover into a retry storm that the user never described.
+    // Add a timeout too. With unlimited retries, the failover backlog could become a retry storm that the
+    // user's real clients would not cause.
     const timeout = 2 * retry;
     const workload = {
       ...inEveryRole(stated, (one) => ({ ...one, timeout: one.timeout ?? timeout })),
@@ -133,7 +144,9 @@ function failingOver(
   return { workload, added: [...added] };
 }
 
-/** A live node with the same role, in the same site if possible. Null if there is none. */
+/**
+ * Returns a live node with the same role as `node`, preferably in the same site, or null if there is none.
+ */
 function peerOf(
   { protocol, settings, network }: SystemSpec,
   node: NodeId,
@@ -147,10 +160,10 @@ function peerOf(
   return peers.find((other) => placement[other] === placement[node]) ?? peers[0] ?? null;
 }
 
-/** Seconds until the system and its clients have adapted to a crash at the start. */
+/** Estimates how many seconds the system and its clients need to adapt to a crash at time 0. */
 export function recoveryTime({ protocol, settings }: SystemSpec, { retry = 0 }: WorkloadSpec): number {
   const { noticesCrash, parameters, adapts } = protocolNamed(protocol);
-  // If the protocol does not say, its failure detector takes about as long as its longest time setting.
+  // If the protocol does not declare its failure detection time, estimate it from its longest time setting.
   const times = Object.entries(parameters).flatMap(([name, parameter]) =>
     "dimension" in parameter && parameter.dimension === "time" && Number.isFinite(settings[name])
       ? [Number(settings[name])]

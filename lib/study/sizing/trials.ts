@@ -27,23 +27,29 @@ export interface Trial {
   readonly point: PointShape;
   readonly scenario: Scenario;
   readonly isMet: boolean;
-  /** Probability that `isMet` is wrong. */
+  /** Estimated probability that `isMet` is wrong. */
   readonly doubt: number;
-  /** Whether the rare events that matter to the targets, such as slow services, should have occurred often enough. */
+  /**
+   * False if the runs were too short to include enough rare events, such as long service times, to trust a
+   * pass.
+   */
   readonly isWhole: boolean;
   readonly judgements: readonly Judgement[];
   readonly state: LoadState;
-  /** Why the candidate fails whatever its metrics show, such as an overload. Null if the metrics decide. */
+  /**
+   * The reason that the candidate fails regardless of its metrics, such as an overload. Null if there is
+   * none.
+   */
   readonly failure: string | null;
   readonly bottleneck: Bottleneck | null;
   readonly warnings: readonly Warning[];
   /** Fraction of the requests that were rejected or got no reply. Null if nothing was simulated. */
   readonly lost: number | null;
-  /** Timeouts, retries, and health checks that the scenario needed. */
+  /** Timeouts, retries, and health checks that were added to handle the failure. */
   readonly added: readonly string[];
-  /** Operations simulated, including warm-up. */
+  /** Number of operations simulated, including warm-up. */
   readonly operations: number;
-  /** Measured US dollars per month. Null without prices, or if nothing was simulated. */
+  /** Measured cost in US dollars per month. Null without prices, or if nothing was simulated. */
   readonly monthlyCost: number | null;
   /** Mean size of an autoscaled fleet. NaN without an autoscaler. */
   readonly serversInUse: number;
@@ -58,9 +64,9 @@ export interface TrialSystem {
 export interface TrialContext {
   readonly requirements: readonly Requirement[];
   readonly seed: number;
-  /** Highest probability that a clear verdict is wrong. */
+  /** Maximum error probability for a verdict to count as conclusive. */
   readonly error: number;
-  /** Factor on the usual limit of runs per candidate. */
+  /** Multiplier on the default maximum number of runs per candidate. */
   readonly effort: number;
   readonly services: ServiceLuck;
   readonly executor: Executor;
@@ -71,18 +77,21 @@ export interface TrialContext {
 type Verdict = Pick<Trial, "isMet" | "doubt">;
 type Measured = Omit<Trial, "point" | "scenario" | "added">;
 
-/** The outlook on more load is not part of the result, so it may be less certain. */
+/** The headroom check is only advisory, so it gets a looser error bound and a smaller budget. */
 const OUTLOOK_ERROR = 0.2;
 const OUTLOOK_EFFORT = 1 / 8;
-/** Doubt in a verdict from runs that missed rare events, reached a limit, or never settled. */
+/**
+ * Minimum error probability reported for runs that missed rare events, hit a limit, or never reached a steady
+ * state.
+ */
 const UNSURE = 0.5;
 const FIRST_LOOK = 8;
 const MOST_REPLICATIONS = 512;
-/** The shortest period after a deadline that is checked separately, in seconds and in requests. */
+/** Minimum length of the measurement window after a recovery deadline, in seconds and in requests. */
 const LEAST_WINDOW = 1;
 const LEAST_IN_WINDOW = 20;
 
-/** Simulates a candidate until its verdict is clear or the effort is spent. */
+/** Simulates a candidate until its verdict is conclusive or the budget is used up. */
 export async function runTrial(
   from: TrialSystem,
   point: PointShape,
@@ -98,9 +107,12 @@ export async function runTrial(
   return { point, scenario, added: staged.added, ...measured };
 }
 
-/** Rejects a candidate without simulating it, if demand reaches the capacity of one of its resources. */
+/**
+ * Returns a failed result, without simulating, if the load saturates one of the resources. Otherwise, returns
+ * null.
+ */
 export function overloaded({ system, workload }: Staged): Measured | null {
-  // With a deadline the crash comes later, but the nodes stay down, so the same capacity remains in the end.
+  // Check the capacity at the end of the run. With a recovery deadline, the crash happens partway through.
   const demand = provenOverload(system, workload, "end");
   if (demand === null) return null;
   const failure = overloadText(demand);
@@ -121,8 +133,11 @@ export function overloaded({ system, workload }: Staged): Measured | null {
 }
 
 /**
- * With a deadline, the targets must hold in two periods that both begin at the deadline. The first is as long as the
- * deadline itself, so that a long run cannot dilute a late recovery. The second is a run of the usual length.
+ * Simulates a prepared scenario and checks the targets.
+ *
+ * With a recovery deadline, the targets must hold in two windows that both start at the deadline. The first
+ * is only as long as the deadline itself, so that a long run cannot hide a slow recovery. The second has the
+ * normal run length.
  */
 async function simulated(
   point: PointShape,
@@ -141,7 +156,8 @@ async function simulated(
     const warmUp = (planned.warmUp ?? 0) + Math.ceil(expected);
     return measure({ ...planned, warmUp, warmUpUntil: measureFrom }, settings, context);
   }
-  // The count stays below the requests that will have arrived, so that the time ends the warm-up.
+  // Keep the warm-up count six standard deviations below the expected arrivals, so that the warm-up ends
+  // exactly at `measureFrom`.
   const warmUp = Math.max(0, Math.floor(expected - 6 * Math.sqrt(expected)));
   const fixed = (operations: number): Promise<Measured> =>
     measure(
@@ -187,10 +203,12 @@ async function measure(plan: PointPlan, settings: RunSettings, context: TrialCon
       const { state, isImproving = false, isAtCapacity } = soFar.diagnosis;
       if (failureOf(soFar.diagnosis) !== null && state !== "unsettled") return true;
       const { isMet, doubt } = combined(judgeAll(soFar));
-      // Short runs look better than the steady state, unless they are still draining a backlog, such as that of a crash.
+      // A run that has not settled usually looks better than the steady state, so a miss is final. The
+      // exception is a run that is still draining a backlog, such as one left by a crash.
       const mayRecover = isImproving || (isAtCapacity && plan.warmUpUntil !== undefined);
       if (state === "unsettled" && (isMet || mayRecover) && soFar.canLengthen) return false;
-      // Rare events that are still to come cannot repair a missed target.
+      // Rare events only make the metrics worse, so there is no need to wait for them once a target is
+      // missed.
       isWhole = hasSeenRare || !isMet;
       return isWhole && doubt < error / MOST_LOOKS;
     },
@@ -229,7 +247,7 @@ function summaryOf(
   };
 }
 
-/** A system that cannot sustain its load meets no target, however good a short run looks. */
+/** Returns the reason that the system cannot sustain its load, or null. Such a system fails every target. */
 function failureOf({ state, reason, warnings, isAtCapacity, bottleneck }: Diagnosis): string | null {
   if (!hasMeans(state) && state !== "unsettled") return reason ?? state;
   if (state === "unsettled" && isAtCapacity)
@@ -237,7 +255,10 @@ function failureOf({ state, reason, warnings, isAtCapacity, bottleneck }: Diagno
   return warnings.find(({ kind }) => kind === "overload")?.message ?? null;
 }
 
-/** Meeting all targets is as doubtful as all of them together. Missing is as doubtful as the clearest miss. */
+/**
+ * Combines the verdicts on all targets. The error probability of a pass is the sum over all targets. That of
+ * a miss is the minimum over the missed targets.
+ */
 export function combined(judgements: readonly Judgement[]): Verdict {
   const missed = judgements.filter(({ isMet }) => !isMet);
   if (missed.length > 0) return { isMet: false, doubt: Math.min(...missed.map(({ doubt }) => doubt)) };

@@ -1,4 +1,4 @@
-/** One replication of an availability, as a worker runs it: nodes crash and come back, and the time in service is counted. */
+/** Simulates one availability run on a worker: nodes crash and restart, and the uptime is measured. */
 import { DomainError } from "../../core/errors.ts";
 import { majority } from "../../core/system.ts";
 import { simulateOneOfMany } from "../../runs/long-runs.ts";
@@ -6,27 +6,27 @@ import { type Outcomes, runSeeds, type Work } from "../../runs/task.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { outcomeOfTask, protocolOf, type SystemTask } from "../protocol-run.ts";
 
-/** Some replications of one group. */
+/** A batch of availability runs for one cluster. */
 export interface AvailabilityTask extends SystemTask {
-  /** Virtual seconds of each. */
+  /** Simulated duration of each run, in seconds. */
   readonly span: number;
 }
 
-/** Shares of time, and failovers a second, of one run. */
+/** One run's results: the fractions of time with a quorum and with service, and failovers per second. */
 export interface Shares {
   readonly quorum: number;
   readonly service: number;
   readonly failovers: number;
 }
 
-/** Share of the span that is left out at the beginning. */
+/** Fraction of each run that is discarded as warm-up. */
 export const WARM_UP = 0.1;
 
-/** Runs the replications of a task. */
+/** Simulates each run in a task. */
 export const runAvailabilityTask = (task: AvailabilityTask): Outcomes<Shares> =>
   runSeeds(task, (_, seed) => outcomeOfTask(task, () => sharesOfRun(task, seed)));
 
-/** The work of availabilities. */
+/** Worker entry point for availability runs. */
 export const availabilityRuns: Work<AvailabilityTask, Shares> = {
   module: "lib/study/special/availability-run",
   name: "runAvailabilityTask",
@@ -34,7 +34,7 @@ export const availabilityRuns: Work<AvailabilityTask, Shares> = {
   run: runAvailabilityTask,
 };
 
-/** Runs one replication. */
+/** Simulates one run and measures its availability. */
 export function sharesOfRun(task: AvailabilityTask, seed: number): Shares {
   const { system, span } = task;
   const nodes = system.network.placement.length;
@@ -46,7 +46,7 @@ export function sharesOfRun(task: AvailabilityTask, seed: number): Shares {
 interface Change {
   readonly time: number;
   readonly up: number;
-  /** Leaders that begin or cease to serve: +1 or −1. */
+  /** +1 when a leader starts serving, and −1 when it stops. */
   readonly serving: number;
 }
 

@@ -1,8 +1,8 @@
 /**
- * Availability measured: nodes crash and come back at random, leaders are replaced, and the time in service is counted.
+ * Measures the availability of a cluster whose nodes crash and restart at random.
  *
- * Service needs a quorum of nodes that are up and a leader that has committed in its term. Each replication is a run of
- * its own; its first tenth is left out, since all nodes begin up.
+ * The cluster is available when a quorum of nodes is up and a leader has committed an entry in its term. The
+ * first 10% of each run is discarded, because all nodes start out healthy.
  */
 import type { Chart } from "../../charts/chart.ts";
 import { meanOf } from "../../core/distributions.ts";
@@ -32,12 +32,13 @@ import {
   WARM_UP,
 } from "./availability-run.ts";
 
+/** Options of `availability` and `runAvailability`. */
 export interface AvailabilityOptions {
-  /** The group with its faults: `fault.crash({ node: "each", mttf, mttr })`. */
+  /** The cluster, including its crash faults, such as `fault.crash({ node: "each", mttf, mttr })`. */
   readonly system: SystemSpec;
-  /** Virtual time of each replication. */
+  /** Simulated duration of each run. */
   readonly span: TimeInput;
-  /** Independent runs; default 10. */
+  /** Number of independent runs, at least 2. Defaults to 10. */
   readonly replications?: number;
   readonly seed: number;
 }
@@ -45,7 +46,7 @@ export interface AvailabilityOptions {
 const WHERE = "availability";
 const KEYS = ["system", "span", "replications", "seed"];
 
-/** One replication: shares of its time, and failovers a second. */
+/** One run's downtime, as fractions of the measured time, and its failovers per second. */
 export interface AvailabilityRow {
   readonly unavailability: number;
   readonly quorumUnavailability: number;
@@ -60,7 +61,7 @@ const COLUMNS: Readonly<Record<keyof AvailabilityRow, readonly [unit: string, me
   failoverRate: ["1/s", "leaders that ceased while a quorum stayed up"],
 };
 
-/** Mean seconds that a crashed node is away, of the longest crashes. */
+/** Returns the largest mean time to repair (MTTR) among the system's crash faults, in seconds. */
 const repairTime = ({ faults = [] }: SystemSpec): number =>
   Math.max(
     ...faults.map(({ fault, when }) => {
@@ -69,12 +70,12 @@ const repairTime = ({ faults = [] }: SystemSpec): number =>
     }),
   );
 
-/** Availability of one group over its replications. */
+/** The measured availability of a cluster, with confidence intervals across runs. */
 export class AvailabilityResult extends BaseResult implements Result<AvailabilityRow> {
   readonly system: SystemSpec;
-  /** One a replication. */
+  /** One row per run. */
   readonly rows: readonly AvailabilityRow[];
-  /** Measured of each replication, in seconds. */
+  /** Measured duration of each run, excluding warm-up, in seconds. */
   readonly #seconds: number;
   readonly warnings: readonly Warning[];
 
@@ -104,28 +105,32 @@ export class AvailabilityResult extends BaseResult implements Result<Availabilit
 
   private interval(measure: keyof AvailabilityRow, level = DEFAULT_LEVEL): Interval {
     const isRate = measure === "failoverRate";
-    // Time is lost an outage at a time: if none was seen, the next one may take as long as a repair does.
+    // Downtime comes in whole outages, so count it in units of the repair time. If no outage was observed,
+    // the upper bound then allows for one that lasts a full repair.
     const among = this.#seconds / (isRate ? 1 : Math.min(repairTime(this.system), this.#seconds));
     const runs = this.rows.map((row) => ({ events: Math.max(0, row[measure]) * among, among }));
     return countedInterval(runs, { isShare: !isRate, isTime: !isRate }, level) as Interval;
   }
 
-  /** Share of time without service. */
+  /** Returns the fraction of time without service, with its confidence interval. */
   unavailability(level?: number): Interval {
     return this.interval("unavailability", level);
   }
 
-  /** Share of time with fewer nodes up than a quorum. */
+  /** Returns the fraction of time without a quorum of live nodes, with its confidence interval. */
   quorumUnavailability(level?: number): Interval {
     return this.interval("quorumUnavailability", level);
   }
 
-  /** Share of time with a quorum up and nobody that serves. */
+  /** Returns the fraction of time with a quorum but no serving leader, with its confidence interval. */
   failoverUnavailability(level?: number): Interval {
     return this.interval("failoverUnavailability", level);
   }
 
-  /** Leaders that ceased while a quorum stayed up, per second. */
+  /**
+   * Returns the number of failovers per second, with its confidence interval. It counts only leaders that
+   * stopped serving while a quorum was still up.
+   */
   failoverRate(level?: number): Interval {
     return this.interval("failoverRate", level);
   }
@@ -149,9 +154,10 @@ export class AvailabilityResult extends BaseResult implements Result<Availabilit
 }
 
 /**
- * Runs a group with faults for a long virtual time and measures the share of it in which requests are served.
- *
- * @throws UsageError for a system without crashes; DomainError for a span that is not > 0 s
+ * Simulates a cluster with crash faults over a long period, and measures the fraction of time it is
+ * unavailable.
+ * @throws UsageError if the system has no crash fault
+ * @throws DomainError if `span` is not positive
  * @example
  * availability({ system: raft({ network: network.lan({ nodes: 3, rtt: ms(1) }), faults: [fault.crash({ node: "each", mttf: "100 s", mttr: "1 s" })] }), span: "500 s", replications: 2, seed: 1 }).unavailability().mean < 0.05; // => true
  */
@@ -167,9 +173,9 @@ export function availability(options: AvailabilityOptions): AvailabilityResult {
 }
 
 /**
- * `availability` on all cores, with a journal, a signal and progress; returns the same numbers.
- *
- * @throws as `availability`; UsageError for unknown options; the signal's reason when it aborts
+ * Runs `availability` in parallel, with support for a journal, cancellation, and progress reports. The
+ * results are identical.
+ * @throws the same errors as `availability`, or the signal's reason if it is aborted
  * @example
  * (await runAvailability({ system: raft({ network: network.lan({ nodes: 3, rtt: ms(1) }), faults: [fault.crash({ node: "each", mttf: "100 s", mttr: "1 s" })] }), span: "500 s", replications: 2, seed: 1, workers: 1 })).unavailability().mean < 0.05; // => true
  */
@@ -183,7 +189,7 @@ export async function runAvailability(
   return new AvailabilityResult(options.system, values, task.span, { ...facts, seed: options.seed });
 }
 
-/** Checks what is asked; every replication gets a seed. */
+/** Validates the options and derives a seed for each run. */
 function taskOf(options: AvailabilityOptions): AvailabilityTask {
   const { system } = options;
   protocolNamed(system.protocol);

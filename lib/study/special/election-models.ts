@@ -1,4 +1,4 @@
-/** Elections as measured beside the formulas' answers for the same system. */
+/** Compares simulated leader elections with the predictions of the analytical models. */
 import { type Distribution, deterministic, distributionFrom, empirical } from "../../core/distributions.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/system.ts";
@@ -8,7 +8,7 @@ import { DEFAULT_LEVEL, type Interval } from "../../statistics/interval.ts";
 import { relativeError } from "../../statistics/verdict.ts";
 import type { ElectionResult } from "./elections.ts";
 
-/** One measure of elections, simulated and by formula. Times in seconds. */
+/** The simulated and predicted values of one election metric. Times are in seconds. */
 export interface ElectionComparison {
   readonly measure:
     | "electionTime"
@@ -19,20 +19,22 @@ export interface ElectionComparison {
     | "firstSplit";
   readonly simulated: Interval;
   readonly predicted: number;
-  /** Whether the prediction lies in the simulation's interval. */
+  /** Whether the prediction lies within the simulation's confidence interval. */
   readonly inside: boolean;
-  /** (simulated − predicted)/predicted. */
+  /** Relative error: (simulated − predicted) / predicted. */
   readonly error: number;
 }
 
-/** A year, so that the rate of failovers, which is not asked for, is one. */
+/**
+ * Placeholder MTTF in seconds. `models.failover` requires one, but it does not affect the outputs used here.
+ */
 const YEAR = 365.25 * 86_400;
 
 /**
- * The inputs of `models.electionTime` and `electionTimeLaw` for a system whose leader has crashed.
- *
- * @param system a group of equal links; of its disk the mean is taken
- * @throws UsageError for links that are not all of one law, or settings without election timeouts
+ * Derives the inputs of `models.electionTime` and `electionTimeLaw` for a system whose leader has crashed.
+ * @param system a cluster in a single site. Disk writes are represented by the mean fsync time.
+ * @throws UsageError if the nodes span several sites, or if the protocol has no election timeout or heartbeat
+ *   settings
  * @example
  * electionInputs(raft({ network: network.lan({ nodes: 5, rtt: ms(1) }) })).available; // => 4
  */
@@ -57,7 +59,7 @@ export function electionInputs(system: SystemSpec): ElectionInputs & { readonly 
   return {
     nodes: network.placement.length,
     available: network.placement.length - 1,
-    // Counted in ticks that come at any moment, a timeout is by up to a tick shorter.
+    // Timeouts are counted in ticks with a random phase, so they can fire up to one tick early.
     timeoutMin: time("electionTimeoutMin") - tick,
     timeoutMax: time("electionTimeoutMax") - tick,
     heartbeatInterval: time("heartbeatInterval"),
@@ -67,10 +69,10 @@ export function electionInputs(system: SystemSpec): ElectionInputs & { readonly 
   };
 }
 
-/** Levels of a one-way delay of which all pairs are added: the law of a round trip to about a thousandth. */
+/** Number of one-way delay quantiles that are summed pairwise to approximate the round trip to about 0.1%. */
 const LEVELS = 60;
 
-/** There and back, each a draw of its own. */
+/** Returns the distribution of the sum of two independent one-way delays. */
 function roundTripOf(oneWay: Distribution): Distribution {
   if (oneWay.variance === 0) return deterministic(2 * oneWay.mean);
   const parts = Array.from({ length: LEVELS }, (_, i) => oneWay.quantile((i + 0.5) / LEVELS));
@@ -78,12 +80,14 @@ function roundTripOf(oneWay: Distribution): Distribution {
 }
 
 /**
- * Compares elections with `models.electionTime` and `models.failover`.
- *
- * @param options.level of the intervals: for a table of many rows see `simultaneousLevel`
- * @param options.quantile which quantile of the election time; default 0.9
- * @param options.inputs what the formula cannot read from the system (`eligible`, `available`)
- * @throws UsageError as `electionInputs`; DomainError where the formula has no answer
+ * Compares simulated elections with the predictions of `models.electionTime` and `models.failover`.
+ * @param options.level confidence level of the intervals; defaults to 0.95. For many comparisons at once, see
+ *   `simultaneousLevel`.
+ * @param options.quantile the quantile of the election time to compare; defaults to 0.9
+ * @param options.inputs overrides for model inputs that cannot be derived from the system, such as `eligible`
+ *   and `available`
+ * @throws UsageError in the same cases as `electionInputs`
+ * @throws DomainError if the inputs are outside the model's domain
  * @example
  * compareElections(elections({ system: raft({ network: network.lan({ nodes: 3, rtt: ms(1) }) }), elections: 100, seed: 1 })).map(({ measure }) => measure).slice(0, 3); // => ["electionTime", "electionQuantile", "recovery"]
  */
@@ -126,7 +130,8 @@ export function compareElections(
     row("recovery", result.recovery.mean(level), failover.recovery),
     row("unavailability", result.unavailability.mean(level), failover.unavailable),
     row("terms", result.terms(level), election.expectedTerms),
-    // Terms = 1 + p₁/(1 − p).
+    // Solve E[terms] = 1 + p₁/(1 − p) for p₁, where p₁ and p are the split-vote probabilities of the first
+    // and of later terms.
     row("firstSplit", result.firstSplit(level), (election.expectedTerms - 1) * (1 - election.splitVote)),
   ];
 }

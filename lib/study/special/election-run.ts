@@ -1,4 +1,6 @@
-/** One election, as a worker runs it: the leader crashes, another one is elected and commits. */
+/**
+ * Simulates one election on a worker: the leader crashes, and a new leader is elected and commits an entry.
+ */
 import { DomainError } from "../../core/errors.ts";
 import type { FaultSpec } from "../../core/fault-types.ts";
 import { RandomStream } from "../../core/random.ts";
@@ -9,15 +11,15 @@ import type { AnyProtocol } from "../../simulation/protocol.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 import { outcomeOfTask, protocolOf, type SystemTask } from "../protocol-run.ts";
 
-/** Some elections of one group. */
+/** A batch of elections for one cluster. */
 export interface ElectionTask extends SystemTask {
   readonly workload: WorkloadSpec | null;
-  /** The crash comes between `after` and `after + within`, in seconds. */
+  /** The leader crashes at a uniformly random time between `after` and `after + within` seconds. */
   readonly after: number;
   readonly within: number;
 }
 
-/** What one crash led to; times in seconds from the crash. */
+/** The outcome of one leader crash. Times are in seconds after the crash. */
 export interface Election {
   readonly elected: number;
   readonly serves: number;
@@ -25,20 +27,26 @@ export interface Election {
   readonly terms: number;
 }
 
-/** Heartbeat intervals before the crash: a leader skips the first heartbeat, since its first entry says as much. */
+/**
+ * Default number of heartbeat intervals before the crash. It lets heartbeats become regular, since a new
+ * leader skips its first heartbeat and sends a log entry instead.
+ */
 export const SETTLED = 4;
-/** Moments tried until somebody leads. */
+/** Maximum number of times that the crash is postponed because there is no leader to crash. */
 const MOST_MOVES = 50;
-/** The first horizon, a longest timeout, is doubled so often before an election is given up. */
+/**
+ * Maximum number of attempts to see a new leader commit. The first simulates about one election timeout, and
+ * each later one doubles that.
+ */
 const MOST_DOUBLINGS = 12;
 
-/** Runs the elections of a task. */
+/** Simulates each election in a task. */
 export const runElectionTask = (task: ElectionTask, protocol?: AnyProtocol): Outcomes<Election> =>
   runSeeds(task, (_, seed) =>
     outcomeOfTask(task, () => runElection(protocol ?? protocolOf(task), task, seed)),
   );
 
-/** The work of elections. */
+/** Worker entry point for elections. */
 export const electionRuns: Work<ElectionTask, Election> = {
   module: "lib/study/special/election-run",
   name: "runElectionTask",
@@ -46,19 +54,26 @@ export const electionRuns: Work<ElectionTask, Election> = {
   run: (task) => runElectionTask(task),
 };
 
-/** The same of a protocol that no name tells. Other threads have it where they find the function by `at`. */
+/**
+ * Returns the worker entry point for an unregistered protocol. Other threads can run it only if `at` names an
+ * exported function that does the same.
+ */
 export const electionRunsOf = (
   protocol: AnyProtocol,
   at: Pick<typeof electionRuns, "module" | "name"> = electionRuns,
 ): typeof electionRuns => ({ ...electionRuns, ...at, run: (task) => runElectionTask(task, protocol) });
 
-/** Crashes the leader at a random time. @throws DomainError when nobody leads by then, or nobody succeeds it */
+/**
+ * Crashes the leader at a random time and measures the failover.
+ * @throws DomainError if there is no leader to crash, or if no new leader commits an entry
+ */
 export function runElection(protocol: AnyProtocol, task: ElectionTask, seed: number): Election {
   const { after, within } = task;
   const moment = new RandomStream(1, 2, 3, 4);
   moment.restart(seed);
   let crash = after + within * moment.uniform();
-  // Where nobody happens to lead, whole intervals later: the phase stays uniform.
+  // If there is no leader to crash, postpone by whole heartbeat intervals, which keeps the crash's phase
+  // uniform.
   for (let moved = 0; ; moved++, crash += SETTLED * within) {
     const election = electionOf(protocol, task.system, task.workload, seed, crash);
     if (election !== null) return election;
@@ -69,7 +84,10 @@ export function runElection(protocol: AnyProtocol, task: ElectionTask, seed: num
   }
 }
 
-/** One run, made longer (the same seed: the same run) until somebody serves; null when nobody was there to crash. */
+/**
+ * Simulates one crash, rerunning the same seed for longer until a new leader serves requests. Returns null if
+ * there was no leader at the time of the crash.
+ */
 function electionOf(
   protocol: AnyProtocol,
   system: SystemSpec,
@@ -103,7 +121,8 @@ function read(run: RunResult, crash: number, withClients: boolean): Election | n
   const serving = leaders.find(({ from, serves }) => from >= crash && serves < Number.POSITIVE_INFINITY);
   if (before === undefined || next === undefined || serving === undefined) return null;
   let answered = Number.POSITIVE_INFINITY;
-  // Until the new leader commits, answers are those that the old one had sent before it crashed.
+  // Ignore replies that arrive before the new leader's first commit. The old leader sent them before it
+  // crashed.
   for (const { outcome, completed } of run.history)
     if (outcome === "ok" && completed >= serving.serves && completed < answered) answered = completed;
   if (withClients && answered === Number.POSITIVE_INFINITY) return null;

@@ -1,8 +1,10 @@
 /**
- * Elections measured: the leader crashes, the group detects it, elects another, and that one commits.
+ * Measures leader failover: the leader crashes, the cluster detects it and elects a new leader, and that
+ * leader commits an entry.
  *
- * Every election is a run of its own, with its own seed: results are independent, as their intervals assume. The crash
- * comes at a random time between two heartbeats, so what it finds is what a crash of any moment finds.
+ * Each election is a separate run with its own seed, so the samples are independent, as the confidence
+ * intervals assume. The crash happens at a uniformly random time between two heartbeats, as a real crash
+ * would.
  */
 import type { Chart } from "../../charts/chart.ts";
 import { refuseMisplaced, UsageError } from "../../core/errors.ts";
@@ -37,31 +39,40 @@ import {
   SETTLED,
 } from "./election-run.ts";
 
+/** Options of `elections` and `runElections`. */
 export interface ElectionOptions {
-  /** The group; faults of its own (cut links, slow disks) come on top of the crash. */
+  /**
+   * The cluster. Its own faults, such as broken links or slow disks, apply in addition to the leader crash.
+   */
   readonly system: SystemSpec;
-  /** How many elections. */
+  /** Number of elections to simulate, at least 2. */
   readonly elections: number;
   readonly seed: number;
-  /** Clients; without them everything but `firstAnswer` is measured. */
+  /** Client load. It is needed only to measure `firstAnswer`. */
   readonly workload?: WorkloadSpec;
-  /** The crash comes after this time; default: four heartbeat intervals. */
+  /** Earliest time of the crash. Defaults to four times `within`. */
   readonly after?: TimeInput;
-  /** … and within so much of it, uniformly; default: the protocol's `heartbeatInterval`. */
+  /**
+   * Length of the window in which the crash time is drawn uniformly. Defaults to the `heartbeatInterval`
+   * setting.
+   */
   readonly within?: TimeInput;
-  /** A protocol that is not in the index: a variant. It must claim its leaders and know who leads. */
+  /**
+   * An unregistered protocol to run instead, such as a modified Raft. It must define `leads` and report each
+   * new leader with `ctx.claim`.
+   */
   readonly protocol?: AnyProtocol;
 }
 
 const WHERE = "elections";
 const KEYS = ["system", "elections", "seed", "workload", "after", "within", "protocol"];
 
-/** One election; times in seconds. */
+/** The result of one election. Times are in seconds. */
 export interface ElectionRow {
   readonly electionTime: number;
   readonly recovery: number;
   readonly unavailability: number;
-  /** Null without clients. */
+  /** Time from the crash to the first successful reply under the new leader. Null without a workload. */
   readonly firstAnswer: number | null;
   readonly terms: number;
 }
@@ -76,19 +87,19 @@ const COLUMNS: Readonly<Record<keyof ElectionRow, readonly [unit: string, meanin
 
 type ElectionFacts = Omit<JobFacts, "seed"> & { readonly workload?: WorkloadSpec | undefined };
 
-/** Elections of one group. */
+/** The measured leader elections of one cluster. */
 export class ElectionResult extends BaseResult implements Result<ElectionRow> {
   readonly system: SystemSpec;
   readonly seed: number;
-  /** From the crash until a node has become leader: detection, terms without a winner, votes. */
+  /** Time from the crash until a new leader is elected, including failure detection and any split votes. */
   readonly electionTime: TimeSample;
-  /** From then until it has committed an entry of its own term. */
+  /** Time from the election until the new leader commits an entry in its own term. */
   readonly recovery: TimeSample;
-  /** From the crash until then: nobody can be served meanwhile. */
+  /** Time from the crash until the new leader's first commit. No requests are served during this time. */
   readonly unavailability: TimeSample;
-  /** From the crash until a client has an answer of the new leader; null without clients. */
+  /** Time from the crash to the first successful reply under the new leader. Null without a workload. */
   readonly firstAnswer: TimeSample | null;
-  /** One an election, in the order of their random numbers. */
+  /** One row per election, in a reproducible order. */
   readonly rows: readonly ElectionRow[];
   private readonly termMoments: Moments;
   readonly warnings: readonly Warning[];
@@ -130,12 +141,12 @@ export class ElectionResult extends BaseResult implements Result<ElectionRow> {
     return this.electionTime.count;
   }
 
-  /** Mean number of terms until a leader was elected. */
+  /** Returns the mean number of terms needed to elect a leader, with its confidence interval. */
   terms(level = DEFAULT_LEVEL): Interval {
     return momentsInterval(this.termMoments, level, "terms");
   }
 
-  /** Share of elections whose first term elected nobody. */
+  /** Returns the fraction of elections whose first term produced no leader, with its confidence interval. */
   firstSplit(level = DEFAULT_LEVEL): Interval {
     return shareOfRuns(
       this.rows.map(({ terms }) => terms > 1),
@@ -168,10 +179,9 @@ export class ElectionResult extends BaseResult implements Result<ElectionRow> {
 }
 
 /**
- * Crashes the leader of a group again and again, each time in a separate run.
- *
- * @throws DomainError when no leader stands at the crash, or nobody succeeds it; UsageError for a protocol that does
- * not tell its leaders
+ * Measures failover time by crashing a cluster's leader in each of many independent runs.
+ * @throws DomainError if there is no leader to crash, or if no new leader commits an entry
+ * @throws UsageError if the protocol has no leader
  * @example
  * elections({ system: raft({ network: network.lan({ nodes: 3, oneWay: 0 }), electionTimeoutMin: ms(150), electionTimeoutMax: ms(150.001), heartbeatInterval: ms(75) }), elections: 20, seed: 1 }).electionTime.quantile(0.5).mean > ms(75); // => true
  */
@@ -184,11 +194,12 @@ export function elections(options: ElectionOptions): ElectionResult {
 }
 
 /**
- * `elections` on all cores, with a journal, a signal and progress; returns the same numbers.
+ * Runs `elections` in parallel, with support for a journal, cancellation, and progress reports. The results
+ * are identical.
  *
- * A protocol given by value stays in this thread, and a line says so; one of `defineProtocol` goes everywhere by its name.
- *
- * @throws as `elections`; UsageError for unknown options; the signal's reason when it aborts
+ * A protocol passed in the `protocol` option runs only in the calling thread, with a warning. Protocols
+ * created with `defineProtocol` are found by name, and run on any worker.
+ * @throws the same errors as `elections`, or the signal's reason if it is aborted
  * @example
  * (await runElections({ system: raft({ network: network.lan({ nodes: 3, rtt: ms(1) }) }), elections: 20, seed: 1, workers: 1 })).count; // => 20
  */
@@ -196,7 +207,10 @@ export function runElections(options: ElectionOptions & JobOptions): Promise<Ele
   return electionsOn(electionRuns, options);
 }
 
-/** The same, run by a work that knows the protocol given by value: then it runs everywhere. */
+/**
+ * Like `runElections`, but with a custom worker entry point, so that an unregistered protocol can run in
+ * parallel.
+ */
 export async function electionsOn(
   work: Work<ElectionTask, Election>,
   options: ElectionOptions & JobOptions,
@@ -218,7 +232,7 @@ const resultOf = (
 ): ElectionResult =>
   new ElectionResult(system, seed, measured, workload !== undefined, { ...facts, workload });
 
-/** Checks what is asked; every election gets a seed. */
+/** Validates the options and derives a seed for each election. */
 function planElections(options: ElectionOptions): {
   readonly protocol: AnyProtocol;
   readonly task: ElectionTask;

@@ -1,8 +1,8 @@
 /**
- * One run of a system that is parted for a while, as its clients see it, side by side: who is answered, how old the answers
- * are, and which acknowledged writes are gone when all can talk again.
+ * Simulates one run with a temporary network partition, and measures availability, staleness, and lost writes
+ * for the clients on each side.
  *
- * Nothing here asks a protocol what it is: only the history of its clients is read, so that systems can be compared.
+ * The metrics use only the client history, never protocol state, so they are comparable across systems.
  */
 import { StalenessMonitor } from "../../checkers/staleness-monitor.ts";
 import type { OperationColumns } from "../../core/history-types.ts";
@@ -13,17 +13,23 @@ import type { HistoryRow } from "../../simulation/timed/history.ts";
 import type { CountedRun } from "../../statistics/counted.ts";
 import { outcomeOfTask, protocolOf, type SystemTask } from "../protocol-run.ts";
 
-/** Some runs of one system. */
+/** A batch of partition runs for one system. */
 export interface PartitionTask extends SystemTask {
   readonly workload: WorkloadSpec;
-  /** By place of the workload's clients: the side they stand on. */
+  /** For each client location in the workload, the index of its side of the partition. */
   readonly sideOf: readonly number[];
   readonly sides: number;
-  /** Seconds: measuring begins, the partition begins, it ends, the run ends. */
+  /**
+   * Times in seconds at which measurement starts, the partition starts, the partition heals, and the run
+   * ends.
+   */
   readonly times: readonly [from: number, parted: number, healed: number, end: number];
 }
 
-/** What the clients of one side saw in one run. Shares 0 to 1, times in seconds; NaN where there was nothing to measure. */
+/**
+ * Metrics for the clients on one side of the partition in one run. Fractions range from 0 to 1, and times are
+ * in seconds. A metric is NaN if there was nothing to measure.
+ */
 export interface SideRun {
   readonly quietLatency: number;
   readonly latency: number;
@@ -36,11 +42,11 @@ export interface SideRun {
   readonly conflictingWrites: number;
   readonly lostWrites: number;
   readonly agreedAfter: number;
-  /** What the shares were made of; absent in journals of older versions. */
+  /** Numerator and denominator of each ratio. Absent in results read from older journals. */
   readonly counted?: Readonly<Record<CountedMeasure, CountedRun>>;
 }
 
-/** Measures that count events. */
+/** Names of the metrics that are ratios of two counts. */
 export type CountedMeasure =
   | "readsAnswered"
   | "writesAnswered"
@@ -50,11 +56,11 @@ export type CountedMeasure =
   | "conflictingWrites"
   | "lostWrites";
 
-/** Runs the seeds of a task. */
+/** Simulates each run in a task. */
 export const runPartitionTask = (task: PartitionTask): Outcomes<readonly SideRun[]> =>
   runSeeds(task, (_, seed) => outcomeOfTask(task, () => sidesOfRun(task, seed)));
 
-/** The work of partitions. */
+/** Worker entry point for partition runs. */
 export const partitionRuns: Work<PartitionTask, readonly SideRun[]> = {
   module: "lib/study/special/partition-run",
   name: "runPartitionTask",
@@ -62,7 +68,7 @@ export const partitionRuns: Work<PartitionTask, readonly SideRun[]> = {
   run: runPartitionTask,
 };
 
-/** Runs one seed. */
+/** Simulates one run and returns the metrics of each side. */
 export function sidesOfRun(task: PartitionTask, seed: number): readonly SideRun[] {
   const { system, workload, times, sides } = task;
   const end = times[3];
@@ -86,7 +92,7 @@ const among = (part: readonly unknown[], whole: readonly unknown[]): CountedRun 
 const meanLatency = (rows: readonly HistoryRow[]): number =>
   rows.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / rows.length;
 
-/** Rows as a judge takes them. */
+/** Converts history rows to the columnar format that the consistency checkers take. */
 function columnsOf(rows: readonly HistoryRow[]): OperationColumns {
   return {
     rows: rows.length,
@@ -104,11 +110,11 @@ function columnsOf(rows: readonly HistoryRow[]): OperationColumns {
 
 class SeenHistory {
   private readonly quiet: readonly HistoryRow[];
-  /** Begun while the network was parted. */
+  /** Operations invoked during the partition. */
   private readonly parted: readonly HistoryRow[];
-  /** Acknowledged meanwhile, by key and side. */
+  /** Writes that were both invoked and acknowledged during the partition, by key. */
   private readonly acknowledged = new Map<number, HistoryRow[]>();
-  /** By side and key: what its last read found of all this, once replicas agreed. */
+  /** For each side, the last value read from each key after the replicas converged, ignoring newer writes. */
   private readonly left: readonly ReadonlyMap<number, number>[];
   private readonly ok: readonly HistoryRow[];
   private readonly writes: ReadonlyMap<number, HistoryRow>;
@@ -133,7 +139,7 @@ class SeenHistory {
     this.divergedKeys = { events: diverged.length, among: keys };
     const afterwards = this.readAfterwards();
     this.agreedAfter = this.timeToAgree(afterwards.values());
-    // Before, a replica that has not heard yet would say that all is lost.
+    // Use only reads after convergence. An earlier read from a lagging replica would make a write look lost.
     const agreed = [...afterwards.values()].flat().filter((row) => row.invoked >= healed + this.agreedAfter);
     this.left = Array.from(
       { length: sides },
@@ -190,8 +196,8 @@ class SeenHistory {
   }
 
   /**
-   * By key, what each read after the partition returned, of those that returned a write from before its end: what is written later
-   * hides what was left. −1 where a key was never written.
+   * Returns the reads after the partition healed, by key. Reads of later writes are excluded, because they do
+   * not show which write survived the partition. Reads of the initial value (−1) are included.
    */
   private readAfterwards(): Map<number, HistoryRow[]> {
     const found = new Map<number, HistoryRow[]>();
@@ -204,7 +210,10 @@ class SeenHistory {
     return found;
   }
 
-  /** Seconds after the partition until the last read that a later one of its key contradicts. */
+  /**
+   * Returns the convergence time: seconds from healing to the last read that differs from its key's final
+   * value.
+   */
   private timeToAgree(reads: Iterable<readonly HistoryRow[]>): number {
     let last = this.healed;
     for (const rows of reads) {
@@ -214,7 +223,10 @@ class SeenHistory {
     return last - this.healed;
   }
 
-  /** Whether what is left of its key came from the other side meanwhile, or from before this write: nobody will read it. */
+  /**
+   * Returns whether an acknowledged write was lost: the key's surviving value either predates the write, or
+   * was written on another side during the partition.
+   */
   private isLost({ key, invoked }: HistoryRow, side: number): boolean {
     const left = this.writes.get(this.left[side].get(key) as number);
     if (left === undefined || left.completed < invoked) return true;

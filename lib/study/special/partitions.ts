@@ -1,9 +1,10 @@
 /**
- * What a partition costs several systems, by side: the same regions, the same clients, the same cut.
+ * Compares how several systems behave on each side of the same network partition, under the same workload.
  *
- * Source of the question: Gilbert and Lynch, "Brewer's Conjecture and the Feasibility of Consistent, Available,
- * Partition-Tolerant Web Services", SIGACT News 33(2), 2002; Abadi, "Consistency Tradeoffs in Modern Distributed Database System
- * Design", Computer 45(2), 2012 (PACELC: else latency or consistency).
+ * The trade-offs are those of CAP and PACELC:
+ * - Gilbert and Lynch, "Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant
+ *   Web Services", SIGACT News 33(2), 2002.
+ * - Abadi, "Consistency Tradeoffs in Modern Distributed Database System Design", Computer 45(2), 2012.
  */
 import type { Chart } from "../../charts/chart.ts";
 import { DomainError, refuseMisplaced, UsageError, unknownName } from "../../core/errors.ts";
@@ -29,28 +30,29 @@ import { factsSince, withOrigin } from "../results/origin.ts";
 import { columnUnit, headed, intervalText, type TableColumn, TextTable } from "../results/result-table.ts";
 import { type CountedMeasure, type PartitionTask, partitionRuns, type SideRun } from "./partition-run.ts";
 
+/** Options of `runPartitions`. */
 export interface PartitionOptions {
-  /** By name; all on the same network. */
+  /** The systems to compare, keyed by name. They should all use the same network. */
   readonly systems: Readonly<Record<string, SystemSpec>>;
-  /** Clients at sites of both sides; they need a `timeout`: who is not answered by then is not served. */
+  /** The workload. It needs clients on every side, and a `timeout` after which a request counts as failed. */
   readonly workload: WorkloadSpec;
-  /** Sites of each side, by its name. */
+  /** The sides of the partition, keyed by name. Each lists its sites, or nodes such as `"node 0"`. */
   readonly sides: Readonly<Record<string, readonly string[]>>;
-  /** How long the sides cannot talk. */
+  /** Duration of the partition. */
   readonly lasts: TimeInput;
-  /** Time before, in which latencies without a partition are measured; default as long. */
+  /** Time before the partition, used to measure the baseline latency. Defaults to `lasts`. */
   readonly before?: TimeInput;
-  /** Time after, in which the sides come to agree; default as long. */
+  /** Time after the partition heals, during which replicas can converge. Defaults to `lasts`. */
   readonly after?: TimeInput;
-  /** Independent runs of each system; default 10. */
+  /** Number of independent runs per system, at least 2. Defaults to 10. */
   readonly replications?: number;
   readonly seed: number;
 }
 
-/** What a partition does to the clients of one side. */
+/** Name of a metric that is measured on each side of a partition. */
 export type PartitionMeasure = Exclude<keyof SideRun, "counted">;
 
-/** One run of one system, as one side saw it. */
+/** The metrics of one system, for one side of the partition in one run. */
 export interface PartitionRow extends SideRun {
   readonly system: string;
   readonly side: string;
@@ -70,21 +72,21 @@ const MEASURES: Readonly<Record<PartitionMeasure, readonly [dimension: Dimension
   agreedAfter: ["time", "agreed after"],
 };
 
-/** Of the measures that count events: how many versions a read missed is no share. */
+/** Whether a metric is a fraction from 0 to 1. `versionsBehind` is dimensionless but can exceed 1. */
 const isShare = (measure: PartitionMeasure): boolean =>
   MEASURES[measure][0] === "one" && measure !== "versionsBehind";
 
-/** Share of the time before that passes before anything is measured. */
+/** Length of the unmeasured warm-up, as a fraction of the `before` option. */
 const WARM_UP = 0.1;
 
 const WHERE = "partitions";
 const KEYS = ["systems", "workload", "sides", "lasts", "before", "after", "replications", "seed"];
 
-/** Several systems under one partition. */
+/** The result of `runPartitions`: metrics for each system and each side of the partition. */
 export class PartitionResult extends BaseResult implements Result<PartitionRow> {
   readonly systems: readonly string[];
   readonly sides: readonly string[];
-  /** One a system, run and side. */
+  /** One row per system, run, and side. */
   readonly rows: readonly PartitionRow[];
   readonly warnings: readonly Warning[];
 
@@ -102,9 +104,9 @@ export class PartitionResult extends BaseResult implements Result<PartitionRow> 
   }
 
   /**
-   * A measure of one side; null where fewer than two runs had anything to measure, as the age of stale reads where none is.
-   *
-   * @throws UsageError for unknown names
+   * Returns the confidence interval of a metric for one system and side. Returns null if fewer than two runs
+   * have a value, such as for `staleAge` when no read was stale.
+   * @throws UsageError for an unknown system, side, or metric
    */
   interval(system: string, side: string, measure: PartitionMeasure, level = DEFAULT_LEVEL): Interval | null {
     if (!this.systems.includes(system)) throw unknownName(WHERE, "system", system, this.systems);
@@ -120,7 +122,10 @@ export class PartitionResult extends BaseResult implements Result<PartitionRow> 
       : meanInterval(values, level);
   }
 
-  /** A row a system and side, with the means and their intervals; default: all measures. */
+  /**
+   * Returns a table of means and confidence intervals, with one row per system and side. Defaults to all
+   * metrics.
+   */
   table(measures: readonly PartitionMeasure[] = Object.keys(MEASURES) as PartitionMeasure[]): TextTable {
     const places = this.systems.flatMap((system) => this.sides.map((side) => ({ system, side })));
     const found = places.map(({ system, side }) =>
@@ -149,7 +154,7 @@ export class PartitionResult extends BaseResult implements Result<PartitionRow> 
     return new TextTable(columns, cells, records, notesOf(this));
   }
 
-  /** Charts one metric for each system and side. It defaults to the fraction of writes that succeeded. */
+  /** Charts one metric for each system and side. Defaults to the fraction of writes that succeeded. */
   plot({ y = "writesAnswered", ...words }: FigureWords & { readonly y?: PartitionMeasure } = {}): Chart {
     const entries = this.systems.flatMap((system) =>
       this.sides.map((side) => [`${system}, ${side}`, this.interval(system, side, y)] as const),
@@ -170,18 +175,27 @@ export class PartitionResult extends BaseResult implements Result<PartitionRow> 
 }
 
 /**
- * Runs several systems through the same partition and measures, for each side, how many requests are answered, how fast and how correctly.
+ * Runs several systems through the same network partition, and measures availability, latency, and
+ * consistency on each side.
  *
- * Of a side: mean latency before the partition and in it; shares of its reads and writes that were answered in time; the share of
- * its reads that missed an ended write, by how many versions, and how old what they returned was; the share of its acknowledged
- * writes whose key the other side wrote, too, and of those that are gone when the sides agree. Of both sides alike: the
- * share of the keys that more than one side has written, and `agreedAfter`, the time after the partition until the last read that a
- * later one contradicts. Times in seconds.
+ * The metrics of each side are as follows, with times in seconds:
+ * - `quietLatency`, `latency`: mean latency before and during the partition.
+ * - `readsAnswered`, `writesAnswered`: fractions of reads and writes that succeeded before their timeout.
+ * - `staleShare`: fraction of successful reads that missed a completed write.
+ * - `versionsBehind`: mean number of versions that a successful read missed.
+ * - `staleAge`: mean time for which a stale read's value had been out of date.
+ * - `conflictingWrites`: fraction of acknowledged writes whose key was also written on another side.
+ * - `lostWrites`: fraction of acknowledged writes that are missing after the replicas converge.
  *
- * Clients stay with the node that is nearest to them; those of a system with a leader look for the new one when half their
- * `timeout` has passed, unless the workload states its own `retry`.
+ * Two more metrics are the same for all sides:
+ * - `divergedKeys`: fraction of keys that were written on more than one side.
+ * - `agreedAfter`: time from the end of the partition to the last read that differs from its key's final
+ *   value.
  *
- * @throws UsageError for unknown names and options; DomainError for sides without nodes or clients, and for values that cannot be
+ * Clients stay with their nearest node. In a leader-based system, they retry after half of their `timeout` to
+ * find the new leader, unless the workload sets its own `retry`.
+ * @throws UsageError for an unknown name or option
+ * @throws DomainError if a side has no nodes or no clients, or if a value is out of range
  * @example
  * (await runPartitions({ systems: { majority: quorumStore({ network: network.lan({ nodes: 3, rtt: ms(1) }) }) }, workload: workload.poisson(50, { clients: ["node 0", "node 2"], timeout: "1 s" }), sides: { most: ["node 0", "node 1"], one: ["node 2"] }, lasts: "3 s", replications: 2, seed: 1, workers: 1 })).interval("majority", "one", "writesAnswered").mean; // => 0
  */
@@ -215,7 +229,7 @@ const seconds = (name: string, given: TimeInput): number =>
     meaning: name,
   });
 
-/** Checks what is asked of one system. */
+/** Validates the options and builds the task for one system. */
 function taskOf(options: PartitionOptions, name: string, system: SystemSpec): PartitionTask {
   const { workload, lasts: length, before = length, after = length } = options;
   const lasts = seconds("lasts", length);
@@ -243,7 +257,7 @@ function taskOf(options: PartitionOptions, name: string, system: SystemSpec): Pa
     kind: "replication",
     point: name,
     first: 0,
-    // The same clients for every system.
+    // The seeds do not depend on the system, so every system gets the same client requests.
     seeds: Array.from({ length: replications }, (_, i) => replicationSeed(seed, WHERE, i)),
     system: { ...system, faults: [...(system.faults ?? []), partition] },
     workload: withRetry(workload, entry),
@@ -258,7 +272,7 @@ const withRetry = (load: WorkloadSpec, entry: "leader" | "any"): WorkloadSpec =>
     ? load
     : { ...load, retry: load.timeout / 2 };
 
-/** The nodes of a place, as clients name it: a site, or `node 3`. */
+/** Returns the nodes at a location, which is either a site name or a single node such as `node 3`. */
 function nodesAt(place: string, { network: { sites, placement } }: SystemSpec): number[] {
   const numbered = /^node (\d+)$/.exec(place);
   if (numbered !== null) return Number(numbered[1]) < placement.length ? [Number(numbered[1])] : [];
@@ -267,7 +281,7 @@ function nodesAt(place: string, { network: { sites, placement } }: SystemSpec): 
   return [...placement.keys()].filter((node) => placement[node] === site);
 }
 
-/** The nodes of each side. */
+/** Returns the node IDs on each side, and checks that every node is on exactly one side. */
 function groupsOf(sides: PartitionOptions["sides"], system: SystemSpec): number[][] {
   const groups = Object.entries(sides).map(([side, places]) => {
     const nodes = places.flatMap((place) => nodesAt(place, system));
@@ -286,7 +300,7 @@ function groupsOf(sides: PartitionOptions["sides"], system: SystemSpec): number[
   return groups;
 }
 
-/** The side of the clients at a place. */
+/** Returns the index of the side that a client location is on. */
 function sideOf(place: string, groups: readonly (readonly number[])[], system: SystemSpec): number {
   const nodes = place === "leader" ? [] : nodesAt(place, system);
   const side = groups.findIndex((group) => nodes.some((node) => group.includes(node)));

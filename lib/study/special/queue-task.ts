@@ -1,15 +1,17 @@
-/** Replications of queues without messages, as a worker runs them. */
+/** Worker entry point for the fast queue simulator, which does not simulate messages. */
 import { type DistributionSpec, distributionFrom } from "../../core/distributions.ts";
 import { type QueueRun, type QueueTotals, queueRun } from "../../protocols/balancing/queue-run.ts";
 import { type Outcomes, outcomeOf, runSeeds, type Task, type Work } from "../../runs/task.ts";
 
-/** Some replications of one group of queues; `seeds` are their numbers, from which their random numbers follow. */
+/**
+ * A batch of runs for one group of queues. `seeds` holds run indexes, which select each run's random streams.
+ */
 export interface QueueTask extends Task {
   readonly group: Omit<QueueRun, "service" | "replication">;
   readonly service: DistributionSpec;
 }
 
-/** Runs the replications of a task. */
+/** Simulates each run in a task. */
 export function runQueueTask(task: QueueTask): Outcomes<QueueTotals> {
   const service = distributionFrom(task.service);
   return runSeeds(task, (_, replication) =>
@@ -17,7 +19,6 @@ export function runQueueTask(task: QueueTask): Outcomes<QueueTotals> {
   );
 }
 
-/** The work of queues. */
 export const queueRuns: Work<QueueTask, QueueTotals> = {
   module: "lib/study/special/queue-task",
   name: "runQueueTask",

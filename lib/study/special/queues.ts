@@ -1,9 +1,10 @@
 /**
- * Queues and balancing policies without messages: for the sweeps near saturation that need 10^8 customers.
+ * A fast simulator for queues and load-balancing policies, for sweeps near saturation that need 10^8
+ * requests.
  *
- * A study simulates every message of a balancer, with its network, faults and histories. Where a question has none of
- * these in it, the same policies before the same queues run here at ten times the speed, and one may hold one against
- * the other.
+ * A regular study simulates every message, along with the network, faults, and histories. This simulator
+ * omits all of those and runs the same policies about ten times faster. The two can also be used to
+ * cross-check each other.
  */
 
 import {
@@ -31,17 +32,19 @@ import type { ExportedFiles } from "../results/result-export.ts";
 import type { RowExportOptions } from "../results/row-export.ts";
 import { type QueueTask, queueRuns, runQueueTask } from "./queue-task.ts";
 
-/** Queues in parallel, and who chooses among them. Settings of a policy are those of the balancer. */
+/**
+ * A group of parallel queues and its load-balancing policy. Policy settings are the same as for `balancer`.
+ */
 export interface QueueGroup {
-  /** Poisson arrivals at all queues together. */
+  /** Total Poisson arrival rate across all queues. */
   readonly arrivalRate: RateInput;
-  /** Service at a server of speed 1: a mean (then exponential), or a law. */
+  /** Service time on a server of speed 1: a distribution, or the mean of an exponential distribution. */
   readonly serviceTime: TimeInput | Distribution | DistributionSpec;
-  /** Queues; default 1. */
+  /** Number of servers, each with its own queue. Defaults to 1. */
   readonly servers?: number;
-  /** Workers of each queue; default 1. One queue of c workers is M/G/c. */
+  /** Number of workers per queue. Defaults to 1. A single queue with c workers is an M/G/c queue. */
   readonly workers?: number;
-  /** Default random. */
+  /** Load-balancing policy. Defaults to `"random"`. */
   readonly policy?: BalancerSettings["policy"];
   readonly choices?: number;
   readonly replacement?: boolean;
@@ -52,19 +55,21 @@ export interface QueueGroup {
   readonly countOwn?: boolean;
   readonly decay?: TimeInput;
   readonly controlInterval?: TimeInput;
-  /** Keys that requests draw from uniformly, for hash-affinity; default 1. */
+  /** Number of distinct keys for the `hash-affinity` policy. Requests pick one uniformly. Defaults to 1. */
   readonly keys?: number;
 }
 
-/** How much to simulate. */
+/** The seed, number, and length of the runs of `simulateQueues`. */
 export interface QueueOptions {
-  /** Whole number from 0 to 2^53 − 1; the same seed gives the same numbers. */
+  /** Random seed, an integer from 0 to 2^53 − 1. The same seed gives the same result. */
   readonly seed: number;
-  /** Customers measured in each replication; default 100,000. */
+  /** Number of requests measured in each run. Defaults to 100,000. */
   readonly customers?: number;
-  /** At least 2; default 10. */
+  /** Number of independent runs, at least 2. Defaults to 10. */
   readonly replications?: number;
-  /** Customers of each replication that come first and are not measured; default an eighth of `customers`. */
+  /**
+   * Number of unmeasured warm-up requests at the start of each run. Defaults to one eighth of `customers`.
+   */
   readonly warmUp?: number;
 }
 
@@ -74,15 +79,18 @@ const COLUMNS: Readonly<Record<keyof QueueTotals, readonly [unit: string, meanin
   utilisation: ["", "share of time a worker was busy"],
 };
 
-/** Means with their 95 % intervals over replications, in seconds; the utilisation of a worker is a share. */
+/**
+ * Means with 95% confidence intervals across runs. Times are in seconds, and worker utilization is a
+ * fraction.
+ */
 export interface QueueResult extends Result<QueueTotals> {
   readonly responseTime: Interval;
-  /** Time in queue, service excluded. */
+  /** Time spent waiting in the queue, excluding service. */
   readonly waitingTime: Interval;
   readonly utilisation: Interval;
-  /** Of each replication. */
+  /** The results of the individual runs. */
   readonly replications: readonly QueueTotals[];
-  /** Writes one row a replication into a folder, as CSV, Parquet and JSON, with their provenance. */
+  /** Writes one row per run to a folder as CSV, Parquet, and JSON, with provenance metadata. */
   export(folder: string, options?: RowExportOptions): Promise<ExportedFiles>;
 }
 
@@ -110,9 +118,8 @@ const whole = (name: string, value: number, min: number, max: number): number =>
   checkNumber(WHERE, name, value, { dimension: "one", integer: true, min, max, meaning: name });
 
 /**
- * Simulates queues under a balancing policy and gives means with their intervals.
- *
- * @throws DomainError for values outside their domain, a load of 1 or more, settings that have no effect
+ * Simulates queues under a load-balancing policy, and returns mean times with confidence intervals.
+ * @throws DomainError if a value is out of range, utilization is 100% or more, or a setting has no effect
  * @example
  * simulateQueues({ arrivalRate: 1, serviceTime: 0.5 }, { seed: 1, customers: 4000 }).replications.length; // => 10
  * Math.round(simulateQueues({ arrivalRate: 1, serviceTime: 0.5 }, { seed: 1 }).responseTime.mean); // => 1
@@ -126,10 +133,11 @@ export function simulateQueues(given: QueueGroup, options: QueueOptions): QueueR
 }
 
 /**
- * `simulateQueues` on all cores, with a journal, a signal and progress; returns the same numbers.
- *
- * @param options.workers threads that simulate; the workers of a queue stand in the group
- * @throws as `simulateQueues`; the signal's reason when it aborts
+ * Runs `simulateQueues` in parallel, with support for a journal, cancellation, and progress reports. The
+ * results are identical.
+ * @param options.workers number of simulation threads, not to be confused with `given.workers` (workers per
+ *   queue)
+ * @throws the same errors as `simulateQueues`, or the signal's reason if it is aborted
  * @example
  * (await runQueues({ arrivalRate: 1, serviceTime: 0.5 }, { seed: 1, customers: 4000, workers: 1 })).replications.length; // => 10
  */
@@ -141,7 +149,7 @@ export async function runQueues(given: QueueGroup, options: QueueOptions & JobOp
   return resultOf(task, values, facts);
 }
 
-/** Checks what is asked. */
+/** Validates the settings and options, and builds the task. */
 function taskOf(given: QueueGroup, options: QueueOptions): QueueTask {
   refuseUnknown(WHERE, "setting", Object.getOwnPropertyNames(given), GROUP_KEYS);
   const { seed, customers = 100_000, replications = 10 } = options;
@@ -169,7 +177,7 @@ function taskOf(given: QueueGroup, options: QueueOptions): QueueTask {
   return { kind: "replication", point: policy, first: 0, seeds, group, service: service.spec };
 }
 
-/** The numbers are all that is seen of a result: it prints and compares as them. */
+/** Builds the result. Only the estimates are enumerable, so printing and deep equality ignore the methods. */
 function resultOf(
   { group, service }: QueueTask,
   rows: readonly QueueTotals[],
@@ -210,7 +218,7 @@ function rateOf(given: RateInput): number {
   return checkNumber(WHERE, "arrivalRate", parseQuantity("queues: arrivalRate", given, "rate"), rule);
 }
 
-/** What cannot run here, and loads without a steady state. */
+/** Rejects unsupported combinations of settings, and loads that have no steady state. */
 function refuse(run: {
   readonly settings: BalancerSettings;
   readonly arrivalRate: number;

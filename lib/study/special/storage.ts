@@ -1,9 +1,9 @@
 /**
- * Storage nodes that fail and are rebuilt: what is lost, when, and how near the rest was to it.
+ * Estimates data durability by simulating storage nodes that fail and are rebuilt.
  *
- * Losses of a real system are too rare to be simulated: at a node failure in four years and a rebuild in an hour, three copies are
- * lost once in 10^8 years. What is measured here is measured at rates that make losses happen, where the formulas can be tried;
- * `models.timeToDataLoss` then carries them to where nothing can be simulated.
+ * At realistic failure rates, data loss is too rare to simulate. With a node lifetime of four years and a
+ * one-hour rebuild, three replicas are lost about once in 10^8 years. Use this simulator to validate the
+ * models at higher failure rates, and `models.timeToDataLoss` to extrapolate to realistic ones.
  */
 
 import {
@@ -30,61 +30,74 @@ import type { ExportedFiles } from "../results/result-export.ts";
 import type { RowExportOptions } from "../results/row-export.ts";
 import { runStorageTask, type StorageTask, storageRuns } from "./storage-task.ts";
 
-/** Nodes, what they hold, and how they fail and are rebuilt. */
+/**
+ * A storage system: its nodes, its replication or erasure coding scheme, and its failure and rebuild times.
+ */
 export interface StorageGiven {
   readonly nodes: number;
-  /** Objects that are placed; default as many as nodes. */
+  /** Number of stored objects. Defaults to the number of nodes. */
   readonly objects?: number;
-  /** Copies of an object, or fragments of its erasure code; default 3. */
+  /** Number of replicas or erasure-coded fragments per object. Defaults to 3. */
   readonly fragments?: number;
-  /** Fragments that it takes to read an object; default 1, for copies. */
+  /** Number of fragments needed to read an object. Defaults to 1, which is plain replication. */
   readonly needed?: number;
-  /** Default random: any nodes. */
+  /** How fragments are assigned to nodes. Defaults to `"random"`. */
   readonly placement?: StorageSystem["placement"];
-  /** Other nodes with which one shares objects, for copysets; default the least. */
+  /**
+   * For copyset placement, the number of other nodes that each node shares objects with. Defaults to
+   * `fragments` − 1, and is at least 1.
+   */
   readonly scatterWidth?: number;
-  /** Until a node's data is lost for good: a mean (then exponential), or a law such as `weibull`. */
+  /**
+   * Time until a node permanently loses its data: a distribution such as `weibull`, or an exponential mean.
+   */
   readonly lifetime: TimeInput | Distribution | DistributionSpec;
-  /** One fragment rebuilt at a node's whole bandwidth: a mean (then exponential), or a law. */
+  /** Time to rebuild one fragment at a node's full bandwidth: a distribution, or an exponential mean. */
   readonly rebuildTime: TimeInput | Distribution | DistributionSpec;
-  /** Rebuilds that a node does at a time, while others wait for its bandwidth; default 1, 0 is no limit. */
+  /**
+   * Maximum number of concurrent rebuilds per node. Further rebuilds queue. Defaults to 1, and 0 means no
+   * limit.
+   */
   readonly rebuildsPerNode?: number;
-  /** Mean time between outages, such as power cuts; default 0, never. */
+  /** Mean time between correlated outages, such as power failures. Defaults to 0, which disables them. */
   readonly outageInterval?: TimeInput;
-  /** Share of the struck nodes that do not come back; default 0.01. */
+  /** Probability that a node hit by an outage loses its data. Defaults to 0.01. */
   readonly outageLoss?: number;
-  /** Racks, of which an outage strikes one; default 1, all nodes. */
+  /** Number of racks. Each outage hits one rack. Defaults to 1, so that an outage hits every node. */
   readonly racks?: number;
-  /** Simulated in each replication. */
+  /** Simulated duration of each run. */
   readonly time: TimeInput;
 }
 
-/** How much to simulate. */
+/** The seed and number of runs of `simulateStorage`. */
 export interface StorageOptions {
-  /** Whole number from 0 to 2^53 − 1; the same seed gives the same numbers. */
+  /** Random seed, an integer from 0 to 2^53 − 1. The same seed gives the same result. */
   readonly seed: number;
-  /** At least 2; default 20. */
+  /** Number of independent runs, at least 2. Defaults to 20. */
   readonly replications?: number;
 }
 
-/** Estimates with their 95 % intervals over replications. */
+/** Durability estimates, with 95% confidence intervals across runs. */
 export interface StorageResult extends Result<StorageTotals> {
-  /** Moments per second at which anything is lost; where none was, how often it may be at most. */
+  /** Data loss events per second. If none occurred, only the upper bound is informative. */
   readonly lossRate: Interval;
-  /** Chance that anything is lost within the time. */
+  /** Probability of at least one data loss event within the simulated duration. */
   readonly lossProbability: Interval;
-  /** Until the first loss, s; null unless every replication had one. */
+  /** Mean time to the first data loss, in seconds. Null unless every run lost data. */
   readonly firstLoss: Interval | null;
-  /** Objects lost at such a moment, over replications that had one; null for fewer than two. */
+  /** Mean number of objects lost per loss event. Null if fewer than two runs lost data. */
   readonly objectsPerLoss: Interval | null;
-  /** Share of the objects, over time, that one more failure would lose. */
+  /** Time-averaged fraction of objects that are one failure away from being lost. */
   readonly exposure: Interval;
   /** Fragments read for rebuilds, per second. */
   readonly repairReads: Interval;
-  /** From a node's failure until its data is whole, s; null where replications had no failure. */
+  /**
+   * Mean time from a node's failure until its data is fully rebuilt, in seconds. Null if fewer than two runs
+   * completed a recovery.
+   */
   readonly recoveryTime: Interval | null;
   readonly replications: readonly StorageTotals[];
-  /** Writes one row a replication into a folder, as CSV, Parquet and JSON, with their provenance. */
+  /** Writes one row per run to a folder as CSV, Parquet, and JSON, with provenance metadata. */
   export(folder: string, options?: RowExportOptions): Promise<ExportedFiles>;
 }
 
@@ -114,13 +127,12 @@ const SYSTEM_KEYS = [
   "time",
 ];
 const OPTION_KEYS = ["seed", "replications"];
-/** Rebuilds of one replication beyond which it would take more than minutes. */
+/** Maximum expected number of rebuilds per run. This many already take minutes to simulate. */
 const MOST_REBUILDS = 1e9;
 
 /**
- * Simulates storage nodes and gives estimates with their intervals.
- *
- * @throws DomainError for values outside their domain, and settings that have no effect
+ * Simulates storage node failures and rebuilds, and estimates the risk of data loss.
+ * @throws DomainError if a value is out of range or a setting has no effect
  * @example
  * simulateStorage({ nodes: 9, lifetime: "4 yr", rebuildTime: "1 h", time: "1 yr" }, { seed: 1 }).lossRate.low; // => 0
  * Math.round(65 * simulateStorage({ nodes: 2, objects: 1, fragments: 2, lifetime: 10, rebuildTime: 1, time: 1e5 }, { seed: 1 }).lossRate.mean); // => 1
@@ -133,9 +145,9 @@ export function simulateStorage(given: StorageGiven, options: StorageOptions): S
 }
 
 /**
- * `simulateStorage` on all cores, with a journal, a signal and progress; returns the same numbers.
- *
- * @throws as `simulateStorage`; the signal's reason when it aborts
+ * Runs `simulateStorage` in parallel, with support for a journal, cancellation, and progress reports. The
+ * results are identical.
+ * @throws the same errors as `simulateStorage`, or the signal's reason if it is aborted
  * @example
  * (await runStorage({ nodes: 9, lifetime: 10, rebuildTime: 1, time: 100 }, { seed: 1, workers: 1 })).replications.length; // => 20
  */
@@ -166,7 +178,7 @@ function law(name: string, given: StorageGiven["lifetime"]): Distribution {
     : toDistribution(`${WHERE}: ${name}`, given);
 }
 
-/** Checks what is asked. */
+/** Validates the settings and options, and builds the task. */
 function taskOf(given: StorageGiven, options: StorageOptions): StorageTask {
   refuseUnknown(WHERE, "setting", Object.getOwnPropertyNames(given), SYSTEM_KEYS);
   const { placement = "random", fragments = 3, outageInterval = 0 } = given;
@@ -206,7 +218,7 @@ function taskOf(given: StorageGiven, options: StorageOptions): StorageTask {
   };
 }
 
-/** Settings that nothing reads. */
+/** Rejects settings that would have no effect. */
 function refuseIdle(given: StorageGiven, { placement, outageInterval }: StorageSystem): void {
   if (given.scatterWidth !== undefined && placement !== "copysets")
     throw new DomainError("storage: scatterWidth must have placement copysets to have an effect");
@@ -215,7 +227,7 @@ function refuseIdle(given: StorageGiven, { placement, outageInterval }: StorageS
       throw new DomainError(`storage: ${name} must have an outageInterval to have an effect`);
 }
 
-/** The numbers are all that is seen of a result: it prints and compares as them. */
+/** Builds the result. Only the estimates are enumerable, so printing and deep equality ignore the methods. */
 function resultOf(
   { group, lifetime, rebuildTime }: StorageTask,
   rows: readonly StorageTotals[],
