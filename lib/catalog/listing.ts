@@ -45,7 +45,7 @@ export async function lookUp<T>(
 
 /** A group of entries, and the number of query words that matched it. */
 interface Match<T> {
-  readonly things: readonly T[];
+  readonly entries: readonly T[];
   readonly hits: number;
 }
 
@@ -56,31 +56,31 @@ interface Match<T> {
  */
 function search<T>(
   listing: Listing<T>,
-  asked: string,
+  query: string,
 ): { readonly found: readonly T[]; readonly note: string } {
   const { all } = listing;
-  const words = subjectOf(asked);
+  const words = subjectOf(query);
   const matches = (textOf: (question: Question) => string): Match<T>[] =>
     QUESTIONS.map((question) => ({
-      things: listing.answers(question).flatMap((name) => all.get(name) ?? []),
+      entries: listing.answers(question).flatMap((name) => all.get(name) ?? []),
       hits: hits(words, textOf(question)),
     }));
   const inQuestion = matches(({ asks }) => asks);
   const inWords = matches(({ asks, words: others }) => `${asks} ${others}`);
   const own = [...all.values()].map((one) => ({
-    things: [one],
+    entries: [one],
     hits: hits(words, [...listing.line(one), ...listing.about(one)].join("\n")),
   }));
-  const found = thingsWith([...inQuestion, ...inWords, ...own], words.length);
+  const found = entriesWithHits([...inQuestion, ...inWords, ...own], words.length);
   const most = Math.max(...inWords.map((match) => match.hits));
   // Fall back to partial matches only for a multi-word query that does not look like a file path.
-  if (found.length > 0 || most === 0 || !/^[^./\\]+ [^./\\]+$/.test(asked)) return { found, note: "" };
+  if (found.length > 0 || most === 0 || !/^[^./\\]+ [^./\\]+$/.test(query)) return { found, note: "" };
   return {
-    found: thingsWith([...inQuestion, ...inWords], most),
-    note: `Nothing is about all of ${show(asked)}; nearest to it:\n\n`,
+    found: entriesWithHits([...inQuestion, ...inWords], most),
+    note: `Nothing is about all of ${show(query)}; nearest to it:\n\n`,
   };
 }
 
-const thingsWith = <T>(matches: readonly Match<T>[], least: number): T[] => [
-  ...new Set(matches.filter((match) => match.hits >= least).flatMap(({ things }) => things)),
+const entriesWithHits = <T>(matches: readonly Match<T>[], least: number): T[] => [
+  ...new Set(matches.filter((match) => match.hits >= least).flatMap(({ entries }) => entries)),
 ];

@@ -78,10 +78,10 @@ function modelText(model: AnyModel, width: number): string[] {
     ),
     "",
     "  inputs",
-    ...described(inputs, width, (s) => [`${s.default ?? "required"}`, s.unit, s.domain]),
+    ...symbolLines(inputs, width, (s) => [`${s.default ?? "required"}`, s.unit, s.domain]),
     "",
     "  outputs",
-    ...described(outputs, width, (s) => [s.unit]),
+    ...symbolLines(outputs, width, (s) => [s.unit]),
     "",
     "  equations",
     ...equationLines(model),
@@ -90,7 +90,7 @@ function modelText(model: AnyModel, width: number): string[] {
   ];
 }
 
-function described(
+function symbolLines(
   symbols: readonly SymbolRow[],
   width: number,
   cells: (symbol: SymbolRow) => readonly string[],

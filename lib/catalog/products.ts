@@ -78,12 +78,12 @@ function productText(product: Product, width: number): string[] {
     ]),
     "",
     `  npx protolab simulate ${name} takes these, all settings of ${protocol}, and config=FILE for the product's own file.`,
-    ...(calibration === undefined ? [] : ["", ...ownMeasurements(name, calibration, width)]),
+    ...(calibration === undefined ? [] : ["", ...calibrationLines(name, calibration, width)]),
   ];
 }
 
 /** Formats the instructions for calibrating a product on the user's own hardware. */
-function ownMeasurements(name: string, { measurements }: Calibration, width: number): string[] {
+function calibrationLines(name: string, { measurements }: Calibration, width: number): string[] {
   const files = measurements.map((_, i) => `${i + 1}.txt`);
   return [
     "  On your own machine, while it does nothing else:",

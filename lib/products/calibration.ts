@@ -32,7 +32,7 @@ const inUs = (seconds: number): string => `${Number((1e6 * seconds).toPrecision(
  * Returns the latency that remains after subtracting its known parts. A result that is negative by up to 5%
  * of the latency is treated as rounding error and becomes 0.
  */
-function rest(latency: number, parts: number, what: string): string {
+function residualLatency(latency: number, parts: number, what: string): string {
   if (latency - parts < -0.05 * latency)
     throw new DomainError(`latency of one client must be >= ${inUs(parts)}, ${what}, got ${inUs(latency)}`);
   return inUs(Math.max(0, latency - parts));
@@ -56,7 +56,7 @@ export const serverCalibration = (one: string, many: string, write?: string): Ca
   settings: (latency, throughput, fsync = 0) => ({
     cpuRequest: inUs(1 / throughput),
     cpuReply: "0 s",
-    requestDelay: rest(latency, 1 / throughput + fsync, "its processor time and disk write"),
+    requestDelay: residualLatency(latency, 1 / throughput + fsync, "its processor time and disk write"),
     ...(fsync > 0 ? { fsync: inUs(fsync) } : {}),
   }),
 });
@@ -70,7 +70,7 @@ export const balancerCalibration: Calibration = {
   ],
   settings: (through, direct, throughput) => ({
     serviceTime: inUs(direct),
-    requestDelay: rest(through, direct, "that of the server alone"),
+    requestDelay: residualLatency(through, direct, "that of the server alone"),
     workers: String(Math.max(1, Math.round(direct * throughput))),
   }),
 };

@@ -31,7 +31,7 @@ export function readConfiguration(product: Product, text: string, where: string)
 
 function valueIn(line: string, name: string, { as }: ProductSetting): string | null {
   const assigned = /^[-\s]*([\w.-]+)\s*[:=]\s*(.+)$/.exec(line);
-  if (assigned !== null) return assigned[1] === name ? plain(assigned[2]) : null;
+  if (assigned !== null) return assigned[1] === name ? normalizeValue(assigned[2]) : null;
   const words = line.split(/\s+/);
   const at = words.indexOf(name);
   // nginx selects a balancing method with a bare directive, such as `least_conn;`.
@@ -39,11 +39,11 @@ function valueIn(line: string, name: string, { as }: ProductSetting): string | n
   if (words[0] === "no") return "off";
   // Sentinel puts the value last (`sentinel down-after-milliseconds PRIMARY 30000`). A flag without a value
   // (`option redispatch`) means "on".
-  return plain((words[0] === "sentinel" ? words.at(-1) : words[at + 1]) ?? "on");
+  return normalizeValue((words[0] === "sentinel" ? words.at(-1) : words[at + 1]) ?? "on");
 }
 
 /** Strips quotes, and rewrites a duration such as `5m` to `5 min`. */
-const plain = (value: string): string =>
+const normalizeValue = (value: string): string =>
   value
     .trim()
     .replace(/^(["'])(.*)\1$/, "$2")

@@ -34,7 +34,7 @@ function changeOf(
   const { [name]: value, ...others } = own;
   const [now, before] = [own, others].map((settings) => simulationSettings(product, settings));
   const changes = Object.keys({ ...now, ...before }).filter(
-    (key) => meaningOf(product, key, now[key]) !== meaningOf(product, key, before[key]),
+    (key) => canonicalValue(product, key, now[key]) !== canonicalValue(product, key, before[key]),
   );
   const idle = (reason: string): ProductChange[] => [{ name, changes, reason }];
   if (changes.length === 0) {
@@ -52,7 +52,7 @@ function changeOf(
 }
 
 /** Returns a canonical form of a setting's value, so that `2 s` and `2000 ms` compare equal. */
-function meaningOf({ protocol }: Product, key: string, text: string | undefined): string | undefined {
+function canonicalValue({ protocol }: Product, key: string, text: string | undefined): string | undefined {
   const parameter = protocolNamed(protocol).parameters[key];
   if (parameter === undefined) return text;
   const given = text === undefined ? {} : { [key]: text };

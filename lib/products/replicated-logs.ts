@@ -5,7 +5,7 @@ import type { Product } from "./product.ts";
 const SAMPLE = "ZooKeeper 3.8, conf/zoo_sample.cfg";
 
 /** Parses a ZooKeeper duration and returns it in seconds. A bare number is in milliseconds. */
-const ticks = (name: string, value: string): number =>
+const parseDuration = (name: string, value: string): number =>
   parseQuantity(`zookeeper: ${name}`, /^[\d.]+$/.test(value) ? `${value} ms` : value, "time");
 
 const MEASURED =
@@ -21,14 +21,14 @@ export const zookeeper: Product = {
       meaning: "its unit of time; the leader pings twice in one",
       default: "2000",
       source: `${SAMPLE}; 3000 where the file has none`,
-      as: (value) => ({ heartbeatInterval: `${ticks("tickTime", value) / 2} s` }),
+      as: (value) => ({ heartbeatInterval: `${parseDuration("tickTime", value) / 2} s` }),
     },
     syncLimit: {
       meaning: "ticks without a word from the leader after which a server looks for another",
       default: "5",
       source: SAMPLE,
       as: (value, setting) => {
-        const silence = `${Number(value) * ticks("tickTime", setting("tickTime"))} s`;
+        const silence = `${Number(value) * parseDuration("tickTime", setting("tickTime"))} s`;
         return { electionTimeoutMin: silence, electionTimeoutMax: silence };
       },
     },

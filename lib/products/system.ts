@@ -20,7 +20,7 @@ import { nats, rabbitmq, zookeeper } from "./replicated-logs.ts";
 export type ProductGiven = Machines & Readonly<Record<string, unknown>>;
 
 /** Maps the CPU-related simulation settings to their keys in `CpuOptions`. */
-const PROCESSOR: Readonly<Record<string, keyof CpuOptions>> = {
+const CPU_OPTION_KEYS: Readonly<Record<string, keyof CpuOptions>> = {
   cpuReceive: "receive",
   cpuSend: "send",
   cpuRequest: "request",
@@ -40,13 +40,13 @@ function productSystem(product: Product, given: ProductGiven): SystemSpec {
   const costs: Record<string, DistributionInput> = {};
   const settings: Record<string, unknown> = Object.fromEntries(Object.entries(others).filter(isData));
   for (const [name, text] of Object.entries(simulationSettings(product, words)))
-    if (Object.hasOwn(PROCESSOR, name)) costs[PROCESSOR[name]] = text;
+    if (Object.hasOwn(CPU_OPTION_KEYS, name)) costs[CPU_OPTION_KEYS[name]] = text;
     else settings[name] = text;
   const measured = Object.keys(costs).length === 0 ? undefined : cpu(costs as CpuOptions);
   // Some product settings, such as `synchronous_commit=off`, skip the disk write.
-  const isUnwritten = settings["fsync"] === "none";
+  const skipsDisk = settings["fsync"] === "none";
   delete settings["fsync"];
-  const parts = { cpu: own ?? measured, disk: isUnwritten ? undefined : disk, machines, faults, leaderIn };
+  const parts = { cpu: own ?? measured, disk: skipsDisk ? undefined : disk, machines, faults, leaderIn };
   const stated = Object.fromEntries(Object.entries(parts).filter(([, value]) => value !== undefined));
   const system = buildSystem(protocolNamed(product.protocol), { ...settings, ...stated, network }, true);
   return fromProduct(system, product, words);

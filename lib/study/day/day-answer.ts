@@ -94,7 +94,7 @@ export interface DayAnswer extends DayData, Result<DayPoint> {
 }
 
 /** Durations of at least this many seconds are shown in hours. */
-const HOURS_FROM = 1800;
+const SHOW_HOURS_ABOVE = 1800;
 
 /**
  * Formats an estimate and its interval. An interval with no upper bound reads "at least …" or "no bounds".
@@ -132,7 +132,7 @@ function tableOf({ measures, warnings, billed, assumptions }: DayAnswer): TextTa
   const cells = Object.values(measures).map((measure) => {
     const { title, dimension, mean, high } = measure;
     const size = mean || (Number.isFinite(high) ? high : 0);
-    const isLong = dimension === "time" && size >= HOURS_FROM;
+    const isLong = dimension === "time" && size >= SHOW_HOURS_ABOVE;
     const unit = isLong ? { unit: "h", factor: 3600 } : columnUnit(dimension, [size]);
     return [headed(title, unit), boundedText(measure, unit)];
   });
@@ -165,7 +165,7 @@ function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: Fi
 }
 
 /** Builds a `DayAnswer` by adding the summary and the display methods to the data. */
-export function answerOf(data: DayData): DayAnswer {
+export function buildDayAnswer(data: DayData): DayAnswer {
   const summary = summaryOf(data);
   const shown = () => withTable(summaryOf({ ...data, warnings: [] }), tableOf(answer));
   const members = {

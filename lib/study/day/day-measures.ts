@@ -38,36 +38,44 @@ const QUANTILES = { p50: 0.5, p90: 0.9, p99: 0.99, "p99.9": 0.999 } as const;
 
 export const meanLatency: Metric = (totals) => totals.get("seconds") / totals.get("answered");
 
-function between(interval: Interval, low: number, high: number): Interval {
+function withBounds(interval: Interval, low: number, high: number): Interval {
   return { ...interval, low, high, halfWidth: (high - low) / 2 };
 }
 
-const atMost = (interval: Interval, most: number): Interval =>
-  between(interval, interval.low, Math.max(interval.mean, Math.min(most, interval.high)));
+const capUpperBound = (interval: Interval, most: number): Interval =>
+  withBounds(interval, interval.low, Math.max(interval.mean, Math.min(most, interval.high)));
 
 /**
  * Removes the upper bound of an estimate that may be too low, and the lower bound of one that may be too
  * high.
  */
-export const opened = (interval: Interval, bias: Bias, most = Number.POSITIVE_INFINITY): Interval =>
-  between(interval, bias.mayBeTooHigh ? 0 : interval.low, bias.mayBeTooLow ? most : interval.high);
+export const withoutBiasedBounds = (
+  interval: Interval,
+  bias: Bias,
+  most = Number.POSITIVE_INFINITY,
+): Interval =>
+  withBounds(interval, bias.mayBeTooHigh ? 0 : interval.low, bias.mayBeTooLow ? most : interval.high);
 
 export function measuresOf(input: MeasureInput, bias: Bias): DayMeasures {
   const { estimator, system, pieceLength, within } = input;
   const found: DayMeasures = {};
   const title = measureTitle("clientLatency", [system.protocol]);
   if (estimator.day.get("answered") > 0) {
-    found["clientLatency"] = { title, dimension: "time", ...opened(estimator.mean(meanLatency), bias) };
+    found["clientLatency"] = {
+      title,
+      dimension: "time",
+      ...withoutBiasedBounds(estimator.mean(meanLatency), bias),
+    };
     for (const [name, p] of Object.entries(QUANTILES))
       found[`clientLatency.${name}`] = {
         title: `${title}, ${name}`,
         dimension: "time",
-        ...opened(estimator.quantile(p), bias),
+        ...withoutBiasedBounds(estimator.quantile(p), bias),
       };
   }
   const reversed = { mayBeTooLow: bias.mayBeTooHigh, mayBeTooHigh: bias.mayBeTooLow };
   const fraction = (key: string): Interval =>
-    opened(
+    withoutBiasedBounds(
       estimator.fraction((totals) => totals.get(key)),
       reversed,
       1,
@@ -80,7 +88,7 @@ export function measuresOf(input: MeasureInput, bias: Bias): DayMeasures {
     found["missedTime"] = {
       title: "time with over 1% of requests late or lost",
       dimension: "time",
-      ...opened(atMost(missed, length), bias, length),
+      ...withoutBiasedBounds(capUpperBound(missed, length), bias, length),
     };
   }
   // Protocol metrics and costs could be biased in either direction, so any bias removes both bounds.
@@ -127,7 +135,7 @@ function ownMeasures(
         : estimator.mean(estimate, estimator.unseenFraction * (dimension === "one" ? 1 : Math.abs(value)));
     const isFraction = isShare ?? name.endsWith("Share");
     const most = isFraction ? 1 : Number.POSITIVE_INFINITY;
-    found[name] = { title, dimension, ...opened(atMost(interval, most), bias, most) };
+    found[name] = { title, dimension, ...withoutBiasedBounds(capUpperBound(interval, most), bias, most) };
   }
   return found;
 }
@@ -150,7 +158,7 @@ function costMeasures({ estimator, system, pieceLength, expected }: MeasureInput
     const metric: Metric = (totals) => bill(totals)[item];
     const interval = estimator.sum(metric, unit, estimator.perLoad(metric, expected));
     const isCertain = item === "machines" && unit === 0;
-    return { title, dimension: "one", ...(isCertain ? interval : opened(interval, bias)) };
+    return { title, dimension: "one", ...(isCertain ? interval : withoutBiasedBounds(interval, bias)) };
   };
   const machineCost = cost("cost of the machines [$]", "machines");
   if (prices.perByte === undefined && prices.request === undefined) return { machineCost };

@@ -49,28 +49,28 @@ export const requestsOf = (pieces: readonly DayPiece[]): number =>
   pieces.reduce((sum, { requests }) => sum + requests, 0);
 
 /** Load levels, busiest first. Each number is the fraction of pieces at that level or above. */
-const LOADS = [
+const LOAD_LEVELS = [
   ["highest load", 0.06],
   ["high load", 0.2],
   ["medium load", 0.5],
   ["low load", 1],
 ] as const;
 /** Maximum fraction of the pieces that go into the "steepest rise" group. */
-const STEEPEST = 0.06;
+const STEEPEST_FRACTION = 0.06;
 /** A rise of at most this many requests is treated as a rounding error. */
-const LEAST_RISE = 1e-3;
+const MIN_RISE = 1e-3;
 
 /** Groups the pieces into the steepest ramp-up and four load levels. Omits empty groups. */
 export function partsOf(pieces: readonly DayPiece[]): DayPart[] {
   const steepest = [...pieces]
     .sort((a, b) => b.rise - a.rise || a.from - b.from)
-    .slice(0, Math.round(STEEPEST * pieces.length))
-    .filter(({ rise }) => rise > LEAST_RISE);
+    .slice(0, Math.round(STEEPEST_FRACTION * pieces.length))
+    .filter(({ rise }) => rise > MIN_RISE);
   const taken = new Set(steepest);
   const byLoad = pieces
     .filter((piece) => !taken.has(piece))
     .sort((a, b) => b.requests - a.requests || a.from - b.from);
-  const ends = LOADS.map(([, fraction]) => Math.ceil(fraction * byLoad.length));
-  const levels = LOADS.map(([name], i) => ({ name, pieces: byLoad.slice(ends[i - 1] ?? 0, ends[i]) }));
+  const ends = LOAD_LEVELS.map(([, fraction]) => Math.ceil(fraction * byLoad.length));
+  const levels = LOAD_LEVELS.map(([name], i) => ({ name, pieces: byLoad.slice(ends[i - 1] ?? 0, ends[i]) }));
   return [{ name: "steepest rise", pieces: steepest }, ...levels].filter((part) => part.pieces.length > 0);
 }

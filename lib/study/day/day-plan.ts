@@ -33,62 +33,62 @@ export interface PlanInput extends Pick<Probed, "safeRate" | "lead"> {
   readonly surprises: readonly DayPiece[];
 }
 
-export const USUAL_RUNS = 6;
-const [LEAST_RUNS, MOST_RUNS] = [4, 10];
+export const DEFAULT_RUNS = 6;
+const [MIN_RUNS, MAX_RUNS] = [4, 10];
 /** Minimum budget, in requests over all runs, for pieces that accuracy depends on. Applies at any effort. */
-export const LEAST_BUDGET = 3e6;
+export const MIN_BUDGET = 3e6;
 /**
  * This many requests simulate in under a second, so they are spent on extra runs even at the lowest effort.
  */
-const NEGLIGIBLE = 1e5;
+const NEGLIGIBLE_REQUESTS = 1e5;
 /** The number of runs is reduced if the default number would simulate more than this many requests. */
-const COSTLY = 1.3e7;
+const COSTLY_REQUESTS = 1.3e7;
 const BUSIEST_PIECES = 2;
 /** Autoscaling may fall behind when a piece's peak rate is this many times the mean rate just before it. */
-const SURGE = 1.3;
+const SURGE_FACTOR = 1.3;
 /**
  * If sampling would cover at least this fraction of the day's requests, the whole day is simulated instead.
  */
-const NEARLY_ALL = 0.7;
+const FULL_DAY_THRESHOLD = 0.7;
 /** Target relative error of one run. Strata are split until it is met, even if that exceeds the budget. */
 const TARGET_ERROR = 0.1;
-const [MOST_EXTRA_STRATA, MOST_STRATA] = [24, 60];
+const [MAX_STRATA_OVER_BUDGET, MAX_STRATA] = [24, 60];
 
 const clamp = (value: number, least: number, most: number): number => Math.min(most, Math.max(least, value));
 const indexesOf = (pieces: Iterable<DayPiece>): number[] => Array.from(pieces, ({ index }) => index);
-const highest = (pieces: readonly DayPiece[], by: (piece: DayPiece) => number): DayPiece[] =>
+const sortDescending = (pieces: readonly DayPiece[], by: (piece: DayPiece) => number): DayPiece[] =>
   [...pieces].sort((a, b) => by(b) - by(a) || b.requests - a.requests || a.from - b.from);
 
 export function planDay(input: PlanInput): DayPlan {
   const { day, pieces, parts, budget, limit, lead } = input;
   const full = (least: number): DayPlan => ({
-    runs: clamp(Math.floor(budget / day.whole), least, MOST_RUNS),
+    runs: clamp(Math.floor(budget / day.whole), least, MAX_RUNS),
     required: indexesOf(pieces),
     stressed: [],
     strata: [],
   });
-  if (input.hasEvents || (LEAST_RUNS * day.whole <= budget && day.whole <= limit)) return full(LEAST_RUNS);
+  if (input.hasEvents || (MIN_RUNS * day.whole <= budget && day.whole <= limit)) return full(MIN_RUNS);
   const stressed = stressedPieces(input);
   const busiest = [
-    ...highest(pieces, ({ peak }) => peak).slice(0, BUSIEST_PIECES),
-    highest(pieces, ({ requests }) => requests)[0],
+    ...sortDescending(pieces, ({ peak }) => peak).slice(0, BUSIEST_PIECES),
+    sortDescending(pieces, ({ requests }) => requests)[0],
   ];
   const required = new Set([pieces[0], ...stressed, ...busiest]);
   const requiredCost = requestsOf([...required]);
   const windowCost = (day.whole / day.length) * (pieces[0].to + lead);
-  const windows = Math.floor((budget / USUAL_RUNS - requiredCost) / windowCost);
+  const windows = Math.floor((budget / DEFAULT_RUNS - requiredCost) / windowCost);
   const groups = parts.map((part) => part.pieces.filter((piece) => !required.has(piece)));
-  const strata = stratify(groups, difficultyOf(input, required), Math.min(windows, MOST_STRATA));
+  const strata = stratify(groups, difficultyOf(input, required), Math.min(windows, MAX_STRATA));
   const cost = requiredCost + strata.length * windowCost;
   const runsFor = (requests: number): number =>
-    clamp(Math.floor(Math.max(budget, COSTLY) / requests), LEAST_RUNS, USUAL_RUNS);
-  if (cost >= NEARLY_ALL * day.whole && day.whole <= limit) return full(runsFor(day.whole));
+    clamp(Math.floor(Math.max(budget, COSTLY_REQUESTS) / requests), MIN_RUNS, DEFAULT_RUNS);
+  if (cost >= FULL_DAY_THRESHOLD * day.whole && day.whole <= limit) return full(runsFor(day.whole));
   return {
-    runs: clamp(Math.floor(Math.max(budget, NEGLIGIBLE) / cost), runsFor(cost), MOST_RUNS),
+    runs: clamp(Math.floor(Math.max(budget, NEGLIGIBLE_REQUESTS) / cost), runsFor(cost), MAX_RUNS),
     required: indexesOf(required).sort((a, b) => a - b),
     stressed: indexesOf(stressed),
     // Add the required pieces as a last stratum. Only a run that stopped before reaching them all samples it.
-    strata: [...strata, highest([...required], ({ peak }) => -peak)].map(indexesOf),
+    strata: [...strata, sortDescending([...required], ({ peak }) => -peak)].map(indexesOf),
   };
 }
 
@@ -107,9 +107,9 @@ function stressedPieces(input: PlanInput): DayPiece[] {
   const found = new Set(
     pieces.filter((piece) => piece.peak > safeRate || surprises.some((other) => resembles(piece, other))),
   );
-  let left = Math.max(budget, LEAST_BUDGET) / USUAL_RUNS;
-  for (const piece of highest(pieces, ({ index }) => surges[index])) {
-    if (surges[piece.index] < SURGE || left <= 0) break;
+  let left = Math.max(budget, MIN_BUDGET) / DEFAULT_RUNS;
+  for (const piece of sortDescending(pieces, ({ index }) => surges[index])) {
+    if (surges[piece.index] < SURGE_FACTOR || left <= 0) break;
     found.add(piece);
     left -= piece.requests + piece.peak * input.lead;
   }
@@ -126,7 +126,7 @@ function difficultyOf(input: PlanInput, required: ReadonlySet<DayPiece>): (piece
   const peaks = pieces.filter((piece) => !required.has(piece)).map(({ peak }) => peak);
   const top = Math.min(capacity ?? Number.POSITIVE_INFINITY, Math.max(Number.MIN_VALUE, ...peaks));
   const guesses = pieces.map((piece) => {
-    const load = Math.max(piece.peak / top, isAutoscaled ? surgeOf(input, piece) / SURGE : 0);
+    const load = Math.max(piece.peak / top, isAutoscaled ? surgeOf(input, piece) / SURGE_FACTOR : 0);
     return piece.requests / (1 - 0.9 * Math.min(1, load));
   });
   return ({ index }) => guesses[index];
@@ -146,9 +146,9 @@ function stratify(
 ): DayPiece[][] {
   const strata = groups
     .filter((group) => group.length > 0)
-    .map((group) => highest(group, (piece) => -difficulty(piece)));
+    .map((group) => sortDescending(group, (piece) => -difficulty(piece)));
   const total = strata.flat().reduce((sum, piece) => sum + difficulty(piece), 0);
-  while (strata.length > 0 && strata.length < Math.max(affordable, MOST_EXTRA_STRATA)) {
+  while (strata.length > 0 && strata.length < Math.max(affordable, MAX_STRATA_OVER_BUDGET)) {
     const variances = strata.map((stratum) => samplingVariance(stratum.map(difficulty)));
     const error = Math.sqrt(variances.reduce((sum, variance) => sum + variance, 0));
     if (error <= TARGET_ERROR * total && strata.length >= affordable) break;

@@ -48,9 +48,9 @@ export interface Probed {
 }
 
 /** Minimum length of the warm-up, as a multiple of the backlog's relaxation time. */
-const RELAXATIONS = 6;
+const MIN_RELAXATION_TIMES = 6;
 const POLLS_PER_LEAD = 30;
-const [LEAST_POLLS, MOST_POLLS] = [120, 600];
+const [MIN_POLLS, MAX_POLLS] = [120, 600];
 /** A probe takes more than the minimum number of polls only if it stays within this many requests. */
 const CHEAP_REQUESTS = 20_000;
 /** A probe shortens its polling interval if it would otherwise simulate more than this many requests. */
@@ -58,12 +58,12 @@ const COSTLY_REQUESTS = 300_000;
 /**
  * A probe fails once the backlog exceeds this many jobs. High arrival rates raise the limit up to tenfold.
  */
-const FLOOD = 50_000;
+const BACKLOG_LIMIT = 50_000;
 /** Safety margin for noisy probes. The safe rate is at most this fraction of the lowest rate that failed. */
 const MARGIN = 0.95;
 /** Factor by which the warm-up is extended if that avoids simulating hours of the day continuously. */
-const LONGER = 4;
-const MOST_WARMING_REQUESTS = 3e6;
+const LEAD_EXTENSION = 4;
+const MAX_WARMING_REQUESTS = 3e6;
 
 class Prober {
   simulated = 0;
@@ -81,10 +81,10 @@ class Prober {
     if (watch.isWarm) return;
     const { pieces, settle } = this.task;
     const rate = requestsOf(pieces) / pieces[pieces.length - 1].to;
-    const most = Math.min(MOST_WARMING_REQUESTS, requestsOf(pieces));
+    const most = Math.min(MAX_WARMING_REQUESTS, requestsOf(pieces));
     this.offer(rate, ({ run }) => {
-      while (!watch.isWarm && run.issued < most && run.backlog(rate) < 10 * FLOOD) {
-        run.advance(run.now + Math.min(settle, FLOOD / rate));
+      while (!watch.isWarm && run.issued < most && run.backlog(rate) < 10 * BACKLOG_LIMIT) {
+        run.advance(run.now + Math.min(settle, BACKLOG_LIMIT / rate));
         watch.check(run);
       }
     });
@@ -112,10 +112,10 @@ class Prober {
     factor: number,
   ): { readonly normalBacklog: number | null; readonly goodput: number } {
     const { settle, lead } = this.task;
-    const affordableStep = COSTLY_REQUESTS / LEAST_POLLS / rate;
+    const affordableStep = COSTLY_REQUESTS / MIN_POLLS / rate;
     const step = factor * Math.max(settle / POLLS_PER_LEAD, Math.min(lead / POLLS_PER_LEAD, affordableStep));
-    const polls = Math.min(MOST_POLLS, Math.max(LEAST_POLLS, CHEAP_REQUESTS / (rate * step)));
-    const flood = Math.max(FLOOD, Math.min(10 * FLOOD, rate * settle));
+    const polls = Math.min(MAX_POLLS, Math.max(MIN_POLLS, CHEAP_REQUESTS / (rate * step)));
+    const flood = Math.max(BACKLOG_LIMIT, Math.min(10 * BACKLOG_LIMIT, rate * settle));
     return this.offer(rate, (session) => {
       const { run } = session;
       let [ended, answered] = [0, 0];
@@ -154,7 +154,7 @@ class Prober {
 function normalBacklogOf(backlogs: readonly number[]): number | null {
   const { mean, variance } = Moments.of(backlogs);
   const squaredStep = Moments.of(backlogs.slice(1).map((backlog, i) => (backlog - backlogs[i]) ** 2)).mean;
-  if (2 * variance > (POLLS_PER_LEAD / RELAXATIONS) * squaredStep) return null;
+  if (2 * variance > (POLLS_PER_LEAD / MIN_RELAXATION_TIMES) * squaredStep) return null;
   return mean + 2 * Math.sqrt(variance) + 2;
 }
 
@@ -184,9 +184,9 @@ export function probeDay(task: ProbeTask, seed: number): Probed {
     const found = searchSafeRate(prober, rates);
     const unsafeRequests = requestsOf(pieces.filter(({ peak }) => peak > found.safeRate));
     const isCostly = affordable !== null && unsafeRequests > affordable;
-    const normalBacklog = isCostly ? prober.probe(highest, LONGER) : null;
+    const normalBacklog = isCostly ? prober.probe(highest, LEAD_EXTENSION) : null;
     const { simulated } = prober;
     if (normalBacklog === null) return { ...found, lead, simulated };
-    return { safeRate: highest, normalBacklog, lead: LONGER * lead, simulated };
+    return { safeRate: highest, normalBacklog, lead: LEAD_EXTENSION * lead, simulated };
   }).value;
 }

@@ -61,7 +61,7 @@ export interface DayRun {
   readonly simulated: number;
 }
 
-const closed = (tally: OpenTally): Tally => ({ ...tally, latencies: tally.latencies.toJSON() });
+const serializeTally = (tally: OpenTally): Tally => ({ ...tally, latencies: tally.latencies.toJSON() });
 
 class DayRunner {
   readonly followed: readonly OpenTally[];
@@ -94,7 +94,7 @@ class DayRunner {
     const { pieces, lead } = this.task;
     const left = stratum.filter((index) => !this.done.has(index));
     const tally = newTally();
-    if (left.length === 0) return { ...closed(tally), weight: 0 };
+    if (left.length === 0) return { ...serializeTally(tally), weight: 0 };
     const piece = pieces[left[Math.floor(position * left.length)]];
     this.inStretch(piece, (stretch) => {
       stretch.measure(piece, tally);
@@ -103,7 +103,7 @@ class DayRunner {
       const lasts = ({ from, to }: BacklogPeriod): boolean => from < piece.to && to - from >= lead;
       if (stretch.backlogs.some(lasts)) this.surprises.push(piece.index);
     });
-    return { ...closed(tally), weight: left.length };
+    return { ...serializeTally(tally), weight: left.length };
   }
 
   /**
@@ -125,7 +125,7 @@ class DayRunner {
         const isBacklogged = piece.to < stretch.backloggedAt + lead;
         const mustGoOn = isCold || isBacklogged || piece.to < stressedAt + lead;
         if (!isBacklogged) this.spent += piece.requests;
-        if (mustGoOn && this.isCut(stretch, isBacklogged, isCold)) break;
+        if (mustGoOn && this.mustStopEarly(stretch, isBacklogged, isCold)) break;
         const next = plan.required.find((index) => index > piece.index);
         if (!mustGoOn && (next === undefined || pieces[next].from > piece.to + lead)) break;
       }
@@ -134,7 +134,7 @@ class DayRunner {
   }
 
   /** Returns true if continuous simulation must stop early, and records the reason in `cuts`. */
-  private isCut(stretch: Stretch, isBacklogged: boolean, isCold: boolean): boolean {
+  private mustStopEarly(stretch: Stretch, isBacklogged: boolean, isCold: boolean): boolean {
     const { pieces, limit } = this.task;
     if (stretch.floodedAt !== null) {
       this.cuts.push({ reason: "flood", at: stretch.floodedAt });
@@ -171,7 +171,7 @@ export function runDay(task: DayTask, index: number, seed: number): DayRun {
     runner.followRequired();
     const sampled = plan.strata.map((stratum, i) => runner.sample(stratum, (index + offsets[i]) / plan.runs));
     const { followed, backlogs, cuts, surprises, simulated } = runner;
-    return { followed: followed.map(closed), sampled, backlogs, cuts, surprises, simulated };
+    return { followed: followed.map(serializeTally), sampled, backlogs, cuts, surprises, simulated };
   });
   const clocks = Object.entries(own).filter(
     ([name, value]) => name in clockMeasures && Number.isFinite(value),

@@ -138,7 +138,7 @@ export function arrivalsFrom(schedule: ScheduleSpec, start: number, random: Rand
 
 /** Caches count as warm once they have not grown during the most recent 10% of requests. */
 const QUIET_FRACTION = 0.1;
-const LEAST_QUIET_REQUESTS = 500;
+const MIN_QUIET_REQUESTS = 500;
 
 /** Detects when initially empty caches have reached a steady state. */
 export class CacheWatch {
@@ -160,7 +160,7 @@ export class CacheWatch {
     if (this.isWarm) return;
     const entries = run.cachedEntries();
     if (entries > this.entries) [this.entries, this.grewAt] = [entries, run.issued];
-    const quiet = Math.max(LEAST_QUIET_REQUESTS, QUIET_FRACTION * run.issued);
+    const quiet = Math.max(MIN_QUIET_REQUESTS, QUIET_FRACTION * run.issued);
     this.isWarm = run.now >= this.expiry || run.issued - this.grewAt >= quiet;
   }
 }

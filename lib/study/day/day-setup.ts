@@ -87,10 +87,10 @@ const KEYS = [
   "effort",
   "survive",
 ] as const;
-const USUAL_BUDGET = 6e6;
-const USUAL_LIMIT = 1e7;
+const DEFAULT_BUDGET = 6e6;
+const DEFAULT_LIMIT = 1e7;
 /** Approximate number of warm-ups per run, used to divide the request limit among them. */
-const USUAL_STRETCHES = 10;
+const WARM_UPS_PER_RUN = 10;
 
 export function setupOf(options: DayOptions): DaySetup {
   refuseMisplaced(WHERE, "option", options, [...KEYS, ...JOB_KEYS]);
@@ -99,7 +99,7 @@ export function setupOf(options: DayOptions): DaySetup {
   const load = { ...workload, arrivals: arrivalsOf(options) };
   const seed = checkSeed(options.seed);
   checkNumber(WHERE, "effort", effort, { dimension: "one", above: 0, max: 1000, meaning: "effort" });
-  const limit = USUAL_LIMIT * Math.max(1, effort);
+  const limit = DEFAULT_LIMIT * Math.max(1, effort);
   const day = new LoadSchedule(load.arrivals);
   const hasEvents = !(system.faults ?? []).every(isPermanent);
   if (hasEvents && day.whole > limit)
@@ -124,7 +124,7 @@ export function setupOf(options: DayOptions): DaySetup {
     limit,
     hasEvents,
     ...times,
-    budget: USUAL_BUDGET * effort,
+    budget: DEFAULT_BUDGET * effort,
     bottleneck:
       first === undefined ? null : { resource: first.resource, capacity: highestRate / first.utilization },
     overloadRate: unbounded === undefined ? null : highestRate / unbounded.utilization,
@@ -169,6 +169,6 @@ function timeScalesOf(
   const expiry = Math.max(0, ...(cacheExpiries?.(settings) ?? []).filter((time) => time < day.length));
   // Extend the warm-up by two cache TTLs, if affordable. The first flushes entries left by earlier pieces,
   // and the second leaves room to randomize when the new entries expire.
-  const affordable = day.whole <= limit ? day.length : ((limit / day.whole) * day.length) / USUAL_STRETCHES;
+  const affordable = day.whole <= limit ? day.length : ((limit / day.whole) * day.length) / WARM_UPS_PER_RUN;
   return { settle, lead: given ?? adapt + Math.min(2 * expiry, affordable), expiry, length };
 }

@@ -52,9 +52,9 @@ export interface StretchSettings {
 }
 
 /** Backlog at which arrivals are stopped, because the engine can hold at most a million requests. */
-export const MOST_BACKLOG = 900_000;
+export const MAX_BACKLOG = 900_000;
 const POLL_SECONDS = 5;
-const MOST_REQUESTS_PER_POLL = 50_000;
+const MAX_REQUESTS_PER_POLL = 50_000;
 /** A small but above-normal backlog counts only after it has lasted this many seconds. */
 const LASTING_SECONDS = 30;
 
@@ -131,7 +131,7 @@ export class Stretch {
   advance(time: number): void {
     const { run } = this.session;
     const end = time - this.offset;
-    const step = Math.min(POLL_SECONDS, MOST_REQUESTS_PER_POLL / this.rate);
+    const step = Math.min(POLL_SECONDS, MAX_REQUESTS_PER_POLL / this.rate);
     while (run.now < end) {
       run.advance(Math.min(end, run.now + step));
       this.poll(run.backlog(this.rate));
@@ -151,7 +151,7 @@ export class Stretch {
     const isLarge = period.peak > 4 * settings.normalBacklog + 50;
     if (isLarge && this.backlogs.at(-1) !== period) this.backlogs.push(period);
     if (isLarge || time - period.from >= LASTING_SECONDS) this.backloggedAt = time;
-    if (backlog > MOST_BACKLOG && this.floodedAt === null) {
+    if (backlog > MAX_BACKLOG && this.floodedAt === null) {
       this.floodedAt = time;
       this.session.run.setArrivals(null);
     }

@@ -4,7 +4,7 @@ import { LatencyHistogram } from "../../statistics/histogram.ts";
 import type { PieceTally, Tally } from "./day-stretch.ts";
 
 /** A piece misses the SLO if more than this fraction of its requests are late or lost. */
-const MOST_LATE = 0.01;
+const MAX_LATE_FRACTION = 0.01;
 
 const PIECE_SUMS = {
   pieces: () => 1,
@@ -14,7 +14,7 @@ const PIECE_SUMS = {
   timedOut: ({ timedOut }) => timedOut,
   inTime: ({ inTime }) => inTime,
   seconds: ({ seconds }) => seconds,
-  missedPieces: ({ requests, inTime }) => Number(requests - inTime > MOST_LATE * requests),
+  missedPieces: ({ requests, inTime }) => Number(requests - inTime > MAX_LATE_FRACTION * requests),
 } as const satisfies Readonly<Record<string, (piece: PieceTally) => number>>;
 
 /** Maps each counter and latency bucket in a set of tallies to an index in the `Totals` vector. */

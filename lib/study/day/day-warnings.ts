@@ -8,7 +8,7 @@ import { startOf } from "../diagnosis/lasting-faults.ts";
 import { percent } from "../diagnosis/state.ts";
 import type { DayPiece } from "./day-parts.ts";
 import type { Cut, DayRun } from "./day-run.ts";
-import { type BacklogPeriod, MOST_BACKLOG, type PieceTally } from "./day-stretch.ts";
+import { type BacklogPeriod, MAX_BACKLOG, type PieceTally } from "./day-stretch.ts";
 import type { Totals } from "./day-totals.ts";
 
 /** The resource that saturates first, calculated from the system's settings without simulating. */
@@ -134,13 +134,13 @@ export function lossWarnings(day: Totals, simulated: readonly PieceTally[], piec
   return warnings;
 }
 
-const TOO_GOOD = "so latencies and losses may be higher than shown";
+const UNDERESTIMATE_NOTE = "so latencies and losses may be higher than shown";
 
 const CUT_MESSAGES: Readonly<Record<Cut["reason"], (at: string) => string>> = {
   flood: (at) =>
-    `the backlog exceeds ${countText(MOST_BACKLOG)} requests at ${at} and was not simulated until it drained, ${TOO_GOOD}`,
+    `the backlog exceeds ${countText(MAX_BACKLOG)} requests at ${at} and was not simulated until it drained, ${UNDERESTIMATE_NOTE}`,
   limit: (at) =>
-    `continuous simulation stopped at ${at}, while the load was too high for short samples to capture queue buildup, ${TOO_GOOD}; increase "effort"`,
+    `continuous simulation stopped at ${at}, while the load was too high for short samples to capture queue buildup, ${UNDERESTIMATE_NOTE}; increase "effort"`,
   "cold caches": (at) =>
     `continuous simulation stopped at ${at}, while the caches were still filling, so hit rates may be higher and latencies lower than shown; increase "effort"`,
 };
@@ -156,7 +156,7 @@ export function cutWarnings(runs: readonly DayRun[], pieceLength: number): Warni
   if (messages.length === 0 && surprises.length > 0) {
     const at = clockText(Math.min(...surprises) * pieceLength);
     messages.push(
-      `the sample at ${at} had a backlog that was not simulated in full, ${TOO_GOOD}; increase "effort"`,
+      `the sample at ${at} had a backlog that was not simulated in full, ${UNDERESTIMATE_NOTE}; increase "effort"`,
     );
   }
   return messages.map((message) => ({ kind: "short-run", message }));

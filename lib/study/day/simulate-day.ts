@@ -18,13 +18,13 @@ import { runJob } from "../job.ts";
 import { isPermanent } from "../requests.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { billingSentence, isAutoscaled } from "../run-cost.ts";
-import { readFailures, type Scenario, UNDISTURBED } from "../sizing/scenarios.ts";
+import { NO_FAILURE, readFailures, type Scenario } from "../sizing/scenarios.ts";
 import { type Staged, stage } from "../sizing/staging.ts";
-import { answerOf, type DayAnswer, type DayPartAnswer, type DayPoint } from "./day-answer.ts";
+import { buildDayAnswer, type DayAnswer, type DayPartAnswer, type DayPoint } from "./day-answer.ts";
 import { DayEstimator } from "./day-estimates.ts";
-import { type Bias, meanLatency, measuresOf, opened } from "./day-measures.ts";
+import { type Bias, meanLatency, measuresOf, withoutBiasedBounds } from "./day-measures.ts";
 import { type DayPiece, requestsOf } from "./day-parts.ts";
-import { type DayPlan, LEAST_BUDGET, planDay, USUAL_RUNS } from "./day-plan.ts";
+import { type DayPlan, DEFAULT_RUNS, MIN_BUDGET, planDay } from "./day-plan.ts";
 import type { Probed } from "./day-probe.ts";
 import type { DayRun, DayTask } from "./day-run.ts";
 import { type DayOptions, type DaySetup, setupOf } from "./day-setup.ts";
@@ -45,7 +45,7 @@ export type { DayMeasure } from "./day-measures.ts";
 export type { DayOptions } from "./day-setup.ts";
 
 /** Maximum number of attempts. The day is replanned whenever a sampled piece has an unexpected backlog. */
-const MOST_ATTEMPTS = 3;
+const MAX_ATTEMPTS = 3;
 
 /**
  * Simulates a day of changing load, and estimates its latency, losses, and cost.
@@ -66,7 +66,7 @@ export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
   if (failures.length === 0) rejectIdleSettings([options]);
   const { requests: _, ...scaled } = options;
   const days: DayAnswer[] = [];
-  for (const failure of failures.length === 0 ? [UNDISTURBED] : failures)
+  for (const failure of failures.length === 0 ? [NO_FAILURE] : failures)
     days.push(await simulateStaged(stageDay(failure, system, load, within ?? 0), scaled));
   return days.reduce((worst, day) => (isWorse(day, worst) ? day : worst));
 }
@@ -131,7 +131,7 @@ export async function simulateStaged(
     simulated += runs.reduce((sum, run) => sum + run.simulated, 0);
     const found = runs.flatMap((run) => run.surprises);
     const isCut = runs.some(({ cuts }) => cuts.length > 0);
-    if (found.length === 0 || isCut || attempt === MOST_ATTEMPTS)
+    if (found.length === 0 || isCut || attempt === MAX_ATTEMPTS)
       return withOrigin(resultOf(setup, plan, runs, simulated, notes), {
         ...origin,
         facts: factsSince(started, options),
@@ -142,7 +142,7 @@ export async function simulateStaged(
 
 async function probe(setup: DaySetup, options: DayOptions): Promise<Probed> {
   const { system, load, pieces, settle, lead, overloadRate, budget, seed } = setup;
-  const affordable = options.before === undefined ? Math.max(budget, LEAST_BUDGET) / USUAL_RUNS : null;
+  const affordable = options.before === undefined ? Math.max(budget, MIN_BUDGET) / DEFAULT_RUNS : null;
   const task = {
     kind: "day probe",
     point: "",
@@ -229,7 +229,7 @@ function resultOf(
       lostShare: requests === 0 ? 0 : 1 - answered / requests,
     }),
   );
-  return answerOf({
+  return buildDayAnswer({
     requests: day.whole,
     length: day.length,
     simulated,
@@ -296,7 +296,7 @@ function partAnswer(
     pieces: pieces.length,
     simulated: new Set(simulated.map(({ index }) => index)).size,
     rate: expected / pieces.length / (busiest.to - busiest.from),
-    clientLatency: opened(estimator.mean(meanLatency), bias),
+    clientLatency: withoutBiasedBounds(estimator.mean(meanLatency), bias),
     p99: estimator.day.quantile(0.99),
     lostShare: requests === 0 ? 0 : 1 - estimator.day.get("answered") / requests,
     busiestAt: busiest.from,

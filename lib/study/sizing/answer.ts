@@ -13,12 +13,19 @@ import { BaseResult, type Result } from "../results/common.ts";
 import type { FigureWords } from "../results/figure-words.ts";
 import { originOf } from "../results/origin.ts";
 import { TextTable, withTable } from "../results/result-table.ts";
-import type { Facts } from "./facts.ts";
+import type { SearchFindings } from "./facts.ts";
 import type { FormulaAnswer } from "./formula.ts";
 import { sizingPlot } from "./plot.ts";
-import { doubtText, formulaText, growthText, headlineOf, measuredText, reasonsOf } from "./sentences.ts";
+import {
+  formulaText,
+  headlineOf,
+  headroomText,
+  measuredText,
+  reasonsOf,
+  uncertaintyText,
+} from "./sentences.ts";
 import type { Trial } from "./trials.ts";
-import { type Sought, valueText } from "./value-words.ts";
+import { type SizedParameter, valueText } from "./value-words.ts";
 
 /** The cost of a sized system. It includes machines, and also traffic and requests if they have prices. */
 export interface SizingCost {
@@ -86,12 +93,12 @@ export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
   readonly tried: readonly TriedCandidate[];
   /** The result in one sentence. */
   readonly headline: string;
-  readonly #sought: Sought;
-  readonly #facts: Facts;
+  readonly #sought: SizedParameter;
+  readonly #facts: SearchFindings;
   /** Label of the candidate whose metrics appear in the table, such as "11 servers". */
   readonly #shown: string;
 
-  constructor(facts: Facts) {
+  constructor(facts: SearchFindings) {
     super();
     this.#facts = facts;
     const { sought, points, index, needs, misses, trials, formula, protocol, billed } = facts;
@@ -119,11 +126,11 @@ export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
       needs.some(({ trial }) => trial.failure !== null && message.includes(trial.failure));
     this.reasons = [
       ...reasonsOf(facts),
-      ...doubtText(facts, deciding),
+      ...uncertaintyText(facts, deciding),
       ...warningSentences(this.warnings.filter((warning) => !isStated(warning))),
       ...(billed === null ? [] : [billed]),
       ...formulaText(facts, this.formula),
-      ...growthText(facts),
+      ...headroomText(facts),
     ];
   }
 

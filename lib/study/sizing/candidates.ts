@@ -28,7 +28,7 @@ export interface Candidates {
   readonly isOrdered: boolean;
 }
 
-const MOST_VALUES = 1_000_000;
+const MAX_VALUES = 1_000_000;
 
 /** Validates a range and expands it into candidates. Only dimensionless ranges are expanded into integers. */
 export function readCandidates(
@@ -47,36 +47,38 @@ export function readCandidates(
     throw new DomainError(`${where}: ${name} must have finite ends, got ${show(list)}`);
   const isRange = list === given && isOrdered && list.length === 2;
   const values = isRange
-    ? between(where, name, list[0], list[1], dimension)
+    ? expandRange(where, name, list[0], list[1], dimension)
     : [...new Set(list as PointValue[])];
   if (isOrdered) (values as number[]).sort((a, b) => a - b);
   return { name, values, isOrdered };
 }
 
-function between(where: string, name: string, from: number, to: number, dimension: Dimension): number[] {
+function expandRange(where: string, name: string, from: number, to: number, dimension: Dimension): number[] {
   if (!(from <= to))
     throw new DomainError(`${where}: ${name} must go from low to high, got ${from} to ${to}`);
   if (dimension === "one" && Number.isInteger(from) && Number.isInteger(to)) {
-    if (to - from >= MOST_VALUES)
-      throw new DomainError(
-        `${where}: ${name} must have at most ${MOST_VALUES} values, got ${to - from + 1}`,
-      );
+    if (to - from >= MAX_VALUES)
+      throw new DomainError(`${where}: ${name} must have at most ${MAX_VALUES} values, got ${to - from + 1}`);
     return Array.from({ length: to - from + 1 }, (_, i) => from + i);
   }
   if (!(from > 0))
     throw new DomainError(`${where}: ${name} must be > 0 where it is no whole number, got ${from}`);
-  return roundValues(from, to);
+  return geometricSteps(from, to);
 }
 
 /**
  * Steps per power of ten, so each value is about 2.4% above the previous one (the E96 series of IEC 60063).
  */
-const STEPS = 96;
+const STEPS_PER_DECADE = 96;
 
-function roundValues(from: number, to: number): number[] {
+function geometricSteps(from: number, to: number): number[] {
   const values = new Set([from, to]);
-  for (let step = Math.floor(STEPS * Math.log10(from)); step <= STEPS * Math.log10(to); step++) {
-    const value = Number((10 ** (step / STEPS)).toPrecision(3));
+  for (
+    let step = Math.floor(STEPS_PER_DECADE * Math.log10(from));
+    step <= STEPS_PER_DECADE * Math.log10(to);
+    step++
+  ) {
+    const value = Number((10 ** (step / STEPS_PER_DECADE)).toPrecision(3));
     if (value > from && value < to) values.add(value);
   }
   return [...values];
@@ -103,8 +105,8 @@ export function parseRange(where: string, name: string, text: string): readonly 
   const [from, to, step] = numbers;
   if (step === undefined) return [[from, to], dimension];
   const length = Math.floor((to - from) / step + 1e-9) + 1;
-  if (length > MOST_VALUES)
-    throw new DomainError(`${where}: ${name} must have at most ${MOST_VALUES} values, got ${length}`);
+  if (length > MAX_VALUES)
+    throw new DomainError(`${where}: ${name} must have at most ${MAX_VALUES} values, got ${length}`);
   return [{ values: Array.from({ length }, (_, i) => from + i * step) }, dimension];
 }
 

@@ -7,10 +7,10 @@
  */
 import { isAutoscaled, machineCost } from "../run-cost.ts";
 import type { SizingAnswer } from "./answer.ts";
-import { type Question, type Run, Search } from "./decide.ts";
+import { type RunTrial, Search, type SizingProblem } from "./decide.ts";
 
 /** Returns a lower bound on a candidate's cost, in US dollars per month. It is 0 for an autoscaled fleet. */
-function costOf({ from, points }: Question, index: number): number {
+function minCostOf({ from, points }: SizingProblem, index: number): number {
   const system = from.systemAt(points[index]);
   return isAutoscaled(system) ? 0 : (machineCost(system) ?? 0);
 }
@@ -19,20 +19,20 @@ function costOf({ from, points }: Question, index: number): number {
  * Restricts a search to the candidates that cost less than `most`, or returns null if none does. Assumes that
  * candidates are in ascending order of cost.
  */
-function below(question: Question, most: number): Question | null {
-  const affordable = question.points.findIndex((_, i) => costOf(question, i) >= most);
+function cheaperThan(question: SizingProblem, most: number): SizingProblem | null {
+  const affordable = question.points.findIndex((_, i) => minCostOf(question, i) >= most);
   if (affordable === 0) return null;
   return affordable < 0 ? question : { ...question, affordable };
 }
 
 /** Solves the sizing problems and returns the cheapest result. */
-export async function cheapestOf(questions: readonly Question[], run: Run): Promise<SizingAnswer> {
+export async function cheapestOf(questions: readonly SizingProblem[], run: RunTrial): Promise<SizingAnswer> {
   // Try the cheapest machines first. Finding a low cost early rules out more of the other configurations.
-  const inOrder = [...questions].sort((a, b) => costOf(a, 0) - costOf(b, 0));
+  const inOrder = [...questions].sort((a, b) => minCostOf(a, 0) - minCostOf(b, 0));
   let best: { readonly search: Search; readonly cost: number } | null = null;
   let last = new Search(inOrder[0], run);
   for (const question of inOrder) {
-    const cheaper = below(question, best?.cost ?? Number.POSITIVE_INFINITY);
+    const cheaper = cheaperThan(question, best?.cost ?? Number.POSITIVE_INFINITY);
     if (cheaper === null) continue;
     last = new Search(cheaper, run);
     if (best !== null && !(await last.canMeet())) continue;

@@ -20,9 +20,9 @@ interface NodeClass {
  * If the protocol does not declare which nodes are interchangeable, groups up to this size have each node
  * crashed separately.
  */
-const FEW_NODES = 7;
+const MAX_NODES_TRIED_SINGLY = 7;
 /** Above this many combinations, only crashes that are concentrated in one class of nodes are tried. */
-const MOST_COMBINATIONS = 35;
+const MAX_COMBINATIONS = 35;
 
 const listed = (names: readonly string[]): string => new Intl.ListFormat("en-US").format(names);
 
@@ -70,7 +70,8 @@ function classesOf(system: SystemSpec, members: readonly NodeId[]): NodeClass[] 
   const isKnown = nodeClass !== undefined || entry === "leader";
   const isUnique = (node: NodeId): boolean =>
     faults.some((fault) => "node" in fault && fault.node === node) ||
-    (!isKnown && (members.length <= FEW_NODES || node === members[0] || node === members.at(-1)));
+    (!isKnown &&
+      (members.length <= MAX_NODES_TRIED_SINGLY || node === members[0] || node === members.at(-1)));
   const classes = new Map<string, NodeClass>();
   for (const node of members) {
     const noun = nodeClass?.(node, settings) ?? role?.(node, settings) ?? (leader < 0 ? "node" : "follower");
@@ -96,7 +97,7 @@ function classesOf(system: SystemSpec, members: readonly NodeId[]): NodeClass[] 
 /**
  * Lists the ways to pick `count` items from classes of the given sizes. Each result has one count per class.
  */
-function splitsOf(sizes: readonly number[], count: number, most = MOST_COMBINATIONS): number[][] {
+function splitsOf(sizes: readonly number[], count: number, most = MAX_COMBINATIONS): number[][] {
   const splits: number[][] = [];
   const limit = Math.max(most, sizes.length);
   const extend = (taken: readonly number[], left: number): void => {

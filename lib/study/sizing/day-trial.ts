@@ -6,17 +6,17 @@ import { simulateStaged, stageDay } from "../day/simulate-day.ts";
 import { quantileOfLabel, referenceText } from "../estimation/measures.ts";
 import type { PointShape } from "../points.ts";
 import { SECONDS_PER_MONTH } from "../run-cost.ts";
-import { compare, type Judgement, judgeInterval, LOST, LOST_BESIDE_MEAN } from "./judgement.ts";
+import { checkInterval, compare, LOST, MAX_LOSS_WITH_MEAN_LATENCY, type TargetVerdict } from "./judgement.ts";
 import type { Requirement } from "./requirements.ts";
 import type { Scenario } from "./scenarios.ts";
 import type { SizingOptions } from "./smallest.ts";
-import { combined, overloaded, type Trial, type TrialSystem } from "./trials.ts";
+import { combineVerdicts, overloaded, type Trial, type TrialSystem } from "./trials.ts";
 
-const FEW_LOSSES: Requirement = {
+const DEFAULT_LOSS_TARGET: Requirement = {
   reference: { measure: LOST, statistic: "mean" },
   dimension: "one",
   isUpper: true,
-  limit: LOST_BESIDE_MEAN,
+  limit: MAX_LOSS_WITH_MEAN_LATENCY,
 };
 
 const complement = (one: Interval): Interval => ({
@@ -46,15 +46,15 @@ export async function runDayTrial(
   );
   const staged = stageDay(scenario, from.systemAt(point), from.workloadAt(point), tail?.limit ?? 0);
   const known = { point, scenario, added: staged.added };
-  const hopeless = overloaded(staged);
-  if (hopeless !== null) return { ...known, ...hopeless };
+  const overload = overloaded(staged);
+  if (overload !== null) return { ...known, ...overload };
   const day = await simulateStaged(staged, {
     ...options,
     progress: false,
     ...(tail && { within: tail.limit }),
   });
   const { answeredShare, inTimeShare, serversInUse, totalCost, machineCost } = day.measures;
-  const judgements = requirements.map((requirement): Judgement => {
+  const judgements = requirements.map((requirement): TargetVerdict => {
     const name = referenceText(requirement.reference);
     const estimate = day.measures[name];
     if (requirement === tail) {
@@ -64,14 +64,14 @@ export async function runDayTrial(
     }
     if (estimate === undefined && answeredShare.mean > 0)
       throw unknownName("size", "metric of a day", name, Object.keys(day.measures));
-    return judgeInterval(requirement, estimate);
+    return checkInterval(requirement, estimate);
   });
   const lost = complement(answeredShare);
-  if (tail === undefined && lost.mean > 0) judgements.push(judgeInterval(FEW_LOSSES, lost));
+  if (tail === undefined && lost.mean > 0) judgements.push(checkInterval(DEFAULT_LOSS_TARGET, lost));
   const cost = totalCost ?? machineCost;
   return {
     ...known,
-    ...combined(judgements),
+    ...combineVerdicts(judgements),
     isWhole: true,
     judgements,
     state: "steady",

@@ -5,11 +5,11 @@ import type { CompareSpec } from "../estimation/comparison.ts";
 import type { PointShape } from "../points.ts";
 import { billingSentence, machineCost, pricedMachines } from "../run-cost.ts";
 import { SizingAnswer, type SizingCost } from "./answer.ts";
-import type { Facts, Need } from "./facts.ts";
-import { askFormula, formulasFor } from "./formula.ts";
-import { impossibility } from "./impossibility.ts";
+import type { ScenarioRequirement, SearchFindings } from "./facts.ts";
+import { formulasFor, sizeWithModel } from "./formula.ts";
+import { infeasibilityReason } from "./impossibility.ts";
 import { type Requirement, requirementText } from "./requirements.ts";
-import { type Failure, type Scenario, UNDISTURBED } from "./scenarios.ts";
+import { type Failure, NO_FAILURE, type Scenario } from "./scenarios.ts";
 import { firstGood, lowestGood } from "./search.ts";
 import type { Trial, TrialSystem } from "./trials.ts";
 
@@ -20,7 +20,7 @@ export interface SizingSource extends TrialSystem {
 }
 
 /** A validated sizing problem. */
-export interface Question {
+export interface SizingProblem {
   readonly from: SizingSource;
   /** The parameter to size, such as `servers`. */
   readonly name: string;
@@ -40,26 +40,26 @@ export interface Question {
 }
 
 /** Simulates one candidate in one scenario. */
-export type Run = (point: PointShape, scenario: Scenario) => Promise<Trial>;
+export type RunTrial = (point: PointShape, scenario: Scenario) => Promise<Trial>;
 
 /** Load multiplier for the headroom check. The result also reports the size needed for 10% more load. */
-const GROWTH = 1.1;
+const HEADROOM_FACTOR = 1.1;
 
 /** The search for one sizing problem. It simulates each candidate at most once per scenario and load. */
 export class Search {
-  private readonly question: Question;
-  private readonly run: Run;
+  private readonly question: SizingProblem;
+  private readonly run: RunTrial;
   private readonly trials = new Map<string, Trial>();
   private readonly count: number;
   private impossible: string | null = null;
-  private formula: Facts["formula"] = null;
+  private formula: SearchFindings["formula"] = null;
   /**
    * Indexes of the first candidate that passes without failures, and of the first that passes every scenario.
    */
   private undisturbed: number | null = null;
   private index: number | null = null;
 
-  constructor(question: Question, run: Run) {
+  constructor(question: SizingProblem, run: RunTrial) {
     this.question = question;
     this.run = run;
     this.count = question.affordable ?? question.points.length;
@@ -67,10 +67,10 @@ export class Search {
 
   /** Runs the search. Returns the chosen candidate's cost, or null if none passes or there is no price. */
   async find(): Promise<SizingCost | null> {
-    this.impossible = impossibility(this.question);
+    this.impossible = infeasibilityReason(this.question);
     if (this.impossible !== null) return null;
     this.formula = await estimateFromModel(this.question);
-    this.undisturbed = await this.first(this.formula?.index ?? 0, (i) => this.meets(i, UNDISTURBED));
+    this.undisturbed = await this.first(this.formula?.index ?? 0, (i) => this.meets(i, NO_FAILURE));
     if (this.undisturbed !== null)
       this.index = await this.first(this.undisturbed, async (i) => (await this.firstMiss(i)) === null);
     return this.cost();
@@ -96,10 +96,11 @@ export class Search {
       const miss = at < 0 ? null : await this.firstMiss(at);
       if (miss !== null) misses.push(miss);
     }
-    const hasOutlook = index !== null && isOrdered && !highest && hasClients(from.workloadAt(points[0]));
-    const isEnough = async (i: number): Promise<boolean> => (await this.firstMiss(i, GROWTH)) === null;
-    const withMoreLoad = hasOutlook
-      ? { load: GROWTH, index: await lowestGood(points.length, index, isEnough) }
+    const checksHeadroom = index !== null && isOrdered && !highest && hasClients(from.workloadAt(points[0]));
+    const isEnough = async (i: number): Promise<boolean> =>
+      (await this.firstMiss(i, HEADROOM_FACTOR)) === null;
+    const withMoreLoad = checksHeadroom
+      ? { load: HEADROOM_FACTOR, index: await lowestGood(points.length, index, isEnough) }
       : null;
     const system = from.systemAt(points[index ?? this.count - 1]);
     return new SizingAnswer({
@@ -124,10 +125,10 @@ export class Search {
    * Finds the size that each scenario would need on its own. The scenarios are those of the chosen candidate,
    * or of the last candidate if none passes.
    */
-  private async needs(): Promise<Need[]> {
+  private async needs(): Promise<ScenarioRequirement[]> {
     const at = this.index ?? this.count - 1;
-    const needs: Need[] = [];
-    for (const scenario of this.undisturbed === null ? [UNDISTURBED] : this.scenariosAt(at)) {
+    const needs: ScenarioRequirement[] = [];
+    for (const scenario of this.undisturbed === null ? [NO_FAILURE] : this.scenariosAt(at)) {
       const trial = await this.trial(at, scenario);
       const meets = async (i: number): Promise<boolean> => {
         const ofFailure = this.scenariosAt(i).filter(({ asked }) => asked === scenario.asked);
@@ -137,10 +138,10 @@ export class Search {
         for (const one of same.length > 0 ? same : ofFailure) if (!(await this.meets(i, one))) return false;
         return true;
       };
-      const isSearched = scenario !== UNDISTURBED && (trial.isMet || !this.question.isOrdered);
+      const isSearched = scenario !== NO_FAILURE && (trial.isMet || !this.question.isOrdered);
       const index = isSearched
         ? await this.first(at, meets)
-        : scenario === UNDISTURBED
+        : scenario === NO_FAILURE
           ? this.undisturbed
           : null;
       const own = index === null ? undefined : this.trials.get(keyOf(index, scenario));
@@ -156,7 +157,7 @@ export class Search {
   private scenariosAt(index: number): Scenario[] {
     const { from, points, failures } = this.question;
     const system = from.systemAt(points[index]);
-    return [UNDISTURBED, ...failures.flatMap((failure) => failure(system))];
+    return [NO_FAILURE, ...failures.flatMap((failure) => failure(system))];
   }
 
   /**
@@ -191,7 +192,7 @@ export class Search {
     const system = this.question.from.systemAt(this.question.points[this.index]);
     const machines = machineCost(system);
     if (machines === null) return null;
-    const measured = this.trials.get(keyOf(this.index, UNDISTURBED))?.monthlyCost;
+    const measured = this.trials.get(keyOf(this.index, NO_FAILURE))?.monthlyCost;
     return { perMonth: measured ?? machines, machines: pricedMachines(system) };
   }
 }
@@ -202,17 +203,22 @@ const keyOf = (index: number, { text, load }: Scenario): string => `${index} ${t
  * Estimates the result with the first analytical model that finds a passing candidate. If none does, returns
  * the first model's result, whose `index` is null. Returns null if no model applies.
  */
-async function estimateFromModel({ from, name, points, requirements }: Question): Promise<Facts["formula"]> {
+async function estimateFromModel({
+  from,
+  name,
+  points,
+  requirements,
+}: SizingProblem): Promise<SearchFindings["formula"]> {
   const last = points[points.length - 1];
-  const isBesideServer = from.workloadAt(last).clients.every(({ at }) => at === "leader");
-  let first: Facts["formula"] = null;
+  const clientsColocated = from.workloadAt(last).clients.every(({ at }) => at === "leader");
+  let first: SearchFindings["formula"] = null;
   for (const reader of formulasFor(
     from.compared,
     from.systemAt(last).protocol,
     requirements,
-    isBesideServer,
+    clientsColocated,
   )) {
-    const answer = await askFormula(reader, requirements, from, points, name);
+    const answer = await sizeWithModel(reader, requirements, from, points, name);
     if (answer.index !== null) return answer;
     first ??= answer;
   }

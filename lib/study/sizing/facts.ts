@@ -3,10 +3,10 @@ import type { PointShape } from "../points.ts";
 import type { SizingCost } from "./answer.ts";
 import type { FormulaAnswer } from "./formula.ts";
 import type { Trial } from "./trials.ts";
-import type { Sought } from "./value-words.ts";
+import type { SizedParameter } from "./value-words.ts";
 
 /** The size that one scenario requires on its own. */
-export interface Need {
+export interface ScenarioRequirement {
   /** The chosen candidate's trial in this scenario, or the last candidate's if none passes. */
   readonly trial: Trial;
   /** Index of the first candidate that passes this scenario. Null if none does. */
@@ -15,13 +15,13 @@ export interface Need {
   readonly own: Trial;
 }
 
-export interface Facts {
-  readonly sought: Sought;
+export interface SearchFindings {
+  readonly sought: SizedParameter;
   readonly points: readonly PointShape[];
   /** Index of the chosen candidate in `points`. Null if no candidate meets the targets. */
   readonly index: number | null;
   /** One entry per scenario, with the failure-free one first. Empty if the targets are infeasible. */
-  readonly needs: readonly Need[];
+  readonly needs: readonly ScenarioRequirement[];
   /**
    * A failed trial of the candidate just before the chosen one. For non-numeric values, one per earlier
    * candidate.

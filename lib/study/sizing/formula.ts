@@ -29,7 +29,7 @@ export interface FormulaAnswer {
 }
 
 /** A model, together with the outputs that predict the targets. */
-interface Reader {
+interface TargetPredictor {
   readonly spec: CompareSpec;
   /** The original comparison, before its `probability` input was set to the target's percentile. */
   readonly stated: CompareSpec;
@@ -42,7 +42,7 @@ interface Reader {
 }
 
 /** Ratio of p99 to the mean for an exponential distribution. Used if a model predicts only the mean. */
-const QUANTILE_TO_MEAN = 4.6;
+const P99_TO_MEAN = 4.6;
 
 /**
  * Returns the models that can predict every target, best first. Exact predictions come before approximations.
@@ -52,33 +52,33 @@ export function formulasFor(
   compared: readonly CompareSpec[],
   protocol: string,
   requirements: readonly Requirement[],
-  isBesideServer: boolean,
-): Reader[] {
+  clientsColocated: boolean,
+): TargetPredictor[] {
   const specs = formulasReading(protocol).map(
     (model): CompareSpec => ({ model, tolerance: 0, map: [], inputs: null }),
   );
   const readers = [...compared, ...specs].flatMap(
-    (spec) => readerOf(spec, requirements, isBesideServer) ?? [],
+    (spec) => predictorOf(spec, requirements, clientsColocated) ?? [],
   );
   return [...readers.filter(({ isExact }) => isExact), ...readers.filter(({ isExact }) => !isExact)];
 }
 
-function readerOf(
+function predictorOf(
   spec: CompareSpec,
   requirements: readonly Requirement[],
-  isBesideServer: boolean,
-): Reader | undefined {
-  const found = requirements.map((requirement) => outputFor(spec, requirement, isBesideServer));
+  clientsColocated: boolean,
+): TargetPredictor | undefined {
+  const found = requirements.map((requirement) => outputFor(spec, requirement, clientsColocated));
   const known = found.flatMap((output) => output ?? []);
   if (known.length < found.length) return undefined;
   const outputs = known.map(({ name }) => name);
   const levels = [...new Set(known.flatMap(({ probability }) => probability ?? []))];
   const isExact = known.every((output) => output.isExact) && levels.length <= 1;
-  return { spec: levels.length === 0 ? spec : atLevel(spec, levels[0]), stated: spec, outputs, isExact };
+  return { spec: levels.length === 0 ? spec : atQuantile(spec, levels[0]), stated: spec, outputs, isExact };
 }
 
 /** Returns a copy of the comparison that evaluates the model at the given quantile. */
-function atLevel(spec: CompareSpec, probability: number): CompareSpec {
+function atQuantile(spec: CompareSpec, probability: number): CompareSpec {
   return {
     ...spec,
     inputs: (point, system, workload) => ({
@@ -100,11 +100,11 @@ interface Output {
 function outputFor(
   { model, map }: CompareSpec,
   { reference }: Requirement,
-  isBesideServer: boolean,
+  clientsColocated: boolean,
 ): Output | undefined {
   const { measure, statistic } = reference;
   // For clients colocated with the leader, client latency equals commit latency, so either output will do.
-  const measures = isBesideServer && isLatency(measure) ? [measure, ...LATENCY_NAMES] : [measure];
+  const measures = clientsColocated && isLatency(measure) ? [measure, ...LATENCY_NAMES] : [measure];
   const outputOf = (name: string, of: string): string | undefined => {
     const mapped = map.find((entry) => entry.reference.measure === name && entry.reference.statistic === of);
     const own = of === "mean" ? name : `${name}${of.toUpperCase()}`;
@@ -129,7 +129,7 @@ function outputFor(
  * apply.
  */
 function meets(
-  { spec, outputs, isExact }: Reader,
+  { spec, outputs, isExact }: TargetPredictor,
   requirements: readonly Requirement[],
   from: TrialSystem,
   point: PointShape,
@@ -144,7 +144,7 @@ function meets(
     const { outputs: values } = prediction;
     if (values === null) return false;
     return requirements.every(({ isUpper, limit, reference }, i) => {
-      const scale = isExact || reference.statistic === "mean" ? 1 : QUANTILE_TO_MEAN;
+      const scale = isExact || reference.statistic === "mean" ? 1 : P99_TO_MEAN;
       return isUpper ? scale * values[outputs[i]] <= limit : values[outputs[i]] >= limit;
     });
   } catch (error) {
@@ -153,8 +153,8 @@ function meets(
 }
 
 /** Finds the first candidate that meets the targets according to one model. */
-export async function askFormula(
-  reader: Reader,
+export async function sizeWithModel(
+  reader: TargetPredictor,
   requirements: readonly Requirement[],
   from: TrialSystem,
   points: readonly PointShape[],

@@ -4,7 +4,7 @@ import { canonicalJson } from "../../core/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { quantileOfLabel } from "../estimation/measures.ts";
-import type { Question } from "./decide.ts";
+import type { SizingProblem } from "./decide.ts";
 import { allowsRejections, isLatency } from "./judgement.ts";
 
 /**
@@ -14,7 +14,7 @@ import { allowsRejections, isLatency } from "./judgement.ts";
 const INFEASIBILITY_MARGIN = 1.0001;
 
 /** Returns the reason that no candidate can meet the targets, or null if none is known. */
-export function impossibility({ from, points, requirements }: Question): string | null {
+export function infeasibilityReason({ from, points, requirements }: SizingProblem): string | null {
   // Rejected requests do not count toward latency targets, and the rejected ones could be the slow ones.
   if (allowsRejections(requirements)) return null;
   const [service, other] = [points[0], points[points.length - 1]].map((point) => {

@@ -22,7 +22,7 @@ import { countRequests, requestsIn, unservedShare } from "../requests.ts";
 import type { Requirement } from "./requirements.ts";
 
 /** The verdict on one target. */
-export interface Judgement {
+export interface TargetVerdict {
   readonly requirement: Requirement;
   readonly isMet: boolean;
   /** Estimated probability that `isMet` is wrong. */
@@ -55,40 +55,40 @@ export interface Evidence {
  * Maximum number of interim checks per candidate. Each check uses about twice as many runs as the previous
  * one. The allowed error probability is split evenly among the checks (Bonferroni correction).
  */
-export const MOST_LOOKS = 8;
+export const MAX_INTERIM_CHECKS = 8;
 /** Name of the implicit target that limits lost requests when the user's targets do not. */
 export const LOST = "lostShare";
 
 const LEVEL = 0.95;
 /** Default limits on the fraction of lost requests: 0.5% with a mean latency target, and 1% otherwise. */
-export const LOST_BESIDE_MEAN = 0.005;
-const LOST_OTHERWISE = 0.01;
+export const MAX_LOSS_WITH_MEAN_LATENCY = 0.005;
+const MAX_LOSS_OTHERWISE = 0.01;
 const REJECTION_METRICS = ["failedShare", "refusedShare", "rejectedShare", "abortShare"];
 /** Minimum number of runs for estimating a control variate's coefficient. */
-const LEAST_FOR_SLOPE = 8;
+const MIN_RUNS_FOR_CONTROL = 8;
 
 export const isLatency = (name: string): name is LatencyName => (LATENCY_NAMES as string[]).includes(name);
 
-const limits = (requirements: readonly Requirement[], metrics: readonly string[]): boolean =>
+const hasUpperLimit = (requirements: readonly Requirement[], metrics: readonly string[]): boolean =>
   requirements.some(({ reference, isUpper }) => isUpper && metrics.includes(reference.measure));
 
 /** Returns whether a target sets a limit on rejections. If so, latency targets exclude rejected requests. */
 export const allowsRejections = (requirements: readonly Requirement[]): boolean =>
-  limits(requirements, REJECTION_METRICS);
+  hasUpperLimit(requirements, REJECTION_METRICS);
 
 /**
  * Returns a verdict for each target, plus one on lost requests if no target covers them. Needs at least 2
  * runs.
  */
-export function judge(evidence: Evidence, requirements: readonly Requirement[]): Judgement[] {
+export function checkTargets(evidence: Evidence, requirements: readonly Requirement[]): TargetVerdict[] {
   const stated = requirements.map((requirement) => {
     const { measure, statistic } = requirement.reference;
     const p = quantileOfLabel(statistic);
     return isLatency(measure) && p !== undefined
-      ? judgePercentile(evidence, requirement, p, allowsRejections(requirements))
-      : judgeInterval(requirement, estimateOf(evidence, requirement));
+      ? checkPercentile(evidence, requirement, p, allowsRejections(requirements))
+      : checkInterval(requirement, estimateOf(evidence, requirement));
   });
-  return [...stated, ...judgeLosses(evidence, requirements)];
+  return [...stated, ...checkLosses(evidence, requirements)];
 }
 
 function estimateOf({ replications, control }: Evidence, { reference }: Requirement): Interval | undefined {
@@ -100,7 +100,7 @@ function estimateOf({ replications, control }: Evidence, { reference }: Requirem
   );
 }
 
-export function judgeInterval(requirement: Requirement, estimate: Interval | undefined): Judgement {
+export function checkInterval(requirement: Requirement, estimate: Interval | undefined): TargetVerdict {
   if (estimate === undefined) return { requirement, estimate, isMet: false, doubt: 0.5 };
   return { requirement, estimate, ...compare(estimate, requirement.limit, requirement.isUpper) };
 }
@@ -109,19 +109,19 @@ export function compare(
   { mean, low, high, n, level }: Interval,
   limit: number,
   isUpper: boolean,
-): Pick<Judgement, "isMet" | "doubt"> {
+): Pick<TargetVerdict, "isMet" | "doubt"> {
   // Intervals for rare events are asymmetric, so take the standard error from the side that faces the limit.
   const error = (limit > mean ? high - mean : mean - low) / criticalValue(level, n - 1);
   const doubt = error === 0 ? 0 : studentCdf(-Math.abs(mean - limit) / error, n - 1);
   return { isMet: isUpper ? mean <= limit : mean >= limit, doubt };
 }
 
-function judgePercentile(
+function checkPercentile(
   evidence: Evidence,
   requirement: Requirement,
   p: number,
   skipsRejected: boolean,
-): Judgement {
+): TargetVerdict {
   const { replications, operations, lateServices } = evidence;
   const { reference, limit, isUpper } = requirement;
   const fractions = replications.map(({ latencies, ok, failed }) => {
@@ -129,7 +129,7 @@ function judgePercentile(
     const inTime = ok === 0 ? 0 : (1 - BucketCounts.fromJSON(histogram).fractionAbove(limit)) * ok;
     return 1 - inTime / Math.max(1, operations - (skipsRejected ? failed : 0));
   });
-  const controlled = withoutNoise(fractions, lateServices(limit));
+  const controlled = applyControlVariate(fractions, lateServices(limit));
   const { mean, variance, count } = Moments.of(controlled);
   // Without a control variate, use at least the binomial variance of independent requests that are exactly on
   // target.
@@ -139,8 +139,11 @@ function judgePercentile(
   return { requirement, estimate: estimateOf(evidence, requirement), late, ...compare(late, 1 - p, isUpper) };
 }
 
-function withoutNoise(fractions: readonly number[], noise: readonly number[] | null): readonly number[] {
-  if (noise === null || fractions.length < LEAST_FOR_SLOPE || Moments.of(noise).variance === 0)
+function applyControlVariate(
+  fractions: readonly number[],
+  noise: readonly number[] | null,
+): readonly number[] {
+  if (noise === null || fractions.length < MIN_RUNS_FOR_CONTROL || Moments.of(noise).variance === 0)
     return fractions;
   return controlledValues(
     fractions,
@@ -153,7 +156,10 @@ function withoutNoise(fractions: readonly number[], noise: readonly number[] | n
  * Latency percentile targets and minimum throughput targets already penalize losses, so they need no such
  * check.
  */
-function judgeLosses({ replications, system }: Evidence, requirements: readonly Requirement[]): Judgement[] {
+function checkLosses(
+  { replications, system }: Evidence,
+  requirements: readonly Requirement[],
+): TargetVerdict[] {
   const latencies = requirements.filter(({ reference, isUpper }) => isUpper && isLatency(reference.measure));
   const hasGoodput = requirements.some(
     ({ reference, isUpper }) => !isUpper && reference.measure === "throughput",
@@ -164,18 +170,18 @@ function judgeLosses({ replications, system }: Evidence, requirements: readonly 
   // because excluding them would flatter the mean.
   const isFailure = latencies.length > 0 || unservedShare({ ...counts, unanswered: 0 }, system) > 0;
   const countsRejected = isFailure && !allowsRejections(requirements);
-  const countsTimeouts = !limits(requirements, ["unansweredShare"]);
+  const countsTimeouts = !hasUpperLimit(requirements, ["unansweredShare"]);
   const runs = replications.map((run) => ({
     events: (countsRejected ? run.failed : 0) + (countsTimeouts ? requestsIn(run) - run.ok - run.failed : 0),
     among: requestsIn(run),
   }));
   if (runs.every(({ events }) => events === 0)) return [];
-  const limit = latencies.length > 0 ? LOST_BESIDE_MEAN : LOST_OTHERWISE;
+  const limit = latencies.length > 0 ? MAX_LOSS_WITH_MEAN_LATENCY : MAX_LOSS_OTHERWISE;
   const requirement = {
     reference: { measure: LOST, statistic: "mean" },
     dimension: "one",
     isUpper: true,
     limit,
   } as const;
-  return [judgeInterval(requirement, countedInterval(runs, { isShare: true }, LEVEL))];
+  return [checkInterval(requirement, countedInterval(runs, { isShare: true }, LEVEL))];
 }

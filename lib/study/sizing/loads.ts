@@ -27,8 +27,8 @@ function scaledOne(load: WorkloadSpec, factor: number): WorkloadSpec {
 }
 
 /** The peak window of a trace spans 1/24 of its duration, but contains at least 1000 arrivals. */
-const LEAST_AT_PEAK = 1000;
-const PEAK = 1 / 24;
+const MIN_PEAK_ARRIVALS = 1000;
+const PEAK_FRACTION = 1 / 24;
 
 /**
  * Returns a workload at its peak: a schedule's highest rate, or the busiest 1/24 of a replayed trace. Other
@@ -45,10 +45,10 @@ function peakOf(load: WorkloadSpec): WorkloadSpec {
     };
   if (arrivals.process !== "replay") return load;
   const { instants } = arrivals;
-  const span = (instants[instants.length - 1] - instants[0]) * PEAK;
+  const span = (instants[instants.length - 1] - instants[0]) * PEAK_FRACTION;
   let [from, to, rate] = [0, instants.length - 1, 0];
-  for (let first = 0, next = LEAST_AT_PEAK; next < instants.length; next++) {
-    while (next - first > LEAST_AT_PEAK && instants[next] - instants[first] > span) first++;
+  for (let first = 0, next = MIN_PEAK_ARRIVALS; next < instants.length; next++) {
+    while (next - first > MIN_PEAK_ARRIVALS && instants[next] - instants[first] > span) first++;
     const here = (next - first) / (instants[next] - instants[first]);
     if (here > rate) [from, to, rate] = [first, next, here];
   }

@@ -7,17 +7,21 @@ import { warningMessages } from "../diagnosis/warning-text.ts";
 import { statisticTitle } from "../estimation/measures.ts";
 import { plotEstimates } from "../results/common.ts";
 import { type FigureWords, WORD_KEYS } from "../results/figure-words.ts";
-import type { Facts } from "./facts.ts";
+import type { SearchFindings } from "./facts.ts";
 
 /** Number of colors in the chart palette. */
-const MOST_LINES = 8;
+const MAX_LINES = 8;
 
 /**
  * Charts the first target's metric for each candidate. Omits overloaded candidates, which have no steady
  * state.
  * @throws DomainError if no candidate reached a steady state
  */
-export function sizingPlot(facts: Facts, warnings: readonly Warning[], words: FigureWords = {}): Chart {
+export function sizingPlot(
+  facts: SearchFindings,
+  warnings: readonly Warning[],
+  words: FigureWords = {},
+): Chart {
   const { sought, protocol, points, index, targets } = facts;
   refuseUnknown("size: plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
   const measured = facts.trials.flatMap(({ point, scenario, failure, judgements: [first] }) =>
@@ -41,7 +45,7 @@ export function sizingPlot(facts: Facts, warnings: readonly Warning[], words: Fi
     const entries = measured.map((one) => [`${one.value}, ${one.scenario}`, one.estimate] as const);
     return plotEstimates({ title, name: sought.name, metric, entries, warnings }, words);
   }
-  const series = [...new Set(measured.map(({ scenario }) => scenario))].slice(0, MOST_LINES).map((name) => ({
+  const series = [...new Set(measured.map(({ scenario }) => scenario))].slice(0, MAX_LINES).map((name) => ({
     series: name,
     simulated: measured
       .filter(({ scenario }) => scenario === name)

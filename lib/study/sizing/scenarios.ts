@@ -32,7 +32,7 @@ export interface Scenario {
  */
 export type Failure = (system: SystemSpec) => Scenario[];
 
-export const UNDISTURBED: Scenario = {
+export const NO_FAILURE: Scenario = {
   asked: null,
   text: "nothing is down",
   down: [],
@@ -43,7 +43,7 @@ export const UNDISTURBED: Scenario = {
 const WHERE = "study: survive";
 const SITE_WORDS = ["zone", "region", "site", "place"];
 /** Role of the nodes that represent a system's users. They are excluded from failures. */
-const USERS = "clients";
+const CLIENT_ROLE = "clients";
 
 /**
  * Parses the failures, and sorts them so that the order in which they were given cannot affect the result.
@@ -117,7 +117,7 @@ const roleOf = ({ protocol, settings }: SystemSpec, node: NodeId): string =>
   protocolNamed(protocol).role?.(node, settings) ?? "node";
 
 const failingNodes = (system: SystemSpec): NodeId[] =>
-  [...system.network.placement.keys()].filter((node) => roleOf(system, node) !== USERS);
+  [...system.network.placement.keys()].filter((node) => roleOf(system, node) !== CLIENT_ROLE);
 
 function nodesAt(system: SystemSpec, site: string): NodeId[] {
   const { sites, placement } = system.network;

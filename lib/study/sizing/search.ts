@@ -18,48 +18,48 @@ export async function lowestGood(
   isGood: (candidate: number) => Promise<boolean>,
 ): Promise<number | null> {
   const known = new Map<number, boolean>();
-  const ask = async (candidate: number): Promise<boolean> => {
+  const passes = async (candidate: number): Promise<boolean> => {
     const answer = known.get(candidate) ?? (await isGood(candidate));
     known.set(candidate, answer);
     return answer;
   };
   const start = Math.min(Math.max(0, guess), count - 1);
-  const good = (await nearestGood(start, count - 1, ask)) ?? (await nearestGood(start, 0, ask));
+  const good = (await gallop(start, count - 1, passes)) ?? (await gallop(start, 0, passes));
   if (good === null) return null;
-  return lowestOf(good, known, ask);
+  return findRangeStart(good, known, passes);
 }
 
 /** Searches from `from` toward `to` in doubling steps. Returns the first passing index found, or null. */
-async function nearestGood(
+async function gallop(
   from: number,
   to: number,
-  ask: (candidate: number) => Promise<boolean>,
+  passes: (candidate: number) => Promise<boolean>,
 ): Promise<number | null> {
   const direction = Math.sign(to - from);
   for (let step = 1, at = from; ; step *= 2) {
-    if (await ask(at)) return at;
+    if (await passes(at)) return at;
     if (at === to) return null;
     at = direction > 0 ? Math.min(at + step, to) : Math.max(at - step, to);
   }
 }
 
 /** Returns the start of the range of passing candidates that contains `good`. */
-async function lowestOf(
+async function findRangeStart(
   good: number,
   known: ReadonlyMap<number, boolean>,
-  ask: (candidate: number) => Promise<boolean>,
+  passes: (candidate: number) => Promise<boolean>,
 ): Promise<number> {
   let low = Math.max(-1, ...[...known].filter(([at, isGood]) => !isGood && at < good).map(([at]) => at));
   let high = good;
   for (let step = 1; low < 0; step *= 2) {
     if (high === 0) return 0;
     const at = Math.max(0, high - step);
-    if (await ask(at)) high = at;
+    if (await passes(at)) high = at;
     else low = at;
   }
   while (high - low > 1) {
     const middle = (low + high) >> 1;
-    if (await ask(middle)) high = middle;
+    if (await passes(middle)) high = middle;
     else low = middle;
   }
   return high;

@@ -4,9 +4,9 @@ import { percent } from "../diagnosis/state.ts";
 import { measureTitle } from "../estimation/measures.ts";
 import type { PointValue } from "../points.ts";
 import { percentSpan, spanText } from "../span-text.ts";
-import type { Facts } from "./facts.ts";
+import type { SearchFindings } from "./facts.ts";
 import type { FormulaAnswer } from "./formula.ts";
-import { type Judgement, LOST } from "./judgement.ts";
+import { LOST, type TargetVerdict } from "./judgement.ts";
 import type { Trial } from "./trials.ts";
 import { isEnoughText, isNotEnoughText, shortText, valueText, verb } from "./value-words.ts";
 
@@ -28,7 +28,7 @@ const otherText = (name: string, value: PointValue): string =>
 const whileText = ({ scenario }: Trial): string => (scenario.asked === null ? "" : ` while ${scenario.text}`);
 
 /** Returns the headline, such as "11 servers, $644 a month." It starts with "No:" if no candidate passes. */
-export function headlineOf(facts: Facts): string {
+export function headlineOf(facts: SearchFindings): string {
   const { sought, points, index, cost, misses, targets, impossible } = facts;
   if (impossible !== null) return `No: ${impossible}.`;
   if (index === null) {
@@ -59,9 +59,9 @@ export function measuredText({ judgements, failure, lost }: Trial, protocol: str
   return [...shown.map((one) => evidenceText(one, protocol, Boolean(lost))), ...losses].join(", ");
 }
 
-const isLoss = ({ requirement }: Judgement): boolean => requirement.reference.measure === LOST;
+const isLoss = ({ requirement }: TargetVerdict): boolean => requirement.reference.measure === LOST;
 
-function evidenceText(judgement: Judgement, protocol: string, isLossy: boolean): string {
+function evidenceText(judgement: TargetVerdict, protocol: string, isLossy: boolean): string {
   const { requirement, estimate, late, isMet } = judgement;
   const { reference, dimension, limit, isUpper } = requirement;
   if (isLoss(judgement) && estimate !== undefined)
@@ -86,7 +86,7 @@ function evidenceText(judgement: Judgement, protocol: string, isLossy: boolean):
 /**
  * Returns sentences that explain why the previous candidate fails and give the chosen candidate's metrics.
  */
-export function reasonsOf(facts: Facts): string[] {
+export function reasonsOf(facts: SearchFindings): string[] {
   const { sought, points, index, needs, misses, protocol } = facts;
   const because = (trial: Trial): string => ` (${measuredText(trial, protocol)})`;
   if (needs.length === 0) return [];
@@ -115,7 +115,7 @@ export function reasonsOf(facts: Facts): string[] {
 /**
  * Reports the chosen candidate's metrics in the most demanding scenario, and any settings that were added.
  */
-function resultText({ needs, protocol }: Facts): string[] {
+function resultText({ needs, protocol }: SearchFindings): string[] {
   const { trial } = needs.reduce((worst, need) => ((need.index ?? -1) >= (worst.index ?? -1) ? need : worst));
   const added = [...new Set(needs.flatMap((need) => need.trial.added))];
   return [
@@ -132,7 +132,10 @@ function bottleneckText({ bottleneck, failure, added }: Trial): string[] {
 }
 
 /** Returns a caveat for each deciding trial whose verdict falls short of the requested confidence. */
-export function doubtText({ sought, confidence }: Facts, deciding: readonly Trial[]): string[] {
+export function uncertaintyText(
+  { sought, confidence }: SearchFindings,
+  deciding: readonly Trial[],
+): string[] {
   return deciding
     .filter(({ doubt }) => doubt > 1 - confidence)
     .map((trial) => {
@@ -151,7 +154,7 @@ export function doubtText({ sought, confidence }: Facts, deciding: readonly Tria
     });
 }
 
-export function formulaText({ sought, needs }: Facts, formula: FormulaAnswer | null): string[] {
+export function formulaText({ sought, needs }: SearchFindings, formula: FormulaAnswer | null): string[] {
   if (formula === null) return [];
   const { model, value, note, ignores } = formula;
   if (value === null) return [`The model (${model}) has no result: ${note}.`];
@@ -160,7 +163,7 @@ export function formulaText({ sought, needs }: Facts, formula: FormulaAnswer | n
   return [`The model (${model}) says ${shortText(sought, value)}${when}${without}.`];
 }
 
-export function growthText({ sought, points, index, withMoreLoad }: Facts): string[] {
+export function headroomText({ sought, points, index, withMoreLoad }: SearchFindings): string[] {
   if (withMoreLoad === null || index === null) return [];
   const share = `${Math.round(100 * (withMoreLoad.load - 1))}% more load`;
   if (withMoreLoad.index !== null && withMoreLoad.index <= index)

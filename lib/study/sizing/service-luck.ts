@@ -14,7 +14,7 @@ import type { PointPlan } from "../plan.ts";
 /**
  * Caches the control variate across candidates, which share random numbers and usually their service times.
  */
-export class ServiceLuck {
+export class ServiceTimeControl {
   private readonly seed: number;
   private readonly known = new Map<string, number>();
 
@@ -47,9 +47,9 @@ export class ServiceLuck {
       if (random === undefined) return 0;
       let longer = 0;
       for (let i = -warmUp; i < operations; i++) if (law.sample(random) > limit && i >= 0) longer++;
-      const luck = longer / operations - mean;
-      this.known.set(key, luck);
-      return luck;
+      const deviation = longer / operations - mean;
+      this.known.set(key, deviation);
+      return deviation;
     });
   }
 }

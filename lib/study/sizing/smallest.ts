@@ -33,11 +33,11 @@ import type { SizingAnswer } from "./answer.ts";
 import { type Candidates, type Range, readCandidates } from "./candidates.ts";
 import { cheapestOf } from "./cheapest.ts";
 import { runDayTrial } from "./day-trial.ts";
-import { type Question, type Run, Search, type SizingSource } from "./decide.ts";
+import { type RunTrial, Search, type SizingProblem, type SizingSource } from "./decide.ts";
 import { atPeak } from "./loads.ts";
 import { readRequirements, type Targets } from "./requirements.ts";
 import { readFailures } from "./scenarios.ts";
-import { ServiceLuck } from "./service-luck.ts";
+import { ServiceTimeControl } from "./service-luck.ts";
 import { runTrial, type TrialContext } from "./trials.ts";
 
 /**
@@ -97,18 +97,18 @@ export async function findSmallest(
 ): Promise<SizingAnswer> {
   const started = new Date();
   checkOptions(where, ranges, options);
-  const from = await priced(source, options);
+  const from = await withPriceAndPeak(source, options);
   const all = Object.entries(ranges).map(([name, range]) =>
     readCandidates(where, name, range, source.unitOf(name)),
   );
-  const { count, others } = parted(where, all);
-  const questions = others.map((fixed) => questionOf(where, from, count, fixed, options));
-  refuseIdle(where, from, all);
-  const [{ points, requirements, confidence, failures }] = questions;
+  const { count, others } = splitParameters(where, all);
+  const problems = others.map((fixed) => problemOf(where, from, count, fixed, options));
+  rejectUnusedParameters(where, from, all);
+  const [{ points, requirements, confidence, failures }] = problems;
   // Some settings matter only during a failure. With failures, unused settings get a warning instead of an
   // error.
-  if (failures.length === 0) rejectIdleSettings(casesOf(from, questions));
-  if (questions.length > 1 && machineCost(from.systemAt(points[0])) === null)
+  if (failures.length === 0) rejectIdleSettings(casesOf(from, problems));
+  if (problems.length > 1 && machineCost(from.systemAt(points[0])) === null)
     throw new UsageError(
       `${where}: price is missing: the cheapest of several needs to know what a machine costs`,
     );
@@ -117,7 +117,7 @@ export async function findSmallest(
   const { codes } = await protocolCodes("study", [from.systemAt(points[0]).protocol], { journal, warn });
   const workers = readWorkers(where, options.workers);
   const place = await openPlace({ work: replications, on, workers, isShort: true, journal, warn });
-  const counter = runCounter("size", questions.length * points.length, options);
+  const counter = runCounter("size", problems.length * points.length, options);
   let trials = 0;
   try {
     const context: TrialContext = {
@@ -127,19 +127,19 @@ export async function findSmallest(
       // gets half of the allowed error probability.
       error: (1 - confidence) / 2,
       effort: options.effort ?? 1,
-      services: new ServiceLuck(options.seed),
+      services: new ServiceTimeControl(options.seed),
       executor: place.executor,
       codes,
       signal: stopSignal(options.signal),
     };
-    const run: Run = async (point, scenario) => {
+    const run: RunTrial = async (point, scenario) => {
       const trial = await (options.during === "day"
         ? runDayTrial(from, point, scenario, requirements, options)
         : runTrial(from, point, scenario, context));
       counter.finished(++trials);
       return trial;
     };
-    const result = await (questions.length > 1 ? cheapestOf(questions, run) : searched(questions[0], run));
+    const result = await (problems.length > 1 ? cheapestOf(problems, run) : solve(problems[0], run));
     const shown = result.answer ?? points[points.length - 1];
     const cases = [{ system: from.systemAt(shown), workload: from.workloadAt(shown) }];
     return withOrigin(result, { name: "size", facts: factsSince(started, options), cases });
@@ -149,7 +149,7 @@ export async function findSmallest(
   }
 }
 
-async function searched(question: Question, run: Run): Promise<SizingAnswer> {
+async function solve(question: SizingProblem, run: RunTrial): Promise<SizingAnswer> {
   const search = new Search(question, run);
   await search.find();
   return search.explain();
@@ -178,7 +178,10 @@ function checkOptions(where: string, ranges: unknown, options: SizingOptions): v
 }
 
 /** Wraps a study to apply the `price` option, and to use the peak load if `during` is "peak". */
-async function priced(source: SizingSource, { price, during }: SizingOptions): Promise<SizingSource> {
+async function withPriceAndPeak(
+  source: SizingSource,
+  { price, during }: SizingOptions,
+): Promise<SizingSource> {
   const unitOf = (name: string): Dimension => source.unitOf(name);
   const workloadAt: SizingSource["workloadAt"] =
     during === "peak" ? (point) => atPeak(source.workloadAt(point)) : (point) => source.workloadAt(point);
@@ -198,13 +201,13 @@ async function priced(source: SizingSource, { price, during }: SizingOptions): P
 }
 
 /** Maximum number of parameter combinations. Each may need one or more simulations. */
-const MOST_COMBINATIONS = 1000;
+const MAX_COMBINATIONS = 1000;
 
 /**
  * Picks the parameter to search (the first numeric one with several values), and lists all combinations of
  * the others.
  */
-function parted(
+function splitParameters(
   where: string,
   all: readonly Candidates[],
 ): { readonly count: Candidates; readonly others: readonly PointShape[] } {
@@ -212,18 +215,18 @@ function parted(
   let others: PointShape[] = [{}];
   for (const { name, values } of all.filter((one) => one !== count))
     others = others.flatMap((point) => values.map((value) => ({ ...point, [name]: value })));
-  if (others.length > MOST_COMBINATIONS)
-    throw new DomainError(`${where}: combinations must be <= ${MOST_COMBINATIONS}, got ${others.length}`);
+  if (others.length > MAX_COMBINATIONS)
+    throw new DomainError(`${where}: combinations must be <= ${MAX_COMBINATIONS}, got ${others.length}`);
   return { count, others };
 }
 
-function questionOf(
+function problemOf(
   where: string,
   from: SizingSource,
   { name, values, isOrdered }: Candidates,
   fixed: PointShape,
   { meet, survive, highest = false, confidence = 0.95 }: SizingOptions,
-): Question {
+): SizingProblem {
   const inOrder = highest ? [...values].reverse() : values;
   const points = inOrder.map((value) => ({ [name]: value, ...fixed }));
   const system = from.systemAt({ [name]: values[values.length - 1], ...fixed });
@@ -242,7 +245,7 @@ function questionOf(
 }
 
 /** Rejects a parameter that affects neither the system nor the workload. */
-function refuseIdle(where: string, from: SizingSource, all: readonly Candidates[]): void {
+function rejectUnusedParameters(where: string, from: SizingSource, all: readonly Candidates[]): void {
   const [first, last] = [0, -1].map((at) =>
     Object.fromEntries(all.map(({ name, values }) => [name, values.at(at) as PointShape[string]])),
   );
@@ -258,9 +261,9 @@ function refuseIdle(where: string, from: SizingSource, all: readonly Candidates[
 /** Lazily yields the system and workload of the first and last candidate of each sizing problem. */
 function* casesOf(
   from: SizingSource,
-  questions: readonly Question[],
+  problems: readonly SizingProblem[],
 ): Generator<{ system: SystemSpec; workload: WorkloadSpec }> {
-  for (const { points } of questions)
+  for (const { points } of problems)
     for (const point of [points[0], points[points.length - 1]])
       yield { system: from.systemAt(point), workload: from.workloadAt(point) };
 }

@@ -25,7 +25,7 @@ export interface Staged {
 }
 
 /** Health check interval in seconds for scenarios with a recovery deadline. This is HAProxy's default. */
-const USUAL_CHECK = 2;
+const DEFAULT_CHECK_INTERVAL = 2;
 /**
  * Without a recovery deadline, health checks are spaced by request count so that they add little load. These
  * are the minimum requests per interval, in total and per server.
@@ -33,9 +33,9 @@ const USUAL_CHECK = 2;
 const REQUESTS_PER_CHECK = 100;
 const REQUESTS_PER_CHECK_AND_SERVER = 10;
 /** Number of retries that a client is assumed to need to find the new leader. */
-const SEARCHES = 3;
+const RETRIES_TO_FIND_LEADER = 3;
 /** Maximum time allowed for a system to detect a crash and adapt to it, in seconds. */
-const LONGEST_RECOVERY = 900;
+const MAX_RECOVERY_TIME = 900;
 
 const timeText = (seconds: number): string => formatQuantity(seconds, "time", 3);
 
@@ -67,19 +67,19 @@ export function stage(
   const added: string[] = [];
   let { settings } = stated;
   if (settings.checkInterval === 0) {
-    const checkInterval = within === null ? quickCheck(stated, workload) : USUAL_CHECK;
+    const checkInterval = within === null ? fastCheckInterval(stated, workload) : DEFAULT_CHECK_INTERVAL;
     settings = { ...settings, checkInterval };
     added.push(`health checks every ${timeText(checkInterval)}`);
   }
-  const at = within === null ? 0 : worstInstant({ ...stated, settings }, workload);
+  const at = within === null ? 0 : worstCrashTime({ ...stated, settings }, workload);
   const system = crashedAt({ ...stated, settings }, at);
-  const clients = failingOver(system, workload, down, timeoutFor(system, longestLimit));
+  const clients = withClientFailover(system, workload, down, timeoutFor(system, longestLimit));
   const measureFrom = within === null ? recoveryTime(system, clients.workload) : at + within;
   return { system, workload: clients.workload, measureFrom, added: [...added, ...clients.added] };
 }
 
 /** Returns the worst-case crash time: after the warm-up, and just after a successful health check. */
-function worstInstant(system: SystemSpec, workload: WorkloadSpec): number {
+function worstCrashTime(system: SystemSpec, workload: WorkloadSpec): number {
   const warm = defaultLengths(system, workload).warmUp / rateOf(workload);
   const interval = Number(system.settings.checkInterval ?? 0);
   if (interval === 0) return warm;
@@ -87,7 +87,7 @@ function worstInstant(system: SystemSpec, workload: WorkloadSpec): number {
 }
 
 /** Returns a health check interval that detects crashes quickly, but leaves healthy servers time to reply. */
-function quickCheck({ network }: SystemSpec, workload: WorkloadSpec): number {
+function fastCheckInterval({ network }: SystemSpec, workload: WorkloadSpec): number {
   const requests = Math.max(REQUESTS_PER_CHECK, REQUESTS_PER_CHECK_AND_SERVER * network.placement.length);
   return Math.max(requests / rateOf(workload), 4 * longestRtt(network, "nodes"));
 }
@@ -102,7 +102,7 @@ function timeoutFor({ protocol, settings, network }: SystemSpec, longestLimit: n
  * Adds retries or timeouts, or moves clients to a live node, so that they do not wait forever on a dead one.
  * A workload that already has `retry` is left unchanged.
  */
-function failingOver(
+function withClientFailover(
   system: SystemSpec,
   stated: WorkloadSpec,
   down: readonly NodeId[],
@@ -170,5 +170,8 @@ export function recoveryTime({ protocol, settings }: SystemSpec, { retry = 0 }: 
       : [],
   );
   const noticed = noticesCrash?.(settings) ?? 1.5 * Math.max(0, ...times);
-  return Math.min(LONGEST_RECOVERY, Math.max(noticed + (adapts?.seconds(settings) ?? 0), SEARCHES * retry));
+  return Math.min(
+    MAX_RECOVERY_TIME,
+    Math.max(noticed + (adapts?.seconds(settings) ?? 0), RETRIES_TO_FIND_LEADER * retry),
+  );
 }

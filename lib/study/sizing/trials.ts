@@ -16,10 +16,10 @@ import { type RunSettings, readRunOptions } from "../options.ts";
 import { type PointPlan, planPoints } from "../plan.ts";
 import type { PointShape } from "../points.ts";
 import { countRequests, lostShare } from "../requests.ts";
-import { type Judgement, judge, MOST_LOOKS } from "./judgement.ts";
+import { checkTargets, MAX_INTERIM_CHECKS, type TargetVerdict } from "./judgement.ts";
 import type { Requirement } from "./requirements.ts";
 import type { Scenario } from "./scenarios.ts";
-import type { ServiceLuck } from "./service-luck.ts";
+import type { ServiceTimeControl } from "./service-luck.ts";
 import { rateOf, type Staged, stage } from "./staging.ts";
 
 /** The result of one candidate in one scenario. */
@@ -34,7 +34,7 @@ export interface Trial {
    * pass.
    */
   readonly isWhole: boolean;
-  readonly judgements: readonly Judgement[];
+  readonly judgements: readonly TargetVerdict[];
   readonly state: LoadState;
   /**
    * The reason that the candidate fails regardless of its metrics, such as an overload. Null if there is
@@ -68,7 +68,7 @@ export interface TrialContext {
   readonly error: number;
   /** Multiplier on the default maximum number of runs per candidate. */
   readonly effort: number;
-  readonly services: ServiceLuck;
+  readonly services: ServiceTimeControl;
   readonly executor: Executor;
   readonly codes: ReadonlyMap<string, ProtocolCode>;
   readonly signal: AbortSignal | undefined;
@@ -78,18 +78,18 @@ type Verdict = Pick<Trial, "isMet" | "doubt">;
 type Measured = Omit<Trial, "point" | "scenario" | "added">;
 
 /** The headroom check is only advisory, so it gets a looser error bound and a smaller budget. */
-const OUTLOOK_ERROR = 0.2;
-const OUTLOOK_EFFORT = 1 / 8;
+const HEADROOM_ERROR = 0.2;
+const HEADROOM_EFFORT = 1 / 8;
 /**
  * Minimum error probability reported for runs that missed rare events, hit a limit, or never reached a steady
  * state.
  */
-const UNSURE = 0.5;
-const FIRST_LOOK = 8;
-const MOST_REPLICATIONS = 512;
+const INCONCLUSIVE_DOUBT = 0.5;
+const MIN_RUNS = 8;
+const MAX_RUNS = 512;
 /** Minimum length of the measurement window after a recovery deadline, in seconds and in requests. */
-const LEAST_WINDOW = 1;
-const LEAST_IN_WINDOW = 20;
+const MIN_WINDOW_SECONDS = 1;
+const MIN_WINDOW_REQUESTS = 20;
 
 /** Simulates a candidate until its verdict is conclusive or the budget is used up. */
 export async function runTrial(
@@ -100,10 +100,10 @@ export async function runTrial(
 ): Promise<Trial> {
   const limits = context.requirements.flatMap(({ dimension, limit }) => (dimension === "time" ? limit : []));
   const staged = stage(scenario, from.systemAt(point), from.workloadAt(point), Math.max(0, ...limits));
-  const outlook = { ...context, error: OUTLOOK_ERROR, effort: context.effort * OUTLOOK_EFFORT };
+  const headroomContext = { ...context, error: HEADROOM_ERROR, effort: context.effort * HEADROOM_EFFORT };
   const measured =
     overloaded(staged) ??
-    (await simulated(point, staged, scenario.within, scenario.load === 1 ? context : outlook));
+    (await simulateScenario(point, staged, scenario.within, scenario.load === 1 ? context : headroomContext));
   return { point, scenario, added: staged.added, ...measured };
 }
 
@@ -139,7 +139,7 @@ export function overloaded({ system, workload }: Staged): Measured | null {
  * is only as long as the deadline itself, so that a long run cannot hide a slow recovery. The second has the
  * normal run length.
  */
-async function simulated(
+async function simulateScenario(
   point: PointShape,
   { system, workload, measureFrom }: Staged,
   within: number | null,
@@ -165,7 +165,7 @@ async function simulated(
       { ...settings, operations },
       context,
     );
-  const window = Math.max(LEAST_IN_WINDOW, Math.ceil(rate * Math.max(within, LEAST_WINDOW)));
+  const window = Math.max(MIN_WINDOW_REQUESTS, Math.ceil(rate * Math.max(within, MIN_WINDOW_SECONDS)));
   const first = await fixed(window);
   if (!first.isMet || window >= planned.operations) return first;
   const later = await fixed(planned.operations);
@@ -177,11 +177,11 @@ async function simulated(
 
 async function measure(plan: PointPlan, settings: RunSettings, context: TrialContext): Promise<Measured> {
   const { requirements, executor, codes, signal, services, error } = context;
-  const judgeAll = ({ replications, plan: used, warmUp, control }: PointOutcome): Judgement[] => {
+  const checkAll = ({ replications, plan: used, warmUp, control }: PointOutcome): TargetVerdict[] => {
     if (replications.length < 2) return [];
     const lateServices = (limit: number): readonly number[] | null =>
       services.shares(used, warmUp, limit, replications.length);
-    return judge(
+    return checkTargets(
       { replications, system: used.system, operations: used.operations, control, lateServices },
       requirements,
     );
@@ -202,7 +202,7 @@ async function measure(plan: PointPlan, settings: RunSettings, context: TrialCon
     isSettled(soFar, hasSeenRare) {
       const { state, isImproving = false, isAtCapacity } = soFar.diagnosis;
       if (failureOf(soFar.diagnosis) !== null && state !== "unsettled") return true;
-      const { isMet, doubt } = combined(judgeAll(soFar));
+      const { isMet, doubt } = combineVerdicts(checkAll(soFar));
       // A run that has not settled usually looks better than the steady state, so a miss is final. The
       // exception is a run that is still draining a backlog, such as one left by a crash.
       const mayRecover = isImproving || (isAtCapacity && plan.warmUpUntil !== undefined);
@@ -210,20 +210,20 @@ async function measure(plan: PointPlan, settings: RunSettings, context: TrialCon
       // Rare events only make the metrics worse, so there is no need to wait for them once a target is
       // missed.
       isWhole = hasSeenRare || !isMet;
-      return isWhole && doubt < error / MOST_LOOKS;
+      return isWhole && doubt < error / MAX_INTERIM_CHECKS;
     },
   });
-  return { ...summaryOf(outcome, judgeAll(outcome), isWhole), operations };
+  return { ...summaryOf(outcome, checkAll(outcome), isWhole), operations };
 }
 
 function summaryOf(
   { diagnosis, replications }: PointOutcome,
-  judgements: readonly Judgement[],
+  judgements: readonly TargetVerdict[],
   isWhole: boolean,
 ): Omit<Measured, "operations"> {
   const { state, bottleneck, warnings, isImproving = false } = diagnosis;
   const failure = failureOf(diagnosis);
-  const { isMet, doubt } = failure === null ? combined(judgements) : { isMet: false, doubt: 0 };
+  const { isMet, doubt } = failure === null ? combineVerdicts(judgements) : { isMet: false, doubt: 0 };
   const isShort = hasMeans(state) && warnings.some(({ kind }) => kind === "short-run");
   const isUnsure =
     !isWhole || isShort || state === "limit" || (state === "unsettled" && (isMet || isImproving));
@@ -234,7 +234,7 @@ function summaryOf(
   const monthlyCost = average("monthlyCost");
   return {
     isMet,
-    doubt: isUnsure ? Math.max(doubt, UNSURE) : doubt,
+    doubt: isUnsure ? Math.max(doubt, INCONCLUSIVE_DOUBT) : doubt,
     isWhole,
     judgements,
     state,
@@ -259,7 +259,7 @@ function failureOf({ state, reason, warnings, isAtCapacity, bottleneck }: Diagno
  * Combines the verdicts on all targets. The error probability of a pass is the sum over all targets. That of
  * a miss is the minimum over the missed targets.
  */
-export function combined(judgements: readonly Judgement[]): Verdict {
+export function combineVerdicts(judgements: readonly TargetVerdict[]): Verdict {
   const missed = judgements.filter(({ isMet }) => !isMet);
   if (missed.length > 0) return { isMet: false, doubt: Math.min(...missed.map(({ doubt }) => doubt)) };
   return {
@@ -277,8 +277,8 @@ function settingsOf({ seed, effort, requirements }: TrialContext): RunSettings {
   return readRunOptions({
     seed,
     quantiles: quantiles.length > 0 ? quantiles : [0.5],
-    minReplications: FIRST_LOOK,
-    maxReplications: Math.max(FIRST_LOOK, Math.round(MOST_REPLICATIONS * effort)),
+    minReplications: MIN_RUNS,
+    maxReplications: Math.max(MIN_RUNS, Math.round(MAX_RUNS * effort)),
     commonRandomNumbers: true,
     controlVariate: true,
     histories: ofHistory,

@@ -13,7 +13,7 @@ export interface AvailabilityTask extends SystemTask {
 }
 
 /** One run's results: the fractions of time with a quorum and with service, and failovers per second. */
-export interface Shares {
+export interface RunAvailability {
   readonly quorum: number;
   readonly service: number;
   readonly failovers: number;
@@ -23,11 +23,11 @@ export interface Shares {
 export const WARM_UP = 0.1;
 
 /** Simulates each run in a task. */
-export const runAvailabilityTask = (task: AvailabilityTask): Outcomes<Shares> =>
-  runSeeds(task, (_, seed) => outcomeOfTask(task, () => sharesOfRun(task, seed)));
+export const runAvailabilityTask = (task: AvailabilityTask): Outcomes<RunAvailability> =>
+  runSeeds(task, (_, seed) => outcomeOfTask(task, () => simulateAvailability(task, seed)));
 
 /** Worker entry point for availability runs. */
-export const availabilityRuns: Work<AvailabilityTask, Shares> = {
+export const availabilityRuns: Work<AvailabilityTask, RunAvailability> = {
   module: "lib/study/special/availability-run",
   name: "runAvailabilityTask",
   where: "availability",
@@ -35,12 +35,12 @@ export const availabilityRuns: Work<AvailabilityTask, Shares> = {
 };
 
 /** Simulates one run and measures its availability. */
-export function sharesOfRun(task: AvailabilityTask, seed: number): Shares {
+export function simulateAvailability(task: AvailabilityTask, seed: number): RunAvailability {
   const { system, span } = task;
   const nodes = system.network.placement.length;
   const quorum = Number(system.settings.quorum ?? majority(nodes));
   const run = simulateOneOfMany(protocolOf(task), system, null, { seed, maxSeconds: span, history: "off" });
-  return sharesOf(run, nodes, quorum, WARM_UP * span, span);
+  return measureAvailability(run, nodes, quorum, WARM_UP * span, span);
 }
 
 interface Change {
@@ -50,7 +50,13 @@ interface Change {
   readonly serving: number;
 }
 
-function sharesOf(run: RunResult, nodes: number, quorum: number, from: number, to: number): Shares {
+function measureAvailability(
+  run: RunResult,
+  nodes: number,
+  quorum: number,
+  from: number,
+  to: number,
+): RunAvailability {
   const { marks, leaders } = run.faults;
   const changes: Change[] = [];
   for (const { kind, time } of marks)

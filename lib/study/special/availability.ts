@@ -27,8 +27,8 @@ import type { TextTable } from "../results/result-table.ts";
 import {
   type AvailabilityTask,
   availabilityRuns,
-  type Shares,
-  sharesOfRun,
+  type RunAvailability,
+  simulateAvailability,
   WARM_UP,
 } from "./availability-run.ts";
 
@@ -81,7 +81,7 @@ export class AvailabilityResult extends BaseResult implements Result<Availabilit
 
   constructor(
     system: SystemSpec,
-    runs: readonly Shares[],
+    runs: readonly RunAvailability[],
     span: number,
     facts: JobFacts = { ...hereSince(new Date()), seed: Number.NaN },
   ) {
@@ -165,7 +165,7 @@ export function availability(options: AvailabilityOptions): AvailabilityResult {
   refuseMisplaced(WHERE, "option", options, KEYS);
   const started = new Date();
   const task = taskOf(options);
-  const runs = task.seeds.map((seed) => sharesOfRun(task, seed));
+  const runs = task.seeds.map((seed) => simulateAvailability(task, seed));
   return new AvailabilityResult(options.system, runs, task.span, {
     ...hereSince(started),
     seed: options.seed,

@@ -70,12 +70,14 @@ export function electionInputs(system: SystemSpec): ElectionInputs & { readonly 
 }
 
 /** Number of one-way delay quantiles that are summed pairwise to approximate the round trip to about 0.1%. */
-const LEVELS = 60;
+const DELAY_QUANTILES = 60;
 
 /** Returns the distribution of the sum of two independent one-way delays. */
 function roundTripOf(oneWay: Distribution): Distribution {
   if (oneWay.variance === 0) return deterministic(2 * oneWay.mean);
-  const parts = Array.from({ length: LEVELS }, (_, i) => oneWay.quantile((i + 0.5) / LEVELS));
+  const parts = Array.from({ length: DELAY_QUANTILES }, (_, i) =>
+    oneWay.quantile((i + 0.5) / DELAY_QUANTILES),
+  );
   return empirical(parts.flatMap((there) => parts.map((back) => there + back)));
 }
 

@@ -31,14 +31,14 @@ export interface Election {
  * Default number of heartbeat intervals before the crash. It lets heartbeats become regular, since a new
  * leader skips its first heartbeat and sends a log entry instead.
  */
-export const SETTLED = 4;
+export const HEARTBEATS_BEFORE_CRASH = 4;
 /** Maximum number of times that the crash is postponed because there is no leader to crash. */
-const MOST_MOVES = 50;
+const MAX_POSTPONEMENTS = 50;
 /**
  * Maximum number of attempts to see a new leader commit. The first simulates about one election timeout, and
  * each later one doubles that.
  */
-const MOST_DOUBLINGS = 12;
+const MAX_DOUBLINGS = 12;
 
 /** Simulates each election in a task. */
 export const runElectionTask = (task: ElectionTask, protocol?: AnyProtocol): Outcomes<Election> =>
@@ -69,15 +69,15 @@ export const electionRunsOf = (
  */
 export function runElection(protocol: AnyProtocol, task: ElectionTask, seed: number): Election {
   const { after, within } = task;
-  const moment = new RandomStream(1, 2, 3, 4);
-  moment.restart(seed);
-  let crash = after + within * moment.uniform();
+  const random = new RandomStream(1, 2, 3, 4);
+  random.restart(seed);
+  let crash = after + within * random.uniform();
   // If there is no leader to crash, postpone by whole heartbeat intervals, which keeps the crash's phase
   // uniform.
-  for (let moved = 0; ; moved++, crash += SETTLED * within) {
+  for (let moved = 0; ; moved++, crash += HEARTBEATS_BEFORE_CRASH * within) {
     const election = electionOf(protocol, task.system, task.workload, seed, crash);
     if (election !== null) return election;
-    if (moved === MOST_MOVES)
+    if (moved === MAX_POSTPONEMENTS)
       throw new DomainError(
         `elections: a node must lead when the leader crashes by ${crash} s, got none (seed ${seed})`,
       );
@@ -98,7 +98,7 @@ function electionOf(
   const when = { times: "scheduled", at: crash, lasts: null, every: null, until: null } as const;
   const faults: FaultSpec[] = [...(system.faults ?? []), { fault: "crash", node: "leader", when }];
   let horizon = 1.1 * (Number(system.settings.electionTimeoutMax) || crash);
-  for (let i = 0; i < MOST_DOUBLINGS; i++, horizon *= 2) {
+  for (let i = 0; i < MAX_DOUBLINGS; i++, horizon *= 2) {
     const run = simulateOneOfMany(protocol, { ...system, faults }, workload, {
       seed,
       operations: 1e9,
@@ -106,7 +106,7 @@ function electionOf(
       history: workload === null ? "off" : "keep",
     });
     if (!run.faults.marks.some(({ kind, time }) => kind === "crash" && time === crash)) return null;
-    const election = read(run, crash, workload !== null);
+    const election = measureElection(run, crash, workload !== null);
     if (election !== null) return election;
   }
   throw new DomainError(
@@ -114,7 +114,7 @@ function electionOf(
   );
 }
 
-function read(run: RunResult, crash: number, withClients: boolean): Election | null {
+function measureElection(run: RunResult, crash: number, withClients: boolean): Election | null {
   const { leaders } = run.faults;
   const before = leaders.filter(({ from }) => from < crash).pop();
   const next = leaders.find(({ from }) => from >= crash);

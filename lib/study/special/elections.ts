@@ -35,8 +35,8 @@ import {
   type ElectionTask,
   electionRuns,
   electionRunsOf,
+  HEARTBEATS_BEFORE_CRASH,
   runElection,
-  SETTLED,
 } from "./election-run.ts";
 
 /** Options of `elections` and `runElections`. */
@@ -252,7 +252,9 @@ function planElections(options: ElectionOptions): {
       `${WHERE}: within must be given, since ${protocol.name} has no setting heartbeatInterval`,
     );
   const after =
-    options.after === undefined ? SETTLED * within : parseQuantity(`${WHERE}: after`, options.after, "time");
+    options.after === undefined
+      ? HEARTBEATS_BEFORE_CRASH * within
+      : parseQuantity(`${WHERE}: after`, options.after, "time");
   const seeds = Array.from({ length: count }, (_, i) => replicationSeed(seed, "election", i));
   const point = system.protocol;
   return { protocol, task: { kind: "election", point, first: 0, seeds, system, workload, after, within } };

@@ -58,7 +58,7 @@ export type CountedMeasure =
 
 /** Simulates each run in a task. */
 export const runPartitionTask = (task: PartitionTask): Outcomes<readonly SideRun[]> =>
-  runSeeds(task, (_, seed) => outcomeOfTask(task, () => sidesOfRun(task, seed)));
+  runSeeds(task, (_, seed) => outcomeOfTask(task, () => simulatePartition(task, seed)));
 
 /** Worker entry point for partition runs. */
 export const partitionRuns: Work<PartitionTask, readonly SideRun[]> = {
@@ -69,7 +69,7 @@ export const partitionRuns: Work<PartitionTask, readonly SideRun[]> = {
 };
 
 /** Simulates one run and returns the metrics of each side. */
-export function sidesOfRun(task: PartitionTask, seed: number): readonly SideRun[] {
+export function simulatePartition(task: PartitionTask, seed: number): readonly SideRun[] {
   const { system, workload, times, sides } = task;
   const end = times[3];
   const { history } = simulateOneOfMany(protocolOf(task), system, workload, {
@@ -78,7 +78,7 @@ export function sidesOfRun(task: PartitionTask, seed: number): readonly SideRun[
     maxSeconds: end,
     history: "keep",
   });
-  const seen = new SeenHistory(history, task);
+  const seen = new PartitionHistory(history, task);
   return Array.from({ length: sides }, (_, side) => seen.from(side));
 }
 
@@ -108,14 +108,14 @@ function columnsOf(rows: readonly HistoryRow[]): OperationColumns {
   };
 }
 
-class SeenHistory {
+class PartitionHistory {
   private readonly quiet: readonly HistoryRow[];
   /** Operations invoked during the partition. */
   private readonly parted: readonly HistoryRow[];
   /** Writes that were both invoked and acknowledged during the partition, by key. */
   private readonly acknowledged = new Map<number, HistoryRow[]>();
   /** For each side, the last value read from each key after the replicas converged, ignoring newer writes. */
-  private readonly left: readonly ReadonlyMap<number, number>[];
+  private readonly survivingValues: readonly ReadonlyMap<number, number>[];
   private readonly ok: readonly HistoryRow[];
   private readonly writes: ReadonlyMap<number, HistoryRow>;
   private readonly sideOf: readonly number[];
@@ -141,7 +141,7 @@ class SeenHistory {
     this.agreedAfter = this.timeToAgree(afterwards.values());
     // Use only reads after convergence. An earlier read from a lagging replica would make a write look lost.
     const agreed = [...afterwards.values()].flat().filter((row) => row.invoked >= healed + this.agreedAfter);
-    this.left = Array.from(
+    this.survivingValues = Array.from(
       { length: sides },
       (_, side) =>
         new Map(agreed.filter((row) => sideOf[row.client] === side).map(({ key, value }) => [key, value])),
@@ -154,7 +154,7 @@ class SeenHistory {
     const [reads, writes] = [mine.filter(isRead), mine.filter(isWrite)];
     const { staleReads, versionsMissed, secondsStale } = this.staleness(reads.filter(isOk));
     const kept = [...this.acknowledged.values()].flat().filter(here);
-    const known = kept.filter(({ key }) => this.left[side].has(key));
+    const known = kept.filter(({ key }) => this.survivingValues[side].has(key));
     const answeredReads = reads.filter(isOk).length;
     const counted = {
       readsAnswered: among(reads.filter(isOk), reads),
@@ -190,8 +190,8 @@ class SeenHistory {
 
   private staleness(reads: readonly HistoryRow[]) {
     const monitor = new StalenessMonitor();
-    const judged = new Set(reads);
-    monitor.add(columnsOf(this.ok.filter((row) => isWrite(row) || judged.has(row))));
+    const checkedReads = new Set(reads);
+    monitor.add(columnsOf(this.ok.filter((row) => isWrite(row) || checkedReads.has(row))));
     return monitor.result();
   }
 
@@ -228,9 +228,9 @@ class SeenHistory {
    * was written on another side during the partition.
    */
   private isLost({ key, invoked }: HistoryRow, side: number): boolean {
-    const left = this.writes.get(this.left[side].get(key) as number);
-    if (left === undefined || left.completed < invoked) return true;
-    const isOfPartition = this.acknowledged.get(key)?.includes(left) === true;
-    return isOfPartition && this.sideOf[left.client] !== side;
+    const survivingValues = this.writes.get(this.survivingValues[side].get(key) as number);
+    if (survivingValues === undefined || survivingValues.completed < invoked) return true;
+    const isOfPartition = this.acknowledged.get(key)?.includes(survivingValues) === true;
+    return isOfPartition && this.sideOf[survivingValues.client] !== side;
   }
 }

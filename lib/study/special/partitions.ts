@@ -234,8 +234,8 @@ function taskOf(options: PartitionOptions, name: string, system: SystemSpec): Pa
   const { workload, lasts: length, before = length, after = length } = options;
   const lasts = seconds("lasts", length);
   const warmUp = WARM_UP * seconds("before", before);
-  const parted = warmUp + seconds("before", before);
-  const healed = parted + lasts;
+  const partitionStart = warmUp + seconds("before", before);
+  const healed = partitionStart + lasts;
   const end = healed + seconds("after", after);
   if (workload.timeout === null || workload.timeout > end - healed)
     throw new DomainError(
@@ -252,7 +252,7 @@ function taskOf(options: PartitionOptions, name: string, system: SystemSpec): Pa
   const rule = { dimension: "one", integer: true, min: 2, meaning: "how many" } as const;
   const replications = checkNumber(WHERE, "replications", options.replications ?? 10, rule);
   const seed = checkSeed(options.seed);
-  const partition = fault.partition({ groups, at: parted, lasts });
+  const partition = fault.partition({ groups, at: partitionStart, lasts });
   return {
     kind: "replication",
     point: name,
@@ -263,7 +263,7 @@ function taskOf(options: PartitionOptions, name: string, system: SystemSpec): Pa
     workload: withRetry(workload, entry),
     sideOf: sideOfPlace,
     sides: groups.length,
-    times: [warmUp, parted, healed, end],
+    times: [warmUp, partitionStart, healed, end],
   };
 }
 
@@ -288,11 +288,11 @@ function groupsOf(sides: PartitionOptions["sides"], system: SystemSpec): number[
     if (nodes.length === 0) throw new DomainError(`${WHERE}: side ${side} must have a node, got none`);
     return nodes;
   });
-  const parted = new Set(groups.flat());
+  const assigned = new Set(groups.flat());
   if (
     groups.length < 2 ||
-    parted.size < groups.flat().length ||
-    parted.size < system.network.placement.length
+    assigned.size < groups.flat().length ||
+    assigned.size < system.network.placement.length
   )
     throw new DomainError(
       `${WHERE}: sides must be 2 or more, and each of the ${system.network.placement.length} nodes on one, got ${groups.map((nodes) => nodes.join(" ")).join(" | ")}`,

@@ -114,7 +114,7 @@ const GROUP_KEYS = [
 ];
 const OPTION_KEYS = ["seed", "customers", "replications", "warmUp"];
 
-const whole = (name: string, value: number, min: number, max: number): number =>
+const checkInteger = (name: string, value: number, min: number, max: number): number =>
   checkNumber(WHERE, name, value, { dimension: "one", integer: true, min, max, meaning: name });
 
 /**
@@ -154,8 +154,8 @@ function taskOf(given: QueueGroup, options: QueueOptions): QueueTask {
   refuseUnknown(WHERE, "setting", Object.getOwnPropertyNames(given), GROUP_KEYS);
   const { seed, customers = 100_000, replications = 10 } = options;
   const { arrivalRate, serviceTime, servers = 1, workers = 1, keys = 1, policy = "random", ...rest } = given;
-  whole("servers", servers, 1, 1e6);
-  const service = serviceLaw(serviceTime);
+  checkInteger("servers", servers, 1, 1e6);
+  const service = serviceDistribution(serviceTime);
   const settings = balancer({
     network: networks.lan({ nodes: servers + 1, rtt: 0 }),
     serviceTime: service.mean,
@@ -165,14 +165,14 @@ function taskOf(given: QueueGroup, options: QueueOptions): QueueTask {
   const group = {
     settings,
     arrivalRate: rateOf(arrivalRate),
-    workers: whole("workers", workers, 1, 1e4),
-    keys: whole("keys", keys, 1, 1e9),
-    seed: whole("seed", seed, 0, Number.MAX_SAFE_INTEGER),
-    customers: whole("customers", customers, 1, 1e10),
-    warmUp: whole("warmUp", options.warmUp ?? Math.ceil(customers / 8), 0, 1e10),
+    workers: checkInteger("workers", workers, 1, 1e4),
+    keys: checkInteger("keys", keys, 1, 1e9),
+    seed: checkInteger("seed", seed, 0, Number.MAX_SAFE_INTEGER),
+    customers: checkInteger("customers", customers, 1, 1e10),
+    warmUp: checkInteger("warmUp", options.warmUp ?? Math.ceil(customers / 8), 0, 1e10),
   };
-  refuse({ ...group, service });
-  const count = whole("replications", replications, 2, 1e6);
+  checkSupported({ ...group, service });
+  const count = checkInteger("replications", replications, 2, 1e6);
   const seeds = Array.from({ length: count }, (_, replication) => replication);
   return { kind: "replication", point: policy, first: 0, seeds, group, service: service.spec };
 }
@@ -205,7 +205,7 @@ function resultOf(
   return withOrigin(result, { name: WHERE, facts, cases: [], inputs: { group, service }, columns: COLUMNS });
 }
 
-function serviceLaw(given: QueueGroup["serviceTime"]): Distribution {
+function serviceDistribution(given: QueueGroup["serviceTime"]): Distribution {
   if (typeof given !== "number" && typeof given !== "string")
     return toDistribution("queues: serviceTime", given);
   const mean = parseQuantity("queues: serviceTime", given, "time");
@@ -219,7 +219,7 @@ function rateOf(given: RateInput): number {
 }
 
 /** Rejects unsupported combinations of settings, and loads that have no steady state. */
-function refuse(run: {
+function checkSupported(run: {
   readonly settings: BalancerSettings;
   readonly arrivalRate: number;
   readonly service: Distribution;

@@ -128,7 +128,7 @@ const SYSTEM_KEYS = [
 ];
 const OPTION_KEYS = ["seed", "replications"];
 /** Maximum expected number of rebuilds per run. This many already take minutes to simulate. */
-const MOST_REBUILDS = 1e9;
+const MAX_REBUILDS = 1e9;
 
 /**
  * Simulates storage node failures and rebuilds, and estimates the risk of data loss.
@@ -164,7 +164,7 @@ export async function runStorage(
 
 const number = (name: string, value: number, rule: Omit<NumberParameter, "meaning" | "dimension">): number =>
   checkNumber(WHERE, name, value, { dimension: "one", meaning: name, ...rule });
-const whole = (name: string, value: number, min: number, max: number): number =>
+const checkInteger = (name: string, value: number, min: number, max: number): number =>
   number(name, value, { integer: true, min, max });
 
 function seconds(name: string, given: TimeInput, rule: { readonly above?: 0; readonly min?: 0 }): number {
@@ -172,7 +172,7 @@ function seconds(name: string, given: TimeInput, rule: { readonly above?: 0; rea
   return checkNumber(WHERE, name, value, { dimension: "time", meaning: name, ...rule });
 }
 
-function law(name: string, given: StorageGiven["lifetime"]): Distribution {
+function readDistribution(name: string, given: StorageGiven["lifetime"]): Distribution {
   return typeof given === "number" || typeof given === "string"
     ? exponential(seconds(name, given, { above: 0 }))
     : toDistribution(`${WHERE}: ${name}`, given);
@@ -184,42 +184,45 @@ function taskOf(given: StorageGiven, options: StorageOptions): StorageTask {
   const { placement = "random", fragments = 3, outageInterval = 0 } = given;
   if (!["random", "copysets"].includes(placement))
     throw unknownName(WHERE, "placement", placement, ["random", "copysets"]);
-  const nodes = whole("nodes", given.nodes, 1, 1e6);
-  whole("fragments", fragments, 1, Math.min(nodes, 250));
-  const [lifetime, rebuildTime] = [law("lifetime", given.lifetime), law("rebuildTime", given.rebuildTime)];
+  const nodes = checkInteger("nodes", given.nodes, 1, 1e6);
+  checkInteger("fragments", fragments, 1, Math.min(nodes, 250));
+  const [lifetime, rebuildTime] = [
+    readDistribution("lifetime", given.lifetime),
+    readDistribution("rebuildTime", given.rebuildTime),
+  ];
   const system: StorageSystem = {
     nodes,
-    objects: whole("objects", given.objects ?? nodes, 1, 1e8),
+    objects: checkInteger("objects", given.objects ?? nodes, 1, 1e8),
     fragments,
-    needed: whole("needed", given.needed ?? 1, 1, fragments),
+    needed: checkInteger("needed", given.needed ?? 1, 1, fragments),
     placement,
-    scatterWidth: whole("scatterWidth", given.scatterWidth ?? Math.max(1, fragments - 1), 1, nodes),
-    rebuildsPerNode: whole("rebuildsPerNode", given.rebuildsPerNode ?? 1, 0, 1e6),
+    scatterWidth: checkInteger("scatterWidth", given.scatterWidth ?? Math.max(1, fragments - 1), 1, nodes),
+    rebuildsPerNode: checkInteger("rebuildsPerNode", given.rebuildsPerNode ?? 1, 0, 1e6),
     outageInterval: seconds("outageInterval", outageInterval, { min: 0 }),
     outageLoss: number("outageLoss", given.outageLoss ?? 0.01, { min: 0, max: 1 }),
-    racks: whole("racks", given.racks ?? 1, 1, nodes),
+    racks: checkInteger("racks", given.racks ?? 1, 1, nodes),
     time: seconds("time", given.time, { above: 0 }),
   };
-  refuseIdle(given, system);
+  rejectUnusedSettings(given, system);
   const rebuilds = (system.objects * fragments * system.time) / lifetime.mean;
-  if (rebuilds > MOST_REBUILDS)
+  if (rebuilds > MAX_REBUILDS)
     throw new DomainError(
-      `storage: time must be shorter: a replication would rebuild ${rebuilds.toPrecision(2)} fragments, at most ${MOST_REBUILDS}`,
+      `storage: time must be shorter: a replication would rebuild ${rebuilds.toPrecision(2)} fragments, at most ${MAX_REBUILDS}`,
     );
-  const count = whole("replications", options.replications ?? 20, 2, 1e6);
+  const count = checkInteger("replications", options.replications ?? 20, 2, 1e6);
   return {
     kind: "replication",
     point: placement,
     first: 0,
     seeds: Array.from({ length: count }, (_, replication) => replication),
-    group: { ...system, seed: whole("seed", options.seed, 0, Number.MAX_SAFE_INTEGER) },
+    group: { ...system, seed: checkInteger("seed", options.seed, 0, Number.MAX_SAFE_INTEGER) },
     lifetime: lifetime.spec,
     rebuildTime: rebuildTime.spec,
   };
 }
 
 /** Rejects settings that would have no effect. */
-function refuseIdle(given: StorageGiven, { placement, outageInterval }: StorageSystem): void {
+function rejectUnusedSettings(given: StorageGiven, { placement, outageInterval }: StorageSystem): void {
   if (given.scatterWidth !== undefined && placement !== "copysets")
     throw new DomainError("storage: scatterWidth must have placement copysets to have an effect");
   for (const name of ["outageLoss", "racks"] as const)
