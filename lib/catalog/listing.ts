@@ -37,7 +37,7 @@ export async function lookUp<T>(
   if (name === undefined && json) return JSON.stringify(found.map(listing.json), null, 2);
   if (name === undefined || !(json || all.has(name) || found.length === 0)) {
     const lines = columns(found.map(listing.line));
-    return `${note}${lines.join("\n")}\n\nnpx protolab ${command} NAME shows more; a word or a question lists those that match it.`;
+    return `${note}${lines.join("\n")}\n\nRun npx protolab ${command} NAME for details, or pass a keyword or a question to search.`;
   }
   const one = all.get(name) ?? (await listing.other(name));
   return json ? JSON.stringify(listing.json(one), null, 2) : listing.text(one, width).join("\n");
@@ -77,7 +77,7 @@ function search<T>(
   if (found.length > 0 || most === 0 || !/^[^./\\]+ [^./\\]+$/.test(query)) return { found, note: "" };
   return {
     found: entriesWithHits([...inQuestion, ...inWords], most),
-    note: `Nothing is about all of ${show(query)}; nearest to it:\n\n`,
+    note: `Nothing matches every word of ${show(query)}. Closest matches:\n\n`,
   };
 }
 

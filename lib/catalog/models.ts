@@ -57,7 +57,7 @@ function modelJson(model: AnyModel): object {
 export function limitLines(model: AnyModel, width: number): string[] {
   return [
     ...model.assumes.flatMap((text, i) => paragraph(i === 0 ? "  assumes" : "", text, 16, width)),
-    ...paragraph("  leaves out", (model.ignores ?? []).join(", ") || "nothing it names", 16, width),
+    ...paragraph("  leaves out", (model.ignores ?? []).join(", ") || "nothing listed", 16, width),
   ];
 }
 
@@ -72,7 +72,9 @@ function modelText(model: AnyModel, width: number): string[] {
     ...limitLines(model, width),
     ...paragraph(
       "  reads",
-      model.reads === undefined ? "its inputs only" : `systems of ${model.reads.join(", ")}`,
+      model.reads === undefined
+        ? "explicit inputs only"
+        : `inputs from systems that run ${model.reads.join(", ")}`,
       16,
       width,
     ),

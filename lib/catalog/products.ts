@@ -77,7 +77,7 @@ function productText(product: Product, width: number): string[] {
       ...paragraph("", `${meaning} (${source})`, 8, width),
     ]),
     "",
-    `  npx protolab simulate ${name} takes these, all settings of ${protocol}, and config=FILE for the product's own file.`,
+    `  npx protolab simulate ${name} accepts these settings, all ${protocol} settings, and config=FILE to read a native configuration file.`,
     ...(calibration === undefined ? [] : ["", ...calibrationLines(name, calibration, width)]),
   ];
 }
@@ -86,7 +86,7 @@ function productText(product: Product, width: number): string[] {
 function calibrationLines(name: string, { measurements }: Calibration, width: number): string[] {
   const files = measurements.map((_, i) => `${i + 1}.txt`);
   return [
-    "  On your own machine, while it does nothing else:",
+    "  To calibrate for your hardware, run these commands on an idle machine:",
     ...measurements.flatMap(({ of, command }, i) => [
       `    ${command} > ${files[i]}`,
       ...paragraph("", of, 8, width),

@@ -89,11 +89,11 @@ function protocolText(protocol: AnyProtocol, width: number): string[] {
     ["promises", protocol.promises],
     ["assumes", protocol.assumes],
     ["leaves out", protocol.leavesOut],
-    ["clients ask", protocol.entry === "leader" ? "the leader" : "the nearest node"],
+    ["clients use", protocol.entry === "leader" ? "the leader" : "the nearest node"],
     ["messages", Object.keys(protocol.messages).join(", ")],
     ["always", Object.keys(protocol.always).join(", ") || "nothing to check"],
-    ["after a fault", `until ${momentsOfProtocol(protocol).join(", ")}`],
-    ["models", modelsOf(protocol).join(", ") || "none reads its systems"],
+    ["after a fault", `measures the time until ${momentsOfProtocol(protocol).join(", ")}`],
+    ["models", modelsOf(protocol).join(", ") || "none"],
   ];
   return [
     `${protocol.name}: ${protocol.title}`,
@@ -103,7 +103,7 @@ function protocolText(protocol: AnyProtocol, width: number): string[] {
     ...parameterLines(protocol.parameters, width, (name) => conditionText(protocol, name)),
     ...measureLines(protocol, width),
     "",
-    `  npx protolab simulate ${argumentOf(protocol.name)} --help lists the settings of machines and load.`,
+    `  Run npx protolab simulate ${argumentOf(protocol.name)} --help for the machine and workload settings.`,
   ];
 }
 
@@ -115,7 +115,7 @@ function measureLines({ measures = {} }: AnyProtocol, width: number): string[] {
     `    ${preferredName(measures, name)}`,
     ...paragraph("", meaning, 8, width),
   ]);
-  return lines.length === 0 ? [] : ["", "  its own measures", ...lines];
+  return lines.length === 0 ? [] : ["", "  protocol metrics", ...lines];
 }
 
 /** Returns a note on the conditions that a setting needs to have an effect, or "" if there are none. */

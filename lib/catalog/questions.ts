@@ -16,14 +16,14 @@ export interface Question {
 
 export const QUESTIONS: readonly Question[] = [
   {
-    asks: "How many servers does a load need?",
+    asks: "How many servers does a workload need?",
     words:
-      "machines instances workers hosts pods nodes cores replicas capacity planning sizing size scale scaling provisioning autoscaling",
+      "machines instances workers hosts pods nodes cores replicas capacity planning sizing size scale scaling provisioning autoscaling load headroom",
     models: ["centralQueue", "mmc", "allenCunneen", "erlangBServers", "usl"],
     protocols: ["balancer", "station"],
   },
   {
-    asks: "Which way of load balancing is best?",
+    asks: "Which load-balancing policy is best?",
     words:
       "balancer dispatcher router proxy spread distribute split traffic requests policy servers backends random round robin least connections loaded shortest queue power of two choices nginx envoy haproxy",
     models: [
@@ -47,8 +47,8 @@ export const QUESTIONS: readonly Question[] = [
     protocols: ["station", "balancer"],
   },
   {
-    asks: "How slow are the slowest requests?",
-    words: "tail latency p50 p90 p95 p99 p999 percentile quantile median response time long",
+    asks: "What is the tail latency?",
+    words: "slow slowest requests p50 p90 p95 p99 p999 percentile quantile median response time long",
     models: ["mg1Quantiles", "mmc", "mg1GammaQuantile", "fanOutLatency", "hedgedLatency", "hedgedQueue"],
     protocols: ["station", "balancer"],
   },
@@ -66,7 +66,7 @@ export const QUESTIONS: readonly Question[] = [
     protocols: ["balancer", "services"],
   },
   {
-    asks: "How many requests must be turned away?",
+    asks: "How many requests are rejected under overload?",
     words:
       "reject rejected refuse refused drop dropped shed shedding admission control bounded queue limit rate limiting throttling connection pool loss overload",
     models: ["mmck", "mm1k", "erlangB", "erlangBCapacity", "erlangBServers"],
@@ -125,7 +125,7 @@ export const QUESTIONS: readonly Question[] = [
     protocols: ["raft", "epaxos", "mencius", "spanner"],
   },
   {
-    asks: "How many writes a second can a replicated group take?",
+    asks: "How many writes per second can a replicated group sustain?",
     words: "throughput capacity maximum highest rate bottleneck leader load messages replication consensus",
     models: [
       "leaderServiceTime",
@@ -162,9 +162,9 @@ export const QUESTIONS: readonly Question[] = [
     protocols: ["raft", "primary-backup", "quorum-store"],
   },
   {
-    asks: "How many copies does data need?",
+    asks: "How many replicas does data need to be durable?",
     words:
-      "data loss durability replicas replication factor backup erasure coding disks disk failure storage nodes lost mttdl",
+      "data loss durability copies replication factor backup erasure coding disks disk failure storage nodes lost mttdl",
     models: [
       "timeToDataLoss",
       "independentLoss",
@@ -176,9 +176,9 @@ export const QUESTIONS: readonly Question[] = [
     protocols: ["quorum-store", "dynamo-store", "chain"],
   },
   {
-    asks: "How old can a read be?",
+    asks: "How stale can a read be?",
     words:
-      "stale staleness reads consistency consistent eventual quorum quorums cassandra dynamo read write replicas conflicts merge offline cap",
+      "old staleness reads consistency consistent eventual quorum quorums cassandra dynamo read write replicas conflicts merge offline cap",
     models: [
       "quorumStaleness",
       "kStaleness",
@@ -213,22 +213,22 @@ export const QUESTIONS: readonly Question[] = [
     protocols: ["sharded-store"],
   },
   {
-    asks: "How soon is a failed node noticed?",
+    asks: "How quickly is a failed node detected?",
     words:
-      "failure detection detector heartbeat heartbeats health check checks timeout crash dead membership consul",
+      "failure detection detector noticed heartbeat heartbeats health check checks timeout crash dead membership consul",
     models: ["failureDetectorQuality", "swimDetection", "swimDissemination"],
     protocols: ["failure-detector", "swim"],
   },
   {
-    asks: "How fast does news spread through a cluster?",
-    words: "gossip rumour epidemic broadcast dissemination membership service discovery configuration",
+    asks: "How fast does an update spread through a cluster?",
+    words: "gossip rumour news epidemic broadcast dissemination membership service discovery configuration",
     models: ["rumourSpread", "rumourRounds", "rumourResidue", "swimDissemination"],
     protocols: ["gossip", "rumour-mongering", "swim"],
   },
   {
-    asks: "What does acks=all cost, and what does linger give back?",
+    asks: "How do acks=all and linger affect latency, and how fast does consumer lag drain?",
     words:
-      "kafka log producer consumer partition acks linger batch in-sync replica isr lag rebalance backlog queue",
+      "kafka log producer consumer partition acks linger batch in-sync replica isr lag rebalance backlog queue cost",
     models: ["logCommitLatency", "consumerCatchUp"],
     protocols: ["log"],
   },
@@ -278,16 +278,15 @@ export const QUESTIONS: readonly Question[] = [
     protocols: ["lock-service", "redlock", "mutex"],
   },
   {
-    asks: "How exact are the clocks?",
+    asks: "How accurate are the clocks?",
     words:
-      "clock time synchronisation synchronised skew drift ntp truetime timestamps time stamps logical order",
+      "clock time synchronisation synchronised exact skew drift ntp truetime timestamps time stamps logical order",
     models: ["clockUncertainty", "clockSkewLimit", "commitWait", "hybridClock"],
     protocols: ["clock-sync", "commit-wait", "causal-messages"],
   },
   {
-    asks: "How long does a restart or a batch take?",
-    words:
-      "checkpoint checkpoints catch up catching snapshot restore recovery rebuild backlog drain jobs backup",
+    asks: "How long does it take to restart or to drain a backlog?",
+    words: "checkpoint checkpoints catch up catching snapshot restore recovery rebuild batch jobs backup",
     models: ["checkpointInterval", "catchUp", "recoveryTime", "drainTime", "mm1Transient"],
     protocols: ["raft", "station"],
   },
@@ -298,9 +297,9 @@ export const QUESTIONS: readonly Question[] = [
     protocols: ["gossip", "pig-paxos"],
   },
   {
-    asks: "What do nodes that may lie cost?",
+    asks: "What does Byzantine fault tolerance cost?",
     words:
-      "byzantine bft lie lying malicious traitor pbft hotstuff tendermint cometbft validator validators signature signatures leader rotation view round",
+      "byzantine bft lie lying malicious traitor nodes pbft hotstuff tendermint cometbft validator validators signature signatures leader rotation view round",
     models: [
       "byzantineCosts",
       "blockBandwidth",

@@ -1,4 +1,4 @@
-/** Three numbers from one machine give what a product costs there. */
+/** Tests that benchmark results are converted to the right software overhead settings. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../core/networks.ts";
@@ -8,7 +8,7 @@ import { simulateRun } from "../simulation/timed/run.ts";
 import { balancerCalibration, serverCalibration } from "./calibration.ts";
 import { products } from "./system.ts";
 
-test("a simulated product that was calibrated has the latency and the throughput that were measured", () => {
+test("a calibrated product reproduces the measured latency and throughput", () => {
   const settings = serverCalibration("", "").settings(50e-6, 80_000);
   const system = products.redisSentinel({
     network: networks.lan({ nodes: 4, rtt: 0.01 }),
@@ -26,7 +26,7 @@ test("a simulated product that was calibrated has the latency and the throughput
   assert.equal(run(16)[1], 1);
 });
 
-test("a balancer's servers work on as many requests as latency times throughput; what cannot be is refused", () => {
+test("backend concurrency is latency times throughput, and inconsistent measurements are rejected", () => {
   const { settings } = balancerCalibration;
   assert.deepEqual(settings(0.0205, 0.02, 200), {
     serviceTime: "20000 us",
@@ -34,6 +34,6 @@ test("a balancer's servers work on as many requests as latency times throughput;
     workers: "4",
   });
   assert.throws(() => settings(0.01, 0.02, 200), {
-    message: "latency of one client must be >= 20000 us, that of the server alone, got 10000 us",
+    message: "single-client latency must be >= 20000 us (the latency without the balancer), got 10000 us",
   });
 });

@@ -34,7 +34,7 @@ const inUs = (seconds: number): string => `${Number((1e6 * seconds).toPrecision(
  */
 function residualLatency(latency: number, parts: number, what: string): string {
   if (latency - parts < -0.05 * latency)
-    throw new DomainError(`latency of one client must be >= ${inUs(parts)}, ${what}, got ${inUs(latency)}`);
+    throw new DomainError(`single-client latency must be >= ${inUs(parts)} (${what}), got ${inUs(latency)}`);
   return inUs(Math.max(0, latency - parts));
 }
 
@@ -56,7 +56,7 @@ export const serverCalibration = (one: string, many: string, write?: string): Ca
   settings: (latency, throughput, fsync = 0) => ({
     cpuRequest: inUs(1 / throughput),
     cpuReply: "0 s",
-    requestDelay: residualLatency(latency, 1 / throughput + fsync, "its processor time and disk write"),
+    requestDelay: residualLatency(latency, 1 / throughput + fsync, "the CPU time plus the disk write"),
     ...(fsync > 0 ? { fsync: inUs(fsync) } : {}),
   }),
 });
@@ -65,12 +65,16 @@ export const serverCalibration = (one: string, many: string, write?: string): Ca
 export const balancerCalibration: Calibration = {
   measurements: [
     { what: "latency", of: "one client, through the balancer", command: "hey -c 1 -n 1000 http://BALANCER/" },
-    { what: "latency", of: "one client, at a server", command: "hey -c 1 -n 1000 http://SERVER/" },
-    { what: "throughput", of: "many clients, at that server", command: "hey -c 200 -z 20s http://SERVER/" },
+    { what: "latency", of: "one client, directly to a server", command: "hey -c 1 -n 1000 http://SERVER/" },
+    {
+      what: "throughput",
+      of: "many clients, directly to that server",
+      command: "hey -c 200 -z 20s http://SERVER/",
+    },
   ],
   settings: (through, direct, throughput) => ({
     serviceTime: inUs(direct),
-    requestDelay: residualLatency(through, direct, "that of the server alone"),
+    requestDelay: residualLatency(through, direct, "the latency without the balancer"),
     workers: String(Math.max(1, Math.round(direct * throughput))),
   }),
 };

@@ -7,7 +7,7 @@ import { type Product, simulationSettings } from "./product.ts";
 const read = (name: string, text: string) =>
   readConfiguration(productIndex.get(name) as Product, text, "file");
 
-test("ordinary configuration files are read, whatever else they have", () => {
+test("reads supported settings from native configuration files and ignores the rest", () => {
   assert.deepEqual(
     read(
       "zookeeper",
@@ -53,16 +53,16 @@ test("ordinary configuration files are read, whatever else they have", () => {
   });
 });
 
-test("a number without a unit is in the product's own", () => {
+test("a bare number is read in the product's own unit", () => {
   const words = read("etcd", "name: a\nheartbeat-interval: 50\nelection-timeout: 500\n");
   const settings = simulationSettings(productIndex.get("etcd") as Product, words);
   assert.equal(settings["heartbeatInterval"], "50 ms");
   assert.equal(settings["electionTimeoutMin"], "0.5 s");
 });
 
-test("a file without any of the settings is the wrong file", () => {
+test("a file with no supported settings is rejected", () => {
   assert.throws(
     () => read("zookeeper", "port 6379\n"),
-    /zookeeper: file must have one of its settings \(tickTime, /,
+    /zookeeper: file must contain at least one supported setting \(tickTime, /,
   );
 });

@@ -24,7 +24,7 @@ export function readConfiguration(product: Product, text: string, where: string)
   }
   if (Object.keys(found).length === 0)
     throw new UsageError(
-      `${product.name}: ${where} must have one of its settings (${Object.keys(product.settings).join(", ")}), got none`,
+      `${product.name}: ${where} must contain at least one supported setting (${Object.keys(product.settings).join(", ")}), got none`,
     );
   return found;
 }

@@ -12,14 +12,14 @@ export const etcd: Product = {
   protocol: "raft",
   settings: {
     "heartbeat-interval": {
-      meaning: "time between two heartbeats of the leader",
+      meaning: "interval between the leader's heartbeats",
       default: "100 ms",
       unit: "ms",
       source: FLAGS,
       as: (value) => ({ heartbeatInterval: value, tick: value }),
     },
     "election-timeout": {
-      meaning: "time without a heartbeat after which a member may stand for election, at least",
+      meaning: "minimum time without a heartbeat before a member starts an election",
       default: "1000 ms",
       unit: "ms",
       source: `${FLAGS}; etcd/raft, Config.ElectionTick: drawn from 10 to 19 ticks`,
@@ -29,7 +29,7 @@ export const etcd: Product = {
       },
     },
     "pre-vote": {
-      meaning: "whether a member asks for votes on trial before it starts an election",
+      meaning: "whether a member runs a PreVote round before it starts an election",
       default: "true",
       source: FLAGS,
       as: { true: { preVote: "true" }, false: { preVote: "false" } },
@@ -51,7 +51,7 @@ export const etcd: Product = {
     FSYNC,
   ),
   costsSource:
-    "measured with one member's machine alone, without a network (data/published/etcd_no_network.csv); notebooks/consensus/predict-a-real-cluster.ipynb shows how",
+    "measured on a single machine, without network delay (data/published/etcd_no_network.csv); see notebooks/consensus/predict-a-real-cluster.ipynb for the method",
   measured:
-    "16 of 18 medians within 10 %, and 8 of 18 99th percentiles: three members 10 ms apart (notebooks/consensus/predict-a-real-cluster.ipynb)",
+    "16 of 18 medians and 8 of 18 p99s within 10%: three members 10 ms apart (notebooks/consensus/predict-a-real-cluster.ipynb)",
 };

@@ -5,7 +5,7 @@ import type { Product, ProductSetting } from "./product.ts";
 const HAPROXY = "HAProxy 2.6 configuration manual";
 const NGINX = "nginx, ngx_http_upstream_module";
 const MEASURED =
-  "18 of 18 means and medians within 10 %, 15 of 18 99th percentiles: eight servers at 50 to 89 % load (npx protolab reproduce load_balancers_measured)";
+  "18 of 18 means and medians and 15 of 18 p99s within 10%: eight servers at 50% to 89% utilization (npx protolab reproduce load_balancers_measured)";
 
 const check = (meaning: string, fallback: string, as: string): ProductSetting => ({
   meaning,
@@ -16,12 +16,12 @@ const check = (meaning: string, fallback: string, as: string): ProductSetting =>
 
 export const haproxy: Product = {
   name: "haproxy",
-  title: "HAProxy in front of servers",
+  title: "HAProxy, a load balancer",
   version: "2.6",
   protocol: "balancer",
   settings: {
     balance: {
-      meaning: "algorithm by which a server is chosen",
+      meaning: "load-balancing algorithm",
       default: "roundrobin",
       source: `${HAPROXY}, 4.2 balance`,
       as: {
@@ -32,18 +32,18 @@ export const haproxy: Product = {
         "random(2)": { policy: "d-choices", choices: "2", replacement: "true" },
       },
     },
-    inter: { ...check("time between two health checks of a server", "2 s", "checkInterval"), unit: "ms" },
-    fall: check("failed checks in a row after which a server is down", "3", "checkFall"),
-    rise: check("passed checks in a row after which it is up again", "2", "checkRise"),
+    inter: { ...check("interval between health checks of a server", "2 s", "checkInterval"), unit: "ms" },
+    fall: check("consecutive failed health checks before a server is marked down", "3", "checkFall"),
+    rise: check("consecutive successful health checks before a server is marked up again", "2", "checkRise"),
     redispatch: {
       meaning:
-        "whether a refused connection is tried at another server at once, or a second later at the same one",
+        "whether a refused connection is retried immediately on another server, instead of on the same server a second later",
       default: "off",
-      source: `${HAPROXY}, 4.2 option redispatch; src/backend.c: at once with roundrobin`,
+      source: `${HAPROXY}, 4.2 option redispatch; src/backend.c: immediate with roundrobin`,
       as: { off: {}, on: { redispatch: "true" } },
     },
     abortonclose: {
-      meaning: "whether a server learns that the client of a waiting request has gone",
+      meaning: "whether a waiting request is aborted when its client disconnects",
       default: "off",
       source: `${HAPROXY}, 4.2 option abortonclose`,
       as: { off: {}, on: { abort: "true" } },
@@ -53,18 +53,19 @@ export const haproxy: Product = {
   // `retries` setting counts resent requests.
   costs: { requestDelay: "0.42 ms", reconnects: "3" },
   calibration: balancerCalibration,
-  costsSource: "time that sockets, proxy and scheduling added per request, new connections on both sides",
-  measured: `${MEASURED}; requests lost to a dead server within 6 % (server_failure_measured)`,
+  costsSource:
+    "latency added per request by sockets, the proxy, and scheduling, with new connections on both sides",
+  measured: `${MEASURED}; the number of requests lost to a dead server is predicted within 6% (server_failure_measured)`,
 };
 
 export const nginx: Product = {
   name: "nginx",
-  title: "nginx in front of servers",
+  title: "nginx, a load balancer",
   version: "1.22",
   protocol: "balancer",
   settings: {
     upstream: {
-      meaning: "method by which a server is chosen",
+      meaning: "load-balancing method",
       default: "round_robin",
       source: NGINX,
       as: {
@@ -77,6 +78,7 @@ export const nginx: Product = {
   },
   costs: { requestDelay: "0.46 ms" },
   calibration: balancerCalibration,
-  costsSource: "time that sockets, proxy and scheduling added per request, new connections on both sides",
+  costsSource:
+    "latency added per request by sockets, the proxy, and scheduling, with new connections on both sides",
   measured: MEASURED,
 };

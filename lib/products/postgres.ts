@@ -11,7 +11,8 @@ export const postgres: Product = {
   protocol: "primary-backup",
   settings: {
     synchronous_commit: {
-      meaning: "what a commit waits for: nothing, the primary's own disk, or standbys too",
+      meaning:
+        "how far a commit must get before it is acknowledged: memory, the primary's disk, or the standbys",
       default: "on",
       source: MANUAL,
       as: {
@@ -25,7 +26,7 @@ export const postgres: Product = {
       },
     },
     synchronous_standby_names: {
-      meaning: "how many of the standbys a commit waits for; as in the manual, none are named by default",
+      meaning: "number of standbys that a commit waits for; PostgreSQL names none by default",
       source: MANUAL,
       as: { "ANY 1 (*)": { acks: "1" }, "ANY 2 (*)": { acks: "2" } },
     },
@@ -37,7 +38,7 @@ export const postgres: Product = {
     FSYNC,
   ),
   costsSource:
-    "median and 99th percentile of one INSERT on an idle machine with synchronous_commit=local, less its disk write; with off, these themselves",
+    "median and p99 latency of one INSERT on an idle machine with synchronous_commit=local, minus the disk write; for synchronous_commit=off, the latency as measured",
   measured:
-    "4 of 4 medians within 3 % and 99th percentiles within 10 %, two more of each were fitted: standbys 10 and 40 ms away (npx protolab reproduce postgres_measured)",
+    "4 of 4 medians within 3% and p99s within 10%: standbys 10 and 40 ms away; two other cases were used for calibration (npx protolab reproduce postgres_measured)",
 };

@@ -1,4 +1,6 @@
-/** Products in their own words: defaults as their manuals have them, and what a setting means in the simulation. */
+/**
+ * Tests the product presets: their documented defaults, and how their settings map to simulation settings.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../core/networks.ts";
@@ -8,7 +10,7 @@ import { products } from "./system.ts";
 
 const network = networks.lan({ nodes: 9, rtt: 0.001 });
 
-test("defaults are those of the manuals, each with its source", () => {
+test("defaults match the products' manuals, and each has a source", () => {
   const defaults = [...productIndex.values()].map(({ name, protocol, settings }) => {
     assert.ok(protocolIndex.has(protocol), `${name}: ${protocol}`);
     for (const [key, { source }] of Object.entries(settings)) assert.ok(source.length > 5, `${name}: ${key}`);
@@ -42,7 +44,7 @@ test("defaults are those of the manuals, each with its source", () => {
   ]);
 });
 
-test("a product's settings become the protocol's, others stay, and what the software costs is there", () => {
+test("product settings are translated, other settings pass through, and software overhead is applied", () => {
   const { settings, cpu } = products.etcd({
     network,
     "heartbeat-interval": "50 ms",
@@ -61,7 +63,7 @@ test("a product's settings become the protocol's, others stay, and what the soft
     [ticks.heartbeatInterval, ticks.electionTimeoutMin, ticks.electionTimeoutMax],
     [0.5, 4, 4],
   );
-  // A plain number is in the unit of its name, as in sentinel.conf; names of the protocol work, too.
+  // A bare number is in milliseconds, as in sentinel.conf. The protocol's own setting names also work.
   const downAfter = (given: object): unknown =>
     products.redisSentinel({ network, ...given }).settings.downAfter;
   assert.deepEqual(
@@ -70,11 +72,11 @@ test("a product's settings become the protocol's, others stay, and what the soft
   );
 });
 
-test("every value of a setting can be simulated; one that the product has not is refused", () => {
+test("every choice of every setting builds a system, and invalid values are rejected", () => {
   const named = (builder: string): string =>
     builder.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   assert.deepEqual(Object.keys(products).map(named), [...productIndex.keys()]);
-  // Nobody goes without a timeout.
+  // `abortonclose` needs a timeout, because otherwise no client ever disconnects.
   for (const [name, build] of Object.entries(products))
     for (const [key, { as }] of Object.entries(productIndex.get(named(name))?.settings ?? {}))
       for (const value of typeof as === "object" ? Object.keys(as) : [])

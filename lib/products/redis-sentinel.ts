@@ -32,23 +32,23 @@ export const redisSentinel: Product = {
   settings: {
     ...time(
       ["down-after-milliseconds", "ms"],
-      "time without an answer after which a sentinel takes the primary to be down",
+      "time without a reply before a sentinel considers the primary down",
       ...(["30000", "downAfter", SENTINEL] as const),
     ),
     ...time(
       ["failover-timeout", "ms"],
-      "time after which a failover has failed; the next one waits twice as long",
+      "timeout for a failover; the next attempt waits twice this long",
       ...(["180000", "failoverTimeout", SENTINEL] as const),
     ),
     "min-replicas-to-write": {
-      meaning: "replicas that must have reported lately, or the primary refuses writes",
+      meaning: "minimum number of recently responsive replicas for the primary to accept writes",
       default: "0",
       source: SERVER,
       as: "minReplicas",
     },
     ...time(
       ["min-replicas-max-lag", "s"],
-      "how old these reports may be",
+      "maximum time since a replica's last acknowledgment for it to count toward min-replicas-to-write",
       ...(["10", "maxLag", SERVER] as const),
     ),
   },
@@ -64,7 +64,7 @@ export const redisSentinel: Product = {
     "redis-benchmark -t set -c 50 -n 200000",
   ),
   costsSource:
-    "redis-benchmark -t set on one machine: processor time per request with 50 clients, alone and with two replicas, and the median of one client",
+    "measured with redis-benchmark -t set on one machine: CPU time per request with 50 clients, with and without two replicas, and the median latency of a single client",
   measured:
-    "4 of 4 mean outages within 8 %, the primary killed or cut off (npx protolab reproduce redis_failover_measured)",
+    "4 of 4 mean outage durations within 8%: primary killed or partitioned (npx protolab reproduce redis_failover_measured)",
 };

@@ -8,8 +8,7 @@ const SAMPLE = "ZooKeeper 3.8, conf/zoo_sample.cfg";
 const parseDuration = (name: string, value: string): number =>
   parseQuantity(`zookeeper: ${name}`, /^[\d.]+$/.test(value) ? `${value} ms` : value, "time");
 
-const MEASURED =
-  "between servers 10 ms apart, values up to 1 kB (npx protolab reproduce replicated_writes_measured)";
+const MEASURED = "servers 10 ms apart, values up to 1 kB (npx protolab reproduce replicated_writes_measured)";
 
 export const zookeeper: Product = {
   name: "zookeeper",
@@ -18,13 +17,13 @@ export const zookeeper: Product = {
   protocol: "zab",
   settings: {
     tickTime: {
-      meaning: "its unit of time; the leader pings twice in one",
+      meaning: "length of a tick, ZooKeeper's basic unit of time; the leader pings twice per tick",
       default: "2000",
-      source: `${SAMPLE}; 3000 where the file has none`,
+      source: `${SAMPLE}; ZooKeeper uses 3000 if the file omits it`,
       as: (value) => ({ heartbeatInterval: `${parseDuration("tickTime", value) / 2} s` }),
     },
     syncLimit: {
-      meaning: "ticks without a word from the leader after which a server looks for another",
+      meaning: "number of ticks without a message from the leader before a server starts an election",
       default: "5",
       source: SAMPLE,
       as: (value, setting) => {
@@ -35,8 +34,8 @@ export const zookeeper: Product = {
   },
   costs: { requestDelay: "lognormal(p50=0.14 ms, p99=0.23 ms)", cpuDelay: "0.36 ms", electionWait: "0.63 s" },
   costsSource:
-    "a read at an idle server, and what remains of a write at the leader after one round trip and a disk write, over its two messages; electionWait: from 15 killed leaders",
-  measured: `4 of 4 medians within 4 %: ${MEASURED}; a leader that is cut off costs 11 s, predicted within 9 % (zookeeper_failover_measured)`,
+    "requestDelay is the latency of a read on an idle server; cpuDelay is the write latency at the leader, minus one round trip and a disk write, split between two messages; electionWait was measured by killing the leader 15 times",
+  measured: `4 of 4 medians within 4%: ${MEASURED}; the 11 s outage after partitioning the leader is predicted within 9% (zookeeper_failover_measured)`,
 };
 
 export const nats: Product = {
@@ -46,7 +45,7 @@ export const nats: Product = {
   protocol: "raft",
   settings: {
     sync_interval: {
-      meaning: "time between two disk writes; always: one for each message",
+      meaning: "interval between fsyncs, or always to fsync every message",
       default: "2m",
       source: "NATS, JetStream configuration",
       as: { "2m": { fsync: "none" }, always: {} },
@@ -54,8 +53,8 @@ export const nats: Product = {
   },
   costs: { requestDelay: "lognormal(p50=0.15 ms, p99=1 ms)", cpuDelay: "0.12 ms" },
   costsSource:
-    "what remains of a write at the leader of a stream after one round trip, over its two messages and the request",
-  measured: `2 of 2 medians within 2 %: ${MEASURED}`,
+    "write latency at the stream leader, minus one round trip, split among the request and two messages",
+  measured: `2 of 2 medians within 2%: ${MEASURED}`,
 };
 
 export const rabbitmq: Product = {
@@ -66,6 +65,6 @@ export const rabbitmq: Product = {
   settings: {},
   costs: { requestDelay: "lognormal(p50=0.27 ms, p99=1.85 ms)", cpuDelay: "0.27 ms" },
   costsSource:
-    "what remains of a confirmed message at the queue's leader after one round trip and a disk write, over its two messages and the request",
-  measured: `1 of 1 medians within 3 %: ${MEASURED}`,
+    "publisher confirm latency at the queue leader, minus one round trip and a disk write, split among the request and two messages",
+  measured: `1 of 1 medians within 3%: ${MEASURED}`,
 };

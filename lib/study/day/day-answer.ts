@@ -121,7 +121,7 @@ function summaryOf({ requests, measures, warnings }: DayData): string {
   const findings = [
     ...(clientLatency === undefined ? [] : [`mean latency ${time(clientLatency)}`, `p99 ${time(p99)}`]),
     ...(inTimeShare === undefined ? [] : [`${percent(1 - inTimeShare.mean)} late or lost`]),
-    lost > 0 ? `${percent(lost)} lost` : "no losses seen",
+    lost > 0 ? `${percent(lost)} lost` : "no lost requests observed",
   ];
   return [`${countText(requests)} requests: ${findings.join(", ")}.`, ...warningSentences(warnings, 4)].join(
     " ",
@@ -152,10 +152,11 @@ function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: Fi
     const note = lostShare > 0 ? { note: `${percent(lostShare)} lost` } : {};
     return clientLatency === null ? [] : [{ x: at / 3600, y: clientLatency, ...note }];
   });
-  if (simulated.length === 0) throw new DomainError(`${where}: no request succeeded, so there is no latency`);
+  if (simulated.length === 0)
+    throw new DomainError(`${where}: there is no latency to plot, because no request succeeded`);
   return seriesFigure({
     title: "Mean latency over the day",
-    note: `${runs} runs of ${isFull ? "the whole day" : "the pieces shown"}, seed ${seed}`,
+    note: `${runs} runs of ${isFull ? "the whole day" : "the time slices shown"}, seed ${seed}`,
     ...options,
     ...(warnings.length === 0 ? {} : { warning: warningMessages(warnings) }),
     x: { name: "time of day [h]" },

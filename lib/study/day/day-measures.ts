@@ -80,11 +80,15 @@ export function measuresOf(input: MeasureInput, bias: Bias): DayMeasures {
       reversed,
       1,
     );
-  found["answeredShare"] = { title: "requests answered", dimension: "one", ...fraction("answered") };
+  found["answeredShare"] = { title: "successful requests", dimension: "one", ...fraction("answered") };
   if (within !== null) {
     const length = estimator.day.get("pieces") * pieceLength;
     const missed = estimator.sum((totals) => totals.get("missedPieces") * pieceLength, pieceLength);
-    found["inTimeShare"] = { title: "requests answered in time", dimension: "one", ...fraction("inTime") };
+    found["inTimeShare"] = {
+      title: "requests within the latency target",
+      dimension: "one",
+      ...fraction("inTime"),
+    };
     found["missedTime"] = {
       title: "time with over 1% of requests late or lost",
       dimension: "time",
@@ -160,7 +164,7 @@ function costMeasures({ estimator, system, pieceLength, expected }: MeasureInput
     const isCertain = item === "machines" && unit === 0;
     return { title, dimension: "one", ...(isCertain ? interval : withoutBiasedBounds(interval, bias)) };
   };
-  const machineCost = cost("cost of the machines [$]", "machines");
+  const machineCost = cost("machine cost [$]", "machines");
   if (prices.perByte === undefined && prices.request === undefined) return { machineCost };
   return { machineCost, totalCost: cost("total cost [$]", "total") };
 }

@@ -29,7 +29,7 @@ export function dayLines(protocol: string, answer: DayAnswer): string[] {
     ...(notes.length === 0 ? [] : ["", ...notes]),
     "",
     ...partLines(parts),
-    "99% prediction intervals for one full simulation of the day, which starts with empty queues and caches",
+    "Intervals are 99% prediction intervals for one full simulation of the day, starting with empty queues and caches.",
   ];
 }
 

@@ -104,7 +104,7 @@ export function setupOf(options: DayOptions): DaySetup {
   const hasEvents = !(system.faults ?? []).every(isPermanent);
   if (hasEvents && day.whole > limit)
     throw new DomainError(
-      `${WHERE}: a day with faults is simulated in full, so it must have at most ${limit} requests, got ${Math.round(day.whole)}; raise effort, shorten the schedule, or use survive`,
+      `${WHERE}: a day with faults must have at most ${limit} requests, got ${Math.round(day.whole)}; such a day cannot be sampled, so increase effort, shorten the schedule, or use survive instead of faults`,
     );
   const { length, ...times } = timeScalesOf(options, day, limit);
   const pieces = piecesOf(load.arrivals, length);
@@ -136,7 +136,12 @@ function arrivalsOf({ workload: { arrivals }, requests }: DayOptions): ScheduleS
   if (arrivals.process !== "schedule")
     throw new DomainError(`${WHERE}: workload must be a schedule, got ${show(arrivals.process)}`);
   if (requests === undefined) return arrivals;
-  const rule = { dimension: "one", min: 1000, max: 1e13, meaning: "requests of the day" } as const;
+  const rule = {
+    dimension: "one",
+    min: 1000,
+    max: 1e13,
+    meaning: "total number of requests in the day",
+  } as const;
   const factor = checkNumber(WHERE, "requests", requests, rule) / new LoadSchedule(arrivals).whole;
   const points = arrivals.points.map(([at, rate]) => [at, factor * rate] as const);
   return { ...arrivals, points, rate: factor * arrivals.rate };
@@ -164,7 +169,7 @@ function timeScalesOf(
   const length = piece === undefined ? Math.max(120, adapt / 3) : readTime("piece", piece);
   if (4 * length > day.length)
     throw new DomainError(
-      `${WHERE}: piece must be at most a fourth of the day, ${day.length / 4} s, got ${length} s`,
+      `${WHERE}: piece must be at most a quarter of the day (${day.length / 4} s), got ${length} s`,
     );
   const expiry = Math.max(0, ...(cacheExpiries?.(settings) ?? []).filter((time) => time < day.length));
   // Extend the warm-up by two cache TTLs, if affordable. The first flushes entries left by earlier pieces,

@@ -72,8 +72,8 @@ export function capacityWarnings(
   if (periods.length === 0) return [];
   const use = percent(Math.max(...overloaded.map(({ peak }) => peak)) / capacity);
   const main = longest(periods);
-  const when = `for ${durationText(lengthOf(main))} from ${clockText(main.from)}${otherPeriodsText(periods)}`;
-  const message = `the ${resource} is overloaded ${when}, with demand at up to ${use} of its capacity`;
+  const when = `for ${durationText(lengthOf(main))} starting at ${clockText(main.from)}${otherPeriodsText(periods)}`;
+  const message = `the ${resource} is overloaded ${when}; demand peaks at ${use} of its capacity`;
   return [{ kind: "overload", message }];
 }
 
@@ -100,9 +100,9 @@ export function backlogWarnings(runs: readonly DayRun[], dayLength: number): War
   const more =
     others === 0
       ? ""
-      : ` (the longest of ${backlogs.length} backlogs, which last for ${durationText(totalLength(backlogs))} in total)`;
+      : ` (this is the longest of ${backlogs.length} backlogs, which last ${durationText(totalLength(backlogs))} in total)`;
   const some = affected.length === runs.length ? "" : `in ${affected.length} of ${runs.length} runs, `;
-  const message = `${some}a backlog of up to ${size} requests builds from ${clockText(main.from)} and ${end}${more}`;
+  const message = `${some}a backlog of up to ${size} requests starts at ${clockText(main.from)} and ${end}${more}`;
   return [{ kind: "overload", message }];
 }
 
@@ -124,12 +124,15 @@ export function lossWarnings(day: Totals, simulated: readonly PieceTally[], piec
       ...(timedOut > 0 ? [`${percent(timedOut / requests)} of the requests time out`] : []),
     ];
     const peak = `losses peak at ${percent(lost(worst))} around ${clockText(worst.index * pieceLength)}`;
-    const message = `${causes.join(" and ")} (${peak}), and latencies describe only the successful requests`;
+    const message = `${causes.join(" and ")} (${peak}); latencies include only successful requests`;
     warnings.push({ kind: "losses", message });
   }
   if (simulated.some((piece) => piece.answered + piece.rejected + piece.timedOut < piece.requests)) {
     const fraction = percent((requests - answered - rejected - timedOut) / requests);
-    warnings.push({ kind: "unfinished", message: `${fraction} of the requests never end and count as lost` });
+    warnings.push({
+      kind: "unfinished",
+      message: `${fraction} of the requests never finish and are counted as lost`,
+    });
   }
   return warnings;
 }
@@ -138,11 +141,11 @@ const UNDERESTIMATE_NOTE = "so latencies and losses may be higher than shown";
 
 const CUT_MESSAGES: Readonly<Record<Cut["reason"], (at: string) => string>> = {
   flood: (at) =>
-    `the backlog exceeds ${countText(MAX_BACKLOG)} requests at ${at} and was not simulated until it drained, ${UNDERESTIMATE_NOTE}`,
+    `the backlog exceeds the simulator's limit of ${countText(MAX_BACKLOG)} requests at ${at}, ${UNDERESTIMATE_NOTE}`,
   limit: (at) =>
-    `continuous simulation stopped at ${at}, while the load was too high for short samples to capture queue buildup, ${UNDERESTIMATE_NOTE}; increase "effort"`,
+    `the simulation budget ran out at ${at}, while the load was high enough to build a backlog, ${UNDERESTIMATE_NOTE}; increase "effort"`,
   "cold caches": (at) =>
-    `continuous simulation stopped at ${at}, while the caches were still filling, so hit rates may be higher and latencies lower than shown; increase "effort"`,
+    `the simulation budget ran out at ${at}, while the caches were still filling, so hit rates may be higher and latencies lower than shown; increase "effort"`,
 };
 
 /** Returns one warning for each reason that a run stopped early, with the earliest time that it happened. */
@@ -156,7 +159,7 @@ export function cutWarnings(runs: readonly DayRun[], pieceLength: number): Warni
   if (messages.length === 0 && surprises.length > 0) {
     const at = clockText(Math.min(...surprises) * pieceLength);
     messages.push(
-      `the sample at ${at} had a backlog that was not simulated in full, ${UNDERESTIMATE_NOTE}; increase "effort"`,
+      `the sample at ${at} had a backlog that was only partly simulated, ${UNDERESTIMATE_NOTE}; increase "effort"`,
     );
   }
   return messages.map((message) => ({ kind: "short-run", message }));
@@ -164,7 +167,7 @@ export function cutWarnings(runs: readonly DayRun[], pieceLength: number): Warni
 
 export function expiryWarning(expiry: number, lead: number): Warning {
   const [expires, simulated] = [expiry, lead].map((time) => formatQuantity(time, "time"));
-  const message = `cached entries expire after ${expires}, but only ${simulated} were simulated before each sampled piece, so hit rates and latencies are unreliable; increase "effort" or the lead-in, "before"`;
+  const message = `cached entries expire after ${expires}, but the warm-up before each sample is only ${simulated}, so hit rates and latencies are unreliable; increase "effort" or "before"`;
   return { kind: "short-run", message };
 }
 

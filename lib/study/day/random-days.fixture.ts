@@ -1,4 +1,4 @@
-/** Random days with spikes, overloads, and caches, and a plain full simulation of each to compare with. */
+/** Generates random days with spikes, overloads, and caches, and simulates each in full as a reference. */
 import { LoadSchedule } from "../../core/load-schedule.ts";
 import { networks } from "../../core/networks.ts";
 import { type RandomStream, randomStreams } from "../../core/random.ts";
@@ -29,7 +29,7 @@ class Draw {
   between(low: number, high: number): number {
     return low + (high - low) * this.random.uniform();
   }
-  /** Log-uniform. */
+  /** Draws from a log-uniform distribution. */
   scale(low: number, high: number): number {
     return Math.exp(this.between(Math.log(low), Math.log(high)));
   }
@@ -38,7 +38,7 @@ class Draw {
   }
 }
 
-/** A daily wave below the capacity, with up to three spikes or long overloads on top. */
+/** Returns a diurnal load curve that stays below capacity, plus up to three spikes or long overloads. */
 function scheduleOf(draw: Draw, capacity: number): { at: number; rate: number }[] {
   const [top, swing, phase] = [draw.between(0.3, 0.85), draw.between(0, 0.8), draw.between(0, DAY)];
   const wave = (at: number): number =>
@@ -146,8 +146,8 @@ function callingDay(draw: Draw, capacity: number): Drawn {
 const KINDS = [balancerDay, cachedDay, autoscaledDay, stationDay, balancerDay, cachedDay, callingDay];
 
 /**
- * Draws a day. Of every 20 seeds, one gives a day of millions of requests at the default effort, and one a small day at
- * the default effort. The others have an effort that is far too low for a full simulation.
+ * Generates a random day. One seed in 20 gives a day with millions of requests, and another gives a small
+ * day, both at the default effort. The rest use an effort far too low for a full simulation.
  */
 export function randomDay(seed: number): RandomDay {
   const draw = new Draw(seed);
@@ -163,7 +163,7 @@ export function randomDay(seed: number): RandomDay {
   };
 }
 
-/** Simulates a day in one ordinary run, and computes its metrics without any code of `simulateDay`. */
+/** Simulates a day in a single ordinary run, and computes its metrics independently of `simulateDay`. */
 export function plainRun(
   { system, workload: load, within }: RandomDay,
   seed: number,

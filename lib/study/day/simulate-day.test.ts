@@ -1,4 +1,4 @@
-/** Days compared with exact values, with Lindley's recursion, and with values calculated by hand. */
+/** Checks `simulateDay` against exact results, Lindley's recursion, and values calculated by hand. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
@@ -24,7 +24,7 @@ const DAY = workload.schedule(
 const system = balancer({ network: networks.lan({ nodes: 2, rtt: 0 }), policy: "random", serviceTime: 0.01 });
 const quiet = { system, workload: DAY, workers: 1, progress: false } as const;
 
-/** Mean time at one M/M/1 server over the day, by request: Σ λ/(μ − λ) / Σ λ. */
+/** Returns the day's request-weighted mean response time for one M/M/1 server: Σ λ/(μ − λ) / Σ λ. */
 function exactMean(): number {
   assert.equal(DAY.arrivals.process, "schedule");
   const day = new LoadSchedule(DAY.arrivals as ScheduleSpec);
@@ -49,7 +49,10 @@ function assertCovers({ measures }: DayAnswer, name: string, value: number, wide
 const messagesOf = ({ warnings }: DayAnswer, kind: string): string =>
   warnings.flatMap((warning) => (warning.kind === kind ? warning.message : [])).join("\n");
 
-/** A constant rate that jumps to `peak` between two times, in hours. The jumps take `ramp` hours. */
+/**
+ * Returns a constant load that rises to `peak` between `from` and `to`, with ramps of `ramp`. All three are
+ * in hours.
+ */
 function burst(
   rate: number,
   peak: number,
@@ -73,7 +76,7 @@ const lan = networks.lan({ nodes: 2, rtt: 0 });
 const tenPerSecond = { ...quiet, seed: 1, system: balancer({ network: lan, serviceTime: 0.1 }) };
 const SPIKE = [12, 12 + 3.9 / 60, 0.1 / 60];
 
-thorough("the mean latency of a calm day agrees with the M/M/1 formula, without warnings", async () => {
+thorough("the mean latency of a day without overloads matches M/M/1, with no warnings", async () => {
   const exact = exactMean();
   for (const seed of [1, 2, 3, 4, 5]) {
     const answer = await simulateDay({ ...quiet, seed, effort: 0.01 });
@@ -83,13 +86,17 @@ thorough("the mean latency of a calm day agrees with the M/M/1 formula, without 
   }
 });
 
-test("a two-hour overload is followed until its backlog has drained", async () => {
+test("a two-hour overload is simulated until its backlog has drained", async () => {
   const load = burst(2, 12, [11, 13, 0.01]);
   const answer = await simulateDay({ ...tenPerSecond, workload: load, effort: 0.005, within: "60 s" });
-  // Lindley's recursion gives these values. A surplus of 2/s for 2 h drains at 8/s in half an hour.
+  // Expected values are from Lindley's recursion. The backlog grows at 2/s for 2 h, and drains at 8/s in 30
+  // min.
   assertCovers(answer, "inTimeShare", 0.65, 0.03);
   assertCovers(answer, "clientLatency.p99", 1430, 400);
-  assert.match(messagesOf(answer, "overload"), /server pool is overloaded for 2\.0 h from 11:00, .* 120%/);
+  assert.match(
+    messagesOf(answer, "overload"),
+    /server pool is overloaded for 2\.0 h starting at 11:00; .* 120%/,
+  );
   assert.match(
     messagesOf(answer, "overload"),
     /backlog of up to 1[345],000 requests .* for 2\.5 h, until 13:[23]/,
@@ -97,18 +104,18 @@ test("a two-hour overload is followed until its backlog has drained", async () =
   assert.equal(answer.isFull, false);
 });
 
-test("a four-minute spike is simulated with every seed, and no interval claims certainty", async () => {
+test("a four-minute spike is simulated for every seed, and no interval has zero width", async () => {
   for (const seed of few([1, 2, 3, 4, 5, 6])) {
     const options = { workload: burst(2, 20, SPIKE), seed, effort: 0.0018, within: "2 s" };
     const answer = await simulateDay({ ...tenPerSecond, ...options });
-    // Lindley's recursion gives these values.
+    // Expected values are from Lindley's recursion.
     assertCovers(answer, "clientLatency.p99", 155, 60);
     assertCovers(answer, "inTimeShare", 0.97, 0.02);
     for (const [name, { halfWidth }] of Object.entries(answer.measures)) assert.ok(halfWidth > 1e-6, name);
   }
 });
 
-test("a backlog of abandoned requests is followed, and its losses appear wherever latencies do", async () => {
+test("a backlog of timed-out requests is simulated, and every output format reports the losses", async () => {
   const answer = await simulateDay({ ...tenPerSecond, workload: burst(2, 20, SPIKE, 2), effort: 0.001 });
   // The spike's 4,700 requests time out, and so do 600 more while its backlog of 2,300 drains at 8/s.
   assertCovers(answer, "answeredShare", 1 - 5300 / 177_000, 0.01);
@@ -124,7 +131,7 @@ test("a backlog of abandoned requests is followed, and its losses appear whereve
   assert.ok(answer.parts.some(({ lostShare }) => lostShare > 0.1));
 });
 
-test("a long bounded queue that fills slowly is followed, although a spike fills it at once", async () => {
+test("a long bounded queue that fills slowly is simulated continuously, even though a spike fills it instantly", async () => {
   const rates = [2, 2, 12, 12, 2, 2, 50, 2];
   const points = [0, 3600, 3601, 5400, 5401, 7200, 7201, 7202].map((at, i) => ({ at, rate: rates[i] }));
   const answer = await simulateDay({
@@ -133,7 +140,7 @@ test("a long bounded queue that fills slowly is followed, although a spike fills
     workload: workload.schedule(points, { every: "12 h" }),
     system: balancer({ network: lan, serviceTime: 0.1, queueLimit: 200 }),
   });
-  // A surplus of 2/s for half an hour is rejected, except for the 200 requests that fill the queue.
+  // The excess load of 2/s for half an hour is rejected, except for the 200 requests that fill the queue.
   assertCovers(answer, "answeredShare", 1 - 3400 / answer.requests, 0.012);
 });
 
@@ -153,7 +160,7 @@ function cachedDay(keys: number, cache: { readonly entries: number; readonly exp
   };
 }
 
-test("a cache that holds all keys misses each of them once a day", async () => {
+test("a cache that fits all keys has one miss per key per day", async () => {
   for (const keys of few([2000, 20_000])) {
     const answer = await simulateDay({ ...cachedDay(keys, { entries: keys }), requests: 50 * keys });
     assertCovers(answer, "cacheHitShare", 0.98, 0.007);
@@ -163,17 +170,17 @@ test("a cache that holds all keys misses each of them once a day", async () => {
   }
 });
 
-test("cached entries expire at the rate of the piece that is sampled", async () => {
+test("the hit rate of a cache with a TTL matches the request rate of the sampled piece", async () => {
   // A key is requested every 50 s, so each miss is followed by 100 s / 50 s = 2 hits.
   const answer = await simulateDay(cachedDay(50, { entries: 50, expires: 100 }));
   assertCovers(answer, "cacheHitShare", 2 / 3, 0.08);
 });
 
-test("a lead-in that is shorter than the lifetime of cached entries gives a warning and no bounds", async () => {
+test("a warm-up shorter than the cache TTL causes a warning and removes the interval's bounds", async () => {
   const answer = await simulateDay({ ...cachedDay(50, { entries: 50, expires: 600 }), before: "30 s" });
   assert.match(
     messagesOf(answer, "short-run"),
-    /cached entries expire after 600 s, but only 30 s were simulated/,
+    /cached entries expire after 600 s, but the warm-up before each sample is only 30 s/,
   );
   const { low, high } = answer.measures["cacheHitShare"];
   assert.deepEqual([low, high], [0, 1]);
@@ -185,12 +192,12 @@ test("a small day is simulated in full, and the same seed gives the same result"
   );
   assert.deepEqual([one, one.warnings], [again, []]);
   assert.deepEqual([Math.round(one.requests), one.isFull, one.runs], [2000, true, 10]);
-  // Requests hardly ever meet, so exp(−5) of them take longer than five mean service times.
+  // There is almost no queueing, so a fraction exp(−5) of requests exceed five mean service times.
   assertCovers(one, "inTimeShare", 1 - Math.exp(-5), 0.02);
   assert.ok(Math.abs(one.parts.reduce((sum, { share }) => sum + share, 0) - 1) < 1e-9);
 });
 
-test("a day that starts with an idle hour keeps its clock", async () => {
+test("the timeline keeps the correct times when the day starts with an idle hour", async () => {
   const points = [0, 3600, 3601, 4200, 4201].map((at, i) => ({ at, rate: i === 2 || i === 3 ? 5 : 0 }));
   const { timeline } = await simulateDay({
     ...tenPerSecond,
@@ -201,7 +208,7 @@ test("a day that starts with an idle hour keeps its clock", async () => {
   assert.ok(busy.length <= 6);
 });
 
-test("a day bills the machine time of an autoscaled fleet, and its requests", async () => {
+test("a day's cost includes autoscaled machine time and request charges", async () => {
   const network = networks.lan({ nodes: 11, rtt: 0 });
   const fleet = balancer({ network, serviceTime: 0.1, autoscaler: "kubernetes", scaleFrom: 1 });
   const answer = await simulateDay({
@@ -217,19 +224,22 @@ test("a day bills the machine time of an autoscaled fleet, and its requests", as
 });
 
 thorough(
-  "a backlog that does not fit in memory gives a warning, and latencies get no upper bound",
+  "a backlog beyond the simulator's limit causes a warning and removes the upper bound on latency",
   async () => {
     const answer = await simulateDay({
       ...tenPerSecond,
       workload: burst(2, 2000, [12, 12.2, 0.01]),
       effort: 0.001,
     });
-    assert.match(messagesOf(answer, "short-run"), /backlog exceeds 900,000 requests at 12:08/);
+    assert.match(
+      messagesOf(answer, "short-run"),
+      /backlog exceeds the simulator's limit of 900,000 requests at 12:08/,
+    );
     assert.equal(answer.measures["clientLatency"].high, Number.POSITIVE_INFINITY);
   },
 );
 
-test("every piece is in one part, and the steepest rise and the highest load have their own", () => {
+test("every piece belongs to exactly one part, with separate parts for the steepest rise and the highest load", () => {
   const day = new LoadSchedule(DAY.arrivals as ScheduleSpec);
   const pieces = piecesOf(DAY.arrivals as ScheduleSpec, 600);
   const parts = partsOf(pieces);
@@ -253,7 +263,7 @@ test("invalid options are rejected", async () => {
   );
   await refuses(
     { piece: "8 h" },
-    "simulateDay: piece must be at most a fourth of the day, 21600 s, got 28800 s",
+    "simulateDay: piece must be at most a quarter of the day (21600 s), got 28800 s",
   );
   await refuses({ effort: 0 }, /effort must be > 0/);
 });

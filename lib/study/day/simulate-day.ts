@@ -95,7 +95,7 @@ export function stageDay(
 ): StagedDay {
   if (scenario.within !== null)
     throw new UsageError(
-      `day: survive must be without "within", because the machines are down all day, got "${scenario.asked}"`,
+      `day: survive must not use "within", because the machines are down all day, got "${scenario.asked}"`,
     );
   const staged = stage(scenario, system, workload, limit);
   const added =
@@ -210,7 +210,7 @@ function resultOf(
   );
   if (estimator.day.get("requests") === 0)
     throw new DomainError(
-      `simulateDay: the schedule must have requests, got ${day.whole} expected in the day`,
+      `simulateDay: no requests arrived, because the schedule averages only ${day.whole} requests in total`,
     );
   const isFull = strata.flat().every(({ weight }) => weight === 0);
   const missesExpiry = !isFull && lead < expiry;

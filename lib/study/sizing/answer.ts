@@ -141,7 +141,7 @@ export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
     const cells = this.scenarios.map(({ scenario, crashed, needs, added, measured }) => [
       scenario,
       crashed.join(", "),
-      needs === null ? "none is enough" : valueText(this.#sought, needs),
+      needs === null ? "no candidate passes" : valueText(this.#sought, needs),
       added.join("; "),
       measured,
     ]);

@@ -44,7 +44,7 @@ export function readCandidates(
     );
   const isOrdered = list.every((value) => typeof value === "number");
   if (isOrdered && !list.every(Number.isFinite))
-    throw new DomainError(`${where}: ${name} must have finite ends, got ${show(list)}`);
+    throw new DomainError(`${where}: ${name} must contain only finite numbers, got ${show(list)}`);
   const isRange = list === given && isOrdered && list.length === 2;
   const values = isRange
     ? expandRange(where, name, list[0], list[1], dimension)
@@ -62,7 +62,9 @@ function expandRange(where: string, name: string, from: number, to: number, dime
     return Array.from({ length: to - from + 1 }, (_, i) => from + i);
   }
   if (!(from > 0))
-    throw new DomainError(`${where}: ${name} must be > 0 where it is no whole number, got ${from}`);
+    throw new DomainError(
+      `${where}: ${name} must start above 0 unless it is a range of integers, got ${from}`,
+    );
   return geometricSteps(from, to);
 }
 

@@ -1,4 +1,4 @@
-/** Prices, the cheapest of several machines, peaks, and machines that may be down for a while. */
+/** Tests sizing with prices, machine types, peak loads, and recovery deadlines. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
@@ -12,10 +12,10 @@ import { atPeak } from "./loads.ts";
 
 const quiet = { seed: 3, progress: false } as const;
 
-/** Machines by name: seconds of a request, and US dollars an hour. */
+/** Each machine type's service time in seconds, and its price in US dollars per hour. */
 const MACHINES = { slow: [0.02, 0.05], middling: [0.012, 0.08], fast: [0.01, 0.2] } as const;
 
-test("the cheapest machines are those that Erlang's formula and the price say", async () => {
+test("the cheapest machine type and count match those from Erlang C and the prices", async () => {
   const rate = 500;
   const limit = 0.03;
   const costs = Object.entries(MACHINES).map(([machine, [serviceTime, price]]) => {
@@ -37,7 +37,7 @@ test("the cheapest machines are those that Erlang's formula and the price say", 
     {
       ...quiet,
       meet: { clientLatency: limit },
-      // The station is one node, whatever its servers: each costs as much.
+      // A station is billed as a single node, so multiply the price by its number of servers.
       price: (p: { servers: number; machine: keyof typeof MACHINES }) => p.servers * MACHINES[p.machine][1],
     },
   );
@@ -45,7 +45,7 @@ test("the cheapest machines are those that Erlang's formula and the price say", 
   assert.match(found.headline, new RegExp(`^${servers} servers, ${machine}, \\$`));
 });
 
-test("prices come from a dated table, and a machine that is missing is named with where it is", () => {
+test("prices come from a dated table, and the error for an unknown region lists the available ones", () => {
   assert.deepEqual(rentedMachine("aws/c7i.large@eu-central-1"), {
     name: "aws/c7i.large@eu-central-1",
     vcpu: 2,
@@ -56,7 +56,7 @@ test("prices come from a dated table, and a machine that is missing is named wit
   assert.throws(() => rentedMachine("aws/c7i.large@mars"), /unknown machine .*aws\/c7i\.large@us-east-1/);
 });
 
-test("traffic between regions costs what was sent: two copies of each write by the GB", async () => {
+test("cross-region traffic is billed per GB for both replicated copies of each write", async () => {
   const system = raft({
     network: networks.fromMatrix({
       sites: ["a", "b"],
@@ -75,10 +75,10 @@ test("traffic between regions costs what was sent: two copies of each write by t
   const mean = result.rows[0].measures.monthlyCost?.mean ?? 0;
   const month = 730 * 3600;
   const expected = 3 * machine * 730 + ((rate * month * 2 * payload) / 1e9) * perGB;
-  assert.ok(mean > expected && mean < 1.05 * expected, `${mean}, not ${expected} and some headers`);
+  assert.ok(mean > expected && mean < 1.05 * expected, `got ${mean}, expected ${expected} plus headers`);
 });
 
-test("an autoscaled fleet competes by its machine time, not by its largest size", async () => {
+test("an autoscaled fleet is priced by its machine time, not by its maximum size", async () => {
   const fleets = study<{ servers: number; fleet: string }>({
     system: ({ servers, fleet }) =>
       balancer({
@@ -96,25 +96,22 @@ test("an autoscaled fleet competes by its machine time, not by its largest size"
   assert.deepEqual([answer?.fleet, cost?.perMonth.toFixed(0)], ["autoscaled", "146"]);
 });
 
-thorough(
-  "a dead server is taken out by health checks: within 13 seconds the target holds again",
-  async () => {
-    const servers = study({
-      system: ({ count }) =>
-        balancer({ network: networks.lan({ nodes: count + 1, rtt: 0 }), policy: "random", serviceTime: 0.1 }),
-      workload: workload.poisson(20),
+thorough("health checks remove a dead server, so the target holds again within 13 seconds", async () => {
+  const servers = study({
+    system: ({ count }) =>
+      balancer({ network: networks.lan({ nodes: count + 1, rtt: 0 }), policy: "random", serviceTime: 0.1 }),
+    workload: workload.poisson(20),
+  });
+  const meet = "clientLatency <= 250 ms";
+  const enough = await servers.smallest({ count: [1, 12] }, { ...quiet, meet });
+  assert.deepEqual(enough.answer, { count: 4 }, "M/M/1 each: 0.1/(1 - 2/4) = 0.2 s");
+  for (const survive of few(["1 server within 13 s", "1 server"]))
+    assert.deepEqual((await servers.smallest({ count: [1, 12] }, { ...quiet, meet, survive })).answer, {
+      count: 5,
     });
-    const meet = "clientLatency <= 250 ms";
-    const enough = await servers.smallest({ count: [1, 12] }, { ...quiet, meet });
-    assert.deepEqual(enough.answer, { count: 4 }, "M/M/1 each: 0.1/(1 - 2/4) = 0.2 s");
-    for (const survive of few(["1 server within 13 s", "1 server"]))
-      assert.deepEqual((await servers.smallest({ count: [1, 12] }, { ...quiet, meet, survive })).answer, {
-        count: 5,
-      });
-  },
-);
+});
 
-thorough("of words the first is found that holds in every scenario, not only in the last", async () => {
+thorough("a non-numeric candidate must pass every scenario, not just the last one", async () => {
   const places: Record<string, Record<string, number>> = {
     a: { a: 3, b: 0 },
     b: { a: 0, b: 3 },
@@ -136,7 +133,7 @@ thorough("of words the first is found that holds in every scenario, not only in 
   assert.match(none.headline, /^No: no home meets clientLatency <= 1 s in every scenario\.$/);
 });
 
-test("the peak of a day is its highest rate, and of a record its busiest part", () => {
+test("the peak of a schedule is its highest rate, and the peak of a trace is its busiest window", () => {
   const day = workload.schedule(
     [
       { at: 0, rate: 100 },

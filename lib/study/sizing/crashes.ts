@@ -82,7 +82,7 @@ function classesOf(system: SystemSpec, members: readonly NodeId[]): NodeClass[] 
         ? ""
         : ` like node ${machine.nodes[0]}`;
     const name = (count: number): string => {
-      if (node === leader) return "the first leader";
+      if (node === leader) return "the initial leader";
       return isUnique(node)
         ? `node ${node}`
         : `${count} ${noun}${count === 1 || noun.endsWith("s") ? "" : "s"}${like}${site}`;

@@ -63,7 +63,7 @@ export async function runDayTrial(
       return { requirement, estimate, late, ...compare(late, allowed, true) };
     }
     if (estimate === undefined && answeredShare.mean > 0)
-      throw unknownName("size", "metric of a day", name, Object.keys(day.measures));
+      throw unknownName("size", "day metric", name, Object.keys(day.measures));
     return checkInterval(requirement, estimate);
   });
   const lost = complement(answeredShare);

@@ -1,6 +1,7 @@
 /**
- * 200 random sizing questions with exact answers: several failures, timeouts, bounded queues, unequal servers, and
- * long service times. At least 190 must be right. The exact answers use no code from the library.
+ * Checks 200 random sizing problems that have exact solutions. They cover multiple failures, timeouts,
+ * bounded queues, heterogeneous servers, and long service times. At least 190 results must be correct. The
+ * exact solutions do not use any library code.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -39,7 +40,10 @@ const splitting =
       ...more,
     });
 
-/** A target on the mean or on a percentile, and whether M/M/1 queues with these spare service rates meet it. */
+/**
+ * Draws a mean or percentile latency target. Also returns a function that checks it for M/M/1 queues with the
+ * given headroom (service rate minus arrival rate).
+ */
 function latencyTarget(
   random: RandomStream,
   service: number,
@@ -75,7 +79,7 @@ function severalFailures(random: RandomStream): Question {
   };
 }
 
-/** Servers finish requests whose clients have left, so the tail of the response time gives the timeouts. */
+/** Servers still process timed-out requests, so the timeout rate is the tail of the M/M/1 response time. */
 function timeouts(random: RandomStream): Question {
   const rate = between(random, 100, 600);
   const timeout = between(random, 0.05, 0.1);
@@ -149,7 +153,7 @@ function unequalServers(random: RandomStream): Question {
   };
 }
 
-/** M/M/c with seconds of work per request, by Erlang's recursion. */
+/** M/M/c with service times of up to 30 s, solved with the Erlang B recursion. */
 function longServices(random: RandomStream): Question {
   const work = between(random, 0.5, 30);
   const rate = rounded(between(random, 5, 120) / work);
@@ -181,7 +185,7 @@ const ask = ({ system, rate, load, range, meet, survive }: Question, seed: numbe
     { meet, survive, seed, progress: false, workers: 1 },
   );
 
-test("at least 190 of 200 answers are right, and the order of failures and targets never matters", async (t) => {
+test("at least 190 of 200 results are correct, regardless of the order of failures and targets", async (t) => {
   const wrong: string[] = [];
   for (let seed = FIRST_SEED; seed < FIRST_SEED + QUESTIONS; seed++) {
     const [kind, draw] = KINDS[seed % KINDS.length];

@@ -33,7 +33,7 @@ export function infeasibilityReason({ from, points, requirements }: SizingProble
     const longer = service.survival(limit);
     if (longer <= (1 - p) * INFEASIBILITY_MARGIN) continue;
     const share = Number((100 * longer).toPrecision(2));
-    return `${share}% of the requests take longer than ${formatQuantity(limit, "time")} even without queueing, so no number of machines meets the target for ${reference.measure}.${reference.statistic}`;
+    return `${share}% of requests take longer than ${formatQuantity(limit, "time")} even with no queueing, so adding machines cannot meet the ${reference.measure}.${reference.statistic} target`;
   }
   return null;
 }

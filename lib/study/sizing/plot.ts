@@ -37,7 +37,7 @@ export function sizingPlot(
         ],
   );
   if (measured.length === 0)
-    throw new DomainError("size: plot needs a candidate with a steady state, got none");
+    throw new DomainError("size: there is nothing to plot, because no candidate reached a steady state");
   const [{ reference, dimension, limit }] = measured;
   const metric = { name: statisticTitle(reference, [protocol]), dimension };
   const title = `Candidates for ${targets[0]}`;

@@ -53,13 +53,15 @@ const CLIENT_ROLE = "clients";
 export function readFailures(given: string | readonly string[], system: SystemSpec): Failure[] {
   const list = typeof given === "string" ? [given] : given;
   if (!Array.isArray(list) || list.some((text) => typeof text !== "string"))
-    throw new UsageError(`${WHERE} must be texts such as "1 server", got ${show(given)}`);
+    throw new UsageError(
+      `${WHERE} must be a string such as "1 server", or a list of strings, got ${show(given)}`,
+    );
   const texts = [...new Set(list.map((text: string) => text.trim()))].sort((a, b) => (a < b ? -1 : 1));
   return texts.map((asked) => {
     const [, machines, time] = /^(.*?)(?:\s+within\s+(.+))?$/.exec(asked) ?? [];
     const within = time === undefined ? null : parseQuantity(`${WHERE}: within`, time, "time");
     if (within !== null && within < 0) throw new DomainError(`${WHERE}: within must be >= 0 s, got ${time}`);
-    const since = time === undefined ? "" : `, from ${time} after the crash on`;
+    const since = time === undefined ? "" : `, starting ${time} after the crash`;
     const crashes = readMachines(machines, system);
     return (candidate) =>
       crashes(candidate).map(({ name, isPlural, nodes }) => ({

@@ -65,13 +65,13 @@ function evidenceText(judgement: TargetVerdict, protocol: string, isLossy: boole
   const { requirement, estimate, late, isMet } = judgement;
   const { reference, dimension, limit, isUpper } = requirement;
   if (isLoss(judgement) && estimate !== undefined)
-    return `${percentSpan(estimate.low, estimate.high)} of the requests lost, and no target allows more than ${percent(limit)}`;
+    return `${percentSpan(estimate.low, estimate.high)} of the requests lost, against a default limit of ${percent(limit)}`;
   const { measure, statistic } = reference;
   const name = measureTitle(measure, [protocol]);
   const isMain = /Latency$/.test(measure);
   const title = isMain ? statistic : statistic === "mean" ? name : `${name} ${statistic}`;
   const span = estimate && `${title} ${spanText(estimate.low, estimate.high, dimension)}`;
-  if (late === undefined) return span ?? `too few values for the ${title}`;
+  if (late === undefined) return span ?? `too few samples to estimate the ${title}`;
   // The verdict depends on the fraction of late or lost requests. The percentile is noisier and excludes lost
   // requests, so show it alone only if it clearly supports the verdict.
   const [isBelow, isAbove] =
@@ -93,7 +93,7 @@ export function reasonsOf(facts: SearchFindings): string[] {
   const [miss] = misses.slice(-1);
   if (typeof points[0][sought.name] === "string") {
     const each = misses.map(
-      (one) => `${String(one.point[sought.name])} does not meet it${whileText(one)}${because(one)}.`,
+      (one) => `${String(one.point[sought.name])} misses the target${whileText(one)}${because(one)}.`,
     );
     return [...each, ...(index === null ? bottleneckText(miss) : resultText(facts))];
   }
@@ -120,15 +120,18 @@ function resultText({ needs, protocol }: SearchFindings): string[] {
   const added = [...new Set(needs.flatMap((need) => need.trial.added))];
   return [
     `Measured${whileText(trial)}: ${measuredText(trial, protocol)}.`,
-    ...(added.length === 0 ? [] : [`Added for the failures: ${added.join("; ")}.`]),
+    ...(added.length === 0 ? [] : [`Added to handle the failures: ${added.join("; ")}.`]),
   ];
 }
 
 function bottleneckText({ bottleneck, failure, added }: Trial): string[] {
-  const additions = added.length === 0 ? [] : [`Added for the failure: ${added.join("; ")}.`];
+  const additions = added.length === 0 ? [] : [`Added to handle the failure: ${added.join("; ")}.`];
   if (!bottleneck?.utilization || failure?.includes(bottleneck.resource)) return additions;
   const { resource, utilization } = bottleneck;
-  return [`The busiest resource is the ${resource}, ${percent(utilization.mean)} busy.`, ...additions];
+  return [
+    `The busiest resource is the ${resource}, at ${percent(utilization.mean)} utilization.`,
+    ...additions,
+  ];
 }
 
 /** Returns a caveat for each deciding trial whose verdict falls short of the requested confidence. */
@@ -148,28 +151,28 @@ export function uncertaintyText(
       if (trial.warnings.some(({ kind }) => kind === "short-run"))
         return `${start} in runs that were too short, so the verdict is uncertain.`;
       const how = isWhole
-        ? " so narrowly that the simulation cannot be sure"
-        : ", but the runs had too few rare events, such as long service times, slow writes, or faults";
-      return `${start}${how}; a larger effort may decide it.`;
+        ? " by too small a margin to be certain"
+        : ", but the runs included too few rare events, such as long service times, slow writes, or faults";
+      return `${start}${how}; increase "effort" for a firmer result.`;
     });
 }
 
 export function formulaText({ sought, needs }: SearchFindings, formula: FormulaAnswer | null): string[] {
   if (formula === null) return [];
   const { model, value, note, ignores } = formula;
-  if (value === null) return [`The model (${model}) has no result: ${note}.`];
+  if (value === null) return [`The analytical model (${model}) has no result: ${note}.`];
   const when = needs.length > 1 ? " while nothing is down" : "";
   const without = ignores.length === 0 ? "" : `; it ignores ${ignores.join(", ")}`;
-  return [`The model (${model}) says ${shortText(sought, value)}${when}${without}.`];
+  return [`The analytical model (${model}) predicts ${shortText(sought, value)}${when}${without}.`];
 }
 
 export function headroomText({ sought, points, index, withMoreLoad }: SearchFindings): string[] {
   if (withMoreLoad === null || index === null) return [];
   const share = `${Math.round(100 * (withMoreLoad.load - 1))}% more load`;
   if (withMoreLoad.index !== null && withMoreLoad.index <= index)
-    return [`That is enough for ${share}, too.`];
+    return [`That leaves headroom for ${share}.`];
   const value = points[withMoreLoad.index ?? points.length - 1][sought.name];
   return withMoreLoad.index === null
-    ? [`With ${share} even ${shortText(sought, value)} would not be enough.`]
-    : [`With ${share} you need ${shortText(sought, value)}.`];
+    ? [`With ${share}, even ${shortText(sought, value)} would not be enough.`]
+    : [`With ${share}, you need ${shortText(sought, value)}.`];
 }

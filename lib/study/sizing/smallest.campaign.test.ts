@@ -1,4 +1,4 @@
-/** How often the answer is right where it is known exactly: 200 random questions about queues and quorums. */
+/** Measures sizing accuracy on 200 random queueing and quorum problems that have exact solutions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
@@ -17,7 +17,7 @@ interface Question {
   readonly name: string;
   readonly range: readonly [number, number];
   readonly meet: string;
-  /** By the formula, which the search does not have. */
+  /** Checks a value with the exact analytical model. */
   readonly isEnough: (value: number) => boolean;
 }
 
@@ -25,7 +25,9 @@ const SERVICE = 0.01;
 const between = (random: RandomStream, low: number, high: number): number =>
   low + (high - low) * random.uniform();
 
-/** Limits from a little above what is possible to three times that: near the knee and far from it. */
+/**
+ * Draws a latency limit of 1.03 to 3 times the no-queueing minimum, to cover both low and high utilization.
+ */
 function limitOf(random: RandomStream, isQuantile: boolean): number {
   const least = SERVICE * (isQuantile ? Math.log(100) : 1);
   return Number((least * between(random, 1.03, 3)).toPrecision(3));
@@ -34,7 +36,7 @@ function limitOf(random: RandomStream, isQuantile: boolean): number {
 const meetOf = (isQuantile: boolean, limit: number): string =>
   `clientLatency${isQuantile ? ".p99" : ""} <= ${limit} s`;
 
-/** One queue for all servers (Erlang C). */
+/** All servers share one queue (Erlang C). */
 function sharedQueue(random: RandomStream): Question {
   const rate = Math.round(between(random, 50, 2000));
   const isQuantile = random.uniform() < 0.5;
@@ -60,7 +62,7 @@ function sharedQueue(random: RandomStream): Question {
   };
 }
 
-/** A queue for each server, chosen at random: as many times M/M/1. */
+/** Each server has its own queue, and requests are split at random, so each is an M/M/1 queue. */
 function ownQueues(random: RandomStream): Question {
   const rate = Math.round(between(random, 50, 500));
   const isQuantile = random.uniform() < 0.5;
@@ -86,7 +88,7 @@ function ownQueues(random: RandomStream): Question {
   };
 }
 
-/** How many replicas a write must reach so that few reads are stale. */
+/** Sizes the write quorum to keep the fraction of stale reads below a limit. */
 function quorum(random: RandomStream): Question {
   const replicas = 3 + random.integer(3);
   const read = 1 + random.integer(2);
@@ -116,7 +118,7 @@ function quorum(random: RandomStream): Question {
 const KINDS = { sharedQueue, ownQueues, quorum };
 const QUESTIONS = 200;
 
-test("190 of 200 answers are right, and none is more than one off", async (t) => {
+test("at least 190 of 200 results are correct, and none is off by more than one", async (t) => {
   const wrong: string[] = [];
   let operations = 0;
   for (let i = 0; i < QUESTIONS; i++) {
@@ -141,7 +143,7 @@ test("190 of 200 answers are right, and none is more than one off", async (t) =>
   assert.ok(wrong.length <= 10, wrong.join("\n"));
 });
 
-test("a search simulates less than a fifth of the operations of the grid that gives the same answer", async (t) => {
+test("a search simulates less than a fifth as many operations as a full sweep with the same result", async (t) => {
   const asked = study({
     system: ({ servers }) =>
       station({ network: networks.lan({ nodes: 1, rtt: 0 }), servers, serviceTime: SERVICE }),
@@ -150,13 +152,14 @@ test("a search simulates less than a fifth of the operations of the grid that gi
   const meet = "clientLatency.p99 <= 57 ms";
   const answer = await asked.smallest({ servers: [1, 200] }, { meet, seed: 3, progress: false });
   const simulated = answer.tried.reduce((sum, one) => sum + one.operations, 0);
-  // The same range, without the numbers that cannot carry the load; a precision that just tells 10 servers from 11.
+  // Sweep the same range, minus the overloaded sizes, with just enough precision to distinguish 10 servers
+  // from 11.
   const grid = await asked
     .sweep({ servers: Array.from({ length: 191 }, (_, i) => 10 + i) })
     .run({ seed: 3, measure: "clientLatency.p99", precision: 0.05, progress: false });
   const first = grid.rows.find(({ measures }) => (measures.clientLatency?.quantiles.p99.high ?? 1) <= 0.057);
   assert.deepEqual(first?.point, answer.answer);
   const all = grid.rows.reduce((sum, row) => sum + row.replications * (row.operations + row.warmUp), 0);
-  t.diagnostic(`${simulated} operations, a grid ${all}`);
+  t.diagnostic(`search: ${simulated} operations, sweep: ${all}`);
   assert.ok(simulated < all / 5, `${simulated} of ${all}`);
 });

@@ -27,7 +27,7 @@ const sized = (
     { meet, seed: 7, progress: false, ...more },
   );
 
-/** By Erlang's formula, of which the search knows nothing. */
+/** Returns the exact number of servers needed, according to Erlang C. */
 function fewestServers(
   rate: number,
   isMet: (answer: { responseTime: number; p99: number }) => boolean,
@@ -38,7 +38,7 @@ function fewestServers(
   }
 }
 
-test("finds as many servers as Erlang's formula, for means and for percentiles", async () => {
+test("the number of servers matches Erlang C for both mean and percentile targets", async () => {
   const p99 = await sized(250, "responseTime.p99 <= 56 ms");
   assert.deepEqual(p99.answer, { servers: fewestServers(250, (t) => t.p99 <= 0.056) });
   const mean = await sized(450, { clientLatency: 0.013 });
@@ -46,29 +46,29 @@ test("finds as many servers as Erlang's formula, for means and for percentiles",
   assert.equal(mean.confidence, 0.95);
   assert.match(
     String(mean),
-    /^\d servers\. \d are not enough \(mean [\d.]+ to [\d.]+ ms\)\..* With 10% more load you need \d\.$/,
+    /^\d servers\. \d are not enough \(mean [\d.]+ to [\d.]+ ms\)\..* With 10% more load, you need \d\.$/,
   );
 });
 
-test("the same seed gives the same answer on any number of workers", async () => {
+test("the same seed gives the same result with any number of workers", async () => {
   const [one, two] = await Promise.all(
     [1, 2].map((workers) => sized(90, "clientLatency <= 13 ms", { workers })),
   );
   assert.deepEqual(one.tried, two.tried);
 });
 
-test("a target that no number meets, and one that the lowest meets", async () => {
+test("handles an infeasible target, a range that is too small, and a target that the smallest size meets", async () => {
   const never = await sized(200, "clientLatency.p99 <= 10 ms");
   assert.equal(never.answer, null);
-  assert.match(never.headline, /^No: 37% of the requests take longer than 10 ms even without queueing/);
-  assert.deepEqual(never.tried, [], "known without a simulation");
+  assert.match(never.headline, /^No: 37% of requests take longer than 10 ms even with no queueing/);
+  assert.deepEqual(never.tried, [], "infeasibility is detected without simulating");
   const tooMany = await sized(20_000, "clientLatency <= 11 ms");
   assert.match(tooMany.headline, /^No: even 60 servers do not meet clientLatency <= 11 ms\.$/);
   assert.deepEqual((await sized(10, "clientLatency.p99 <= 1 s")).answer, { servers: 1 });
 });
 
 thorough(
-  "waits for stalls that are rare: five seconds once in 20,000 requests make one in six late where one core serves",
+  "accounts for rare stalls: on one core, a 5 s stall every 20,000 requests makes one request in six late",
   async () => {
     const receive = mixture([
       { weight: 19_999, of: "1 ms" },
@@ -80,13 +80,15 @@ thorough(
       workload: () => workload.poisson(500),
     });
     const options = { meet: "clientLatency.p99 <= 20 ms", seed: 2, progress: false };
-    // With two cores, overlapping stalls and their backlog still make 1.2% late (M/G/2 recursion over 2·10⁸ requests).
+    // With two cores, overlapping stalls and their backlog still make 1.2% of requests late (from an M/G/2
+    // recursion over 2·10⁸ requests).
     assert.deepEqual((await stalling.smallest({ cores: [1, 4] }, options)).answer, { cores: 3 });
   },
 );
 
-thorough("more load than is carried meets no target, however loose", async () => {
-  // A leader takes in and sends some ten messages of 0.1 ms for each write: one core carries about 1,000 writes a second.
+thorough("an overloaded candidate fails even a very loose target", async () => {
+  // The leader handles about ten messages of 0.1 ms per write, so one core sustains about 1,000 writes per
+  // second.
   const overloaded = study({
     system: ({ cores }) =>
       raft({
@@ -102,7 +104,7 @@ thorough("more load than is carried meets no target, however loose", async () =>
   assert.ok(Number(answer?.cores) > 1, `${answer?.cores}`);
 });
 
-thorough("survives machines that are down", async () => {
+thorough("sizes a Raft cluster to survive node failures", async () => {
   const group = study({
     system: ({ nodes }) => raft({ network: networks.lan({ nodes, rtt: "10 ms" }) }),
     workload: () => workload.poisson(100),
@@ -113,10 +115,10 @@ thorough("survives machines that are down", async () => {
   assert.deepEqual((await group.smallest(sizes, { ...options, survive: "1 node" })).answer, { nodes: 3 });
   const two = await group.smallest(sizes, { ...options, survive: "2 nodes" });
   assert.deepEqual(two.answer, { nodes: 5 });
-  assert.match(String(two), /but 3 are not enough while the first leader and 1 follower are down/);
+  assert.match(String(two), /but 3 are not enough while the initial leader and 1 follower are down/);
 });
 
-test("bad questions are refused before anything is simulated", async () => {
+test("invalid options are rejected before anything is simulated", async () => {
   const refused = (meet: SizingOptions["meet"], message: RegExp, more = {}): Promise<void> =>
     assert.rejects(() => sized(100, meet, more), { message });
   await refused("latency", /meet must be a target such as "clientLatency\.p99 <= 100 ms", got "latency"/);
@@ -130,6 +132,6 @@ test("bad questions are refused before anything is simulated", async () => {
         { servers: [1, 9] },
         { meet: "clientLatency <= 1 s", seed: 1 },
       ),
-    /servers must have an effect, got the same system and load for 1 and 9/,
+    /servers has no effect, because 1 and 9 give the same system and workload/,
   );
 });

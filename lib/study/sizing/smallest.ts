@@ -110,7 +110,7 @@ export async function findSmallest(
   if (failures.length === 0) rejectIdleSettings(casesOf(from, problems));
   if (problems.length > 1 && machineCost(from.systemAt(points[0])) === null)
     throw new UsageError(
-      `${where}: price is missing: the cheapest of several needs to know what a machine costs`,
+      `${where}: price is missing; it is required to find the cheapest combination of several parameters`,
     );
   const { warn } = options;
   const [journal, on] = [readJournal(where, options), readOn(where, options)];
@@ -163,7 +163,7 @@ function checkOptions(where: string, ranges: unknown, options: SizingOptions): v
   refuseMisplaced(where, "option", options, [...KEYS, ...JOB_KEYS]);
   checkListeners(where, options);
   if (options.seed === undefined)
-    throw new UsageError(`${where}: seed is missing (a whole number from 0 to 2^53 - 1)`);
+    throw new UsageError(`${where}: seed is missing (an integer from 0 to 2^53 - 1)`);
   checkSeed(options.seed);
   const { confidence = 0.95, effort = 1, during } = options;
   checkNumber(where, "confidence", confidence, {
@@ -216,7 +216,9 @@ function splitParameters(
   for (const { name, values } of all.filter((one) => one !== count))
     others = others.flatMap((point) => values.map((value) => ({ ...point, [name]: value })));
   if (others.length > MAX_COMBINATIONS)
-    throw new DomainError(`${where}: combinations must be <= ${MAX_COMBINATIONS}, got ${others.length}`);
+    throw new DomainError(
+      `${where}: the parameters must have at most ${MAX_COMBINATIONS} combinations, got ${others.length}`,
+    );
   return { count, others };
 }
 
@@ -253,7 +255,7 @@ function rejectUnusedParameters(where: string, from: SizingSource, all: readonly
   for (const { name, values } of all) {
     if (values.length === 1 || made(first) !== made({ ...first, [name]: last[name] })) continue;
     throw new DomainError(
-      `${where}: ${name} must have an effect, got the same system and load for ${String(first[name])} and ${String(last[name])}`,
+      `${where}: ${name} has no effect, because ${String(first[name])} and ${String(last[name])} give the same system and workload`,
     );
   }
 }

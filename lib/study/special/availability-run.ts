@@ -79,7 +79,7 @@ function measureAvailability(
     if (leads < 0 && up >= quorum && time >= from) failovers++;
   }
   if (serving > 1 || serving < 0)
-    throw new DomainError(`availability: one leader must serve at a time, got ${serving}`);
+    throw new DomainError(`availability: at most one leader may serve at a time, got ${serving}`);
   return {
     quorum: quorumTime / (to - from),
     service: serviceTime / (to - from),

@@ -1,4 +1,7 @@
-/** Availability simulated: what no protocol changes, and what is refused; `availability-theory` holds it against formulas. */
+/**
+ * Tests protocol-independent availability and input validation. The `availability-theory` tests compare with
+ * the analytical models.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DomainError, UsageError } from "../../core/errors.ts";
@@ -34,15 +37,15 @@ const within = (what: string, { low, high, mean }: Interval, truth: number): voi
 const [MTTF, MTTR] = [20, 3];
 const staying = crashing(3, MTTF, MTTR);
 
-test("time without a quorum is binomial, whoever leads", () => {
+test("the fraction of time without a quorum matches the binomial distribution", () => {
   const p = MTTR / (MTTF + MTTR);
   within("3 nodes", staying.quorumUnavailability(0.99), 3 * p * p * (1 - p) + p ** 3);
 });
 
-test("nothing to fail and spans of no length are refused", () => {
+test("a system without crash faults and a span of zero are rejected", () => {
   assert.throws(
     () => availability({ system: raft(group(3)), span: 100, seed: 1 }),
-    (error) => error instanceof UsageError && /must have a crash among its faults/.test(error.message),
+    (error) => error instanceof UsageError && /must have at least one crash fault/.test(error.message),
   );
   assert.throws(
     () => crashing(3, 1, 1, false, 0),

@@ -55,10 +55,10 @@ export interface AvailabilityRow {
 }
 
 const COLUMNS: Readonly<Record<keyof AvailabilityRow, readonly [unit: string, meaning: string]>> = {
-  unavailability: ["", "share of time without service"],
-  quorumUnavailability: ["", "share of time with fewer nodes up than a quorum"],
-  failoverUnavailability: ["", "share of time with a quorum up and no node that serves"],
-  failoverRate: ["1/s", "leaders that ceased while a quorum stayed up"],
+  unavailability: ["", "fraction of time without service"],
+  quorumUnavailability: ["", "fraction of time without a quorum of live nodes"],
+  failoverUnavailability: ["", "fraction of time with a quorum but no serving leader"],
+  failoverRate: ["1/s", "rate at which leaders stop serving while a quorum is up"],
 };
 
 /** Returns the largest mean time to repair (MTTR) among the system's crash faults, in seconds. */
@@ -95,7 +95,8 @@ export class AvailabilityResult extends BaseResult implements Result<Availabilit
       failoverRate: failovers,
     }));
     withOrigin(this, { name: WHERE, facts, cases: [{ system, workload: null }], columns: COLUMNS });
-    const message = "no outage occurred, so the unavailability is only bounded; simulate a longer span";
+    const message =
+      "no outage occurred, so there is only an upper bound on unavailability; simulate a longer span";
     const sawNone = this.rows.every(({ unavailability }) => unavailability <= 0);
     this.warnings = [
       ...(sawNone ? [{ kind: "short-run", message } as const] : []),
@@ -194,10 +195,10 @@ function taskOf(options: AvailabilityOptions): AvailabilityTask {
   const { system } = options;
   protocolNamed(system.protocol);
   if (!(system.faults ?? []).some(({ fault }) => fault === "crash"))
-    throw new UsageError(`${WHERE}: system must have a crash among its faults, got none`);
+    throw new UsageError(`${WHERE}: system must have at least one crash fault, got none`);
   const span = parseQuantity(`${WHERE}: span`, options.span, "time");
   checkNumber(WHERE, "span", span, { dimension: "time", above: 0, meaning: "span" });
-  const rule = { dimension: "one", integer: true, min: 2, meaning: "how many" } as const;
+  const rule = { dimension: "one", integer: true, min: 2, meaning: "number of runs" } as const;
   const replications = checkNumber(WHERE, "replications", options.replications ?? 10, rule);
   const seed = checkSeed(options.seed);
   const seeds = Array.from({ length: replications }, (_, i) => replicationSeed(seed, WHERE, i));

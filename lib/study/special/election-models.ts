@@ -43,13 +43,13 @@ export function electionInputs(system: SystemSpec): ElectionInputs & { readonly 
   const sites = new Set(network.placement);
   if (sites.size > 1)
     throw new UsageError(
-      `electionInputs: links must all be of one law for the formula, got nodes at ${sites.size} sites`,
+      `electionInputs: all nodes must be in one site, got ${sites.size} sites; the model assumes the same latency distribution on every link`,
     );
   const time = (name: string): number => {
     const value = settings[name];
     if (typeof value !== "number")
       throw new UsageError(
-        `electionInputs: ${system.protocol} must have a setting ${name} for the formula, got none`,
+        `electionInputs: the model needs the setting ${name}, which ${system.protocol} does not have`,
       );
     return value;
   };

@@ -79,7 +79,7 @@ export function runElection(protocol: AnyProtocol, task: ElectionTask, seed: num
     if (election !== null) return election;
     if (moved === MAX_POSTPONEMENTS)
       throw new DomainError(
-        `elections: a node must lead when the leader crashes by ${crash} s, got none (seed ${seed})`,
+        `elections: there is no leader to crash, even after waiting ${crash} s (seed ${seed})`,
       );
   }
 }
@@ -110,7 +110,7 @@ function electionOf(
     if (election !== null) return election;
   }
   throw new DomainError(
-    `elections: ${protocol.name} must commit something under a new leader within ${horizon} s of the crash, got nothing (seed ${seed}${workload === null ? "; without a workload" : ""})`,
+    `elections: ${protocol.name} committed nothing under a new leader within ${horizon} s of the crash (seed ${seed}${workload === null ? "; without a workload" : ""})`,
   );
 }
 

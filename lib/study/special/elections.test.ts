@@ -1,4 +1,7 @@
-/** Elections simulated: beside their formula in one system, and by hand; `elections-theory` tries the formulas in many. */
+/**
+ * Checks simulated elections against hand calculations, and against the models for one system. The
+ * `elections-theory` tests cover many more systems.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
@@ -11,7 +14,7 @@ import { epaxos, raft, zab } from "../../protocols/builders.ts";
 import { compareElections, electionInputs } from "./election-models.ts";
 import { elections } from "./elections.ts";
 
-test("election time and unavailability as by formula, in a LAN of three", () => {
+test("election time and unavailability match the models in a three-node LAN", () => {
   const system = raft({
     network: networks.lan({ nodes: 3, oneWay: uniform(1e-4, 3e-4) }),
     electionTimeoutMin: 0.15,
@@ -28,7 +31,7 @@ test("election time and unavailability as by formula, in a LAN of three", () => 
 });
 
 thorough(
-  "votes without latency: the first of four timers, less the heartbeat's phase; quantiles and cdf of that law",
+  "with zero latency, election time is distributed as the earliest of four timeouts minus the heartbeat phase",
   () => {
     const network = networks.lan({ nodes: 5, oneWay: 0 });
     const system = raft({ network, electionTimeoutMin: 1, electionTimeoutMax: 2, heartbeatInterval: 0.5 });
@@ -41,7 +44,8 @@ thorough(
     assert.equal(terms, 0);
     const mean = electionTime.mean(0.999);
     assert.ok(mean.low < 1.2 - 0.25 && 1.2 - 0.25 < mean.high, `${mean.mean}`);
-    // P(M − U ≤ x) for M the least of four uniforms over [1, 2] and U uniform over [0, 1/2], by midpoints.
+    // Computes P(M − U ≤ x) by the midpoint rule, where M is the minimum of four uniforms on [1, 2], and U is
+    // uniform on [0, 1/2].
     const steps = 2000;
     const cdf = (x: number): number => {
       let sum = 0;
@@ -60,7 +64,7 @@ thorough(
 );
 
 thorough(
-  "a client that turns to the next node when its patience ends finds the new leader half of it later",
+  "a client that retries on the next node reaches the new leader half a retry interval after it starts serving",
   () => {
     const retry = 0.02;
     const system = raft({
@@ -73,30 +77,34 @@ thorough(
     const result = elections({ system, elections: 300, seed: 3, workload: load });
     const [answered, serves] = [result.firstAnswer?.mean(0.999), result.unavailability.mean(0.999)];
     assert.ok(answered !== undefined);
-    // What is left of its patience at a random time. The next it asks is up, and knows who leads: while nobody does, it
-    // is sent back to the crashed one by all who have not noticed, and waits at the first who has.
+    // At a random instant, half of the client's retry interval remains on average. The next node that it
+    // tries is up and knows the new leader. Before the election, nodes that have not detected the crash
+    // redirect the client to the old leader, and the first one that has detected it holds the request.
     const search = answered.mean - serves.mean - retry / 2;
-    assert.ok(search > -0.1 * retry && search < 0.1 * retry + 0.001, `${search} s beyond that`);
+    assert.ok(
+      search > -0.1 * retry && search < 0.1 * retry + 0.001,
+      `${search} s longer than half a retry interval`,
+    );
     assert.equal(elections({ system, elections: 5, seed: 3 }).firstAnswer, null);
   },
 );
 
-test("Zab's elections are measured too; same seed, same numbers; another seed, others", () => {
+test("Zab elections can be measured, and the results depend only on the seed", () => {
   const system = zab({ network: networks.lan({ nodes: 3, rtt: 0.001 }) });
   const load = workload.poisson(300, { clients: ["node 0", "node 1", "node 2"], retry: 0.1 });
   const run = (seed: number) =>
     elections({ system, elections: 10, seed, workload: load }).unavailability.sorted;
   assert.deepEqual(run(1), run(1));
   assert.notDeepEqual(run(1), run(2));
-  // It writes nothing of its own accord: without clients nobody sees it serve.
+  // Zab's new leader writes no entry of its own, so without clients there is no commit to observe.
   assert.throws(
     () => elections({ system, elections: 2, seed: 1 }),
-    (error) => error instanceof DomainError && /must commit something under a new leader/.test(error.message),
+    (error) => error instanceof DomainError && /committed nothing under a new leader/.test(error.message),
   );
 });
 
 thorough(
-  "Zab serves again as soon in large groups as in small ones: who stands worse goes to who stands better",
+  "Zab recovers as quickly in large clusters as in small ones, because weaker candidates defer to stronger ones",
   () => {
     for (const nodes of [9, 31]) {
       const network = networks.lan({ nodes, rtt: 0.001 });
@@ -109,14 +117,15 @@ thorough(
       });
       const load = workload.poisson(300, { clients: "LAN", retry: 0.05 });
       const { unavailability } = elections({ system, elections: 20, seed: 1, workload: load });
-      // The longest wait before somebody stands, a client's patience, and the round trips of three phases.
+      // The upper bound is the maximum election timeout, plus a client retry, plus the round trips of three
+      // phases.
       const median = unavailability.sorted[10];
       assert.ok(median > min - 0.03 && median < max + 0.05 + 0.01, `${nodes} nodes: ${median} s`);
     }
   },
 );
 
-test("what cannot be measured or has no formula is refused by name", () => {
+test("systems that cannot be measured or modeled are rejected with the reason", () => {
   const network = networks.lan({ nodes: 3, rtt: 0.001 });
   assert.throws(
     () => elections({ system: epaxos({ network }), elections: 10, seed: 1 }),
@@ -135,11 +144,11 @@ test("what cannot be measured or has no formula is refused by name", () => {
         seed: 1,
         after: 5,
       }),
-    (error) => error instanceof DomainError && /a node must lead when the leader crashes/.test(error.message),
+    (error) => error instanceof DomainError && /there is no leader to crash/.test(error.message),
   );
   const two = networks.star({ rtts: [0.01, 0.02] });
   assert.throws(
     () => electionInputs(raft({ network: two })),
-    (error) => error instanceof UsageError && /links must all be of one law/.test(error.message),
+    (error) => error instanceof UsageError && /all nodes must be in one site/.test(error.message),
   );
 });

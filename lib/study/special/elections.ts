@@ -78,11 +78,11 @@ export interface ElectionRow {
 }
 
 const COLUMNS: Readonly<Record<keyof ElectionRow, readonly [unit: string, meaning: string]>> = {
-  electionTime: ["s", "from the crash until a node has become leader"],
-  recovery: ["s", "from then until it has committed an entry of its term"],
-  unavailability: ["s", "from the crash until then"],
-  firstAnswer: ["s", "from the crash until a client has an answer of the new leader"],
-  terms: ["", "terms until a leader was elected"],
+  electionTime: ["s", "time from the crash until a new leader is elected"],
+  recovery: ["s", "time from the election until the new leader commits an entry in its term"],
+  unavailability: ["s", "time from the crash until the new leader's first commit"],
+  firstAnswer: ["s", "time from the crash to the first successful reply under the new leader"],
+  terms: ["", "number of terms needed to elect a leader"],
 };
 
 type ElectionFacts = Omit<JobFacts, "seed"> & { readonly workload?: WorkloadSpec | undefined };
@@ -169,12 +169,7 @@ export class ElectionResult extends BaseResult implements Result<ElectionRow> {
   }
 
   plot(words?: FigureWords): Chart {
-    return metricPlot(
-      ["Recovery from a crash of the leader", "mean time"],
-      this.metrics(),
-      this.warnings,
-      words,
-    );
+    return metricPlot(["Recovery from a leader crash", "mean time"], this.metrics(), this.warnings, words);
   }
 }
 
@@ -242,14 +237,14 @@ function planElections(options: ElectionOptions): {
   if (protocol.leads === undefined)
     throw new UsageError(`${WHERE}: protocol must have a leader to crash, got ${protocol.name}`);
   const seed = checkSeed(options.seed);
-  const rule = { dimension: "one", integer: true, min: 2, meaning: "how many" } as const;
+  const rule = { dimension: "one", integer: true, min: 2, meaning: "number of elections" } as const;
   const count = checkNumber(WHERE, "elections", options.elections, rule);
   const interval = Number(system.settings.heartbeatInterval ?? Number.NaN);
   const within =
     options.within === undefined ? interval : parseQuantity(`${WHERE}: within`, options.within, "time");
   if (!(within >= 0))
     throw new UsageError(
-      `${WHERE}: within must be given, since ${protocol.name} has no setting heartbeatInterval`,
+      `${WHERE}: within is required, because ${protocol.name} has no heartbeatInterval setting`,
     );
   const after =
     options.after === undefined

@@ -1,4 +1,4 @@
-/** Systems under one partition, and what the formulas say of it. */
+/** Compares several systems under the same partition, and checks them against the analytical models. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
@@ -22,7 +22,7 @@ const net = network.fromMatrix({
   ],
   place: { a: 1, b: 1, c: 1 },
 });
-/** Half of 200 operations a second on either side, one in five a write, over 50 keys. */
+/** 200 operations per second over 50 keys, split evenly between the sides. One in five is a write. */
 const [rate, reads, keys, lasts] = [200, 0.8, 50, 5];
 const clients = [
   { at: "node 0", share: 0.25 },
@@ -37,11 +37,11 @@ const given = {
   workers: 1,
   progress: false,
 } as const;
-/** Stated before the run: for all formulas here. */
+/** Relative tolerance for all the models in this file, fixed before the test was first run. */
 const TOLERANCE = 0.1;
 
 thorough(
-  "a consistent system leaves the minority alone; an available one answers, diverges and comes to agree",
+  "consistent systems stop serving the minority side, while an available one serves it, diverges, and converges",
   async () => {
     const repaired = { readRepair: true, antiEntropy: 1 };
     const found = await runPartitions({
@@ -57,7 +57,7 @@ thorough(
     const mean = (system: string, side: string, measure: PartitionMeasure): number =>
       found.interval(system, side, measure)?.mean ?? Number.NaN;
     for (const system of ["raft", "majority"]) {
-      // Who asks within its patience of the end may still be answered.
+      // A request sent less than one timeout before the partition heals may still succeed.
       const latest = (given.workload.timeout ?? 0) / lasts;
       for (const measure of ["readsAnswered", "writesAnswered"] as const)
         assert.ok(mean(system, "one", measure) < latest, `${system}: ${measure}`);
@@ -86,7 +86,7 @@ thorough(
     const quiet = (system: string): number =>
       (mean(system, "most", "quietLatency") + mean(system, "one", "quietLatency")) / 2;
     assert.ok(Math.abs(price / (quiet("majority") - quiet("one")) - 1) < TOLERANCE, `price ${price}`);
-    // Nobody on the minority's side is answered: half of all.
+    // The minority side has half of the clients, and none of their requests succeed.
     const parted = { partedShare: 1, minorityShare: 0.5 };
     const answered = (side: string): number =>
       reads * mean("majority", side, "readsAnswered") +
@@ -99,14 +99,23 @@ thorough(
   },
 );
 
-test("input that cannot be is refused by name", async () => {
+test("invalid options are rejected with the reason", async () => {
   const systems = { majority: quorumStore({ network: net }) };
   const refused = (more: object, message: RegExp): Promise<void> =>
     assert.rejects(runPartitions({ ...given, systems, ...more }), message);
-  await refused({ systems: {} }, /^UsageError: partitions: systems must be at least 1, got none$/);
-  await refused({ sides: { all: ["a", "b", "c"] } }, /partitions: sides must be 2 or more, .* got 0 1 2$/);
+  await refused(
+    { systems: {} },
+    /^UsageError: partitions: systems must contain at least one system, got none$/,
+  );
+  await refused(
+    { sides: { all: ["a", "b", "c"] } },
+    /partitions: sides must split the 3 nodes into 2 or more groups, .* got 0 1 2$/,
+  );
   await refused({ sides: { most: ["a"], one: ["d"] } }, /partitions: unknown place "d"/);
-  await refused({ workload: workload.poisson(10) }, /partitions: workload must have a timeout/);
+  await refused(
+    { workload: workload.poisson(10) },
+    /partitions: workload timeout must be at most 5 s .* got none/,
+  );
   await refused(
     { workload: workload.poisson(10, { clients: "a", timeout: 1 }) },
     /partitions: there must be clients on every side, got none on one/,

@@ -59,17 +59,17 @@ export interface PartitionRow extends SideRun {
 }
 
 const MEASURES: Readonly<Record<PartitionMeasure, readonly [dimension: Dimension, title: string]>> = {
-  quietLatency: ["time", "latency before"],
+  quietLatency: ["time", "baseline latency"],
   latency: ["time", "latency"],
-  readsAnswered: ["one", "reads answered"],
-  writesAnswered: ["one", "writes answered"],
+  readsAnswered: ["one", "successful reads"],
+  writesAnswered: ["one", "successful writes"],
   staleShare: ["one", "stale reads"],
   versionsBehind: ["one", "versions behind"],
   staleAge: ["time", "age of stale reads"],
   divergedKeys: ["one", "diverged keys"],
   conflictingWrites: ["one", "conflicting writes"],
   lostWrites: ["one", "lost writes"],
-  agreedAfter: ["time", "agreed after"],
+  agreedAfter: ["time", "time to converge"],
 };
 
 /** Whether a metric is a fraction from 0 to 1. `versionsBehind` is dimensionless but can exceed 1. */
@@ -207,7 +207,8 @@ export async function runPartitions(options: PartitionOptions & JobOptions): Pro
   const tasks = Object.entries(options.systems).map(
     ([name, system]) => [name, taskOf(options, name, system)] as const,
   );
-  if (tasks.length === 0) throw new UsageError(`${WHERE}: systems must be at least 1, got none`);
+  if (tasks.length === 0)
+    throw new UsageError(`${WHERE}: systems must contain at least one system, got none`);
   const rows: PartitionRow[] = [];
   for (const [system, task] of tasks) {
     const { values } = await runJob(partitionRuns, task, options);
@@ -239,7 +240,7 @@ function taskOf(options: PartitionOptions, name: string, system: SystemSpec): Pa
   const end = healed + seconds("after", after);
   if (workload.timeout === null || workload.timeout > end - healed)
     throw new DomainError(
-      `${WHERE}: workload must have a timeout of at most the time after, ${end - healed} s, got ${workload.timeout ?? "none"}`,
+      `${WHERE}: workload timeout must be at most ${end - healed} s (the time simulated after the partition), got ${workload.timeout ?? "none"}`,
     );
   const { entry } = protocolNamed(system.protocol);
   const groups = groupsOf(options.sides, system);
@@ -249,7 +250,7 @@ function taskOf(options: PartitionOptions, name: string, system: SystemSpec): Pa
     throw new DomainError(
       `${WHERE}: there must be clients on every side, got none on ${Object.keys(options.sides)[empty]}`,
     );
-  const rule = { dimension: "one", integer: true, min: 2, meaning: "how many" } as const;
+  const rule = { dimension: "one", integer: true, min: 2, meaning: "number of runs" } as const;
   const replications = checkNumber(WHERE, "replications", options.replications ?? 10, rule);
   const seed = checkSeed(options.seed);
   const partition = fault.partition({ groups, at: partitionStart, lasts });
@@ -295,7 +296,7 @@ function groupsOf(sides: PartitionOptions["sides"], system: SystemSpec): number[
     assigned.size < system.network.placement.length
   )
     throw new DomainError(
-      `${WHERE}: sides must be 2 or more, and each of the ${system.network.placement.length} nodes on one, got ${groups.map((nodes) => nodes.join(" ")).join(" | ")}`,
+      `${WHERE}: sides must split the ${system.network.placement.length} nodes into 2 or more groups, with each node in exactly one, got ${groups.map((nodes) => nodes.join(" ")).join(" | ")}`,
     );
   return groups;
 }
@@ -305,6 +306,8 @@ function sideOf(place: string, groups: readonly (readonly number[])[], system: S
   const nodes = place === "leader" ? [] : nodesAt(place, system);
   const side = groups.findIndex((group) => nodes.some((node) => group.includes(node)));
   if (side < 0 || !nodes.every((node) => groups[side].includes(node)))
-    throw new DomainError(`${WHERE}: clients must be with nodes of one side, got "${place}"`);
+    throw new DomainError(
+      `${WHERE}: each client location must be on exactly one side of the partition, got "${place}"`,
+    );
   return side;
 }

@@ -1,4 +1,4 @@
-/** Queues without messages: against closed forms, a Markov chain, and the balancer that sends every message. */
+/** Checks the fast queue simulator against closed forms, a Markov chain, and the message-level balancer. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
@@ -13,7 +13,9 @@ import { type QueueGroup, type QueueOptions, simulateQueues } from "./queues.ts"
 const LONG: QueueOptions = { seed: 1, customers: 150_000, replications: 10 };
 const SHORT: QueueOptions = { ...LONG, customers: 50_000 };
 
-/** Times in services; the tolerance is stated with each. */
+/**
+ * Asserts that the mean response time (or waiting time, if `wait` is set) is within `tolerance` of `truth`.
+ */
 function agrees(group: QueueGroup, truth: number, tolerance: number, wait = false): void {
   const result = simulateQueues(group, wait ? LONG : SHORT);
   const { mean, halfWidth, low, high } = wait ? result.waitingTime : result.responseTime;
@@ -21,7 +23,7 @@ function agrees(group: QueueGroup, truth: number, tolerance: number, wait = fals
   assert.equal(verdict({ low, high }, truth, tolerance), "agrees", told);
 }
 
-test("one queue: M/M/1, M/M/c, M/D/1 and M/G/1 by their formulas", () => {
+test("a single queue matches M/M/1, M/M/c, M/D/1, and M/G/1", () => {
   const load = { arrivalRate: 0.7, serviceTime: 1 };
   agrees(load, models.mm1(load).responseTime, 0.03);
   agrees({ ...load, serviceTime: deterministic(1) }, models.md1(load).responseTime, 0.03);
@@ -33,7 +35,7 @@ test("one queue: M/M/1, M/M/c, M/D/1 and M/G/1 by their formulas", () => {
   }
 });
 
-thorough("several queues: each policy with a formula by it", () => {
+thorough("each load-balancing policy matches its analytical model", () => {
   const load = { arrivalRate: 7, serviceTime: 1, servers: 10 } as const;
   const one = { arrivalRate: 0.7, serviceTime: 1 };
   agrees({ ...load, policy: "random" }, models.mm1(one).responseTime, 0.03);
@@ -46,18 +48,19 @@ thorough("several queues: each policy with a formula by it", () => {
   const shortest = exactTime(2, 0.7, 2, true, 30);
   agrees({ ...two, policy: "shortest-queue" }, shortest, 0.03);
   agrees({ ...two, policy: "least-connections" }, shortest, 0.03);
-  // Two servers, one dispatcher: (1 + ρ)/((1 − ρ)(1 + 2ρ)), from the balance of E[x² + y²] and of E[xy].
+  // With two servers and one dispatcher, the mean is (1 + ρ)/((1 − ρ)(1 + 2ρ)), from the balance equations
+  // for E[x² + y²] and E[xy].
   agrees({ ...two, policy: "idle-queue" }, 1.7 / (0.3 * 2.4), 0.03);
 });
 
-test("unequal servers: the best fixed split of the formula", () => {
+test("heterogeneous servers match the model of the optimal static split", () => {
   const rates = [4, 1, 1];
   const { responseTime } = models.staticSplit({ serviceRates: rates, arrivalRate: 3.6 });
   const split = { policy: "static-split", plannedRate: 3.6, fastServers: 1, fastSpeed: 4 } as const;
   agrees({ arrivalRate: 3.6, serviceTime: 1, servers: 3, ...split }, responseTime, 0.03);
 });
 
-test("what the balancer gives message by message, these queues give", () => {
+test("the results match those of the message-level balancer", () => {
   for (const group of few([
     { policy: "shortest-queue" },
     { policy: "d-choices" },
@@ -78,7 +81,7 @@ test("what the balancer gives message by message, these queues give", () => {
   }
 });
 
-test("the same seed gives the same numbers; a worker is busy for its share of the time", () => {
+test("the same seed gives the same result, and utilization matches the offered load", () => {
   const group = {
     arrivalRate: 6,
     serviceTime: "100 ms",
@@ -92,19 +95,22 @@ test("the same seed gives the same numbers; a worker is busy for its share of th
   assert.notDeepEqual(a, simulateQueues(group, { ...short, seed: 6 }));
   assert.ok(Math.abs(a.utilisation.mean - 0.3) < 2 * a.utilisation.halfWidth, `${a.utilisation.mean}`);
   for (const { responseTime, waitingTime } of a.replications)
-    assert.ok(Math.abs(responseTime - waitingTime - 0.1) < 0.005, "the rest is the service");
+    assert.ok(
+      Math.abs(responseTime - waitingTime - 0.1) < 0.005,
+      "response time minus waiting time equals the service time",
+    );
 });
 
-test("what cannot run here is refused with the reason", () => {
+test("unsupported settings are rejected with the reason", () => {
   const load = { arrivalRate: 1, serviceTime: 0.5 };
   const options = { seed: 1, customers: 10 };
   const refused: readonly (readonly [group: QueueGroup, message: string])[] = [
-    [{ ...load, arrivalRate: 2 }, "queues: unstable, utilisation must be < 1, got 1.000"],
+    [{ ...load, arrivalRate: 2 }, "queues: unstable, utilization must be < 1, got 1.000"],
     [
       { ...load, policy: "peak-ewma", servers: 2, workers: 2 },
       "queues: workers must be 1 for peak-ewma, got 2",
     ],
-    [{ ...load, keys: 5 }, "queues: keys must have policy hash-affinity to have an effect, got 5"],
+    [{ ...load, keys: 5 }, "queues: keys has no effect unless policy is hash-affinity, got keys = 5"],
     [{ ...load, servers: 0 }, "queues: servers must be an integer >= 1 and <= 1000000, got 0"],
     [{ ...load, serviceTime: 0 }, "queues: serviceTime must be > 0 s, got 0"],
     [

@@ -74,9 +74,9 @@ export interface QueueOptions {
 }
 
 const COLUMNS: Readonly<Record<keyof QueueTotals, readonly [unit: string, meaning: string]>> = {
-  responseTime: ["s", "mean time in queue and service"],
-  waitingTime: ["s", "mean time in queue, service excluded"],
-  utilisation: ["", "share of time a worker was busy"],
+  responseTime: ["s", "mean response time, including queueing and service"],
+  waitingTime: ["s", "mean time in the queue, excluding service"],
+  utilisation: ["", "fraction of time that a worker is busy"],
 };
 
 /**
@@ -199,7 +199,8 @@ function resultOf(
     rows,
     warnings: [],
     table: () => metricTable(metrics, []),
-    plot: (words?: FigureWords) => metricPlot(["Time in the queues", "mean time"], metrics, [], words),
+    plot: (words?: FigureWords) =>
+      metricPlot(["Response time and waiting time", "mean time"], metrics, [], words),
   });
   const facts = { ...given, seed: group.seed };
   return withOrigin(result, { name: WHERE, facts, cases: [], inputs: { group, service }, columns: COLUMNS });
@@ -209,7 +210,7 @@ function serviceDistribution(given: QueueGroup["serviceTime"]): Distribution {
   if (typeof given !== "number" && typeof given !== "string")
     return toDistribution("queues: serviceTime", given);
   const mean = parseQuantity("queues: serviceTime", given, "time");
-  const rule = { dimension: "time", above: 0, meaning: "mean service" } as const;
+  const rule = { dimension: "time", above: 0, meaning: "mean service time" } as const;
   return exponential(checkNumber(WHERE, "serviceTime", mean, rule));
 }
 
@@ -230,11 +231,13 @@ function checkSupported(run: {
   if (workers > 1 && ["peak-ewma", "controller"].includes(settings.policy))
     throw new DomainError(`queues: workers must be 1 for ${settings.policy}, got ${workers}`);
   if (keys > 1 && settings.policy !== "hash-affinity")
-    throw new DomainError(`queues: keys must have policy hash-affinity to have an effect, got ${show(keys)}`);
+    throw new DomainError(
+      `queues: keys has no effect unless policy is hash-affinity, got keys = ${show(keys)}`,
+    );
   const { servers, fastServers, fastSpeed } = settings;
   const capacity = (workers * (servers + fastServers * (fastSpeed - 1))) / service.mean;
   if (!(arrivalRate < capacity))
     throw new DomainError(
-      `queues: unstable, utilisation must be < 1, got ${(arrivalRate / capacity).toPrecision(4)}`,
+      `queues: unstable, utilization must be < 1, got ${(arrivalRate / capacity).toPrecision(4)}`,
     );
 }

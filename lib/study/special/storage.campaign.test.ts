@@ -1,9 +1,9 @@
-/** The same grid as the quick test, nearer to real disks: rebuilds of a 20th and a 50th of a life. */
+/** Runs the quick test's grid with more realistic rebuild times: 1/20 and 1/50 of a node's lifetime. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { LOSS_GRID, lossCase } from "./storage.fixture.ts";
 
 for (const mttr of [0.05, 0.02])
-  test(`groups are lost as often as the birth-death chain says, at rebuilds of ${mttr} lives`, () => {
+  test(`the data loss rate matches the birth-death chain when MTTR/MTTF is ${mttr}`, () => {
     for (const group of LOSS_GRID) assert.equal(...lossCase(group, mttr));
   });

@@ -1,12 +1,19 @@
-/** Simulated storage beside the exact chain, over a grid of groups. */
+/** Compares simulated data loss with the exact Markov chain, for several redundancy schemes. */
 import { models } from "../../models/index.ts";
 import { verdict } from "../../statistics/verdict.ts";
 import { simulateStorage } from "./storage.ts";
 
-/** Stated before the first run: the whole interval of the loss rate within 5 % of the chain's. */
+/**
+ * The whole confidence interval of the loss rate must be within 5% of the exact rate. Fixed before the first
+ * run.
+ */
 const TOLERANCE = 0.05;
 
-/** Fragments, fragments needed, rebuilds at a time; one survivor of three has one line of rebuilds, as the chain has one crew. */
+/**
+ * Each case lists the fragments, the fragments needed, and the concurrent rebuilds. With three replicas and a
+ * limit of one, the last survivor rebuilds one fragment at a time, which matches a chain with one repair
+ * crew.
+ */
 export const LOSS_GRID = [
   [2, 1, 0],
   [3, 1, 0],
@@ -14,7 +21,10 @@ export const LOSS_GRID = [
   [4, 2, 0],
 ] as const;
 
-/** The verdict on disjoint groups at a life of 1 and a mean rebuild, what it should be, and the numbers. */
+/**
+ * Simulates disjoint groups with an MTTF of 1, and returns the actual verdict, the expected one, and a
+ * message.
+ */
 export function lossCase(
   [fragments, needed, repairs]: (typeof LOSS_GRID)[number],
   mttr: number,

@@ -1,4 +1,6 @@
-/** Storage nodes against the exact chain, the recovery formula, copysets and power cuts. */
+/**
+ * Checks the storage simulator against the exact Markov chain, the recovery time model, and copyset theory.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
@@ -9,11 +11,11 @@ import { verdict } from "../../statistics/verdict.ts";
 import { LOSS_GRID, lossCase } from "./storage.fixture.ts";
 import { simulateStorage } from "./storage.ts";
 
-test("disjoint groups are lost as often as the birth-death chain says, at rebuilds of a fifth of a life", () => {
+test("the data loss rate of disjoint groups matches the birth-death chain when MTTR/MTTF is 0.2", () => {
   for (const group of LOSS_GRID) assert.equal(...lossCase(group, 0.2));
 });
 
-test("a node is whole after its data over what its helpers read, as the formula has it", () => {
+test("recovery time is close to the model's: a node's data divided by the total rebuild bandwidth", () => {
   const [nodes, objects] = [60, 20_000];
   const given = { nodes, objects, lifetime: 1e6, rebuildTime: deterministic(1), time: 1e6 };
   const { recoveryTime } = simulateStorage(given, { seed: 1, replications: 4 });
@@ -22,28 +24,30 @@ test("a node is whole after its data over what its helpers read, as the formula 
     scatterWidth: nodes - 1,
     bandwidth: 8,
   }).recoveryTime;
-  // The busiest helper is the last: 17 on average, about 2.5 standard deviations more for the fullest of 59.
+  // The busiest source node finishes last. Each rebuilds 17 fragments on average, and the busiest of 59
+  // rebuilds about 2.5 standard deviations more.
   assert.ok(recoveryTime !== null && recoveryTime.low > wanted && recoveryTime.high < 2 * wanted);
 });
 
-thorough("a power cut loses something as often as the copysets say, and as much in all", () => {
+thorough("copysets make data loss in a power outage rarer, but lose the same total number of objects", () => {
   const nodes = 90;
   const cut = { outageInterval: 1, outageLoss: 0.1, lifetime: 1e9, rebuildTime: 1e-6, time: 1000 };
   const runs = { seed: 2, replications: 10 };
   const few = simulateStorage({ nodes, objects: 300, placement: "copysets", ...cut }, runs);
   const many = simulateStorage({ nodes, objects: 300, ...cut }, runs);
-  // Thirty disjoint sets, each lost with a chance of 0.1³; some 300 losses are known to 12 %.
+  // There are 30 disjoint copysets, each lost with probability 0.1³. About 300 losses give a precision of
+  // 12%.
   const chance = 1 - (1 - 0.1 ** 3) ** 30;
   assert.equal(verdict(few.lossRate, chance, { relative: 0.25 }), "agrees");
   assert.ok(many.lossRate.low > 5 * few.lossRate.high);
   assert.ok(few.objectsPerLoss !== null && few.objectsPerLoss.mean >= 10 && few.objectsPerLoss.mean < 11);
   const lost = ({ replications }: typeof few): number =>
     replications.reduce((sum, run) => sum + run.objectsLost, 0);
-  // 0.1³ of 300 objects in each of 10,000 cuts.
+  // Each of the 10,000 outages loses a fraction 0.1³ of the 300 objects on average.
   assert.ok(Math.abs(lost(many) / 3000 - 1) < 0.1 && Math.abs(lost(few) / 3000 - 1) < 0.25);
 });
 
-test("no loss is an upper bound; what has no effect is refused", () => {
+test("a simulation without losses gives an upper bound, and invalid or unused settings are rejected", () => {
   const given = { nodes: 30, lifetime: "4 yr", rebuildTime: "1 h", time: "1 yr" };
   const safe = simulateStorage(given, { seed: 1 });
   const year = 365.25 * 86_400;
@@ -53,9 +57,9 @@ test("no loss is an upper bound; what has no effect is refused", () => {
     assert.throws(() => simulateStorage({ ...given, ...more }, { seed: 1 }), message);
   refused(
     { scatterWidth: 4 },
-    /^DomainError: storage: scatterWidth must have placement copysets to have an effect$/,
+    /^DomainError: storage: scatterWidth has no effect unless placement is copysets$/,
   );
-  refused({ racks: 3 }, /racks must have an outageInterval/);
+  refused({ racks: 3 }, /racks has no effect unless outageInterval is set/);
   refused({ fragments: 31 }, /fragments must be an integer >= 1 and <= 30, got 31/);
   refused({ lifetime: "1 ms", objects: 1e6 }, /time must be shorter/);
   refused({ placement: "copyset" }, /copysets/);

@@ -102,12 +102,12 @@ export interface StorageResult extends Result<StorageTotals> {
 }
 
 const COLUMNS: Readonly<Record<keyof StorageTotals, readonly [unit: string, meaning: string]>> = {
-  losses: ["", "moments at which anything was lost"],
-  objectsLost: ["", "objects lost at all of them"],
-  firstLoss: ["s", "time of the first; the whole time where there was none"],
-  exposure: ["", "share of the objects, over time, that one more failure would lose"],
-  repairReads: ["1/s", "fragments read for rebuilds"],
-  recoveryTime: ["s", "mean time from a node's failure until its data is whole"],
+  losses: ["", "number of data loss events"],
+  objectsLost: ["", "total number of objects lost"],
+  firstLoss: ["s", "time of the first data loss, or the length of the run if there was none"],
+  exposure: ["", "time-averaged fraction of objects that are one failure away from being lost"],
+  repairReads: ["1/s", "rate at which fragments are read for rebuilds"],
+  recoveryTime: ["s", "mean time from a node's failure until its data is fully rebuilt"],
 };
 
 const WHERE = "storage";
@@ -207,7 +207,7 @@ function taskOf(given: StorageGiven, options: StorageOptions): StorageTask {
   const rebuilds = (system.objects * fragments * system.time) / lifetime.mean;
   if (rebuilds > MAX_REBUILDS)
     throw new DomainError(
-      `storage: time must be shorter: a replication would rebuild ${rebuilds.toPrecision(2)} fragments, at most ${MAX_REBUILDS}`,
+      `storage: time must be shorter, because each run would rebuild about ${rebuilds.toPrecision(2)} fragments (the limit is ${MAX_REBUILDS})`,
     );
   const count = checkInteger("replications", options.replications ?? 20, 2, 1e6);
   return {
@@ -224,10 +224,10 @@ function taskOf(given: StorageGiven, options: StorageOptions): StorageTask {
 /** Rejects settings that would have no effect. */
 function rejectUnusedSettings(given: StorageGiven, { placement, outageInterval }: StorageSystem): void {
   if (given.scatterWidth !== undefined && placement !== "copysets")
-    throw new DomainError("storage: scatterWidth must have placement copysets to have an effect");
+    throw new DomainError("storage: scatterWidth has no effect unless placement is copysets");
   for (const name of ["outageLoss", "racks"] as const)
     if (given[name] !== undefined && outageInterval === 0)
-      throw new DomainError(`storage: ${name} must have an outageInterval to have an effect`);
+      throw new DomainError(`storage: ${name} has no effect unless outageInterval is set`);
 }
 
 /** Builds the result. Only the estimates are enumerable, so printing and deep equality ignore the methods. */
@@ -256,7 +256,7 @@ function resultOf(
     replications: rows,
   };
   const metrics: Metric[] = [
-    ["probability of a loss", "one", numbers.lossProbability],
+    ["probability of data loss", "one", numbers.lossProbability],
     ["objects one failure from loss", "one", numbers.exposure],
     ["losses", "rate", numbers.lossRate],
     ["time to the first loss", "time", numbers.firstLoss],
@@ -264,7 +264,7 @@ function resultOf(
     ["repair reads", "rate", numbers.repairReads],
   ];
   const message =
-    "no data was lost, so the loss rate is only bounded; models.timeToDataLoss estimates rare losses";
+    "no data was lost, so there is only an upper bound on the loss rate; use models.timeToDataLoss to estimate rare losses";
   const warnings = hit.length === 0 ? [{ kind: "short-run", message } as const] : [];
   const result = asResult(numbers, {
     rows,
