@@ -53,6 +53,17 @@ test("reads supported settings from native configuration files and ignores the r
   });
 });
 
+test("a choice that looks like a duration keeps its spelling", () => {
+  for (const value of ["2m", '"2m"']) {
+    const given = read("nats", `jetstream {\n  sync_interval: ${value}\n}\n`);
+    assert.equal(simulationSettings(productIndex.get("nats") as Product, given)["fsync"], "none");
+  }
+});
+
+test("reads a two-word nginx balancing method", () => {
+  assert.deepEqual(read("nginx", "upstream backend {\n  random two;\n}\n"), { upstream: "random two" });
+});
+
 test("a bare number is read in the product's own unit", () => {
   const words = read("etcd", "name: a\nheartbeat-interval: 50\nelection-timeout: 500\n");
   const settings = simulationSettings(productIndex.get("etcd") as Product, words);

@@ -30,21 +30,25 @@ export function readConfiguration(product: Product, text: string, where: string)
 }
 
 function valueIn(line: string, name: string, { as }: ProductSetting): string | null {
+  const isChoice = (value: string): boolean => typeof as === "object" && Object.hasOwn(as, value);
   const assigned = /^[-\s]*([\w.-]+)\s*[:=]\s*(.+)$/.exec(line);
-  if (assigned !== null) return assigned[1] === name ? normalizeValue(assigned[2]) : null;
+  if (assigned !== null) {
+    if (assigned[1] !== name) return null;
+    // A choice can look like a duration, as `2m` does in NATS, and must keep its spelling.
+    const value = unquote(assigned[2]);
+    return isChoice(value) ? value : normalizeValue(value);
+  }
   const words = line.split(/\s+/);
   const at = words.indexOf(name);
-  // nginx selects a balancing method with a bare directive, such as `least_conn;`.
-  if (at < 0) return typeof as === "object" && words.length === 1 && Object.hasOwn(as, line) ? line : null;
+  // nginx selects a balancing method with a bare directive, such as `least_conn;` or `random two;`.
+  if (at < 0) return isChoice(words.join(" ")) ? words.join(" ") : null;
   if (words[0] === "no") return "off";
   // Sentinel puts the value last (`sentinel down-after-milliseconds PRIMARY 30000`). A flag without a value
   // (`option redispatch`) means "on".
   return normalizeValue((words[0] === "sentinel" ? words.at(-1) : words[at + 1]) ?? "on");
 }
 
+const unquote = (value: string): string => value.trim().replace(/^(["'])(.*)\1$/, "$2");
+
 /** Strips quotes, and rewrites a duration such as `5m` to `5 min`. */
-const normalizeValue = (value: string): string =>
-  value
-    .trim()
-    .replace(/^(["'])(.*)\1$/, "$2")
-    .replace(/^(\d+)m$/, "$1 min");
+const normalizeValue = (value: string): string => unquote(value).replace(/^(\d+)m$/, "$1 min");
