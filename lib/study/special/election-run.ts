@@ -109,8 +109,9 @@ function electionOf(
     const election = measureElection(run, crash, workload !== null);
     if (election !== null) return election;
   }
+  // The loop doubled the horizon once more after the last attempt.
   throw new DomainError(
-    `elections: ${protocol.name} committed nothing under a new leader within ${horizon} s of the crash (seed ${seed}${workload === null ? "; without a workload" : ""})`,
+    `elections: ${protocol.name} committed nothing under a new leader within ${horizon / 2} s of the crash (seed ${seed}${workload === null ? "; without a workload" : ""})`,
   );
 }
 

@@ -97,9 +97,12 @@ test("Zab elections can be measured, and the results depend only on the seed", (
   assert.deepEqual(run(1), run(1));
   assert.notDeepEqual(run(1), run(2));
   // Zab's new leader writes no entry of its own, so without clients there is no commit to observe.
+  // The longest attempt lasts 1.1 × 0.3 s × 2^11.
   assert.throws(
     () => elections({ system, elections: 2, seed: 1 }),
-    (error) => error instanceof DomainError && /committed nothing under a new leader/.test(error.message),
+    (error) =>
+      error instanceof DomainError &&
+      /committed nothing under a new leader within 675\.84 s/.test(error.message),
   );
 });
 
