@@ -1,7 +1,9 @@
 /**
- * What stands in a browser for the modules that need Node: `browser` in package.json tells bundlers which.
+ * Browser replacements for the modules that need Node. The `browser` field in package.json maps them to this
+ * file.
  *
- * Studies, formulas and pictures work there as they are. What needs a disk, threads or a compiler says so in one line.
+ * Studies, models, and charts work unchanged in a browser. Functions that need a file system, threads, or a
+ * compiler throw a UsageError.
  */
 
 import type * as plotlyFiles from "./charts/plotly-file.ts";
@@ -24,20 +26,20 @@ const needsNode = (what: string) => (): never => {
 };
 const needsDisk = (what: string) => async (): Promise<never> => needsNode(what)();
 
-/** Work is done where it is begun, which had better be a worker of the page. */
+/** Runs the work on the calling thread, which should be a web worker so that the page stays responsive. */
 export const openPlace: typeof places.openPlace = async ({ work, on = THREADS, journal }, given = null) => {
   if (on !== THREADS) throw new UsageError(`${work.where}: on must be ${THREADS} in a browser`);
   if (journal !== null) throw new UsageError(`${work.where}: journal needs a disk, and a browser has none`);
   return { executor: given ?? inThisThread, close: async () => {} };
 };
 
-/** A user's own protocol runs as the value that it is. */
+/** In a browser, user-defined protocols run directly, so there is no code to bundle. */
 export const protocolCodes: typeof protocolCode.protocolCodes = async () => ({
   codes: new Map(),
   portable: true,
 });
 
-/** A page has the formulas that its study compares with, and no others. */
+/** A page bundles only the models that its study names, so there are none to look up by protocol. */
 export const formulasReading: typeof protocolFormulas.formulasReading = () => [];
 
 export const bibtex: typeof references.bibtex = needsNode("bibtex");
@@ -54,7 +56,7 @@ export const plotlyLibrary: typeof plotlyFiles.plotlyLibrary = needsNode("standa
 export const spaceTimeFragment: typeof spaceTimePages.spaceTimeFragment = needsNode("spaceTime");
 export const spaceTimePage: typeof spaceTimePages.spaceTimePage = needsNode("spaceTime");
 
-/** A scenario works in a page unless one of its settings names a file. */
+/** A scenario works in a browser unless one of its settings names a file. */
 export const fileExists: typeof scenarioFiles.fileExists = () => false;
 export const fileText: typeof scenarioFiles.fileText = needsNode("reading a file");
 export const measuredLatency: typeof scenarioFiles.measuredLatency = needsNode("reading a file");

@@ -1,8 +1,8 @@
 /**
- * The command line of Protolab: what commands there are, what they take, and what an error looks like.
+ * Protolab's command line: declares the commands and their flags, and reports errors.
  *
- * Every command lives in a file of its own and is loaded only when it is called: `--help` must not wait for the
- * models, the charts or a browser. `EXIT_CODES` lists what it returns.
+ * Commands are imported on demand, so that `--help` does not wait for the models or charts to load.
+ * `EXIT_CODES` documents the exit codes.
  */
 import { Command, CommanderError } from "commander";
 import { DataError, UsageError } from "../lib/core/errors.ts";
@@ -37,15 +37,14 @@ import type { McpFlags } from "./mcp/server.ts";
 export async function main(): Promise<void> {
   const terminal = processTerminal();
   process.exitCode = await runCli(process.argv.slice(2), terminal);
-  // What still runs after an interruption has had its chance to stop.
+  // After an interruption, give remaining work one second to stop, and then exit.
   if (terminal.signal.aborted) setTimeout(() => process.exit(), 1000).unref();
 }
 
 /**
- * Runs one command line.
+ * Runs one command line and returns its exit code. Never throws.
  *
- * @param argv the words after `protolab`
- * @returns the exit code; nothing is thrown
+ * @param argv the arguments after `protolab`
  */
 export async function runCli(argv: readonly string[], terminal: Terminal): Promise<number> {
   let chosen: Action | undefined;
@@ -65,14 +64,15 @@ export async function runCli(argv: readonly string[], terminal: Terminal): Promi
   }
 }
 
-/** Prints what went wrong in one line and gives the exit code. */
+/** Prints an error on one line and returns the exit code. */
 function report(error: unknown, terminal: Terminal): number {
   if (terminal.signal.aborted) {
-    // What was finished could not be written: that is told, all else is the end that was asked for.
+    // Errors are expected after an interruption. Report only a DataError, which means that results were not
+    // saved.
     if (error instanceof DataError) terminal.err(`protolab: ${error.message}\n`);
     return interruptionCode(terminal.signal);
   }
-  // Help and version have been printed; help of a group without its command is a call that does not exist.
+  // Commander has already printed the help or version. It exits nonzero if a subcommand is missing.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   const { message, code } = describeError(error);
   terminal.err(`protolab: ${message.trim().replace(/\s*\n\s*/g, "; ")}\n`);
@@ -80,13 +80,13 @@ function report(error: unknown, terminal: Terminal): number {
   return code;
 }
 
-// Commander ends every added text with a newline of its own.
+// No trailing newline, because Commander appends one. `scripts/record/command-lines.ts` parses this string.
 const EXIT_CODES =
   "Exit codes: 0 success; 1 a wrong value or file, or a failed run or check; 2 an unknown name or\noption, or a wrong call; 130 and 143 after Ctrl-C and SIGTERM.";
 
 const FOR_MAINTAINERS = ["policies", "coverage", "bench"];
 
-/** The tree of commands. Parsing a command line calls `choose` with what to run. */
+/** Builds the command tree. Parsing a command line passes the selected action to `choose`. */
 export function buildProgram(terminal: Terminal, choose: Choose): Command {
   const program = new Command("protolab")
     .description("How fast is this distributed protocol, and how good is the formula for it?")
@@ -334,7 +334,10 @@ function addCampaigns(add: Add, choose: Choose): void {
     });
 }
 
-/** The built package has no benchmark: its other engines are compiled from sources, and one needs its development packages. */
+/**
+ * Explains a failed import of `bench`. The published package omits it, because it needs the other engines'
+ * sources and development dependencies.
+ */
 function inCheckout(error: NodeJS.ErrnoException): never {
   if (error.code !== "ERR_MODULE_NOT_FOUND") throw error;
   throw new UsageError("bench: must run in a checkout of Protolab, which has the other engines' sources");

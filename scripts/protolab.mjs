@@ -1,12 +1,15 @@
 #!/usr/bin/env node
-/** The command `protolab`: all of it as one file where that can be had, else its modules one by one. */
+/**
+ * Entry point of the `protolab` command. Loads a single-file bundle if possible, and otherwise the separate
+ * modules.
+ */
 const [major, minor] = process.versions.node.split(".").map(Number);
 if (major < 20 || (major === 20 && minor < 19)) {
-  // Said here, before anything is loaded that an older Node does not even read.
+  // Check the version first, because older versions of Node cannot parse the modules loaded below.
   process.stderr.write(`protolab: Node must be >= 20.19, got ${process.versions.node}\n`);
   process.exit(1);
 }
-// An import of these would load streams and more beside them, a tenth of a short command's time.
+// Importing these built-ins would also load streams and other modules, adding about 10% to a short command.
 const { existsSync } = process.getBuiltinModule("node:fs");
 const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);
 const sources = existsSync(new URL("./cli.ts", import.meta.url));

@@ -1,12 +1,17 @@
-/** Reads the notation in which `--help` lists JSON fields, and finds the fields that a value lacks. */
+/** Parses the notation that `--help` uses for JSON fields, and checks a value for missing fields. */
 
-/** `any` is a description as it was stated; `leaf` a number, a text, true, false or null. */
+/**
+ * The expected structure of a JSON value. `leaf` is a number, string, boolean, or null. `any` is not checked
+ * further.
+ */
 export type Shape = "leaf" | "any" | readonly [Shape] | ReadonlyMap<string, Shape>;
 
-/** Whether a name stands for any names: `MEASURE`. */
+/** Whether a field name is a placeholder for arbitrary keys. Placeholders are uppercase, like `MEASURE`. */
 export const isAnyName = (name: string): boolean => /^[A-Z]+$/.test(name);
 
-/** The first field that a shape has always and a value has not, `rows[2].state`; null may stand for anything. */
+/**
+ * Returns the path of the first field that the value lacks, such as `rows[2].state`. Null matches any shape.
+ */
 export function missingField(value: unknown, shape: Shape, path = ""): string | undefined {
   if (typeof shape === "string") return value === undefined ? path : undefined;
   if (value === null) return undefined;
@@ -35,7 +40,7 @@ function firstOf<T>(items: Iterable<T>, find: (item: T) => string | undefined): 
   return undefined;
 }
 
-/** Reads a shape as the help prints it. */
+/** Parses a shape such as `{ seed, rows: [{ state }] }`. */
 export function readShape(text: string): Shape {
   const tokens = text.match(/\{…\}|[{}[\],:]|[\w?]+/g) ?? [];
   let at = 0;

@@ -1,10 +1,11 @@
-/** Lists of names on a command line, where a name may hold a comma: `Washington, D.C.`. */
+/** Parses comma-separated lists in which a name may itself contain a comma, such as `Washington, D.C.`. */
 
 /**
- * The parts between commas, as far as each is whole; quotes around a name are left out.
+ * Splits a list at commas outside double quotes, and strips the quotes.
  *
- * @param whole what a whole part is: one of these names, or what it must end with; a part that is not takes the next
- * ones, if that makes it whole
+ * An incomplete item is joined with the items after it if that completes it.
+ *
+ * @param complete the valid names, or a pattern that matches a complete item
  */
 export function namesIn(text: string, whole: readonly string[] | RegExp): string[] {
   const parts = text.split(OUTSIDE_QUOTES);

@@ -1,14 +1,14 @@
-/** `--set key=value`: the settings of a command line, still as text. */
+/** Parses `--set key=value` arguments. The values stay strings. */
 import { show, UsageError } from "./errors.ts";
 
-/** Settings by name; own properties only, so that `__proto__` is a name like any other and then an unknown one. */
+/** Settings by name. All are own properties, so `__proto__` is rejected like any other unknown name. */
 export type Settings = Readonly<Record<string, string>>;
 
 /**
- * Splits `key=value` texts at their first `=`.
+ * Splits each `key=value` string at its first `=`.
  *
- * @param option what the user wrote it after, for errors: `--set`
- * @throws UsageError for a text without `=`, an empty name or a name given twice
+ * @param option the flag to name in errors, such as `--set`
+ * @throws UsageError for a missing `=`, an empty key, or a duplicate key
  */
 export function readSettings(where: string, option: string, texts: readonly string[]): Settings {
   const settings = new Map<string, string>();
@@ -22,7 +22,6 @@ export function readSettings(where: string, option: string, texts: readonly stri
   return Object.fromEntries(settings);
 }
 
-/** The settings without some of them. */
 export function without(settings: Settings, names: readonly string[]): Settings {
   return Object.fromEntries(Object.entries(settings).filter(([name]) => !names.includes(name)));
 }

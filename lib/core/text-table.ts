@@ -1,9 +1,9 @@
-/** Plain text for people: columns that line up, paragraphs that fit the screen, numbers with their interval. */
+/** Formats plain text for terminals: aligned columns, wrapped paragraphs, and rounded numbers. */
 
 /**
- * Rows as lines with aligned columns, two spaces apart.
+ * Formats rows as aligned columns, two spaces apart.
  *
- * @param right indices of columns that are set to the right
+ * @param right indices of the right-aligned columns
  */
 export function columns(rows: readonly (readonly string[])[], right: readonly number[] = []): string[] {
   const widths: number[] = [];
@@ -23,12 +23,14 @@ export function columns(rows: readonly (readonly string[])[], right: readonly nu
   );
 }
 
-/** Characters on the screen; combining marks take no room. */
+/** Returns the display width of a string. Combining marks have zero width. */
 function width(text: string): number {
   return [...text.replace(/\p{M}/gu, "")].length;
 }
 
-/** A label and a text wrapped beside it. */
+/**
+ * Wraps text to `screenWidth` columns with a hanging indent, and puts the label in the first line's indent.
+ */
 export function paragraph(label: string, text: string, indent: number, screen: number): string[] {
   const room = Math.max(30, screen - indent);
   const lines: string[] = [];
@@ -51,7 +53,7 @@ function wrap(text: string, room: number): string[] {
   return lines;
 }
 
-/** Significant digits enough to show a number beside its uncertainty. */
+/** Rounds to `digits` significant digits. Uses exponent notation below 1e-4 and from 1e6 up. */
 export function significant(value: number, digits: number): string {
   if (value === 0 || !Number.isFinite(value)) return String(value);
   const text = Number(value.toPrecision(digits));

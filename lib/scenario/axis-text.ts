@@ -4,14 +4,16 @@ import { type Dimension, parseQuantity } from "../core/units.ts";
 import type { PointValue } from "../study/points.ts";
 
 const MOST_VALUES = 10_000;
-/** Significant digits of the values between the ends of a spaced range, so that tables stay readable. */
+/**
+ * Interior values of a `log` or `lin` range are rounded to this many significant digits, for readable tables.
+ */
 const DIGITS = 4;
 
 /**
- * Returns numbers in SI units if all values are quantities, and texts otherwise.
+ * Parses the values to sweep. Returns numbers in SI units if all are quantities, and strings otherwise.
  *
- * @param where names the setting, for errors
- * @param isWhole whether spaced values are rounded to whole numbers
+ * @param where the setting's name, for errors
+ * @param isInteger whether to round the values of a `log` or `lin` range to integers
  */
 export function readAxis(where: string, text: string, dimension: Dimension, isWhole: boolean): PointValue[] {
   const quantity = (part: string): number => parseQuantity(where, part, dimension);

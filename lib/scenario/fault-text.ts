@@ -1,4 +1,4 @@
-/** Faults of a command line: `--fault "crash node=leader at=1s lasts=500ms"`. */
+/** Parses `--fault` arguments, such as `"crash node=leader at=1s lasts=500ms"`. */
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
 import type { FaultSpec } from "../core/fault-types.ts";
 import { fault, type NodesGiven } from "../core/faults.ts";
@@ -17,7 +17,7 @@ const BYZANTINE: Kind = {
   make: (w) => fault.byzantine({ ...times(w), ...struck(w), ...(w.bug === undefined ? {} : { bug: w.bug }) }),
 };
 
-/** Names as they are written: `slow-node`. Builders check what the words mean. */
+/** Fault kinds by their command-line names. The builders in `fault` validate the option values. */
 export const KINDS: Readonly<Record<string, Kind>> = {
   crash: {
     options: ["node", "role", "killed"],
@@ -105,9 +105,10 @@ export const KINDS: Readonly<Record<string, Kind>> = {
 };
 
 /**
- * Reads faults as a command line gives them: a kind, then `option=value` words.
+ * Parses faults, each written as a kind followed by `option=value` pairs.
  *
- * @throws UsageError for unknown kinds and options and words that are none; DomainError for values
+ * @throws UsageError for an unknown kind, or an option that is unknown, missing, repeated, or malformed
+ * @throws DomainError for an invalid value
  */
 export function readFaults(texts: readonly string[]): FaultSpec[] {
   return texts.map((line) => {
@@ -152,7 +153,7 @@ function killed(word: string): { readonly killed: boolean } {
   return { killed: word === "true" };
 }
 
-/** A node, or all of a role. */
+/** Parses the nodes that a fault targets. With `role` but no `node`, it targets every node in that role. */
 function struck(words: Words): { readonly node: NodesGiven; readonly role?: string } {
   const { role } = words;
   const value = role === undefined ? text(words, "node") : (words.node ?? "each");

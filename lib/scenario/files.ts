@@ -1,4 +1,4 @@
-/** Everything that a scenario needs from Node. In a browser, `in-page.ts` replaces this module. */
+/** File access for scenarios. In a browser, `in-page.ts` replaces this module. */
 import { existsSync } from "node:fs";
 import { readFileText } from "../input/file-text.ts";
 import { projectFile } from "../input/project-file.ts";
@@ -7,7 +7,7 @@ import { network } from "../input/rtt-matrix.ts";
 
 export { measuredLatency } from "../input/latency-file.ts";
 
-/** Whether a file exists in the working folder or among those that ship with Protolab. */
+/** Whether a file exists in the working directory or among the files that ship with Protolab. */
 export const fileExists = (path: string): boolean => existsSync(projectFile(path));
 export const fileText = (path: string): string => readFileText(fileExists(path) ? projectFile(path) : path);
 export const rttNetwork = network.fromRttMatrix;

@@ -1,4 +1,6 @@
-/** `protolab fit PRODUCT FILES`: what a product's software costs on one's own machine. */
+/**
+ * `protolab fit PRODUCT FILES`: calibrates a product's CPU time and delays from the user's benchmark results.
+ */
 import { DomainError, UsageError } from "../core/errors.ts";
 import { columns } from "../core/text-table.ts";
 import { formatQuantity } from "../core/units.ts";
@@ -7,7 +9,7 @@ import type { Product } from "../products/product.ts";
 
 const READERS = { latency: typicalLatency, write: typicalWrite, throughput: measuredThroughput } as const;
 
-/** Reads the product's measurements, in the order in which `protolab products` lists them. */
+/** Derives settings from benchmark files, which must be in the order that `protolab products` lists. */
 export function fitProduct(
   { name, calibration }: Product,
   files: readonly string[],

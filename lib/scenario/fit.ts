@@ -1,4 +1,7 @@
-/** `protolab fit latency|usl|PRODUCT FILE`: the law behind measurements, and how far they are from it; what a product costs. */
+/**
+ * `protolab fit latency|usl|PRODUCT FILE`: fits a distribution or model to measurements and reports the
+ * error.
+ */
 
 import type { DistributionSpec } from "../core/distributions.ts";
 import { DataError, UsageError, unknownName } from "../core/errors.ts";
@@ -14,7 +17,10 @@ import { fitProduct } from "./fit-product.ts";
 
 type Fitted = readonly [data: object, lines: readonly string[]];
 
-/** Fits a distribution, the scalability law, or a product's costs. Returns the data and its text. */
+/**
+ * Fits a latency distribution, the universal scalability law, or a product's costs. Returns the data and its
+ * text.
+ */
 export function fitFiles(what: string, paths: readonly string[]): Fitted {
   const product = productIndex.get(what);
   if (product !== undefined) return fitProduct(product, paths);
@@ -26,9 +32,9 @@ export function fitFiles(what: string, paths: readonly string[]): Fitted {
 
 const QUANTILES = { p50: 0.5, p90: 0.9, p99: 0.99, p999: 0.999 } as const;
 
-/** Laws in a table for people; the rest are far off. */
+/** Number of best-fitting distributions in the text table. The JSON output has all of them. */
 const SHOWN = 4;
-/** Fewer latencies do not tell laws apart. */
+/** Minimum sample size for showing fits. Smaller samples cannot distinguish the distributions. */
 const LEAST = 10;
 
 function fitLatency(path: string): Fitted {
@@ -69,7 +75,7 @@ function fitLatency(path: string): Fitted {
   ];
 }
 
-/** A distribution as `--set` reads it. */
+/** Formats a distribution in the syntax of `--set`. */
 function settingOf({ distribution, ...fields }: DistributionSpec): string {
   const parts = Object.entries(fields).map(([name, value]) => {
     if (typeof value !== "number") return `${name}=${settingOf(value as DistributionSpec)}`;

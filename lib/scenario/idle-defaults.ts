@@ -1,8 +1,10 @@
-/** Defaults of the command line that change nothing in a system: a bandwidth where a single node sends nothing. */
+/** Drops default settings that have no effect, such as the bandwidth of a single node that sends nothing. */
 import { IdleError, type IdlePart } from "../study/idle-machines.ts";
 import type { SimulateInput } from "./input.ts";
 
-/** The settings from which each part comes, and how they read without it. */
+/**
+ * For each part of the system, the settings that configure it and the value to display once it is dropped.
+ */
 const SETTINGS: Readonly<Record<IdlePart, { readonly keys: readonly string[]; readonly without: string }>> = {
   egress: { keys: ["bandwidth", "egress"], without: "none" },
   ingress: { keys: ["bandwidth", "ingress"], without: "none" },
@@ -10,14 +12,16 @@ const SETTINGS: Readonly<Record<IdlePart, { readonly keys: readonly string[]; re
   payload: { keys: ["payload"], without: "0 B" },
 };
 
-/** Lists the parts of the machines that keep their defaults, given the names of the stated settings. */
+/** Returns the parts that keep their defaults, given the names of the settings that the user specified. */
 export const defaultParts = (stated: readonly string[]): IdlePart[] =>
   (Object.keys(SETTINGS) as IdlePart[]).filter(
     (part) => !SETTINGS[part].keys.some((key) => stated.includes(key)),
   );
 
 /**
- * Runs as asked. What proves to change nothing is refused if the user has set it; if it is a default, it is left out and the run starts again.
+ * Runs a simulation, and reruns it without any defaults that turn out to have no effect.
+ *
+ * @throws IdleError if a setting that the user specified has no effect
  */
 export async function withoutIdleDefaults<Outcome>(
   given: SimulateInput,
@@ -29,7 +33,7 @@ export async function withoutIdleDefaults<Outcome>(
       return { input, outcome: await run(input) };
     } catch (error) {
       if (!(error instanceof IdleError) || isStated(given, error.part)) throw error;
-      // All at once: each attempt is a whole run.
+      // Drop all such defaults at once, because each retry is a full simulation.
       for (const part of error.parts) if (!isStated(given, part)) input = without(input, part);
     }
   }

@@ -1,4 +1,4 @@
-/** From the settings of a command line to a system, its load and how to run it. */
+/** Builds a system, a workload, and run options from command-line settings. */
 
 import { isData } from "../core/data-settings.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
@@ -21,43 +21,47 @@ import { readPrices } from "./prices.ts";
 import { SettingReader, type UsedSetting } from "./setting-reader.ts";
 import { settingText } from "./value-text.ts";
 
-/** How long and how often. */
+/** The seed, length, and number of runs. */
 interface Run {
   readonly seed: number;
-  /** Whether the seed was chosen here. */
+  /** Whether the seed was picked at random because the user gave none. */
   readonly seedChosen: boolean;
-  /** null: as many as the precision asks for. */
+  /** Number of runs, or null to run until the precision is reached. */
   readonly replications: number | null;
   readonly precision: number | null;
-  /** null: as many as the network and the quantiles ask for. */
+  /** Measured operations per run, or null to derive the number from the network and the quantiles. */
   readonly operations: number | null;
   readonly warmUp: WarmUp | null;
-  /** What the precision is asked of; null: as the study has it. */
+  /** Metrics that the precision applies to, or null for the study's default. */
   readonly measure: readonly string[] | null;
-  /** Seconds after which a moment counts as never come; null: as the study has it. */
+  /**
+   * Time limit in seconds for the events that a run without clients waits for, or null for the study's
+   * default.
+   */
   readonly horizon: number | null;
 }
 
-/** What to simulate. */
+/** The complete input of one simulation. */
 export interface SimulateInput extends Run {
   readonly protocol: AnyProtocol;
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
-  /** A run that ends with a decision and has no steady state. */
+  /** Whether each run ends with a single decision, as in single-decree Paxos, and so has no steady state. */
   readonly decidesOnce: boolean;
-  /** Every setting that was read, those of the protocol first. */
+  /** Every setting that was read, with the protocol's own settings first. */
   readonly used: readonly UsedSetting[];
-  /** What was guessed about files. */
+  /** Notes for the user, such as assumptions made while reading input files. */
   readonly notes: readonly string[];
 }
 
-/** An interval needs independent runs; the stopping rule looks at five first. */
+/** A confidence interval needs independent runs. The stopping rule also starts with five. */
 const LEAST_REPLICATIONS = 5;
 
 /**
- * Reads `--set key=value` texts for a protocol.
+ * Parses the `key=value` settings and the faults for a protocol.
  *
- * @throws UsageError for unknown names, settings given twice or without effect; DomainError for values
+ * @throws UsageError for a setting that is unknown, repeated, or has no effect
+ * @throws DomainError for an invalid value
  */
 export function readSimulateInput(
   protocol: AnyProtocol,
@@ -103,7 +107,7 @@ export function readSimulateInput(
   return { protocol, system, workload, ...run, decidesOnce, used, notes };
 }
 
-/** Returns the options of a study that the settings state. It leaves out a seed that was only chosen. */
+/** Converts the run settings to study options. Omits unset options and a randomly picked seed. */
 export function runOptionsOf(run: Run): Partial<RunOptions> {
   const { seed, seedChosen, replications, precision, operations, warmUp, measure, horizon } = run;
   const options = {
@@ -119,7 +123,7 @@ export function runOptionsOf(run: Run): Partial<RunOptions> {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null));
 }
 
-/** Reads settings of the run alone, such as `seed` and `runs`, and returns the options that they state. */
+/** Parses only run settings, such as `seed` and `runs`, and returns the study options that they specify. */
 export function readRunSettings(where: string, settings: Settings): Partial<RunOptions> {
   const { precision, ...options } = runOptionsOf(
     readRun(new SettingReader(where, {}, settings), null, !("horizon" in settings)),
@@ -127,7 +131,9 @@ export function readRunSettings(where: string, settings: Settings): Partial<RunO
   return precision === undefined || !("precision" in settings) ? options : { ...options, precision };
 }
 
-/** Lists and tables, and texts that are JSON, may be in a file, whose text then takes the place of its name. */
+/**
+ * Replaces file names with file contents, for list and table settings and for strings that end in `.json`.
+ */
 function withFiles({ parameters }: AnyProtocol, given: Settings): Settings {
   const read = ([key, text]: readonly [string, string]): [string, string] => {
     const p = parameters[key];
@@ -138,7 +144,9 @@ function withFiles({ parameters }: AnyProtocol, given: Settings): Settings {
   return Object.fromEntries(Object.entries(given).map(read));
 }
 
-/** A protocol's own settings; what is derived from the system as it came out: the majority of 4 nodes is 3. */
+/**
+ * Lists the protocol's own settings, with derived defaults resolved (for example, a quorum of 3 for 4 nodes).
+ */
 function ownSettings(protocol: AnyProtocol, system: SystemSpec, given: Settings): UsedSetting[] {
   return Object.entries(protocol.parameters).map(([key, p]) => {
     const set = Object.hasOwn(given, key);
@@ -148,7 +156,11 @@ function ownSettings(protocol: AnyProtocol, system: SystemSpec, given: Settings)
   });
 }
 
-/** @param decision operations of one decision; null where there is a steady state */
+/**
+ * Parses the run settings.
+ *
+ * @param decision default number of operations per run if the protocol decides once, and null otherwise
+ */
 function readRun(reader: SettingReader, decision: number | null, withClients: boolean): Run {
   const { where } = reader;
   const seed = readSeed(where, reader.text("seed"));
@@ -178,13 +190,13 @@ function readRun(reader: SettingReader, decision: number | null, withClients: bo
   };
 }
 
-/** Returns a random seed for a user who gave none. */
+/** Picks a random seed. */
 export const chooseSeed = (): number => Math.floor(Math.random() * 2 ** 47);
 
-/** The seed of a command line; null when there is none. */
+/** Parses a seed. Returns null if none was given. */
 export function readSeed(where: string, text: string | undefined): number | null {
   if (text === undefined) return null;
-  // The text is shown as it was written: as a number, 2^53 + 1 would read 2^53.
+  // The error quotes the original string, because converting it to a number would round 2^53 + 1 to 2^53.
   const seed = /^\d+$/.test(text) ? Number(text) : Number.NaN;
   if (Number.isSafeInteger(seed)) return seed;
   throw new DomainError(

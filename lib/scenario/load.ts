@@ -1,4 +1,4 @@
-/** The load of a simulation from its settings: when, what and from where clients ask. */
+/** Builds a workload from settings: the arrival process, the operations, and the clients' locations. */
 import { show, UsageError, unknownName } from "../core/errors.ts";
 import { type PopularitySpec, popularity } from "../core/key-popularity.ts";
 import { namesIn } from "../core/names-in.ts";
@@ -15,7 +15,7 @@ const PROCESSES = ["poisson", "deterministic", "on-off", "closed"] as const;
 const RATE = { dimension: "rate", above: 0 } as const;
 const PERIOD = { dimension: "time", above: 0 } as const;
 
-/** Reads the load on a system. */
+/** Reads the workload. With `clients=none`, rejects all other workload settings. */
 export function readLoad(reader: SettingReader, system: SystemSpec): WorkloadSpec {
   if (reader.text("clients") === undefined) {
     const others = (Object.keys(LOAD_SETTINGS) as LoadKey[]).filter((key) => key !== "clients");
@@ -40,7 +40,7 @@ export function readLoad(reader: SettingReader, system: SystemSpec): WorkloadSpe
   return workload.onOff(rate, { on, off }, options);
 }
 
-/** A recorded load, or one whose rate changes. */
+/** Reads a replayed trace (`replay`) or a time-varying rate (`schedule`). */
 function readChanging(reader: SettingReader, system: SystemSpec, clients: readonly string[]): WorkloadSpec {
   const { where } = reader;
   const replayed = reader.has("replay");
@@ -72,7 +72,9 @@ function readChanging(reader: SettingReader, system: SystemSpec, clients: readon
   );
 }
 
-/** The process, and for a closed one its number of users: one at each place unless said. */
+/**
+ * Returns the arrival process and the number of closed-loop users, which defaults to one per client location.
+ */
 function readArrivals(reader: SettingReader, places: number): readonly [(typeof PROCESSES)[number], number] {
   const { where } = reader;
   const text = reader.text("arrivals") ?? "poisson";
@@ -107,7 +109,8 @@ function readContent(
   { network: net, cpu, disk }: SystemSpec,
   clients: readonly string[],
 ): WorkloadOptions {
-  // A payload that nothing is charged for is refused as a parameter without effect: then the default is none.
+  // If no link, CPU, or disk charges per byte, a payload would be rejected as having no effect, so default to
+  // 0 B.
   const charged =
     net.egress !== null || net.ingress !== null || cpu.perByte > 0 || (disk?.bandwidth ?? null) !== null;
   const payload = reader.distribution(
@@ -133,7 +136,7 @@ function readContent(
   };
 }
 
-/** `zipf:0.99`, `hot:0.9:10`: a law and its numbers. */
+/** Parses a key distribution, such as `zipf:0.99` or `hot:0.9:10`. */
 function readPopularity(reader: SettingReader, keys: number): PopularitySpec {
   const { where } = reader;
   const text = reader.text("popularity") ?? "uniform";

@@ -1,4 +1,4 @@
-/** The machines of a simulation from its settings: network, processors, disks. */
+/** Builds the network, CPUs, and disks of a simulation from settings. */
 import { refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
 import { type CpuOptions, cpu, disk } from "../core/machines.ts";
 import { namesIn } from "../core/names-in.ts";
@@ -16,8 +16,10 @@ const JITTER = { dimension: "one", min: 0, max: 10 } as const;
 const BANDWIDTH = { dimension: "bandwidth", above: 0 } as const;
 
 /**
- * Reads a network: equal links, a star of round trips, or places of a file.
- * @param nodesFor the number of nodes where none is given, from the usual one
+ * Reads the network: uniform links (`rtt`), a star around node 0 (`rtts`), or sites from a file
+ * (`rttMatrix`).
+ *
+ * @param nodesFor adjusts the default node count to the protocol's settings; not called if `nodes` is set
  */
 export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => number): NetworkSpec {
   const { where } = reader;
@@ -91,7 +93,7 @@ function readPorts(reader: SettingReader): PortOptions {
   };
 }
 
-/** `ethernet`, or bytes added over bytes carried. */
+/** Parses `framing`, which is `ethernet` or OVERHEAD/PAYLOAD in bytes per packet. */
 function readFraming(reader: SettingReader): Pick<PortOptions, "framing"> {
   const text = reader.text("framing");
   if (text === undefined) return {};
@@ -104,7 +106,6 @@ function readFraming(reader: SettingReader): Pick<PortOptions, "framing"> {
   return { framing: { overhead: parts[0], payload: parts[1] } };
 }
 
-/** Reads a node's processor. */
 export function readCpu(reader: SettingReader): CpuSpec {
   return cpu({
     receive: reader.distribution("cpuReceive", "time") ?? 0,
@@ -115,7 +116,7 @@ export function readCpu(reader: SettingReader): CpuSpec {
   });
 }
 
-/** What is stated only where there is any. */
+/** Reads the optional CPU costs and delays. Omits those that are not set. */
 function readMoreCosts(reader: SettingReader): Partial<CpuOptions> {
   const names = {
     request: "cpuRequest",
@@ -131,13 +132,16 @@ function readMoreCosts(reader: SettingReader): Partial<CpuOptions> {
   );
 }
 
-/** What a machine may have of its own. */
+/** Settings that `machine` can override for a node or role. */
 const OWN_CPU = ["cpuReceive", "cpuSend", "cpuPerByte", "cpuRequest", "cpuReply"] as const;
 const OWN_DISK = ["fsync", "diskBandwidth"] as const;
-/** A comma before the next of them, and none within a distribution. */
+/** Matches a comma that precedes another override, and so skips the commas inside a distribution. */
 const BETWEEN = new RegExp(`,(?=\\s*(?:${[...OWN_CPU, ...OWN_DISK].join("|")})\\s*=)`);
 
-/** Reads machines that differ: `node 3: cpuReceive=40 us; server: fsync=5 ms`; what they do not say is the group's. */
+/**
+ * Parses per-machine overrides, such as `node 3: cpuReceive=40 us; server: fsync=5 ms`. Other settings are
+ * inherited.
+ */
 export function readOwnMachines(reader: SettingReader, settings: Settings): MachinesGiven {
   const { where } = reader;
   const text = reader.text("machine");
@@ -160,10 +164,10 @@ export function readOwnMachines(reader: SettingReader, settings: Settings): Mach
   return Object.fromEntries(parts);
 }
 
-/** `p50 1 ms, p99 6 ms`, with or without equals signs and comma. */
+/** Matches `p50 1 ms, p99 6 ms`. The comma is optional, and `p50=1 ms` is accepted too. */
 const PERCENTILES = /^p50\s*=?\s*([^,]+?)[\s,]+p99\s*=?\s*(.+)$/;
 
-/** Reads a node's disk; null when there is none. */
+/** Reads a node's disk. Returns null if `fsync` is `none`. */
 export function readDisk(reader: SettingReader): DiskSpec | null {
   const { where } = reader;
   const fsync = reader.text("fsync");

@@ -1,4 +1,4 @@
-/** `protolab model NAME --set key=value`: a closed form at a point, or over a grid. */
+/** `protolab model NAME --set key=value`: evaluates an analytical model at one point or over a grid. */
 
 import { equationLines, limitLines } from "../catalog/models.ts";
 import { toDistribution } from "../core/distributions.ts";
@@ -16,7 +16,7 @@ import type { ModelRow } from "./model-chart.ts";
 import { isFile } from "./setting-reader.ts";
 import { valueText } from "./value-text.ts";
 
-/** More rows than this are for a study, not for a screen. */
+/** Maximum number of grid points. Larger grids belong in a study, not in a terminal. */
 const MAX_ROWS = 100_000;
 
 type Shown = readonly [data: object, lines: readonly string[]];
@@ -61,7 +61,7 @@ export async function queryModel(name: string, options: ModelQuery, width: numbe
   return [data, file ? [...lines, "", file] : lines];
 }
 
-/** A text of the command line as what the model's input takes. */
+/** Parses a command-line value according to the type of the model's input. */
 function readInput(where: string, key: string, text: string, inputs: AnyModel["inputs"]): unknown {
   const input = inputs[key];
   if (input.kind === "choice") return text;
@@ -75,7 +75,10 @@ function readInput(where: string, key: string, text: string, inputs: AnyModel["i
   return type === "disk" ? disk.fsync(text) : text;
 }
 
-/** Where a mean is wanted, a distribution's own is told, and its spread where the model takes that. */
+/**
+ * Rejects a distribution given for a mean time. The error suggests its mean, and its SCV if the model accepts
+ * one.
+ */
 function refuseDistribution(where: string, key: string, text: string, inputs: AnyModel["inputs"]): void {
   const { dimension } = inputs[key] as NumberInput;
   const isLaw = /^\s*[a-z]\w*\(.*\)\s*$/i.test(text);
@@ -90,12 +93,12 @@ function refuseDistribution(where: string, key: string, text: string, inputs: An
   );
 }
 
-/** Splits at commas that stand in no parentheses: `10 ms, lognormal(p50=1 ms, p99=6 ms)` has two parts. */
+/** Splits at commas outside parentheses, so `10 ms, lognormal(p50=1 ms, p99=6 ms)` has two parts. */
 function partsOf(text: string): string[] {
   return (text.match(/(?:\([^)]*\)|[^,(])+/g) ?? []).map((part) => part.trim());
 }
 
-/** A link by its round-trip time, the same both ways. */
+/** Returns a symmetric link with the given round-trip time. */
 function linkOf(rtt: number): { readonly out: number; readonly back: number } {
   return { out: rtt / 2, back: rtt / 2 };
 }
@@ -113,7 +116,7 @@ interface Axis {
   readonly values: readonly number[];
 }
 
-/** Values with equal differences, ends included; unlike a rate, an input may begin at 0. */
+/** Returns evenly spaced values, including both ends. The range may start at 0. */
 function evenly(from: number, to: number, count: number): number[] {
   if (count === 1) return [from];
   return Array.from({ length: count }, (_, i) =>
@@ -121,10 +124,10 @@ function evenly(from: number, to: number, count: number): number[] {
   );
 }
 
-/** Values of a grid along one input. */
+/** Maximum number of values for one `--grid` input. */
 const MOST_VALUES = 1_000_000;
 
-/** `from:to:count` with equal differences, `from:to:countlog` with equal ratios. */
+/** Parses `from:to:count` (linear spacing) or `from:to:countlog` (logarithmic spacing). */
 function readRange(where: string, key: string, text: string, input: ModelInput): Axis {
   const match = /^(.+):(.+):(\d+)(log)?$/.exec(text);
   if (match === null)
@@ -150,7 +153,7 @@ function readRange(where: string, key: string, text: string, input: ModelInput):
   return { key, values };
 }
 
-/** Reads the values after `--over`, which are written as for `sweep`. */
+/** Parses the values of `--over`, in the same syntax as for `sweep`. */
 function readList(where: string, key: string, text: string, input: ModelInput): Axis {
   if (input.kind === "choice" || input.kind === "structured")
     throw new UsageError(`${where}: --over ${key} must be a number, got a ${input.kind} input`);
@@ -224,7 +227,7 @@ function showPoint(chosen: AnyModel, given: Readonly<Record<string, unknown>>, w
 
 const READABLE = { s: "time", B: "size", "bit/s": "bandwidth", "1/s": "rate", "s/B": "timePerByte" } as const;
 
-/** A number with a unit that suits it; units that have no prefixes of ours stay as they are. */
+/** Formats a number with a suitable unit prefix. Units that Protolab cannot scale are printed unchanged. */
 function quantityText(value: number, unit: string): string {
   if (Object.hasOwn(READABLE, unit)) return valueText(value, READABLE[unit as keyof typeof READABLE]);
   return unit === "1" || unit === "" ? significant(value, 6) : `${significant(value, 6)} ${unit}`;

@@ -1,20 +1,20 @@
 /**
- * The settings of machines, load and run that `simulate` has for every protocol: names, meanings and defaults.
+ * Names, descriptions, and defaults of the machine, workload, and run settings that all protocols share.
  *
- * Text only: the command line prints it in `--help` before anything else is loaded.
+ * This module holds only strings, so that `--help` can print them without loading the simulator.
  */
 
 import type { Dimension } from "../core/units.ts";
 import type { SharedSetting, UsualSettings } from "../simulation/usual-settings.ts";
 
-/** One setting as the help shows it. */
+/** The help text of one setting. */
 export interface SettingHelp {
   readonly meaning: string;
-  /** The default as a user would write it; absent when there is none. */
+  /** The default, in command-line syntax. Absent if there is none. */
   readonly default?: string;
 }
 
-/** Where nodes stand and what they are. */
+/** Settings for the network, CPUs, disks, and prices. */
 export const MACHINE_SETTINGS = {
   nodes: { default: "3", meaning: "number of nodes, all links equal" },
   rtt: {
@@ -62,7 +62,7 @@ export const MACHINE_SETTINGS = {
   },
 } as const satisfies Readonly<Record<string, SettingHelp>>;
 
-/** What clients ask for. */
+/** Settings for the clients and their requests. */
 export const LOAD_SETTINGS = {
   arrivals: {
     default: "poisson",
@@ -104,7 +104,7 @@ export const LOAD_SETTINGS = {
   retry: { default: "none", meaning: "time after which a client sends the same operation to the next node" },
 } as const satisfies Readonly<Record<string, SettingHelp>>;
 
-/** How long and how often. */
+/** Settings for the seed and for the length and number of runs. */
 export const RUN_SETTINGS = {
   seed: { meaning: "whole number from 0 to 2^53 - 1; chosen and printed when missing" },
   precision: { default: "0.05", meaning: "run until the interval is this narrow relative to the mean" },
@@ -135,7 +135,7 @@ const SHARED: Readonly<Record<SharedSetting, SettingHelp>> = {
   ...RUN_SETTINGS,
 };
 
-/** All settings that every protocol has. */
+/** Names of the settings that every protocol accepts. */
 export const SHARED_KEYS = Object.keys(SHARED) as readonly SharedKey[];
 
 const OF_DIMENSION: Readonly<Partial<Record<Dimension, readonly SharedKey[]>>> = {
@@ -170,12 +170,12 @@ export const SHARED_DIMENSIONS: Readonly<Partial<Record<string, Dimension>>> = O
   ),
 );
 
-/** The default of a setting, as text; a protocol's own go first. */
+/** Returns a setting's default as a string. A protocol's own default takes precedence. */
 export function defaultOf(key: SharedKey, usual: UsualSettings = {}): string | undefined {
   return usual[key] === undefined ? SHARED[key].default : String(usual[key]);
 }
 
-/** The settings as `--help` prints them. */
+/** Formats the shared settings for `simulate --help`. */
 export function settingsHelp(): string {
   const part = (title: string, table: Readonly<Record<string, SettingHelp>>): string[] => [
     "",

@@ -1,11 +1,11 @@
-/** How many nodes a simulation has where the command line does not say: as many as its settings ask for. */
+/** Infers the number of nodes from the other settings when `nodes` is not set. */
 import { DomainError } from "../core/errors.ts";
 import { networks } from "../core/networks.ts";
 import type { Settings } from "../core/setting-texts.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 
-/** Settings that count nodes, of any protocol. */
+/** Settings, across all protocols, from which a node count can be derived. */
 const COUNTS = [
   "servers",
   "dispatchers",
@@ -25,7 +25,10 @@ const COUNTS = [
   "acks",
 ];
 
-/** Why a protocol refuses these settings on a given number of nodes; null where it takes them. */
+/**
+ * Returns the error that the protocol reports for these settings and this node count, or null if it accepts
+ * them.
+ */
 function refusal(protocol: AnyProtocol, own: Settings, nodes: number): string | null {
   try {
     buildSystem(protocol, { network: networks.lan({ nodes, rtt: 0 }), ...own }, true);
@@ -37,8 +40,11 @@ function refusal(protocol: AnyProtocol, own: Settings, nodes: number): string | 
 }
 
 /**
- * The usual number where the settings allow it, else the next one that they do: 12 servers and a dispatcher are 13 nodes. Protocols check
- * their settings against the number of nodes, and so decide which of the sums and products of the given counts is right.
+ * Returns the default node count if the protocol accepts it, and otherwise the next count that it accepts.
+ * For example, 12 servers and a dispatcher need 13 nodes.
+ *
+ * The candidates are sums and products of the counts in the settings. The protocol's own validation picks
+ * among them. Counts below the default are tried last.
  */
 export function nodesFor(protocol: AnyProtocol, own: Settings, usual: number): number {
   const given = COUNTS.filter((name) => Object.hasOwn(own, name)).map((name) => Number(own[name]));
@@ -57,7 +63,7 @@ export function nodesFor(protocol: AnyProtocol, own: Settings, usual: number): n
   const tried = counts
     .sort((a, b) => distance(a) - distance(b))
     .map((nodes) => ({ nodes, refused: refusal(protocol, own, nodes) }));
-  // Where no number fits, the protocol refuses one that is not what is wrong.
+  // If no count is valid, prefer one whose error is not about nodes, so that the user sees the real problem.
   const found =
     tried.find(({ refused }) => refused === null) ??
     tried.find(({ refused }) => !/nodes/.test(refused ?? ""));

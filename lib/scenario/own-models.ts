@@ -1,4 +1,4 @@
-/** Chooses the analytical model with which a protocol is compared unless the user names one. */
+/** Chooses the default analytical model to compare a protocol with. */
 
 import {
   type ComparableModel,
@@ -15,9 +15,9 @@ import { formulasReading } from "../study/sizing/protocol-formulas.ts";
 
 type Case = Pick<PointPlan, "point" | "system" | "workload">;
 
-/** Relative error within which such a model agrees with the simulation. */
+/** Relative error within which a default model counts as agreeing with the simulation. */
 export const DEFAULT_TOLERANCE = 0.1;
-/** With more nodes, some models take longer than the simulation. */
+/** No default model is chosen above this node count, because some would take longer than the simulation. */
 const MOST_NODES = 50;
 
 /** Returns one model for each protocol that has any. A model is never compared with another protocol's systems. */
@@ -35,13 +35,16 @@ export function ownModels(cases: readonly Case[]): CompareSpec[] {
   return [...chosen.values()];
 }
 
-/** Compares a model's latencies, and nothing else, at the default tolerance. */
+/** Returns options that compare only a model's latencies, at the default tolerance. */
 export function ownComparison({ outputs }: ComparableModel): CompareOptions<PointShape> {
   const latencies = LATENCY_NAMES.filter((name) => Object.hasOwn(outputs, name));
   return { tolerance: DEFAULT_TOLERANCE, map: Object.fromEntries(latencies.map((name) => [name, name])) };
 }
 
-/** Among the models of a protocol's latency, prefers the one that applies most often, and then ignores the least. */
+/**
+ * Picks the latency model that applies to the most cases. Ties go to the model that ignores the fewest
+ * features.
+ */
 function bestModel(protocol: string, cases: readonly Case[]): CompareSpec | undefined {
   if (cases.some(({ system }) => system.network.placement.length > MOST_NODES)) return undefined;
   const scored = formulasReading(protocol).flatMap((model) => {

@@ -1,4 +1,4 @@
-/** Reads what machines and traffic cost. */
+/** Reads the prices of machines and network traffic from settings. */
 
 import { readSettings } from "../core/setting-texts.ts";
 import type { SystemSpec } from "../core/system.ts";
@@ -7,7 +7,7 @@ import type { SettingReader } from "./setting-reader.ts";
 
 const isNumber = (text: string): boolean => /^\s*[\d.]+\s*$/.test(text);
 
-/** The system with its prices, where the settings state some. */
+/** Adds prices to the system if `price` is set. */
 export function readPrices(reader: SettingReader, system: SystemSpec): SystemSpec {
   const machine = reader.text("price");
   if (machine === undefined) {
@@ -23,7 +23,7 @@ export function readPrices(reader: SettingReader, system: SystemSpec): SystemSpe
   });
 }
 
-/** `Frankfurt=aws/eu-central-1,Tokyo=aws/ap-northeast-1`. */
+/** Parses each site's cloud region, such as `Frankfurt=aws/eu-central-1,Tokyo=aws/ap-northeast-1`. */
 const regionsOf = (where: string, text: string): Readonly<Record<string, string>> =>
   readSettings(
     where,

@@ -11,7 +11,11 @@ import type { Described } from "./source.ts";
 /** Settings that fix the length or number of runs. Paired comparisons choose these themselves. */
 const LENGTHS = ["runs", "replications", "warmUp", "horizon"];
 
-/** @throws UsageError for a setting that the method cannot honor */
+/**
+ * Returns the method's default options.
+ *
+ * @throws UsageError for a setting that the method cannot honor
+ */
 export function questionDefaults(
   { systems, settings }: Described,
   question: StudyQuestion,
@@ -37,7 +41,8 @@ export function questionDefaults(
   const paired = { ...seed, ...Object.fromEntries(run.filter(([, value]) => value !== null)) };
   if (method === "difference") return paired;
   const own = productIndex.get(systems[0])?.settings ?? {};
-  // A range with two ends needs no value. Its middle is then the value at which the others are varied.
+  // A FROM:TO range does not use the setting's default. Unless the setting was given, the baseline is the
+  // midpoint.
   const at = Object.entries(subject).flatMap(([key, range]) => {
     const used = input.used.find((one) => one.key === key || one.name === key)?.text;
     const value = Object.hasOwn(own, key) ? (settings[key] ?? own[key].default) : used;

@@ -1,4 +1,7 @@
-/** Loads so low that a run is nearly all heartbeats: fewer requests say as much, because none of them waits for another. */
+/**
+ * Shortens runs whose request rate is so low that nearly all events are heartbeats. Requests do not queue at
+ * such rates, so fewer samples are enough.
+ */
 import { UsageError } from "../core/errors.ts";
 import { changes } from "../core/features.ts";
 import { hasClients } from "../core/no-clients.ts";
@@ -6,19 +9,23 @@ import { formatQuantity } from "../core/units.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import type { SimulateInput } from "./input.ts";
 
-/** Events of all replications together that take some ten seconds. */
+/** Event budget for all runs together, which takes about ten seconds to simulate. */
 const MOST_EVENTS = 5e7;
-/** Replications that a study begins with. */
+/** Number of runs that a study starts with. */
 const REPLICATIONS = 5;
-/** Requests dropped at the beginning, for each that is measured. */
+/** Warm-up requests per measured request. */
 const WARM_UP = 0.2;
-/** What a study measures where nothing else is asked, warm-up included. */
+/** Default number of requests per run, including warm-up. */
 const USUAL = 6000;
 const LEAST = 50;
-/** Seconds without clients in which the nodes' own events are counted. */
+/** Length in seconds of the client-free probe run that counts background events. */
 const TRIED = 10;
 
-/** The same input, with fewer requests where the usual number would take minutes. @throws UsageError where even a few would */
+/**
+ * Reduces the number of requests per run if the default would take minutes to simulate.
+ *
+ * @throws UsageError if even the minimum number of requests exceeds the event budget
+ */
 export function withFewerRequests(input: SimulateInput): SimulateInput {
   const { protocol, system, workload, seed, used, decidesOnce, notes } = input;
   const { arrivals } = workload;

@@ -16,23 +16,26 @@ import { withFewerRequests } from "./rare-requests.ts";
 import { commandOf, type Described, scriptOf } from "./source.ts";
 import { checkSettingNames, dimensionsOf, readSystem, SYSTEM } from "./systems.ts";
 
-/** Settings by the names that `protolab simulate --help` lists. A number is in SI units; a text may have a unit. */
+/**
+ * Settings under the names that `protolab simulate --help` lists. Numbers are in SI units, and strings may
+ * include a unit.
+ */
 export type ScenarioSettings = Readonly<Record<string, PointValue>>;
 
-/** The name of a protocol or product, or your own protocol. */
+/** The name of a protocol or product, or a protocol created with `defineProtocol`. */
 export type ScenarioSystem = string | OwnSystemBuilder;
 
-/** Points of each system at which the candidates for its model are evaluated. */
+/** Number of sweep points per system that are sampled to choose its default model. */
 const SAMPLED = 5;
-/** Points whose systems are kept, so that files are not read again for each use. */
+/** Maximum number of cached points. The cache avoids rereading input files. */
 const CACHED = 64;
 
 /**
- * Describes a system as the command line does, for `study`. Any setting can then be swept, sized, or varied, and the
- * study compares the system with its own analytical model.
+ * Creates a study definition from a system name and settings, as on the command line. The study can sweep,
+ * size, or vary any setting, and it compares the system with its default analytical model.
  *
- * @param systems several systems are swept as the parameter `system`
- * @param faults as written after `--fault`: `"crash node=leader at=5s"`
+ * @param systems one system, or several, which are swept as the parameter `system`
+ * @param faults faults in the syntax of `--fault`, such as `"crash node=leader at=5s"`
  * @throws UsageError for an unknown system or setting
  * @example
  * study(scenario("etcd", { nodes: 5, rtt: "10 ms" })).sweep({ rate: [500, 1000] }).points(); // => [{ rate: 500 }, { rate: 1000 }]
@@ -46,7 +49,7 @@ export function scenario(
   checkArguments(names, settings, faults);
   const described = { systems: names, settings, faults };
   const inputAt = readerOf(described);
-  // Another protocol of the same name may have been defined since.
+  // Register the protocols again before each use, in case another with the same name has been defined since.
   const register = (): unknown => [systems].flat().map(nameOf);
   return {
     name: names.join("-"),
@@ -150,7 +153,10 @@ function sampleOf(points: readonly PointShape[]): PointShape[] {
   });
 }
 
-/** Keeps the options on which all systems agree. Some protocols have their own defaults. */
+/**
+ * Keeps only the options that are equal in all cases. They can differ because protocols have their own
+ * defaults.
+ */
 function sharedOptions([first, ...others]: readonly Partial<RunOptions>[]): Partial<RunOptions> {
   const isShared = ([key, value]: readonly [string, unknown]): boolean =>
     others.every((other) => JSON.stringify(other[key as keyof RunOptions]) === JSON.stringify(value));

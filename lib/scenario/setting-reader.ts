@@ -1,4 +1,4 @@
-/** Reads the settings of one simulation, with a protocol's defaults, and remembers which were used. */
+/** Reads a simulation's settings, applies defaults, and records which settings were used. */
 
 import { type Distribution, toDistribution } from "../core/distributions.ts";
 import { DomainError, show, UsageError } from "../core/errors.ts";
@@ -9,7 +9,7 @@ import type { UsualSettings } from "../simulation/usual-settings.ts";
 import { fileExists, measuredLatency } from "./files.ts";
 import { defaultOf, type SharedKey } from "./names.ts";
 
-/** One setting as it was used. */
+/** A setting that was read, its value, and whether that value was the default. */
 export interface UsedSetting {
   readonly key: string;
   /** The documented name. Defaults to `key`. */
@@ -18,29 +18,29 @@ export interface UsedSetting {
   readonly default: boolean;
 }
 
-/** What stands for "there is none". */
+/** The value that turns a setting off. */
 const NONE = "none";
 
-/** Whether a text names a file, rather than a time or a distribution. */
+/** Whether a string names a file rather than a duration or a distribution. */
 export const isFile = (text: string): boolean =>
   !/[()]/.test(text) && (/\.\p{L}\w*(?:#.*)?$/u.test(text) || fileExists(text.replace(/#.*/, "")));
 
 export class SettingReader {
   readonly used: UsedSetting[] = [];
-  /** What was guessed about files that settings name. */
+  /** Notes about the input files, such as assumptions made while parsing them. */
   readonly notes: string[] = [];
   readonly where: string;
   private readonly defaults: UsualSettings;
   private readonly given: Settings;
 
-  /** @param defaults of the protocol, before those of the command */
+  /** @param defaults the protocol's defaults, which take precedence over the shared ones */
   constructor(where: string, defaults: UsualSettings, given: Settings) {
     this.where = where;
     this.defaults = defaults;
     this.given = given;
   }
 
-  /** A reader of other settings for the same protocol. */
+  /** Returns a reader with the same defaults and different settings. */
   with(given: Settings): SettingReader {
     return new SettingReader(this.where, this.defaults, given);
   }
@@ -49,12 +49,14 @@ export class SettingReader {
     return Object.hasOwn(this.given, key);
   }
 
-  /** The default of a setting, without reading it. */
+  /** Returns a setting's default without recording the setting as used. */
   usual(key: SharedKey): string | undefined {
     return defaultOf(key, this.defaults);
   }
 
-  /** The text of a setting, or undefined when there is neither it nor a default, or it is `none`. */
+  /**
+   * Returns a setting's value or default, and records it as used. Returns undefined if it is unset or `none`.
+   */
   text(key: SharedKey, fallback = defaultOf(key, this.defaults)): string | undefined {
     const given = this.has(key) ? this.given[key] : undefined;
     const text = given ?? fallback;
@@ -64,14 +66,14 @@ export class SettingReader {
     return text === NONE ? undefined : text;
   }
 
-  /** A number or quantity of a domain, in SI. */
+  /** Parses a number or quantity, validates it against `rule`, and returns it in SI units. */
   number(key: SharedKey, rule: Omit<NumberParameter, "meaning">, fallback?: string): number | undefined {
     const text = this.text(key, fallback ?? defaultOf(key, this.defaults));
     if (text === undefined) return undefined;
     return readParameter(this.where, key, text, { ...rule, meaning: key }, true) as number;
   }
 
-  /** A quantity or a distribution that is never negative. */
+  /** Parses a nonnegative constant or distribution. A duration may also come from a file of latencies. */
   distribution(key: SharedKey, dimension: Dimension, fallback?: string): Distribution | undefined {
     const text = this.text(key, fallback ?? defaultOf(key, this.defaults));
     if (text === undefined) return undefined;
@@ -83,14 +85,14 @@ export class SettingReader {
     throw new DomainError(`${this.where}: ${key} must be >= 0 ${SI_UNIT[dimension]}, got ${show(text)}`);
   }
 
-  /** Latencies of a file, told with what was guessed. */
+  /** Loads an empirical distribution from a file of latencies, and records notes about it. */
   private measured(key: SharedKey, path: string): Distribution {
     const { distribution, notes } = measuredLatency(path);
     this.notes.push(...notes.map((note) => `${key}: ${note}`), `${key}: ${distribution.describe()}`);
     return distribution;
   }
 
-  /** Refuses settings that nothing would read. */
+  /** Throws if the user set any of `keys`. `reason` completes the message "KEY has no effect". */
   refuse(keys: readonly SharedKey[], reason: string): void {
     const idle = keys.find((key) => this.has(key));
     if (idle !== undefined) throw new UsageError(`${this.where}: ${idle} has no effect ${reason}`);

@@ -1,4 +1,6 @@
-/** Writes a question about a scenario as a shell command and as a TypeScript program. */
+/**
+ * Generates the shell command and the TypeScript program that are equivalent to a study call on a scenario.
+ */
 
 import { UsageError } from "../core/errors.ts";
 import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../core/units.ts";
@@ -25,13 +27,17 @@ export interface ProtocolFile {
   readonly name: string;
 }
 
-/** Files that a command line has named, by protocol. */
+/** Protocol files given on the command line, by protocol name. */
 export const protocolFiles = new Map<string, ProtocolFile>();
 
-/** Returns the word for a protocol on a command line: `raft`, `./my-store.ts`. */
+/** Returns the command-line argument for a protocol, such as `raft` or `./my-store.ts`. */
 export const argumentOf = (protocol: string): string => protocolFiles.get(protocol)?.file ?? protocol;
 
-/** Returns undefined for a shipped system. @throws UsageError for a protocol that no file exports */
+/**
+ * Returns the file that exports a user's protocol, or undefined for a built-in system.
+ *
+ * @throws UsageError unless the protocol is the only one that its file exports
+ */
 function fileOf(system: string): ProtocolFile | undefined {
   const own = ownProtocol(system);
   if (own === undefined || protocolFiles.has(system)) return protocolFiles.get(system);
@@ -47,7 +53,7 @@ const EXPORTED = /^export (?:default|const (\w+) =) defineProtocol\b/gm;
 
 type Entries = readonly (readonly [name: string, value: unknown])[];
 
-/** Drops the options that change no number, such as `workers`. */
+/** Returns the options that were set, except those that cannot affect results, such as `workers`. */
 const statedOptions = ({ options }: StudyQuestion): Entries =>
   Object.entries(options ?? {}).filter(
     ([name, value]) => value !== undefined && !(JOB_KEYS as string[]).includes(name),
@@ -71,9 +77,9 @@ export function literal(value: unknown): string {
 }
 
 /**
- * Returns the lines that define `described`, and the expression for its study.
+ * Generates the source code that imports and defines the scenario, and the expression that creates its study.
  *
- * @param pathOf turns the path of a protocol's file into the one to import
+ * @param pathOf maps a protocol's file path to its import path
  */
 export function studyCode(
   { systems, settings, faults }: Described,
@@ -126,7 +132,7 @@ const quoted = (word: string): string =>
       ? `'${word.replaceAll("'", "'\\''")}'`
       : `"${word}"`;
 
-/** Writes a value so that it reads back as exactly the same number. */
+/** Formats a value so that parsing it yields exactly the same number. */
 function valueText(value: unknown, dimension: Dimension = "one"): string {
   if (typeof value !== "number" || dimension === "one") return String(value);
   const short = formatQuantity(value, dimension);
@@ -137,7 +143,7 @@ function valueText(value: unknown, dimension: Dimension = "one"): string {
 const listText = (texts: readonly string[]): string =>
   texts.join(texts.some((text) => text.includes(",")) ? ";" : ",");
 
-/** Options that the commands take as flags, and the dimensions of those that have one. */
+/** Options that the commands accept as flags with a value. */
 const FLAGS = ["meet", "survive", "during", "confidence", "effort", "requests", "within", "piece", "before"];
 const SWITCHES: Readonly<Record<string, readonly [when: boolean, flag: string]>> = {
   highest: [true, "--highest"],
@@ -157,7 +163,7 @@ function targetTexts(targets: Targets, protocol: string): Targets {
   );
 }
 
-/** Splits a question's options into settings and flags. */
+/** Splits the options of a study call into settings and flags. */
 function optionWords(
   question: StudyQuestion,
   protocol: string,

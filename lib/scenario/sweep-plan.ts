@@ -1,4 +1,4 @@
-/** A sweep of named systems as plain data. It can become a study, or the text of a file that exports that study. */
+/** Represents a sweep of named systems as plain data, from which a study or a study file can be built. */
 
 import { UsageError } from "../core/errors.ts";
 import { readParameter } from "../core/parameters.ts";
@@ -23,10 +23,14 @@ export interface SweepPlan {
   readonly axes: Readonly<Record<string, readonly PointValue[]>>;
 }
 
-/** Shared settings that take only whole numbers. */
+/** Shared settings that accept only integers. */
 const WHOLE = ["nodes", "cores", "keys", "transactionSize"];
 
-/** Reads the swept values of each setting. @throws UsageError for an unknown setting, or one that is also fixed */
+/**
+ * Parses the values of each swept setting.
+ *
+ * @throws UsageError for a setting that is unknown, or both fixed and swept
+ */
 export function readAxes(where: string, fixed: Omit<SweepPlan, "axes">, over: Settings): SweepPlan["axes"] {
   const { systems, settings } = fixed;
   for (const name of systems) checkSettingNames(where, name, Object.keys({ ...settings, ...over }));
@@ -45,14 +49,14 @@ export function readAxes(where: string, fixed: Omit<SweepPlan, "axes">, over: Se
 export const studyOf = ({ systems, settings, faults, axes }: SweepPlan): Study<PointShape> =>
   study(scenario(systems, settings, faults)).sweep(axes);
 
-/** Returns a study file that exports the same study. `pathOf` turns the path of a protocol's file into the one to import. */
+/** Generates a study file for the sweep. `pathOf` maps a protocol's file path to its import path. */
 export function studyFileOf(plan: SweepPlan, pathOf: (file: string) => string, run: object = {}): string {
   const [lines, expression] = studyCode(plan, { factors: gridFactors(plan.axes) }, pathOf);
   const options = Object.keys(run).length === 0 ? "" : `export const run = ${literal(run)};\n`;
   return `${lines}export const sweep = ${expression};\n${options}`;
 }
 
-/** Applies `--set` and `--over` to the study of a file. Returns the new study, and the options that the settings state. */
+/** Applies `--set` and `--over` to a study loaded from a file. Returns the new study and its run options. */
 export function withSettings(
   given: Study<PointShape>,
   set: Settings,

@@ -1,4 +1,4 @@
-/** Reads any named system, whether a protocol or a product, from settings given as text. */
+/** Builds a named system, either a protocol or a product, from `key=value` strings. */
 
 import { refuseUnknown } from "../core/errors.ts";
 import { preferredName, preferredNames, storedKey } from "../core/preferred-names.ts";
@@ -32,10 +32,11 @@ export function checkSettingNames(where: string, name: string, keys: readonly st
 }
 
 /**
- * Builds the system, the workload, and the run options that `key=value` texts describe.
+ * Builds the system, the workload, and the run options from `key=value` strings.
  *
  * @param where the caller's name, for errors
- * @throws UsageError for unknown names, and for settings given twice or without effect; DomainError for values
+ * @throws UsageError for an unknown system, or a setting that is unknown, repeated, or has no effect
+ * @throws DomainError for an invalid value
  */
 export function readSystem(
   where: string,
@@ -59,7 +60,10 @@ function productSettings(product: Product, texts: readonly string[]): Assignment
   return { ...fromFile, ...stated };
 }
 
-/** Translates `key=value` texts for the protocol alone. It drops the costs that a product adds to the machines. */
+/**
+ * Translates a product's settings into its protocol's settings, without the product's CPU costs and other
+ * machine defaults.
+ */
 export function protocolTexts(name: string, texts: readonly string[]): readonly string[] {
   const product = productIndex.get(name);
   if (product === undefined) return texts;
@@ -71,10 +75,13 @@ export function protocolTexts(name: string, texts: readonly string[]): readonly 
     .map((pair) => pair.join("="));
 }
 
-/** The parameter that tells several systems of one scenario apart. */
+/** Name of the sweep parameter that selects among a scenario's systems. */
 export const SYSTEM = "system";
 
-/** Returns the dimension of every setting of some systems. A product's own settings have the units of its manual. */
+/**
+ * Returns the dimension of each setting of the given systems. A product's own settings count as
+ * dimensionless, because they use the units of its manual.
+ */
 export function dimensionsOf(names: readonly string[]): Record<string, Dimension> {
   const dimensions: Record<string, Dimension> = {};
   for (const name of names) {

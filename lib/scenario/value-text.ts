@@ -3,14 +3,16 @@ import { type DistributionInput, toDistribution } from "../core/distributions.ts
 import type { Parameter } from "../core/parameters.ts";
 import { type Dimension, formatQuantity, SI_UNIT } from "../core/units.ts";
 
-/** A value with a unit that suits it, as a user could write it after `--set`. */
+/** Formats a value with a suitable unit, in the syntax of `--set`. */
 export function valueText(value: number | boolean | string, dimension: Dimension | undefined): string {
   if (typeof value !== "number" || dimension === undefined) return String(value);
   if (value === 0) return dimension === "one" ? "0" : `0 ${SI_UNIT[dimension]}`;
   return formatQuantity(value, dimension);
 }
 
-/** The value of a setting as people read it: of a table each record with its fields, `work 1 ms; call catalogue`. */
+/**
+ * Formats a setting's value for display. A table is shown record by record, as in `work 1 ms; call catalog`.
+ */
 export function settingText(value: unknown, p: Parameter): string {
   if (p.kind === "distribution")
     return toDistribution("setting", value as DistributionInput, p.dimension).describe(p.dimension);
@@ -24,7 +26,7 @@ export function settingText(value: unknown, p: Parameter): string {
           .join(", "),
       )
       .join("; ");
-  // A count is no measurement: 2048, not 2050.
+  // Do not round counts: 2048 must not print as 2050.
   if ("integer" in p && p.integer) return String(value);
   return valueText(value as number | boolean | string, "dimension" in p ? p.dimension : undefined);
 }

@@ -1,4 +1,7 @@
-/** `protolab archive FILE [FOLDER…]`: one zip from which somebody else gets the same results, byte by byte. */
+/**
+ * `protolab archive FILE [FOLDER…]`: builds a zip file from which others can reproduce the results byte for
+ * byte.
+ */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,22 +17,22 @@ import { protolabVersion } from "../../lib/study/version.ts";
 import { checkOutputFile } from "./output-place.ts";
 import type { Terminal } from "./terminal.ts";
 
-/** A zip holds times; equal contents are to give equal bytes. */
+/** Fixed timestamp for all zip entries, so that the same contents always produce the same archive. */
 const MTIME = new Date(1980, 0, 1);
 
-/** The nearest folder above this file with the package. */
+/** Returns the root folder of the Protolab package. */
 function packageFolder(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, "scripts", "protolab.mjs"))) folder = dirname(folder);
   return folder;
 }
 
-/** This package as npm installs it: its name and bytes. */
+/** Runs `npm pack` on Protolab and returns the tarball's name and contents. */
 export function packProtolab(): readonly [name: string, bytes: Uint8Array] {
   const into = mkdtempSync(join(tmpdir(), "protolab-"));
   try {
     const from = packageFolder();
-    // An installed package is built, and lacks what builds it.
+    // An installed package is already built and has no build scripts to run.
     const built = existsSync(join(from, "scripts", "pack")) ? [] : ["--ignore-scripts"];
     const words = ["pack", "--pack-destination", into, ...built];
     const { status, stderr, error } = spawnSync("npm", words, { cwd: from, encoding: "utf8" });
@@ -44,7 +47,7 @@ export function packProtolab(): readonly [name: string, bytes: Uint8Array] {
   }
 }
 
-/** All files of a result. */
+/** Lists all files in a result folder. */
 function filesIn(folder: string): string[] {
   if (!existsSync(join(folder, PROVENANCE)))
     throw new DataError(
@@ -56,7 +59,7 @@ function filesIn(folder: string): string[] {
     .sort((a, b) => (a < b ? -1 : 1));
 }
 
-/** The folder above all paths. */
+/** Returns the deepest folder that contains all the paths. */
 function commonFolder(paths: readonly string[]): string {
   let common = dirname(paths[0]);
   while (!paths.every((path) => path.startsWith(common.endsWith(sep) ? common : common + sep)))
@@ -66,7 +69,9 @@ function commonFolder(paths: readonly string[]): string {
 
 const slashed = (path: string): string => path.split(sep).join("/");
 
-/** What the reader does, step by step, in the folder where the study was run. */
+/**
+ * Generates the archive's README. `workingFolder` is the folder within the archive to run the commands in.
+ */
 function readme(place: string, file: string, results: readonly string[], seeds: readonly number[]): string {
   const isNotebook = extname(file) === ".ipynb";
   const runs = isNotebook
@@ -98,7 +103,7 @@ export interface ArchiveFlags {
   readonly out?: string;
 }
 
-/** Writes the archive; `packed` is this package. */
+/** Writes the archive. Tests can replace `packed`, which produces Protolab's tarball. */
 export async function archive(
   terminal: Terminal,
   file: string,
@@ -113,7 +118,7 @@ export async function archive(
   for (const path of elsewhere)
     terminal.err(`archive: leaves out ${path}: name it by a path from here, and it comes along\n`);
   const all = [...new Set([...files, ...results.flatMap(filesIn)])];
-  // Where the study is run: here, unless it is somebody else's.
+  // The study runs in the working directory, or in its own folder if it is outside that directory.
   const here = resolve(file).startsWith(process.cwd() + sep) ? process.cwd() : dirname(resolve(file));
   const root = commonFolder([...all, join(here, "study")]);
   const inside = (path: string): string => slashed(relative(root, path));
@@ -132,7 +137,7 @@ export async function archive(
   const contents: Zippable = {
     "README.md": Buffer.from(readme(inside(here), fromHere(file), results.map(fromHere), seeds)),
     "package.json": Buffer.from(`${JSON.stringify(project, null, 2)}\n`),
-    // Packed already: once more gains nothing.
+    // The tarball is already compressed.
     [name]: [bytes, { level: 0 }],
     ...Object.fromEntries(all.map((path) => [inside(path), read(path)])),
   };

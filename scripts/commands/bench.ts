@@ -1,4 +1,4 @@
-/** `protolab bench`: the simulator's speed beside other engines on this machine. */
+/** `protolab bench`: compares the simulator's speed with other simulation engines on this machine. */
 import { readParameter } from "../../lib/core/parameters.ts";
 import { columns, significant } from "../../lib/core/text-table.ts";
 import { type BenchRow, runBench } from "../bench/run-bench.ts";
@@ -16,7 +16,7 @@ export interface BenchFlags {
   readonly json?: boolean;
 }
 
-/** Runs workloads and prints medians and ratios. */
+/** Runs the workloads and prints each engine's median rate and its ratio to the baseline. */
 export async function bench(
   terminal: Terminal,
   workloads: readonly string[],
@@ -41,7 +41,7 @@ export async function bench(
   return 0;
 }
 
-/** After Ctrl-C how far it came, and where the measurements were written. */
+/** Returns the closing lines: the number of finished workloads if interrupted, and the output file if any. */
 function ending(
   { signal }: Terminal,
   rows: readonly BenchRow[],

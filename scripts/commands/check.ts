@@ -1,4 +1,4 @@
-/** `protolab check [PROTOCOL…]`: protocols, and known bugs of theirs, under walks and fault schedules. */
+/** `protolab check [PROTOCOL…]`: fuzzes protocols or their mutants with random walks and fault schedules. */
 
 import { availableParallelism } from "node:os";
 import { type CampaignResult, reportWalk } from "../../lib/campaign/campaign.ts";
@@ -40,7 +40,10 @@ export interface CheckFlags extends CheckSettings {
   readonly json?: boolean;
 }
 
-/** Tries protocols; exit code 1 when a correct one goes wrong or a mutant is caught half as often as it was. */
+/**
+ * Fuzzes the protocols. Returns 1 if an unmodified protocol fails, or if a mutant's detection rate has fallen
+ * below half the rate in the `--against` table.
+ */
 export async function check(
   terminal: Terminal,
   words: readonly string[],
@@ -85,7 +88,7 @@ export async function check(
     },
   }).finally(async () => {
     progress.end();
-    // After Ctrl-C the counts that are complete are still given.
+    // Report the finished tasks even after Ctrl-C.
     const told = finished.map(([task, result]) => ({ ...task, ...result }));
     if (flags.json) terminal.out(`${JSON.stringify(told, null, 2)}\n`);
     else if (terminal.signal.aborted)
@@ -104,14 +107,14 @@ function withSettings(flags: CheckFlags, bare: readonly string[]): CheckFlags {
   return { ...flags, set, nodes, hasDefaultNodes: false };
 }
 
-/** The table to hold counts against, read before they are taken. */
+/** Reads the baseline table for `--against`. It is called before fuzzing, so that a bad file fails early. */
 function readTable(path: string | undefined): MutantRow[] | null {
   return path === undefined ? null : parseMutantTable(readFileText(path), path);
 }
 
 type Finished = readonly [task: CampaignTask, result: CampaignResult];
 
-/** The table of the mutants that are counted, where one was asked for. */
+/** Writes the mutants' detection counts to `--out`, if it was given. */
 async function writeTable(
   terminal: Terminal,
   finished: readonly Finished[],
@@ -123,12 +126,12 @@ async function writeTable(
   if (!flags.json) terminal.out(`${fileLines([flags.out]).join("\n")}\n`);
 }
 
-/** The row of a mutant; none of the correct protocol. */
+/** Returns a mutant's table row, or no row for an unmodified protocol. */
 function rowOf({ protocol, mutant }: CampaignTask, result: CampaignResult): MutantRow[] {
   return mutant === null ? [] : [mutantRow(mutantNamed(protocol, mutant), protocol, result)];
 }
 
-/** Protocols whose nodes can come back after a crash. */
+/** Whether the protocol's nodes can recover after a crash. */
 const recovers = (name: string): boolean => protocolNamed(name).durable !== undefined;
 
 function verdict(
@@ -147,7 +150,7 @@ function verdict(
     }
   }
   for (const [i, task] of tasks.entries()) {
-    // Of a whole list of known bugs, all of which fail, nobody wants to see each.
+    // With `--mutants`, every task is expected to fail, so skip the replay commands.
     if (task.mutant !== null && flags.mutant === undefined) continue;
     const lines = seeLines(task, results[i], flags.set);
     for (const line of lines) terminal.err(`${line}\n`);
@@ -156,14 +159,14 @@ function verdict(
   return wrong ? 1 : 0;
 }
 
-/** The one task whose failure is to be seen again. */
+/** Returns the task to replay. Replaying needs exactly one protocol. */
 function oneTask(what: "seed" | "schedule", protocols: readonly string[], flags: CheckFlags): CampaignTask {
   if (protocols.length !== 1)
     throw new UsageError(`check: ${what} must be of one protocol, got ${protocols.length}`);
   return tasksOf(protocols[0], flags)[0];
 }
 
-/** Runs the fault schedule of one seed again: what it draws, what goes wrong, and the same trace hash. */
+/** Replays one fault schedule and prints its faults, outcome, and trace hash. */
 function reproduceSchedule(terminal: Terminal, protocols: readonly string[], flags: CheckFlags): number {
   checkAlone("schedule", flags);
   const task = oneTask("schedule", protocols, flags);
@@ -172,7 +175,7 @@ function reproduceSchedule(terminal: Terminal, protocols: readonly string[], fla
   return 0;
 }
 
-/** Walks one seed again: the same trace hash, and the shortest script that goes wrong in the same way. */
+/** Replays one random walk and prints its trace hash and a minimized script that has the same failure. */
 async function reproduceWalk(
   terminal: Terminal,
   protocols: readonly string[],
@@ -199,7 +202,7 @@ async function reproduceWalk(
   return 0;
 }
 
-/** Refuses what says nothing of one walk or schedule. */
+/** Rejects flags that do not apply when replaying a single walk or schedule. */
 function checkAlone(what: "seed" | "schedule", flags: CheckFlags): void {
   const others = what === "seed" ? [] : (["seed", "diagram"] as const);
   for (const other of [...others, "mutants", "out", "against"] as const)

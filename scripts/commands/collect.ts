@@ -1,4 +1,4 @@
-/** `protolab collect FOLDER`: what the parts of a sweep have simulated, as the table and files of the whole. */
+/** `protolab collect FOLDER`: merges the parts of a sweep into one table and one set of result files. */
 import { DataError } from "../../lib/core/errors.ts";
 import { journalOf, openParts } from "../../lib/study/results/parts-folder.ts";
 import { Inventory } from "../../lib/study/results/parts-inventory.ts";
@@ -16,7 +16,9 @@ export interface CollectFlags {
   readonly json?: boolean;
 }
 
-/** Runs the study on the journals of its parts, so that the result has the bytes of a run at one place. */
+/**
+ * Replays the study from its parts' journals, so that the result is byte-identical to a run on one machine.
+ */
 export async function collect(terminal: Terminal, folder: string, flags: CollectFlags): Promise<number> {
   const workers = readWorkers("collect", flags.workers);
   checkOutputFolder(flags.out);

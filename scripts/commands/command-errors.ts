@@ -1,8 +1,11 @@
-/** Commander's complaints in the grammar of the house. */
+/** Converts Commander's parse errors to Protolab's error format. */
 import type { Command, CommanderError } from "commander";
 import { UsageError, unknownName } from "../../lib/core/errors.ts";
 
-/** What is wrong with a command line, as every other error says it. */
+/**
+ * Returns a UsageError for an invalid command line. Other errors, including the exit after `--help`, pass
+ * through.
+ */
 export function inOurWords(command: Command, error: CommanderError): Error {
   const where = command.parent === null ? "command line" : command.name();
   const quoted = /'([^']*)'/.exec(error.message)?.[1] ?? "";

@@ -1,4 +1,4 @@
-/** `protolab coverage`: how often the intervals of studies cover the truth, where it is known. */
+/** `protolab coverage`: measures how often confidence intervals contain a known true value. */
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
 import { columns, significant } from "../../lib/core/text-table.ts";
@@ -34,10 +34,10 @@ export interface CoverageFlags {
   readonly quiet?: boolean;
 }
 
-/** Of latencies or of counted events: what was measured, as text and as a table; null where it was stopped before anything was. */
+/** A coverage table as text and as CSV, or null if the command was interrupted before any result. */
 type Measured = { readonly lines: readonly string[]; readonly csv: string } | null;
 
-/** Measures, prints, and writes the table. */
+/** Measures coverage and prints the table. With `--out`, also writes it as CSV. */
 export async function coverage(terminal: Terminal, flags: CoverageFlags): Promise<number> {
   const rule = { dimension: "one", integer: true, min: 1, max: 1e5, meaning: "studies" } as const;
   const seeds = readParameter("coverage", "seeds", flags.seeds, rule, true) as number;

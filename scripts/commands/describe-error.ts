@@ -1,8 +1,8 @@
-/** Errors as a user reads them. */
+/** Converts errors to user-facing messages and exit codes. */
 import { DataError, DomainError, LimitError, UsageError } from "../../lib/core/errors.ts";
 import { reasonOf } from "../../lib/runs/file-error.ts";
 
-/** A refusal of the system that names its file: a full disk, a folder that is none. */
+/** Whether an error is a file system error with a path, such as ENOSPC or ENOTDIR. */
 export function isOfFile(error: unknown): error is NodeJS.ErrnoException & { readonly path: string } {
   const { code, path } = (error ?? {}) as NodeJS.ErrnoException;
   return error instanceof Error && typeof code === "string" && typeof path === "string";
@@ -10,12 +10,12 @@ export function isOfFile(error: unknown): error is NodeJS.ErrnoException & { rea
 
 const WRITING: readonly string[] = ["write", "fsync", "rename", "mkdir"];
 
-/** What an error says to a user, and the exit code that goes with it. */
+/** Returns the message to print for an error, and the exit code. */
 export function describeError(error: unknown): { readonly message: string; readonly code: number } {
   if (!(error instanceof Error)) return { message: `unexpected error ${String(error)}`, code: 1 };
   if (error instanceof UsageError) return { message: error.message, code: 2 };
   const { message, name } = error;
-  // By name: the threads are not loaded for an error's sake.
+  // Match WorkerError by name, to avoid importing the worker code just to report an error.
   const isOurs =
     name === "WorkerError" || [DomainError, DataError, LimitError].some((kind) => error instanceof kind);
   if (isOurs) return { message, code: 1 };

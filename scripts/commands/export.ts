@@ -1,4 +1,6 @@
-/** `protolab export FOLDER|result.json`: charts and tables of a stored result, or of stored figures, once more. */
+/**
+ * `protolab export FOLDER|result.json`: regenerates charts and tables from a stored result or stored figures.
+ */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import {
@@ -19,10 +21,10 @@ import type { Terminal } from "./terminal.ts";
 
 const FORMATS = ["svg", "png", "pdf", "html", "csv", "parquet", "tex"] as const;
 type Format = (typeof FORMATS)[number];
-/** Of rows; a stored figure has none. */
+/** Formats that need a result's rows, and so are unavailable for a stored figure. */
 const TABLES = ["csv", "parquet", "tex"] as const;
 
-/** Files that a command has written, and those that need a browser. */
+/** The files that a command wrote, and those it skipped because they need a browser. */
 export interface Written {
   readonly files: readonly string[];
   readonly skipped: readonly string[];
@@ -31,7 +33,7 @@ export interface Written {
 
 type WriteOptions = Required<Pick<ExportOptions, "warn" | "signal" | "onFile">>;
 
-/** Writes the formats asked for. */
+/** Exports a stored result, or stored figures, in the requested formats. */
 export async function exportResult(
   terminal: Terminal,
   path: string,
@@ -57,7 +59,7 @@ export async function exportResult(
   return 0;
 }
 
-/** Writes files; after Ctrl-C what was written until then. */
+/** Calls `write`. If it is interrupted, returns the files written so far. */
 export async function untilStopped(
   signal: AbortSignal,
   write: (onFile: (path: string) => void) => Promise<Written>,
@@ -78,7 +80,7 @@ function readFormats(text: string): Format[] {
   return [...new Set(names)] as Format[];
 }
 
-/** The `result.json` that a path means; undefined when it means a folder or a file of figures. */
+/** Returns the path of the `result.json` that `path` refers to, or undefined if it refers to figures. */
 function storedResultAt(path: string): string | undefined {
   if (!existsSync(path)) throw new DataError(`${path}: cannot be read (ENOENT: no such file or directory)`);
   if (statSync(path).isDirectory()) {
@@ -98,7 +100,7 @@ async function writeStored(
   const beside = join(dirname(path), PROVENANCE);
   const provenance = existsSync(beside) ? readFileSync(beside, "utf8") : undefined;
   const onFile = (file: string): void => {
-    // Where the numbers come from has not changed by drawing them again.
+    // Restore the original provenance, because exporting again does not change how the numbers were produced.
     if (basename(file) === PROVENANCE && provenance !== undefined) publishFile(file, provenance);
     options.onFile(file);
   };
@@ -127,7 +129,7 @@ async function drawFigures(
   return exportFigures(jobs, options);
 }
 
-/** Files of plotly JSON: the path itself, or those in a folder. */
+/** Loads the Plotly figures from a JSON file, or from all JSON files in a folder. */
 function figureFiles(path: string): [string, Figure][] {
   const files = statSync(path).isDirectory()
     ? readdirSync(path)

@@ -1,4 +1,4 @@
-/** Which files a command has written, in a few lines: reports first, then tables, then charts. */
+/** Summarizes the files that a command wrote: reports first, then tables, charts, and data. */
 import { readdirSync, statSync } from "node:fs";
 import { dirname, extname, join, relative, sep } from "node:path";
 import { columns } from "../../lib/core/text-table.ts";
@@ -9,10 +9,13 @@ const KINDS: readonly (readonly [string, readonly string[]])[] = [
   ["chart", [".svg", ".png", ".pdf"]],
   ["data", [".json", ".ipynb"]],
 ];
-/** More files of a kind and folder than this are counted, not listed; data files are counted all together. */
+/** A folder with more files of one kind is shown as a count. Data files are counted across all folders. */
 const LISTED = 4;
 
-/** `report  report/x/x.html`, one line a file, or one a folder where there are many; files higher up first. */
+/**
+ * Returns one line per file, such as `report  report/x/x.html`, or per folder if it has many. Shallower paths
+ * come first.
+ */
 export function fileLines(files: readonly string[]): string[] {
   const depth = (file: string): number => file.split(/[\\/]/).length;
   const sorted = [...files].sort((a, b) => depth(a) - depth(b) || (a < b ? -1 : 1));
@@ -32,7 +35,7 @@ export function fileLines(files: readonly string[]): string[] {
   return columns(rows);
 }
 
-/** The folder that holds all of some folders. */
+/** Returns the deepest folder that contains all the given folders. */
 function commonFolder(folders: readonly string[]): string {
   let common = folders[0];
   const holdsAll = (): boolean =>
@@ -41,12 +44,12 @@ function commonFolder(folders: readonly string[]): string {
   return common;
 }
 
-/** A folder as a user would write it; files without a folder in common are only counted. */
+/** Formats a folder for display. The root means that the files have no common folder. */
 function folderText(folder: string): string {
   return dirname(folder) === folder ? "in several folders" : `${shown(folder)}/`;
 }
 
-/** As a user at this place would write it. */
+/** Returns a relative path if the file is under the working directory, and otherwise the path as given. */
 function shown(path: string): string {
   const near = relative("", path);
   return near === "" || near.startsWith("..") ? path : near;
@@ -57,7 +60,10 @@ function countText(files: readonly string[]): string {
   return endings.map((e) => `${files.filter((file) => extname(file) === e).length} ${e.slice(1)}`).join(", ");
 }
 
-/** Files below a folder that were written since a moment, in alphabetical order. */
+/**
+ * Lists the files under a folder that were modified since the given time (epoch milliseconds), sorted by
+ * path.
+ */
 export function filesSince(folder: string, since: number): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())

@@ -1,12 +1,16 @@
 /**
- * What `--json` prints: the field names of every command, in one place. `--help` prints them, and a test holds them against
- * what the commands print.
+ * Declares the fields of each command's `--json` output. `--help` prints these shapes, and a test checks them
+ * against the real output.
  *
- * A name alone is a number, a text, true, false or null; `name?` is not always there; a name in capitals stands for any
- * names; `[]` is a list of such values, `{…}` a description as it was stated. Numbers are in SI units.
+ * Numbers are in SI units. The notation is:
+ * - `name`: a number, string, boolean, or null
+ * - `name?`: an optional field
+ * - `NAME`: any number of keys with arbitrary names
+ * - `[]`: an array of plain values
+ * - `{…}`: an object that echoes the input, whose fields are not listed
  */
 
-/** When a command prints a shape ("" for always), and the shape. */
+/** The condition under which a command prints a shape (empty for the default), and the shape. */
 export type JsonShape = readonly [when: string, shape: string];
 
 const INTERVAL = "mean, low, high, halfWidth, level, n";
@@ -56,7 +60,7 @@ const RANGE_END = `{ at, value: { ${INTERVAL} }, change: { ${INTERVAL} }, reason
 
 const TALLY = "tried, violations, first, violation: { kind, name, detail }, undecided, sometimes: { EVENT }";
 
-/** By command; one that is not here prints no JSON, or is JSON itself (`kernel spec`). */
+/** Output shapes by command. Commands not listed here have no documented `--json` output. */
 export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
   models: [
     ["", `[${MODEL}]`],
@@ -154,7 +158,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
   ],
 };
 
-/** What a number means where its unit does not stand beside it. */
+/** Notes on units and fields that the shapes do not explain. */
 const NOTES: Readonly<Record<string, string>> = {
   sweep: "units has the unit of every swept parameter and measure.",
   collect: "units has the unit of every swept parameter and measure.",
@@ -168,7 +172,7 @@ const NOTES: Readonly<Record<string, string>> = {
 const WIDTH = 96;
 const INDENT = "  ";
 
-/** The part of a command's help that tells its JSON; "" for a command without. */
+/** Returns the JSON section of a command's help, or an empty string if the command has no shapes. */
 export function jsonHelp(command: string): string {
   if (!Object.hasOwn(JSON_SHAPES, command)) return "";
   const lines = JSON_SHAPES[command].flatMap(([when, shape]) => [

@@ -2,7 +2,7 @@
 import { installKernel, kernelSpec, uninstallKernel } from "../../lib/notebook/kernel-spec.ts";
 import type { Terminal } from "./terminal.ts";
 
-/** Writes, removes or prints the kernelspec. */
+/** Installs, removes, or prints the kernelspec. */
 export async function kernel(
   terminal: Terminal,
   action: "install" | "uninstall" | "spec",

@@ -1,4 +1,4 @@
-/** `protolab lab`: the workbench in the browser, until Ctrl-C. */
+/** `protolab lab`: serves the browser workbench until Ctrl-C. */
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
@@ -9,14 +9,14 @@ import { madePages } from "./site.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface LabFlags {
-  /** false after `--no-open`. */
+  /** False with `--no-open`. */
   readonly open: boolean;
   readonly port?: string;
-  /** Opens a notebook without its code. */
+  /** Whether to open the notebook as an app, with its code hidden. */
   readonly app?: true;
 }
 
-/** The folder that is served, and the page that opens first. @param given a folder or a notebook */
+/** Returns the folder to serve and, if `given` is a notebook, the page to open first. */
 function placesOf(given: string, isApp: boolean): { readonly folder: string; readonly first?: string } {
   if (!given.endsWith(".ipynb") || !existsSync(given)) {
     if (isApp)
@@ -27,7 +27,7 @@ function placesOf(given: string, isApp: boolean): { readonly folder: string; rea
   return { folder: dirname(given), first: `/${page}?path=${encodeURIComponent(basename(given))}` };
 }
 
-/** @param given the folder whose notebooks are shown, or a notebook in it that opens first */
+/** Serves the workbench. `given` is a folder of notebooks, or one notebook to open first. */
 export async function lab(terminal: Terminal, given: string, flags: LabFlags): Promise<number> {
   const port = flags.port === undefined ? {} : { port: readPort(flags.port) };
   let pages: Promise<Pages> | undefined;
@@ -57,7 +57,7 @@ function readPort(text: string): number {
   return port;
 }
 
-/** Where there is no browser, or no screen, the printed address is enough. */
+/** Opens the default browser. Failures are ignored, because the address has already been printed. */
 function openBrowser(address: string): void {
   const [program, ...words] = {
     darwin: ["open"],

@@ -1,4 +1,4 @@
-/** `protolab new FOLDER`: a small project of the user's own, whose studies, notebook and protocol run at once. */
+/** `protolab new FOLDER`: creates a starter project with ready-to-run studies, a notebook, and a protocol. */
 import { cpSync, existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -9,9 +9,9 @@ import type { Terminal } from "./terminal.ts";
 const PROJECT = fileURLToPath(new URL("../new-project/", import.meta.url));
 
 /**
- * Writes the project's files.
+ * Copies the starter project into a folder.
  *
- * @throws DataError where the folder has files, or none can be written
+ * @throws DataError if the folder is not empty or not writable
  */
 export async function newProject(terminal: Terminal, folder: string): Promise<number> {
   checkOutputFolder(folder);

@@ -1,4 +1,4 @@
-/** `protolab notebook FILE.ipynb`: runs notebooks from top to bottom, and makes reports of them. */
+/** `protolab notebook FILE.ipynb`: runs notebooks from top to bottom and writes HTML reports. */
 import { rmSync } from "node:fs";
 import { basename, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { findBrowser, NO_BROWSER_HINT } from "../../lib/charts/browser.ts";
@@ -47,7 +47,7 @@ export interface NotebookFlags {
   readonly json?: boolean;
 }
 
-/** What became of one notebook. */
+/** The outcome of running one notebook. */
 interface Executed {
   readonly notebook: string;
   readonly ok: boolean;
@@ -59,7 +59,7 @@ interface Executed {
   readonly files: readonly string[];
 }
 
-/** Runs notebooks one after the other; one that fails does not keep the others from running. */
+/** Runs notebooks in order, continuing after a failure. Returns the highest exit code. */
 export async function notebook(
   terminal: Terminal,
   files: readonly string[],
@@ -108,13 +108,15 @@ export async function notebook(
   return Math.max(0, ...done.map((executed) => executed.code));
 }
 
-/** A notebook that is not in the working folder may be one that comes with Protolab. */
+/** Resolves a notebook's path. Falls back to the notebooks that ship with Protolab. */
 function givenOrShipped(file: string): string {
   const found = projectFile(file);
   return found === resolve(file) ? file : relative("", found);
 }
 
-/** A notebook is written over only as it stands, with the values that it declares itself. */
+/**
+ * Rejects `--in-place` with `--out` or `-p`. A notebook's stored outputs must match its own parameter values.
+ */
 function refuseInPlace({ inPlace, out, parameter }: NotebookFlags): void {
   if (!inPlace) return;
   if (out !== undefined) throw new UsageError("notebook: --in-place must be without --out");
@@ -133,7 +135,7 @@ function readTimeout(text: string): number {
   });
 }
 
-/** Several notebooks share a folder only with a folder each. */
+/** Returns a notebook's report folder. With several notebooks, each gets a subfolder. */
 function reportFolder(folder: string, file: string, count: number): string {
   return count === 1 ? folder : join(folder, nameOf(file));
 }
@@ -160,7 +162,8 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
   try {
     const source = readNotebook(file);
     const run = await execute(terminal, file, source, flags, progress);
-    // A copy shows how far a run came that failed; the notebook itself, and a whole run's copy and page, keep what they had.
+    // A failed run is saved under a separate name. It never overwrites the notebook or a successful run's
+    // files.
     if (flags.inPlace && run.ok) writeNotebook(file, withoutInjected(run.notebook));
     const files = [
       ...(flags.out === undefined ? [] : [run.ok ? flags.out : failedFile(flags.out)]),
@@ -185,7 +188,8 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
     };
   } catch (error) {
     if (!isRefusal(error) && !isOfFile(error)) throw error;
-    // What is no notebook of ours, or is called with parameters it has not, is a wrong call: the others still run.
+    // Record the error and continue with the other notebooks. An invalid notebook or parameter name exits
+    // with 2.
     const code = error instanceof DomainError || isOfFile(error) ? 1 : 2;
     const seconds = (Date.now() - begun) / 1000;
     return {
@@ -238,13 +242,19 @@ function execute(
   });
 }
 
-/** A folder as the notebook sees it, which runs in its project's root: without this machine's paths where possible. */
+/**
+ * Returns the folder relative to the project root, where the notebook runs. A folder outside the project
+ * stays absolute.
+ */
 function seenFromProject(folder: string, file: string): string {
   const near = relative(projectRoot(resolve(file, "..")), resolve(folder));
   return near.startsWith("..") || isAbsolute(near) ? resolve(folder) : near.replaceAll("\\", "/");
 }
 
-/** Writes the page beside what the notebook has written itself; returns all files of the folder that are new. */
+/**
+ * Writes the HTML report. Returns all new files in the report folder, including those that the notebook
+ * wrote.
+ */
 function writeReport(
   file: string,
   source: Notebook,
@@ -277,18 +287,18 @@ function writeReport(
   const whole = join(folder, `${nameOf(file)}.html`);
   publishFile(run.ok ? whole : failedFile(whole), page);
   if (run.ok) rmSync(failedFile(whole), { force: true });
-  // Clocks of file systems are coarser than ours.
+  // Allow 2 s of slack, because file system timestamps can be coarse.
   return filesSince(folder, begun - 2000);
 }
 
-/** The seed that a notebook declares as a parameter, or was given. */
+/** Returns the value of the notebook's `seed` parameter, or undefined if it has none. */
 function seedOf(source: Notebook, file: string, parameters: NotebookRun["parameters"]): number | undefined {
   const declared = declaredParameters(source, file).find(({ name }) => name === "seed")?.default;
   const seed = Number(parameters["seed"] ?? declared);
   return Number.isSafeInteger(seed) ? seed : undefined;
 }
 
-/** The line of the cell that the compiler complains of; of what is thrown none is known. */
+/** Returns " line N" for a compile error, or an empty string for a runtime error, whose line is unknown. */
 function lineOf({ traceback }: FailedCell): string {
   const line = /^cell:(\d+):/.exec(traceback[0] ?? "")?.[1];
   return line === undefined ? "" : ` line ${line}`;
@@ -296,7 +306,7 @@ function lineOf({ traceback }: FailedCell): string {
 
 const oneLine = (text: string): string => text.trim().replace(/\s*\n\s*/g, "; ");
 
-/** The lines of a text that say what was found: `Finding 1: …`, and claims that hold. */
+/** Extracts the lines that report findings (`Finding 1: …`) and verified claims (`holds: …`). */
 const findingsIn = (text: string): string[] =>
   text.split("\n").filter((line) => /^(Finding\b|holds: )/.test(line));
 
@@ -306,7 +316,10 @@ function findingsOf(executed: Notebook): string[] {
   );
 }
 
-/** How long a notebook takes, as far as it tells: by what its author states, else by its last whole run. */
+/**
+ * Prints the cell count and the expected duration, from `expectedSeconds` or else from the last successful
+ * run.
+ */
 function announce(terminal: Terminal, file: string, { cells, metadata }: Notebook): void {
   const { protolab, papermill } = metadata as {
     readonly protolab?: { readonly expectedSeconds?: unknown };
@@ -325,7 +338,7 @@ function announce(terminal: Terminal, file: string, { cells, metadata }: Noteboo
   );
 }
 
-/** Where a run's outputs went that was told no place for them. */
+/** Hint printed when no flag says where to save the outputs. */
 const NOT_KEPT =
   "Outputs were not kept: --in-place writes them into the notebook, --out FILE into a copy, --report FOLDER onto a page";
 

@@ -1,10 +1,12 @@
-/** Whether a command will be able to write where it is told to: asked before the work, not after an hour of it. */
+/**
+ * Checks that output paths are writable, so that a command fails at the start and not after an hour of work.
+ */
 import { accessSync, constants, existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { DataError, DomainError } from "../../lib/core/errors.ts";
 import { reasonOf } from "../../lib/runs/file-error.ts";
 
-/** Refuses a path at which no file can be written. Nothing is made yet. */
+/** Throws if a file cannot be written at this path. Creates nothing. */
 export function checkOutputFile(path: string | undefined): void {
   if (path === undefined) return;
   if (existsSync(path) && statSync(path).isDirectory())
@@ -12,12 +14,14 @@ export function checkOutputFile(path: string | undefined): void {
   checkPlace(path, dirname(resolve(path)));
 }
 
-/** Refuses a folder into which no files can be written. Nothing is made yet. */
+/** Throws if files cannot be written in this folder. Creates nothing. */
 export function checkOutputFolder(folder: string | undefined): void {
   if (folder !== undefined) checkPlace(folder, resolve(folder));
 }
 
-/** Makes a folder and those above it. One at a time: Node's own way tries for ever where the system makes none, as in `/proc`. */
+/**
+ * Creates a folder and its parents, one level at a time. Node's recursive `mkdir` loops forever in `/proc`.
+ */
 export function makeFolder(folder: string): void {
   if (existsSync(folder)) return;
   makeFolder(dirname(resolve(folder)));
@@ -28,7 +32,7 @@ export function makeFolder(folder: string): void {
   }
 }
 
-/** Whether something is there. @throws where nothing can ever be: a name may be too long */
+/** Whether a path exists. Throws if the path can never exist, for example because a name is too long. */
 function isThere(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false }) !== undefined;
@@ -38,7 +42,7 @@ function isThere(path: string): boolean {
   }
 }
 
-/** The nearest folder that is there must be one, and let things be made in it. */
+/** Checks that `folder`, or its nearest existing ancestor, is a writable folder. Errors name `path`. */
 function checkPlace(told: string, folder: string): void {
   if (told === "") throw new DomainError('--out: must be a path, got ""');
   try {

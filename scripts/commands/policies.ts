@@ -1,4 +1,7 @@
-/** `protolab policies [POLICY…]`: the grid of balancing policies, simulated beside their formulas. */
+/**
+ * `protolab policies [POLICY…]`: compares simulated load-balancing policies with their models and with each
+ * other.
+ */
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
 import { columns, paragraph, significant } from "../../lib/core/text-table.ts";
@@ -24,7 +27,7 @@ export interface PolicyFlags {
   readonly json?: boolean;
 }
 
-/** Runs the grid and prints it. */
+/** Simulates every combination of policy, server count, and load, and prints the results. */
 export async function policies(
   terminal: Terminal,
   names: readonly string[],
@@ -55,7 +58,7 @@ export async function policies(
   return 0;
 }
 
-/** Reads a list of numbers; whether the grid has them it says itself. */
+/** Parses a comma-separated list of numbers. `policyGrid` validates their values. */
 function listed(option: string, words: string): number[] {
   return words.split(",").map((word) => {
     const value = Number(word);

@@ -1,22 +1,25 @@
-/** Progress on standard error: one line written over on a screen, else a line for every tenth done. */
+/**
+ * Reports progress on standard error. A terminal gets one line that is redrawn, and a log gets a line every
+ * 10%.
+ */
 import type { Terminal } from "./terminal.ts";
 
 export interface Progress {
-  /** @param fraction done, 0 to 1; @param text what is being done, without a newline */
+  /** Reports the fraction completed, from 0 to 1, and a single-line status. */
   update(fraction: number, text: string): void;
-  /** A line that stays. */
+  /** Prints a permanent line. */
   note(text: string): void;
-  /** Wipes the line that was being written over. */
+  /** Clears the progress line. */
   end(): void;
 }
 
 const SILENT: Progress = { update: () => {}, note: () => {}, end: () => {} };
-/** Screens are redrawn no more often than this, in milliseconds. */
+/** Minimum time between redraws, in milliseconds. */
 const REDRAW = 80;
-/** What is done sooner, in milliseconds, needs no lines of progress in a log. */
+/** Progress lines are not logged until the command has run for this many milliseconds. */
 const SILENCE = 1000;
 
-/** Progress of a command; none with `--quiet`. */
+/** Returns a progress reporter for the terminal, or a silent one with `--quiet`. */
 export function progressOf(terminal: Terminal, quiet: boolean): Progress {
   if (quiet) return SILENT;
   return terminal.interactive ? onScreen(terminal) : inLines(terminal);

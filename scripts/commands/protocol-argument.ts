@@ -1,4 +1,4 @@
-/** A protocol on a command line: the name of one that is shipped, or a file that exports one of the user's own. */
+/** Resolves a protocol argument, which is a built-in name or a file that exports a user's protocol. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { existsSync } from "node:fs";
@@ -16,7 +16,7 @@ const allowedFiles = new AsyncLocalStorage<readonly string[]>();
 export const withOnlyFiles = <T>(paths: readonly string[], action: () => T): T =>
   allowedFiles.run(paths, action);
 
-/** Any slash makes a path, and so does the ending of a module. */
+/** Whether an argument is a path: it contains a slash or ends in a JavaScript or TypeScript extension. */
 const isPath = (text: string): boolean => /[\\/]|\.[cm]?[jt]s$/.test(text);
 
 const isBuilder = (value: unknown): value is OwnSystemBuilder => {
@@ -25,9 +25,11 @@ const isBuilder = (value: unknown): value is OwnSystemBuilder => {
 };
 
 /**
- * The name under which a protocol is found from now on; a file is loaded for it.
+ * Returns the protocol name for an argument. If the argument is a path, loads the file and registers its
+ * protocol.
  *
- * @throws DataError where the file does not load, UsageError where it exports no protocol, or several
+ * @throws DataError if the file cannot be loaded
+ * @throws UsageError if the file exports no protocol, or several without a default
  */
 export async function protocolArgument(text: string): Promise<string> {
   if (!isPath(text)) {
@@ -49,7 +51,7 @@ export async function protocolArgument(text: string): Promise<string> {
     const exported = Object.keys(module).join(", ") || "nothing";
     throw new UsageError(`${text}: must export one protocol, or one by default, got ${exported}`);
   }
-  // The file may import another copy of this package than the one that runs.
+  // Register it here too, because the file may have imported a different copy of Protolab.
   registerProtocol(chosen);
   const name = Object.keys(module).find((key) => module[key] === chosen) ?? "default";
   protocolFiles.set(chosen.protocol.name, { file: text, name });

@@ -21,7 +21,10 @@ import { print, type Terminal } from "./terminal.ts";
 type Asked = StudyQuestion["method"];
 type Texts<Name extends string> = Readonly<Partial<Record<Name, string>>>;
 
-/** Runs a question with progress. With `--print-script`, it prints the program instead and returns null. */
+/**
+ * Calls a `Study` method and shows its progress. With `--print-script`, prints the equivalent program and
+ * returns null.
+ */
 async function ask<Method extends Exclude<Asked, "run">>(
   terminal: Terminal,
   name: string,
@@ -53,7 +56,7 @@ async function ask<Method extends Exclude<Asked, "run">>(
     ...defined({ workers: readWorkers(method, flags.workers) }),
     signal: terminal.signal,
     warn: progress.note,
-    // A search does not know how many candidates it will need.
+    // The sizing search does not know in advance how many candidates it will simulate.
     onProgress({ done, total }) {
       noteSeed();
       if (method === "size") progress.update(0, `${name}: ${done} candidates simulated`);
@@ -85,7 +88,7 @@ export interface SizeFlags extends ScenarioFlags, Texts<"during" | "machine" | "
   readonly highest?: boolean;
 }
 
-/** Returns exit code 1 if no candidate meets the targets. */
+/** Runs `protolab size`. Returns exit code 1 if no candidate meets the targets. */
 export async function size(terminal: Terminal, given: string, flags: SizeFlags): Promise<number> {
   const name = await protocolArgument(given);
   const { survive, during, highest, machine } = flags;
@@ -159,7 +162,10 @@ export interface DifferenceFlags extends ScenarioFlags {
   readonly design: readonly string[];
 }
 
-/** A design is a list of settings, and may begin with another system: `zab nodes=5`. */
+/**
+ * Runs `protolab difference`. Each design is a list of settings and may start with a system, as in `zab
+ * nodes=5`.
+ */
 export async function difference(terminal: Terminal, given: string, flags: DifferenceFlags): Promise<number> {
   if (flags.design.length < 2)
     throw new UsageError(

@@ -1,14 +1,14 @@
-/** A terminal that keeps what was written, for tests. */
+/** A terminal that captures output, for tests and the MCP server. */
 import { setMaxListeners } from "node:events";
 import type { Terminal } from "./terminal.ts";
 
-/** What a command wrote, and the switch that stops it. */
+/** A terminal with its captured output and the controller that interrupts the command. */
 export interface RecordingTerminal extends Terminal {
   readonly written: { out: string; err: string };
   readonly controller: AbortController;
 }
 
-/** Makes a terminal of 100 columns that nobody looks at. */
+/** Creates a non-interactive terminal that is 100 columns wide. */
 export function recordingTerminal(): RecordingTerminal {
   const written = { out: "", err: "" };
   const controller = new AbortController();

@@ -1,4 +1,7 @@
-/** `protolab reproduce [TABLE…]`: prints reference numbers beside ours, each with a verdict. */
+/**
+ * `protolab reproduce [TABLE…]`: compares Protolab's results with reference numbers and prints a verdict for
+ * each.
+ */
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
@@ -32,7 +35,7 @@ export interface ReproduceFlags {
   readonly json?: boolean;
 }
 
-/** Runs reproductions one after the other and prints every case. */
+/** Reproduces the tables in order and prints every case. */
 export async function reproduce(
   terminal: Terminal,
   tables: readonly string[],
@@ -67,7 +70,7 @@ export async function reproduce(
     });
   } finally {
     progress.end();
-    // After Ctrl-C the tables that are finished are still given.
+    // Save and print the finished tables even after Ctrl-C.
     if (out !== undefined && all.length > 0) await writeAtomic(out, reproducedTable(all));
     if (update !== undefined && all.length > 0) await updateFile(update, all);
     if (flags.json) terminal.out(`${JSON.stringify(all, null, 2)}\n`);
@@ -145,7 +148,7 @@ function evidenceText(table: string, width: number): string[] {
 
 const number = (value: number): string => String(Number(value.toPrecision(10)));
 
-/** A formula's number, or a simulated one with its 95 % interval. */
+/** Formats Protolab's value. A simulated value includes its 95% confidence interval. */
 function ourText({ ours, low, high }: ReproducedCase): string {
   return low === high && ours === low
     ? number(ours)
@@ -169,7 +172,7 @@ function summary(cases: readonly ReproducedCase[]): string {
   return `${cases.length - calibrated} numbers of ${tables} ${tables === 1 ? "table" : "tables"}: ${count("agrees")} agree, ${count("differs")} differ, ${count("undecided")} undecided${besides}`;
 }
 
-/** Splits the verdicts by kind of evidence, as the manual counts them. */
+/** Breaks down the verdicts by kind of evidence, using the same groups as the manual. */
 function byEvidence(cases: readonly ReproducedCase[]): string[] {
   const classified = classify(cases);
   const lines = Object.entries(GROUPS).flatMap(([title, belongs]) => {

@@ -1,4 +1,4 @@
-/** Reads the flags that say where to simulate. */
+/** Parses the flags that select the backend and the number of threads. */
 import { readParameter } from "../../lib/core/parameters.ts";
 import { readPlace } from "../../lib/runs/place-name.ts";
 

@@ -1,4 +1,4 @@
-/** Runs a study for the shell: progress, its table, its files. After Ctrl-C the finished points are kept. */
+/** Runs a study from the command line: shows progress, prints the table, and writes the result files. */
 import { startDrawingBrowser } from "../../lib/charts/drawing-browser.ts";
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
 import type { Executor } from "../../lib/runs/executor.ts";
@@ -13,26 +13,26 @@ import { fileLines } from "./file-list.ts";
 import type { Progress } from "./progress.ts";
 import type { Terminal } from "./terminal.ts";
 
-/** What is run, and what becomes of it. */
+/** A study to run, and where to send its results. */
 export interface StudyRun {
-  /** The file that errors name. */
+  /** The file to name in errors. */
   readonly file: string;
   readonly study: Study<PointShape>;
   readonly options: RunOptions;
-  /** An executor made of the one that would be chosen. */
+  /** Wraps or replaces the default executor. */
   readonly over?: (chosen: Executor) => Executor;
   readonly onPlanned?: (plans: readonly PointPlan[]) => void;
-  /** Folder of the result's files. */
+  /** Output folder for the result files. */
   readonly out?: string | undefined;
   readonly json?: boolean | undefined;
-  /** What there is to say where no files were asked for. */
+  /** Line to print after the table if there is no output folder. */
   readonly hint: string;
 }
 
 /**
- * Runs a study, prints its table and writes its files.
+ * Runs a study, prints its table, and writes its files. After Ctrl-C, it keeps the finished points.
  *
- * @throws what kept points or files from being finished, once all else is shown
+ * @throws the error that stopped a point or the export, after printing the partial results
  */
 export async function runStudy(terminal: Terminal, progress: Progress, run: StudyRun): Promise<void> {
   const { study, json = false } = run;
@@ -62,7 +62,7 @@ export async function runStudy(terminal: Terminal, progress: Progress, run: Stud
   if ((lost ?? exported?.error) !== undefined) throw lost ?? exported?.error;
 }
 
-/** The result, and the error after which points are missing in it. */
+/** Runs the study. If it fails partway, returns the partial result and the error. */
 async function resultOf(
   { endingAtOnce = (work) => work() }: Terminal,
   { file, study, over, out, onPlanned = () => {} }: StudyRun,
@@ -89,7 +89,7 @@ async function resultOf(
   }
 }
 
-/** A refusal of what a file states, with the file. */
+/** Prefixes a DomainError or UsageError with the name of the study file. */
 function inFile(file: string, error: unknown): unknown {
   const Kind = [DomainError, UsageError].find((kind) => error instanceof kind);
   return Kind === undefined
@@ -97,12 +97,12 @@ function inFile(file: string, error: unknown): unknown {
     : new Kind(`${file}: ${(error as Error).message.replace(/^scenario: /, "")}`, { cause: error });
 }
 
-/** Files that were written, and what is to be said of those that were not. */
+/** The files that were written, and the error if the export failed. */
 interface Exported extends Written {
   readonly error?: unknown;
 }
 
-/** Writes the files. What was finished before Ctrl-C is written all the same; a Ctrl-C while it writes ends that. */
+/** Exports the result, even if Ctrl-C stopped the study. A Ctrl-C during the export stops the export. */
 async function exportTo(
   terminal: Terminal,
   result: StudyResult,

@@ -1,8 +1,8 @@
-/** What several commands have in common on the command line. */
+/** Flags and types that several commands share. */
 import type { Command } from "commander";
 import type { Terminal } from "./terminal.ts";
 
-/** Runs a command for its exit code. */
+/** Runs a command and returns its exit code. */
 export type Action = (terminal: Terminal) => Promise<number>;
 export type Choose = (action: Action) => void;
 export type Add = (name: string, summary: string, example: string) => Command;
@@ -23,7 +23,7 @@ export const CONTROL_VARIATE_OPTION = [
   "remove known noise (arrivals, service, disks) from mean latencies where that saves operations",
 ] as const;
 
-/** Options of commands that simulate, as commander gives them. */
+/** Flags of the commands that simulate, as parsed by Commander. */
 export interface RunFlags {
   readonly workers?: string;
   readonly quiet?: boolean;

@@ -15,7 +15,7 @@ import type { Terminal } from "./terminal.ts";
 
 type Run<Flags> = (terminal: Terminal, name: string, flags: Flags) => Promise<number>;
 
-/** Adds the flags that all these commands share, and the action. */
+/** Adds the shared flags and the action to a command. */
 function withScenario<Flags extends ScenarioFlags>(
   command: Command,
   choose: Choose,

@@ -1,4 +1,6 @@
-/** `protolab simulate NAME key=value`: one system under one load, beside its model. */
+/**
+ * `protolab simulate NAME key=value`: simulates one system under one workload and compares it with its model.
+ */
 import { readSettings } from "../../lib/core/setting-texts.ts";
 import { withFewerRequests } from "../../lib/scenario/rare-requests.ts";
 import { simulateJson, simulateText } from "../../lib/scenario/simulation/report.ts";

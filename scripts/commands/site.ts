@@ -1,4 +1,4 @@
-/** `protolab site`: Explore, its stories and notebooks as a folder of pages that need no server. */
+/** `protolab site`: exports the Explore page, its stories, and notebooks as a static website. */
 import { type Pages, readyPages } from "../../lib/lab/pages.ts";
 import { writeSite } from "../../lib/lab/site.ts";
 import type { Terminal } from "./terminal.ts";
@@ -7,7 +7,10 @@ export interface SiteFlags {
   readonly notebook: readonly string[];
 }
 
-/** The workbench's pages; what makes them reads all formulas, which takes a second: only where they have changed. */
+/**
+ * Returns the workbench's pages. The builder takes a second to load all models, so it runs only if they are
+ * stale.
+ */
 export async function madePages(): Promise<Pages> {
   return readyPages() ?? (await (await import("../../lib/lab/build-pages.ts")).buildPages());
 }

@@ -14,7 +14,7 @@ export interface NamedSweepFlags {
   readonly fault?: readonly string[];
 }
 
-/** Reads a sweep of the systems in a comma-separated list. It loads those that are files. */
+/** Parses a sweep over a comma-separated list of systems, and loads any that are protocol files. */
 export async function readSweep(
   list: string,
   { over = [], set = [], fault = [] }: NamedSweepFlags,
@@ -25,7 +25,7 @@ export async function readSweep(
   return { ...fixed, axes: readAxes(WHERE, fixed, readSettings(WHERE, "--over", over)) };
 }
 
-/** Returns the sweep as a TypeScript module for a folder. */
+/** Returns the sweep as a TypeScript module whose imports are relative to `folder`. */
 export function scriptIn(folder: string, plan: SweepPlan, run: object = {}): string {
   const pathOf = (file: string): string => {
     const path = relative(resolve(folder), resolve(file)).replaceAll("\\", "/");
@@ -34,7 +34,10 @@ export function scriptIn(folder: string, plan: SweepPlan, run: object = {}): str
   return studyFileOf(plan, pathOf, run);
 }
 
-/** Writes the sweep as a study file for the parts that share an output folder, and returns its path. */
+/**
+ * Writes the sweep to a study file in the output folder, so that all parts can load it. Returns the file's
+ * path.
+ */
 export async function fileForParts(folder: string, plan: SweepPlan): Promise<string> {
   const file = inParts(folder, "sweep.ts");
   await writeAtomic(file, scriptIn(dirname(file), plan));

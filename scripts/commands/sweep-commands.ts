@@ -1,4 +1,4 @@
-/** The commands around `sweep`: a study here, in parts, and on many machines. */
+/** Declares `sweep` and the commands that distribute, merge, and archive sweeps. */
 import type { CollectFlags } from "./collect.ts";
 import {
   type Add,

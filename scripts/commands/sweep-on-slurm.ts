@@ -1,4 +1,7 @@
-/** `protolab sweep FILE.ts --on slurm`: the parts of a sweep as a job array of Slurm's, followed to its end and collected. */
+/**
+ * `protolab sweep --on slurm`: submits a sweep's parts as a Slurm job array, waits for it, and merges the
+ * results.
+ */
 
 import { randomInt } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
@@ -20,26 +23,25 @@ import { type Progress, progressOf } from "./progress.ts";
 import type { Stated, SweepFlags } from "./sweep.ts";
 import type { Terminal } from "./terminal.ts";
 
-/** What is asked of Slurm. */
+/** A sweep to run on Slurm. */
 export interface SlurmRun {
   readonly file: string;
-  /** Seen by the nodes under this very path. */
+  /** Output folder. The compute nodes must see it at the same path. */
   readonly folder: string;
   readonly wanted: Wanted;
-  /** Options of `sbatch`. */
+  /** Options for `sbatch`. */
   readonly words: readonly string[];
-  /** Parts that may run at the same time; undefined for no limit. */
+  /** Maximum number of parts that run at once, or undefined for no limit. */
   readonly atOnce: number | undefined;
   readonly flags: Omit<CollectFlags, "finish" | "out" | "workers">;
 }
 
-/** What `--on` calls it. */
+/** The value of `--on` that selects Slurm. */
 export const SLURM = "slurm";
 
-/** Parts that a study may have. */
 const MOST_PARTS = 100_000;
 
-/** Options of `sbatch` that are set here, or that keep it from submitting at once. */
+/** `sbatch` options that users may not pass, with the reason for each. */
 const NOT_THEIRS: Readonly<Record<string, string>> = {
   array: "the parts are its tasks; --parts sets their number, --max-running how many run at the same time",
   parsable: "it is set already",
@@ -49,7 +51,11 @@ const NOT_THEIRS: Readonly<Record<string, string>> = {
 };
 const SHORT: Readonly<Record<string, string>> = { a: "array", W: "wait" };
 
-/** The user's options of `sbatch`. @throws UsageError for one that cannot be the user's */
+/**
+ * Splits `--slurm` into `sbatch` arguments.
+ *
+ * @throws UsageError for a reserved option
+ */
 function readWords(text: string): string[] {
   const words = wordsOf(text);
   for (const word of words) {
@@ -61,7 +67,7 @@ function readWords(text: string): string[] {
   return words;
 }
 
-/** Reads the options of a run on Slurm. */
+/** Parses and validates the flags of a sweep on Slurm. */
 export function slurmRun(file: string, flags: SweepFlags, stated: Stated): SlurmRun {
   const { out: folder, quiet, json } = flags;
   if (folder === undefined)
@@ -96,8 +102,8 @@ export function slurmRun(file: string, flags: SweepFlags, stated: Stated): Slurm
 }
 
 /**
- * Submits what a folder lacks, follows the job to its end, and collects. Where the folder's job still runs, that one is
- * followed.
+ * Submits the unfinished parts, waits for the job, and merges the results. If a job for this folder is still
+ * active, it reattaches to that job instead of submitting.
  */
 export async function sweepOnSlurm(terminal: Terminal, run: SlurmRun): Promise<number> {
   const { file, folder, wanted, flags } = run;
@@ -116,10 +122,10 @@ export async function sweepOnSlurm(terminal: Terminal, run: SlurmRun): Promise<n
   return 0;
 }
 
-/** The jobs in an error or a note: `job 41`, `job 41, 42`. */
+/** Formats job IDs for a message, such as `job 41` or `job 41, 42`. */
 const nameOf = (jobs: readonly PartsJob[]): string => `job ${jobs.map(({ id }) => id).join(", ")}`;
 
-/** The jobs that simulate missing parts: those that still do, or new ones. */
+/** Returns the folder's active jobs, or submits the unfinished parts if there are none. */
 async function jobsOf(
   terminal: Terminal,
   { folder, words, atOnce, flags }: SlurmRun,
@@ -146,10 +152,13 @@ async function jobsOf(
   return jobs;
 }
 
-/** Milliseconds between two calls of `squeue`, the first and the longest: frequent calls slow Slurm down for everybody. */
+/**
+ * Initial and maximum `squeue` polling interval, in milliseconds. Frequent polling slows Slurm for all its
+ * users.
+ */
 const [SOON, SELDOM] = [500, 15_000];
 
-/** Shows the progress of jobs until they have ended or the terminal's signal aborts. */
+/** Shows the jobs' progress until they end or the command is interrupted. */
 async function follow(
   { signal }: Terminal,
   progress: Progress,
@@ -177,7 +186,10 @@ async function follow(
   }
 }
 
-/** Refuses to wait for a held job: only a user or an administrator can release it. */
+/**
+ * Throws if all remaining tasks are held, because they will not start until a user or administrator releases
+ * them.
+ */
 function refuseHeld(jobs: readonly PartsJob[], { running, reasons }: ArrayState): void {
   if (running.length > 0 || !reasons.every((reason) => /held/i.test(reason))) return;
   throw new DataError(

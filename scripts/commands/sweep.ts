@@ -38,10 +38,10 @@ export interface SweepFlags extends NamedSweepFlags {
   readonly json?: boolean;
 }
 
-/** What there is for who wants more than the table. */
+/** Hint printed when `--out` is not given. */
 const NOT_WRITTEN = "No files were written: --out FOLDER writes the report, charts and tables";
 
-/** What a command line says of a run. */
+/** The seed and run options given on the command line. */
 export interface Stated {
   readonly seed: number | null;
   readonly options: Partial<Pick<RunOptions, "precision" | "controlVariate" | "on" | "workers" | "part">>;
@@ -89,7 +89,10 @@ export async function sweep(terminal: Terminal, target: string, flags: SweepFlag
   return sweepStudy(terminal, file, given, async () => ({ study: studyOf(plan), run: {} }));
 }
 
-/** Whether the target is a list of systems. A single file is a study unless it is swept with `--over` and exports a protocol. */
+/**
+ * Whether the target is a list of systems rather than a study file. An existing file counts as a protocol
+ * only if `--over` is given and the file exports no study.
+ */
 async function namesSystems(target: string, { over = [] }: SweepFlags): Promise<boolean> {
   const isNamed = findProtocol(target) !== undefined || productIndex.has(target);
   if (!isNamed && existsSync(target))
@@ -124,7 +127,11 @@ function sweepFile(terminal: Terminal, file: string, flags: SweepFlags): Promise
   });
 }
 
-/** @param file names the study in errors. Parts and Slurm load the study from it. */
+/**
+ * Runs a study locally, as one part, or on Slurm.
+ *
+ * @param file the name for errors, and the file from which parts and Slurm tasks load the study
+ */
 async function sweepStudy(
   terminal: Terminal,
   file: string,
@@ -159,7 +166,7 @@ async function sweepStudy(
   return 0;
 }
 
-/** A part of a study whose folder all parts share. */
+/** Prepares one part of a study, and returns it with the path of its journal in the shared output folder. */
 async function partInto(
   { endingAtOnce = (work) => work() }: Terminal,
   file: string,

@@ -1,36 +1,37 @@
 /**
- * What a command sees of the world: two streams to write to, a signal that says stop, and how wide the screen is.
+ * A command's interface to its process: the output streams, the abort signal, and the screen width.
  *
- * Commands never touch `process`: tests call them with a terminal that keeps what was written.
+ * Commands write through a `Terminal` instead of `process`, so that tests can capture their output.
  */
 
 import { setMaxListeners } from "node:events";
 
-/** Where a command writes and what tells it to stop. */
+/** The output streams and abort signal of a command. */
 export interface Terminal {
-  /** Results: standard output. Adds no newline. */
+  /** Writes results to standard output. Adds no newline. */
   out(text: string): void;
-  /** Errors, notes and progress: standard error. Adds no newline. */
+  /** Writes errors, notes, and progress to standard error. Adds no newline. */
   err(text: string): void;
-  /** Whether standard error is a screen on which a line can be written over. */
+  /** Whether standard error is a TTY, on which a line can be redrawn. */
   readonly interactive: boolean;
-  /** Columns of the screen. */
+  /** Screen width in columns. */
   readonly width: number;
-  /** Aborted by Ctrl-C or SIGTERM with an `Interrupted` as its reason. */
+  /** Aborts on Ctrl-C or SIGTERM, with an `Interrupted` error as the reason. */
   readonly signal: AbortSignal;
   /**
-   * Work that leaves nothing to be kept, such as loading a user's file: a signal ends the process on the spot, even where that
-   * work never rests. Absent: it is heard as ever.
+   * Runs `work` with the signal handlers removed, so that Ctrl-C kills the process even if `work` never
+   * yields. Use it for work with no partial results, such as loading a user's file. If absent, call `work`
+   * directly.
    */
   readonly endingAtOnce?: (<Result>(work: () => Promise<Result>) => Promise<Result>) | undefined;
-  /** Whether an error shows where it came from. */
+  /** Whether to print stack traces with errors. */
   readonly debug: boolean;
 }
 
-/** Signals that end a command after it has left what is finished, with their exit codes. */
+/** Signals that stop a command gracefully, and their exit codes. */
 const CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
-/** Why a command was told to stop. */
+/** The abort reason after SIGINT or SIGTERM. */
 export class Interrupted extends Error {
   override readonly name = "Interrupted";
   readonly code: number;
@@ -41,15 +42,18 @@ export class Interrupted extends Error {
   }
 }
 
-/** The exit code of an aborted signal: 130 after Ctrl-C, 143 after SIGTERM. */
+/** Returns the exit code for an aborted signal: 130 after Ctrl-C, or 143 after SIGTERM. */
 export function interruptionCode(signal: AbortSignal): number {
   return signal.reason instanceof Interrupted ? signal.reason.code : CODES.SIGINT;
 }
 
-/** The terminal of this process. The first signal asks the command to stop, a second one ends it on the spot. */
+/**
+ * Creates the terminal for this process. The first signal stops the command gracefully, and a second exits at
+ * once.
+ */
 export function processTerminal(): Terminal {
   const controller = new AbortController();
-  // Every task on a worker thread listens; hundreds of them are no leak.
+  // Each worker task adds a listener, so hundreds of listeners do not indicate a leak.
   setMaxListeners(0, controller.signal);
   const names = ["SIGINT", "SIGTERM"] as const;
   const hear = (name: (typeof names)[number]): void => {
@@ -65,7 +69,7 @@ export function processTerminal(): Terminal {
     width: process.stdout.columns || process.stderr.columns || 100,
     signal: controller.signal,
     endingAtOnce: async (work) => {
-      // With nobody to hear it, the system itself ends the process.
+      // With no handler installed, a signal takes its default action and kills the process.
       for (const name of names) process.off(name, hear);
       try {
         return await work();
@@ -77,7 +81,7 @@ export function processTerminal(): Terminal {
   };
 }
 
-/** `protolab models | head -1`: the reader has seen enough, which is no error. A full disk is one. */
+/** Exits with 0 on a closed pipe, as in `protolab models | head -1`, and with 1 on other write errors. */
 function leaveOnBrokenPipe(error: NodeJS.ErrnoException): void {
   if (error.code === "EPIPE") {
     // A command that still has files to write carries on without its output.

@@ -1,4 +1,4 @@
-/** `protolab worker`: this machine's threads for whoever simulates by the same Redis. */
+/** `protolab worker`: runs simulation tasks from a Redis queue on this machine's threads. */
 import { UsageError } from "../../lib/core/errors.ts";
 import { processors } from "../../lib/runs/builtin.ts";
 import { isRedis } from "../../lib/runs/place-name.ts";
@@ -13,10 +13,10 @@ export interface WorkerFlags {
   readonly quiet?: boolean;
 }
 
-/** Milliseconds between two lines that say how much is done. */
+/** Minimum time between progress lines in a log, in milliseconds. */
 const MINUTE = 60_000;
 
-/** Takes work until Ctrl-C. */
+/** Processes tasks until Ctrl-C. */
 export async function worker(terminal: Terminal, flags: WorkerFlags): Promise<number> {
   if (!isRedis(flags.redis))
     throw new UsageError(`worker: redis must be an address such as redis://HOST:PORT, got ${flags.redis}`);

@@ -1,8 +1,8 @@
 /**
  * Checks every MCP tool argument before it reaches a command line.
  *
- * Importing a protocol file runs it, so an assistant may name only shipped systems and the files that the user
- * listed at startup. No argument may look like a flag.
+ * Importing a protocol file runs it, so an assistant may name only built-in systems and the files that the
+ * user listed at startup. No argument may look like a flag.
  */
 import { resolve } from "node:path";
 import { DataError, show, UsageError, unknownName } from "../../lib/core/errors.ts";
@@ -114,7 +114,7 @@ function rejectProductFile(tool: string, given: Arguments): void {
     );
 }
 
-/** Returns the name of a shipped system or the path of a listed file. */
+/** Returns the name of a built-in system or the path of an allowed file. Throws for anything else. */
 function system(name: string, files: AllowedFiles): string {
   if (protocolIndex.has(name)) return name;
   const listed = files.get(name) ?? [...files.values()].find((path) => path === resolve(name));

@@ -20,7 +20,7 @@ const SCHEMAS = {
   systems: STRING,
   /** Search words, or the name of a system. */
   topic: STRING,
-  /** Texts of settings, each of which may start with the name of a system. */
+  /** Strings of settings, each of which may start with the name of a system. */
   designs: { ...LIST, items: LONG_STRING },
 } as const;
 

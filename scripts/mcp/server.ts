@@ -2,8 +2,8 @@
  * `protolab mcp`: serves commands as Model Context Protocol tools over standard input and output.
  *
  * Each tool runs one command line and returns its output, followed by the command that repeats it. Every
- * argument must match the tool's schema and pass `mcp-gate.ts` first. The server saves results only in the
- * folder that the user names.
+ * argument must match the tool's schema and pass `gate.ts` first. The server saves results only in the folder
+ * that the user names.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";

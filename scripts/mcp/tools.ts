@@ -5,7 +5,7 @@ import { type Argument, argumentOfKind, type Signature } from "./schema.ts";
 
 export interface Tool extends Signature {
   readonly description: string;
-  /** Builds the words after `protolab` from arguments that have passed the gate. */
+  /** Builds the command-line arguments from tool arguments that `admit` has checked. */
   words(given: Arguments): readonly string[];
 }
 
@@ -29,7 +29,10 @@ const pairs = (given: unknown, flag: string): string[] =>
   Object.entries((given ?? {}) as Arguments).flatMap(([name, value]) => [flag, `${name}=${value}`]);
 const listed = (given: unknown, flag: string): string[] =>
   ((given ?? []) as readonly string[]).flatMap((value) => [flag, value]);
-/** Builds the faults and settings. Adds a default seed, so that the returned command repeats the numbers. */
+/**
+ * Builds the fault and setting flags. The seed defaults to 1, so that the returned command reproduces the
+ * result.
+ */
 const scenario = ({ faults, settings }: Arguments): string[] => [
   ...listed(faults, "--fault"),
   ...pairs({ seed: 1, ...(settings as Arguments) }, "--set"),

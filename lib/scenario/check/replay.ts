@@ -1,4 +1,4 @@
-/** Failures of `protolab check` again: the command that shows one with the same hash, and what `--schedule` prints. */
+/** Replays failures that `protolab check` found, and formats the commands that replay them. */
 
 import { type CampaignResult, campaignSystem, walkJudge } from "../../campaign/campaign.ts";
 import type { CampaignTask } from "../../campaign/run-campaigns.ts";
@@ -11,7 +11,7 @@ import { recordWalk } from "../../simulation/untimed/walk.ts";
 import { reportSchedule, type ScheduleReport } from "../../study/results/schedule-report.ts";
 import { argumentOf } from "../source.ts";
 
-/** What a task tries: a mutant brings its own nodes and settings. */
+/** Returns the protocol and system that a task tests. A mutant may supply its own node count and settings. */
 export function triedBy(task: CampaignTask): {
   readonly protocol: AnyProtocol;
   readonly system: Pick<CampaignTask, "nodes" | "settings" | "semantics">;
@@ -29,7 +29,9 @@ export function triedBy(task: CampaignTask): {
   };
 }
 
-/** One command for the first failure of each kind, with the hash that it prints again. */
+/**
+ * Returns replay commands, with trace hashes, for the first failed walk, failed schedule, and stuck schedule.
+ */
 export function seeLines(
   task: CampaignTask,
   { walks, schedules }: CampaignResult,
@@ -57,13 +59,13 @@ function walkHash(task: CampaignTask, seed: number): string {
   return recordWalk(protocol, { nodes: network.placement.length, settings }, seed, { judge, semantics }).hash;
 }
 
-/** The schedule of a seed again. */
+/** Replays the fault schedule with the given seed. */
 export function scheduleOf(task: CampaignTask, seed: number): ScheduleReport {
   const { protocol, system } = triedBy(task);
   return reportSchedule(protocol, seed, system);
 }
 
-/** A schedule as text: what was drawn, and what came of it. */
+/** Formats a fault schedule: its outcome, its faults, and its clients. */
 export function scheduleText(name: string, report: ScheduleReport): string {
   const { seed, hash, faults, clients, violation, undecided, unserved } = report;
   const end =

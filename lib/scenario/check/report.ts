@@ -1,4 +1,4 @@
-/** The result of one fuzzing task as text. */
+/** Formats the result of one fuzzing task. */
 import { type CampaignResult, runsFor95 } from "../../campaign/campaign.ts";
 import type { CampaignTask } from "../../campaign/run-campaigns.ts";
 import { columns } from "../../core/text-table.ts";
@@ -38,7 +38,7 @@ export function lineOf(task: CampaignTask, { walks, schedules }: CampaignResult)
   ].join("\n");
 }
 
-/** Histories of which nobody knows whether they are right. */
+/** Reports the histories for which the linearizability check reached its step limit. */
 function undecidedLines({ walks, schedules }: CampaignResult): string[] {
   const parts = [
     ...(walks.undecided > 0 ? [`${walks.undecided} walks`] : []),
@@ -50,7 +50,9 @@ function undecidedLines({ walks, schedules }: CampaignResult): string[] {
   ];
 }
 
-/** Events that ought to happen now and then, and hardly did: what was not reached was not checked. */
+/**
+ * Reports `sometimes` events that occurred in under 1% of runs, because their code paths were barely tested.
+ */
 function rareLines(task: CampaignTask, { walks, schedules }: CampaignResult): string[] {
   if (task.mutant !== null) return [];
   return Object.keys(schedules.sometimes).flatMap((name) => {

@@ -10,7 +10,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed, mutantsOf } from "../../protocols/mutants.ts";
 import { requireCalls } from "../../protocols/require-calls.ts";
 
-/** The amount of fuzzing and the system to fuzz, as text. */
+/** The flags of `check` that say which system to fuzz and for how many runs, still unparsed. */
 export interface CheckSettings {
   readonly walks: string;
   readonly schedules: string;
@@ -27,7 +27,9 @@ export const whole = (name: string, text: string, min: number): number => {
   return readParameter("check", name, text, rule, true) as number;
 };
 
-/** By default, a protocol that bears lying nodes gets the smallest group in which one may lie. */
+/**
+ * Returns the cluster size. For a BFT protocol, the default is raised until it tolerates one Byzantine node.
+ */
 function nodesOf(name: string, flags: CheckSettings): number {
   const nodes = whole("nodes", flags.nodes, 1);
   const protocol = protocolNamed(name);
@@ -52,7 +54,7 @@ export function tasksOf(protocol: string, flags: CheckSettings): CampaignTask[] 
     from: whole("from", flags.from, 0),
   };
   const mutants = flags.mutant !== undefined ? [mutantNamed(protocol, flags.mutant)] : mutantsOf(protocol);
-  // Settings that cannot be are refused here: an error that crosses a thread has lost its kind.
+  // Validate the settings here, because an error thrown on a worker thread loses its class.
   if (flags.mutant !== undefined || flags.mutants) {
     for (const { nodes, settings, semantics } of mutants)
       refuseEarly(
@@ -82,7 +84,7 @@ function refuseEarly(
   requireCalls("check", protocol, settings, { semantics });
 }
 
-/** Settings as values: a command line gives all of them as text. */
+/** Parses the protocol's settings from the `--set` flags. */
 function settingsOf(protocol: string, flags: CheckSettings): CampaignTask["settings"] {
   const { parameters } = protocolNamed(protocol);
   const { semantics: _, ...texts } = readSettings("check", "--set", flags.set);
@@ -96,7 +98,7 @@ function settingsOf(protocol: string, flags: CheckSettings): CampaignTask["setti
   );
 }
 
-/** What clients ask for, which is no setting of the protocol. */
+/** Extracts `semantics`, which selects the clients' operations and is not a protocol setting. */
 function semanticsIn(flags: CheckSettings): Pick<CampaignTask, "semantics"> {
   const { semantics } = readSettings("check", "--set", flags.set);
   return semantics === undefined ? {} : { semantics };

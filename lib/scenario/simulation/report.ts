@@ -1,4 +1,4 @@
-/** The outcome of one simulation as text and as JSON. */
+/** Formats the outcome of one simulation as text or JSON. */
 
 import type { SystemSpec } from "../../core/system.ts";
 import { columns, significant } from "../../core/text-table.ts";
@@ -16,12 +16,10 @@ import type { SimulateInput } from "../input.ts";
 import { modelLines } from "./model-lines.ts";
 import type { ShownMeasure, SimulateOutcome } from "./simulate.ts";
 
-/** The sentence that says what was billed, or null for a system without prices. */
+/** Describes the resources included in the cost. Returns null for a system without prices. */
 function billingOf(system: SystemSpec, measures: readonly ShownMeasure[]): string | null {
   return billingSentence(system, measures.find(({ name }) => name === "serversInUse")?.estimate.mean);
 }
-
-// ---- JSON ---------------------------------------------------------------------------------------------------------
 
 export function simulateJson(input: SimulateInput, outcome: SimulateOutcome): object {
   const { state, reason, replications, operations, warmUp, measures, unadjusted, first } = outcome;
@@ -66,15 +64,13 @@ function measureJson({ unit, estimate, quantiles }: ShownMeasure): object {
   return { unit, ...estimate, quantiles };
 }
 
-/** Messages sent of each kind, per operation: they add up to the total. */
+/** Returns the number of messages sent per operation, by message kind. */
 function perOperation({ messages, operations }: SimulateOutcome["first"]): Record<string, number> {
   const issued = Math.max(1, operations.issued);
   return Object.fromEntries(
     Object.entries(messages.sentByKind).map(([kind, count]) => [kind, count / issued]),
   );
 }
-
-// ---- text ---------------------------------------------------------------------------------------------------------
 
 export function simulateText(input: SimulateInput, outcome: SimulateOutcome): string[] {
   const { protocol, seed, seedChosen, used } = input;
@@ -117,12 +113,13 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
     ...(input.decidesOnce ? [] : utilisationLines(first)),
     `messages ${operations === 0 ? "" : "per operation "}by kind, first run: ${kindText(first)}`,
     `all ${audits} self-checks passed`,
-    // The diagnosis of all runs replaces the bottleneck that a protocol names for the first run.
+    // Omit the protocol's own bottleneck line. It covers only the first run, and the one above covers all
+    // runs.
     ...outcomeLines(first.outcome).filter((line) => !line.startsWith("bottleneck:")),
   ];
 }
 
-/** Characters of a value beyond which it does not widen its column, as a description in JSON would. */
+/** Values longer than this, such as inline JSON, do not widen the column. */
 const LONG_VALUE = 60;
 
 function settingLines(used: SimulateInput["used"]): string[] {
@@ -133,7 +130,7 @@ function settingLines(used: SimulateInput["used"]): string[] {
   );
 }
 
-/** How many requests the latencies are of. */
+/** Reports how many requests succeeded, because the latencies cover only those. */
 function requestLines({ requests, answers, refused, unanswered }: SimulateOutcome["requests"]): string[] {
   if (requests === 0) return [];
   if (answers === requests) return [`all ${requests} requests were answered`];
@@ -146,7 +143,7 @@ function requestLines({ requests, answers, refused, unanswered }: SimulateOutcom
   ];
 }
 
-/** What was asked and not reached, in the words of a sweep. */
+/** Explains why the requested precision was not reached. Returns no lines if it was. */
 function missedLines(outcome: SimulateOutcome): string[] {
   const { precisionReached, precision, measure, measures, operations } = outcome;
   const asked = measures.find(({ name }) => name === measure);
@@ -160,14 +157,14 @@ function missedLines(outcome: SimulateOutcome): string[] {
     return [
       `precision not reached: ${asked.title} depends on rare events (slow services, slow writes, large values, faults) that hardly occurred in this run; measure more operations`,
     ];
-  // Relative to the truth, which may lie a half-width below the mean: that is what the precision is of.
+  // Precision is relative to the true mean, which may be a half-width below the estimate.
   const off = halfWidth < mean / 2 ? `${significant((100 * halfWidth) / (mean - halfWidth), 2)} %` : "half";
   return [
     `precision not reached: the mean ${asked.title} may be off by ${off}, ${significant(100 * precision, 3)} % was asked; ${operations === 0 ? "more runs give narrower intervals" : "measure more operations"}`,
   ];
 }
 
-/** What control variates have adjusted, as it was measured. */
+/** Reports the raw values of the means that control variates adjusted. */
 function unadjustedLines({ unadjusted, measures }: SimulateOutcome): string[] {
   const texts = measures.flatMap(({ name, title, dimension }) => {
     const measured = unadjusted?.[name as keyof typeof unadjusted];
@@ -178,10 +175,14 @@ function unadjustedLines({ unadjusted, measures }: SimulateOutcome): string[] {
   return texts.length === 0 ? [] : [`means adjusted by control variates; as measured: ${texts.join(", ")}`];
 }
 
-/** Times of an unstable system are no estimates of anything: they grow for as long as the run lasts. */
+/**
+ * Formats the table of metrics. Hides the latencies of an unstable system, which grow with the length of the
+ * run.
+ */
 function measureLines(measures: readonly ShownMeasure[], protocol: string, isUnstable: boolean): string[] {
   const labels = [...new Set(measures.flatMap((measure) => Object.keys(measure.quantiles)))];
-  // An idle station, or no refusal, needs no line; that no read was stale is a finding.
+  // Hide general metrics that are zero, such as an idle disk. Keep protocol metrics: zero stale reads is a
+  // result.
   const shown = measures.filter(({ name, estimate }) => estimate.mean !== 0 || !GENERAL_NAMES.includes(name));
   const rows = shown.map(({ name, title, dimension, estimate, quantiles }) => {
     const unit = columnUnit(dimension, [estimate.mean]);
@@ -199,7 +200,7 @@ function measureLines(measures: readonly ShownMeasure[], protocol: string, isUns
   return columns([["measure", "mean", ...labels, "n"], ...rows]);
 }
 
-/** A quantile with its interval, in the unit of its column. */
+/** Formats a quantile with its unit and confidence interval. */
 function spanText(interval: Interval, dimension: Dimension): string {
   const unit = columnUnit(dimension, [interval.mean]);
   const number = (value: number): string => significant(value / unit.factor, 4);
@@ -211,13 +212,13 @@ function bottleneckLines({ bottleneck }: SimulateOutcome): string[] {
   if (!bottleneck?.utilization) return [];
   const { utilization } = bottleneck;
   const { low, high } = utilization;
-  // Locks are not measured, so a mostly idle resource may not be the limit.
+  // Lock contention is not measured, so the busiest resource may not be the bottleneck if it is mostly idle.
   return [
     `${mayLimit({ utilization }) ? "bottleneck" : "busiest resource"}: ${bottleneck.resource}, ${percentSpan(low, high)} busy`,
   ];
 }
 
-/** More nodes than this are told together. */
+/** Above this node count, only the mean and maximum utilization are shown. */
 const MOST_NODES_TOLD = 16;
 
 function utilisationLines({ utilisation }: SimulateOutcome["first"]): string[] {
@@ -242,7 +243,7 @@ function kindText(first: SimulateOutcome["first"]): string {
   return `${each}; together ${significant(total, 4)}`;
 }
 
-/** What the run ended with, its most telling line last. */
+/** Formats the final state that the protocol reports, such as its leader and term. */
 function outcomeLines(outcome: Readonly<Record<string, string | number>>): string[] {
   return Object.entries(outcome).map(([key, value]) => `${key}: ${value}`);
 }

@@ -1,4 +1,4 @@
-/** Runs what `simulate` was asked for: a steady state through a study, or independent decisions one after the other. */
+/** Runs `protolab simulate`: a steady-state study, or independent runs of a protocol that decides once. */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { UsageError } from "../../core/errors.ts";
@@ -33,7 +33,7 @@ import { withoutIdleDefaults } from "../idle-defaults.ts";
 import { runOptionsOf, type SimulateInput } from "../input.ts";
 import { ownComparison, ownModels } from "../own-models.ts";
 
-/** A measure with its interval; SI units. */
+/** A metric with its confidence interval, in SI units. */
 export interface ShownMeasure {
   readonly name: string;
   readonly title: string;
@@ -43,44 +43,53 @@ export interface ShownMeasure {
   readonly quantiles: Readonly<Record<string, Interval>>;
 }
 
-/** What a simulation came to. */
+/** The results of one simulation, over all its runs. */
 export interface SimulateOutcome
   extends Pick<StudyRow, "warnings" | "bottleneck" | "unfinished" | "predictions" | "comparisons"> {
-  /** `steady`, or why there is no mean to claim; `decided` for runs that end. */
+  /**
+   * `steady`, `decided` for a protocol that decides once, or a state that explains why there is no valid
+   * mean.
+   */
   readonly state: string;
   readonly reason: string | null;
   readonly replications: number;
-  /** Measured operations of each; 0 without clients. */
+  /** Measured operations per run, or 0 without clients. */
   readonly operations: number;
   readonly warmUp: number;
-  /** Whether the mean commit latency, or what else was asked of, is as narrow as was asked; null where a number of replications was, or no mean is claimed. */
+  /**
+   * Whether the requested precision was reached. Null if the number of runs was fixed or there is no valid
+   * mean.
+   */
   readonly precisionReached: boolean | null;
-  /** What the precision was asked of first; absent of decisions. */
+  /** The first metric that the precision applies to. Absent for a protocol that decides once. */
   readonly measure?: string;
-  /** What was asked of it, relative to the mean. */
+  /** Target half-width of the confidence interval, relative to the mean. */
   readonly precision: number;
   readonly measures: readonly ShownMeasure[];
-  /** Mean latencies as measured, where control variates have adjusted them. */
+  /** Raw mean latencies. Present only if control variates adjusted them. */
   readonly unadjusted?: NonNullable<StudyRow["unadjusted"]>;
-  /** The first replication, for its outcome, its messages and its audits. */
+  /** The first run, which supplies the final state, message counts, and self-checks for the report. */
   readonly first: RunResult;
-  /** What became of the measured requests of all replications. */
+  /** Outcomes of the measured requests in all runs. */
   readonly requests: RequestCounts;
-  /** Audits of all replications; every one has held, or the run would have failed. */
+  /** Number of self-checks in all runs. All of them passed, because a failed check throws. */
   readonly audits: number;
 }
 
 const QUANTILES = [0.5, 0.9, 0.99] as const;
-/** What a run of no point is called in seeds. */
+/** Key of the empty sweep point, used to derive each run's seed. */
 const KEY = pointKey({});
 
 export interface SimulateOptions extends Pick<RunOptions, "workers" | "controlVariate"> {
   readonly signal: AbortSignal;
-  /** Receives the fraction that is done, and a line that describes it. */
+  /** Receives the fraction completed and a status line. */
   readonly progress: (fraction: number, text: string) => void;
 }
 
-/** Simulates one system. Returns the input without any idle defaults, and a null outcome if the signal aborted first. */
+/**
+ * Simulates one system. Returns the input with ineffective defaults removed, and the outcome. The outcome is
+ * null if the signal aborted before there was a result.
+ */
 export async function simulateOnce(
   asked: SimulateInput,
   options: SimulateOptions,
@@ -122,7 +131,8 @@ async function runSteady(
   const [row] = result.rows;
   if (row === undefined) return null;
   const moments = momentsAmong(result.facts.measures);
-  // As the study ran it: where nobody is served, it would go on until its limit of events.
+  // Apply the study's time limit. Without it, a run that serves no client would continue up to the event
+  // limit.
   const maxSeconds = asked
     ? longestRun({ system, workload, operations: row.operations }, row.warmUp)
     : horizonOf(system, moments, horizon);
@@ -162,7 +172,8 @@ const countsOf = ({ requests, answers, refused, unanswered }: RequestCounts): Re
 });
 
 /**
- * What was asked for comes first. Latencies of a run that is not steady are shown too: its state says that they depend on its length.
+ * Lists the metrics, with the requested ones first. Includes the transient latencies of a run without a
+ * steady state, which the report marks as dependent on run length.
  */
 function measuresOf(
   row: StudyRow,
@@ -180,16 +191,19 @@ function measuresOf(
   });
 }
 
-/** Independent decisions have no load to diagnose, and no model. */
+/** Runs that decide once have no bottleneck analysis and no model to compare with. */
 const NO_FINDINGS = { bottleneck: null, unfinished: {}, predictions: [], comparisons: [] } as const;
 
-/** Decisions between two looks at the signal. */
+/** Number of decisions between yields to the event loop, which let the abort signal fire. */
 const BATCH = 25;
 
-/** Events an operation may take: proposers who try again before a round trip is over would duel for ever. */
+/**
+ * Event limit per operation. Dueling proposers that retry faster than a round trip would otherwise never
+ * stop.
+ */
 const DUEL = 1e5;
 
-/** Simulates independent runs that end with a decision. @returns null when it was interrupted before two were done */
+/** Simulates independent runs that each end with a decision. Returns null if fewer than two finished. */
 async function runDecisions(
   input: SimulateInput,
   { progress, signal }: SimulateOptions,
@@ -258,7 +272,7 @@ async function runDecisions(
   };
 }
 
-/** Messages of a decision, and what every run says of its outcome in numbers. */
+/** Returns metrics for the messages per decision and for each numeric outcome field that all runs report. */
 const counted = (
   messages: readonly number[],
   numbers: ReadonlyMap<string, readonly number[]>,
@@ -269,7 +283,9 @@ const counted = (
     .map(([key, values]) => plain(key, key, values)),
 ];
 
-/** A number of each run; what is never below 0 has no interval below 0. */
+/**
+ * Builds a dimensionless metric from one value per run. The interval is clipped at 0 for nonnegative values.
+ */
 const plain = (name: string, title: string, values: readonly number[]): ShownMeasure => ({
   name,
   title,
@@ -279,7 +295,7 @@ const plain = (name: string, title: string, values: readonly number[]): ShownMea
   quantiles: {},
 });
 
-/** State of the decisions and why it is so. */
+/** Classifies the runs by whether all, some, or none of the requests succeeded. */
 function stateOf(
   requests: RequestCounts,
   isDecided: boolean,
@@ -291,10 +307,13 @@ function stateOf(
   return { state: "partly answered", reason: lossMessage(requests) };
 }
 
-/** Sections of replications, each long enough for a quantile: see `sectionedQuantile`. */
+/** Number of groups that the runs are split into for quantile intervals. See `sectionedQuantile`. */
 const SECTIONS = 10;
 
-/** Operations of one run are correlated, runs are not: means by run, quantiles by groups of runs. */
+/**
+ * Estimates a latency. Operations within a run are correlated, so the mean's interval uses per-run means, and
+ * the quantiles' intervals use groups of runs.
+ */
 function latency(name: keyof typeof LATENCIES, runs: readonly (readonly number[])[]): ShownMeasure | null {
   const { title, dimension } = LATENCIES[name];
   const means = runs
