@@ -22,14 +22,15 @@ import type * as rowExporting from "./study/results/row-export.ts";
 import type * as protocolFormulas from "./study/sizing/protocol-formulas.ts";
 
 const needsNode = (what: string) => (): never => {
-  throw new UsageError(`${what}: a browser's page cannot do this; run it in Node`);
+  throw new UsageError(`${what}: not available in a browser; run it in Node`);
 };
 const needsDisk = (what: string) => async (): Promise<never> => needsNode(what)();
 
 /** Runs the work on the calling thread, which should be a web worker so that the page stays responsive. */
 export const openPlace: typeof places.openPlace = async ({ work, on = THREADS, journal }, given = null) => {
   if (on !== THREADS) throw new UsageError(`${work.where}: on must be ${THREADS} in a browser`);
-  if (journal !== null) throw new UsageError(`${work.where}: journal needs a disk, and a browser has none`);
+  if (journal !== null)
+    throw new UsageError(`${work.where}: journal needs a file system, so it is not available in a browser`);
   return { executor: given ?? inThisThread, close: async () => {} };
 };
 

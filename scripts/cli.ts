@@ -82,14 +82,14 @@ function report(error: unknown, terminal: Terminal): number {
 
 // No trailing newline, because Commander appends one. `scripts/record/command-lines.ts` parses this string.
 const EXIT_CODES =
-  "Exit codes: 0 success; 1 a wrong value or file, or a failed run or check; 2 an unknown name or\noption, or a wrong call; 130 and 143 after Ctrl-C and SIGTERM.";
+  "Exit codes: 0 success; 1 invalid value or file, or a failed run or check; 2 unknown name or\noption, or incorrect usage; 130 after Ctrl-C; 143 after SIGTERM.";
 
 const FOR_MAINTAINERS = ["policies", "coverage", "bench"];
 
 /** Builds the command tree. Parsing a command line passes the selected action to `choose`. */
 export function buildProgram(terminal: Terminal, choose: Choose): Command {
   const program = new Command("protolab")
-    .description("How fast is this distributed protocol, and how good is the formula for it?")
+    .description("Simulate distributed systems and compare them with analytical models.")
     .version(protolabVersion(), "--version", "print the version")
     .helpOption("--help", "print this help")
     .helpCommand(false)
@@ -127,7 +127,7 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
 function addCatalogue(add: Add, choose: Choose): void {
   add(
     "models [name]",
-    "list the closed-form models, search them by keyword, or show one with its equations",
+    "list the analytical models, search them by keyword, or show one with its equations",
     "models mm1",
   )
     .option(...JSON_OPTION)
@@ -136,7 +136,7 @@ function addCatalogue(add: Add, choose: Choose): void {
     );
   add(
     "protocols [name]",
-    "list the protocols, search them by keyword, or show the parameters of one (a name, or a file with your own)",
+    "list the protocols, search them by keyword, or show the settings of a protocol or protocol file",
     "protocols raft",
   )
     .option(...JSON_OPTION)
@@ -145,7 +145,7 @@ function addCatalogue(add: Add, choose: Choose): void {
     );
   add(
     "products [name]",
-    "list products such as etcd that can be simulated by their own settings",
+    "list the products, such as etcd, that can be simulated with their native settings, or show one",
     "products haproxy",
   )
     .option(...JSON_OPTION)
@@ -154,7 +154,7 @@ function addCatalogue(add: Add, choose: Choose): void {
     );
   add(
     "cite [names...]",
-    "print how to cite Protolab and the works behind formulas, protocols and published tables, as BibTeX",
+    "print BibTeX for Protolab and for the sources of models, protocols, and published tables",
     "cite mmc raft > references.bib",
   ).action((names: readonly string[]) =>
     choose(async (t) => {
@@ -162,13 +162,18 @@ function addCatalogue(add: Add, choose: Choose): void {
       return 0;
     }),
   );
-  const model = 'model mm1 --set arrivalRate="800 1/s" --set serviceTime="1 ms"';
-  add("model <name> [settings...]", "evaluate a closed-form model", model)
-    .option("--set <key=value>", "an input; may be repeated; values take units", collect, [])
-    .option("--over <key=values>", "an input to sweep, written as for sweep; may be repeated", collect, [])
-    .option("--grid <key=from:to:count[log]>", "the same as --over, by a count of values", collect, [])
-    .option("--out <file>", "with --over: draw a chart there, as .svg, .png, .pdf, or .html")
-    .option("--plot <output>", "with --out: the output to draw (default: the first)")
+  const model = "model mm1 --set arrivalRate=800/s --set serviceTime=1ms";
+  add("model <name> [settings...]", "evaluate an analytical model", model)
+    .option("--set <key=value>", "an input and its value, with a unit; repeatable", collect, [])
+    .option("--over <key=values>", "an input to sweep and its values, as for sweep; repeatable", collect, [])
+    .option(
+      "--grid <key=from:to:count[log]>",
+      "like --over, with count values spaced linearly or logarithmically",
+      collect,
+      [],
+    )
+    .option("--out <file>", "with --over: write a chart to this file (.svg, .png, .pdf, or .html)")
+    .option("--plot <output>", "with --out: the output to plot (default: the first)")
     .option(...JSON_OPTION)
     .action((name: string, more: readonly string[], options: ModelQuery) =>
       choose(async (t) =>
@@ -179,8 +184,8 @@ function addCatalogue(add: Add, choose: Choose): void {
       ),
     );
   add(
-    "fit <law> <file> [others...]",
-    "fit a distribution to latencies (latency), the universal scalability law to throughputs (usl), or the costs of a product to your benchmarks of it",
+    "fit <kind> <file> [others...]",
+    "fit measurements: a latency distribution (latency), the universal scalability law (usl), or a product's processing costs (the product's name)",
     "fit latency ping.txt",
   )
     .option(...JSON_OPTION)
@@ -190,15 +195,18 @@ function addCatalogue(add: Add, choose: Choose): void {
 }
 
 function addLab(add: Add, choose: Choose): void {
-  add("lab [folder]", "the workbench in the browser: sliders, notebooks, reports", "lab")
-    .option("--port <number>", "port on this machine (default: each folder has its own)")
-    .option("--no-open", "print the address, do not open the browser")
-    .option("--app", "open a notebook, given in place of the folder, as an app: sliders and results, no code")
+  add("lab [folder]", "open the browser workbench, with interactive models, notebooks, and reports", "lab")
+    .option("--port <number>", "local port (default: a fixed port for each folder)")
+    .option("--no-open", "print the address without opening a browser")
+    .option(
+      "--app",
+      "given a notebook instead of a folder, open it as an app, with sliders and results but no code",
+    )
     .action((folder: string | undefined, options: LabFlags) =>
       choose(async (t) => (await import("./commands/lab.ts")).lab(t, folder ?? ".", options)),
     );
-  add("site <folder>", "write Explore and notebooks as web pages that need no server", "site public")
-    .option("--notebook <file>", "also publish this notebook, with its outputs; may be repeated", collect, [])
+  add("site <folder>", "export the workbench's Explore page and notebooks as a static website", "site public")
+    .option("--notebook <file>", "also publish this notebook, with its outputs; repeatable", collect, [])
     .action((folder: string, options: SiteFlags) =>
       choose(async (t) => (await import("./commands/site.ts")).site(t, folder, options)),
     );
@@ -207,13 +215,16 @@ function addLab(add: Add, choose: Choose): void {
 function addAssistants(add: Add, choose: Choose): void {
   add(
     "mcp",
-    "tools for AI assistants (Model Context Protocol): simulate, size, compare, check",
+    "run a Model Context Protocol server, so that AI assistants can use Protolab",
     "mcp --print-config",
   )
-    .option("--folder <folder>", "let the assistant save answers in this folder (default: it writes nothing)")
-    .option("--allow <file>", "let the assistant run the protocol in this file; may be repeated", collect, [])
+    .option(
+      "--folder <folder>",
+      "let the assistant save results in this folder (default: no files are written)",
+    )
+    .option("--allow <file>", "let the assistant run the protocol in this file; repeatable", collect, [])
     .option("--time-limit <time>", "stop a tool call after this time (default: 5 min)")
-    .option("--print-config", "print the assistant's configuration, with absolute paths, and exit")
+    .option("--print-config", "print the MCP client configuration, with absolute paths, and exit")
     .action((options: McpFlags) => choose(async (t) => (await import("./mcp/server.ts")).mcp(t, options)));
 }
 
@@ -222,20 +233,20 @@ function addNotebooks(add: Add, choose: Choose): void {
   add("notebook <files...>", "run notebooks from top to bottom, without Python", notebook)
     .option(
       "-p, --parameter <key=value>",
-      "set a parameter of the notebook, or name a table to run it once per row; may be repeated",
+      "set a notebook parameter, or give a table file to run the notebook once per row; repeatable",
       collect,
       [],
     )
     .option(
       "--out <file>",
-      "write the executed notebook to this file; if a cell fails, to NAME.failed.ipynb next to it (one notebook only)",
+      "write the executed notebook to this file, or to NAME.failed.ipynb if a cell fails (one notebook only)",
     )
-    .option("--in-place", "write the outputs into the notebook itself, if every cell ran")
+    .option("--in-place", "save the outputs in the notebook itself if every cell succeeds")
     .option(
       "--report <folder>",
-      "write a self-contained HTML report there; if a cell fails, as NAME.failed.html",
+      "write a self-contained HTML report to this folder, named NAME.failed.html if a cell fails",
     )
-    .option("--timeout <time>", "time limit of a cell", "10 min")
+    .option("--timeout <time>", "time limit per cell", "10 min")
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)
     .action((files: readonly string[], options: NotebookFlags) =>
@@ -243,15 +254,15 @@ function addNotebooks(add: Add, choose: Choose): void {
     );
   add(
     "export <path>",
-    "write a stored result again, as charts and tables",
+    "regenerate charts and tables from a stored result",
     "export report/my-study --formats svg,pdf",
   )
     .option(
       "--formats <list>",
-      "any of svg, png, pdf, html, csv, parquet, tex",
+      "comma-separated list of svg, png, pdf, html, csv, parquet, or tex",
       "svg,png,pdf,html,csv,parquet",
     )
-    .option("--out <folder>", "write them there (default: next to the result)")
+    .option("--out <folder>", "write the files to this folder (default: next to the result)")
     .option(...JSON_OPTION)
     .action((path: string, options: { formats: string; out?: string; json?: boolean }) =>
       choose(async (t) => (await import("./commands/export.ts")).exportResult(t, path, options)),
@@ -272,7 +283,7 @@ interface NotebookFlags {
 function addNew(add: Add, choose: Choose): void {
   add(
     "new <folder>",
-    "make a folder with two studies, a notebook and a protocol for you to edit",
+    "create a starter project with two studies, a notebook, and a protocol",
     "new my-study",
   ).action((folder: string) =>
     choose(async (t) => (await import("./commands/new.ts")).newProject(t, folder)),
@@ -280,16 +291,18 @@ function addNew(add: Add, choose: Choose): void {
 }
 
 function addKernel(add: Add, choose: Choose): void {
-  const kernel = add("kernel", "the TypeScript kernel for Jupyter and VS Code", "kernel install").helpCommand(
-    false,
-  );
+  const kernel = add(
+    "kernel",
+    "manage the TypeScript kernel for Jupyter and VS Code",
+    "kernel install",
+  ).helpCommand(false);
   const part = (name: "install" | "uninstall" | "spec", summary: string): void => {
     kernel
       .command(name)
       .description(summary)
       .helpOption("--help", "print this help")
       .addHelpText("after", `\nExample:\n  npx protolab kernel ${name}`)
-      .option("--folder <folder>", "folder of the kernel (default: this user's Jupyter folder)")
+      .option("--folder <folder>", "kernelspec folder (default: in your Jupyter data folder)")
       .action((options: { readonly folder?: string }) =>
         choose(async (t) => (await import("./commands/kernel.ts")).kernel(t, name, options)),
       );
@@ -302,31 +315,45 @@ function addKernel(add: Add, choose: Choose): void {
 function addCampaigns(add: Add, choose: Choose): void {
   add(
     "check [protocols...]",
-    "search for bugs in protocols (names, or files with your own) by random walks and random faults",
+    "fuzz protocols or protocol files with random walks and random faults to find bugs",
     "check raft --walks 200000 --schedules 2000",
   )
-    .option("--walks <count>", "random walks of 200 actions each, without time", "20000")
-    .option("--schedules <count>", "runs of 10 simulated seconds each, with random faults", "500")
-    .option("--from <seed>", "first seed, to split a long campaign into parts", "0")
-    .option("--nodes <count>", "nodes of the group; unless given, as many more as let one lie", "3")
-    .option("--set <key=value>", "a setting of the protocol; may be repeated", collect, [])
-    .option("--mutants", "search for the known bugs instead of checking the correct protocol")
-    .option("--mutant <id>", "search for one known bug")
+    .option("--walks <count>", "number of untimed random walks, of 200 actions each", "20000")
+    .option(
+      "--schedules <count>",
+      "number of runs with random fault schedules, of 10 simulated seconds each",
+      "500",
+    )
+    .option("--from <seed>", "first seed, for splitting a long fuzzing run into parts", "0")
+    .option(
+      "--nodes <count>",
+      "cluster size; for BFT protocols, the default is raised to tolerate one Byzantine node",
+      "3",
+    )
+    .option("--set <key=value>", "a protocol setting; repeatable", collect, [])
+    .option(
+      "--mutants",
+      "fuzz the protocol's mutants (variants with known bugs) instead of the protocol itself",
+    )
+    .option("--mutant <id>", "fuzz one mutant")
     .option(
       "--seed <number>",
-      "repeat the walk of this seed, and print the shortest script with the same failure",
+      "replay the walk with this seed, and print a minimized script with the same failure",
     )
-    .option("--schedule <seed>", "repeat the fault schedule of this seed, and print its faults and clients")
-    .option("--diagram <file>", "with --seed: draw that script as a space-time diagram, .svg or .html")
-    .option("--out <file>", "write the table of known bugs as CSV there")
-    .option("--against <file>", "fail if a known bug is caught less than half as often as in this table")
+    .option("--schedule <seed>", "replay the fault schedule with this seed, and print its faults and clients")
+    .option(
+      "--diagram <file>",
+      "with --seed: write a space-time diagram of the script to this file (.svg or .html)",
+    )
+    .option("--out <file>", "write the mutants' detection counts to this CSV file")
+    .option("--against <file>", "fail if a mutant is detected less than half as often as in this CSV file")
     .option(...ON_OPTION)
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)
     .addHelpText(
       "after",
-      "\nExit code 1: a correct protocol failed, or a known bug is caught less than half as often as before.",
+      "\nExits with code 1 if an unmodified protocol fails, or if the comparison with --against fails.",
     )
     .action((protocols: readonly string[], options: CheckFlags, command: Command) => {
       const flags = { ...options, hasDefaultNodes: command.getOptionValueSource("nodes") === "default" };
@@ -340,7 +367,9 @@ function addCampaigns(add: Add, choose: Choose): void {
  */
 function inCheckout(error: NodeJS.ErrnoException): never {
   if (error.code !== "ERR_MODULE_NOT_FOUND") throw error;
-  throw new UsageError("bench: must run in a checkout of Protolab, which has the other engines' sources");
+  throw new UsageError(
+    "bench: must run in a source checkout of Protolab, because the package omits the other engines",
+  );
 }
 
 interface BenchFlags {
@@ -352,14 +381,11 @@ interface BenchFlags {
 }
 
 function addCoverage(add: Add, choose: Choose): void {
-  add("coverage", "measure how often the intervals of studies contain the true value", "coverage --seeds 100")
+  add("coverage", "measure how often confidence intervals contain the true value", "coverage --seeds 100")
     .option("--seeds <count>", "number of studies per load, or per kind of event", "400")
-    .option("--loads <list>", "loads of the queue", "0.5,0.9,0.95")
-    .option(
-      "--counted",
-      "check intervals of shares and rates of events, from rare to common, instead of latencies",
-    )
-    .option("--out <file>", "write the table as CSV there")
+    .option("--loads <list>", "utilizations of the M/M/1 queue", "0.5,0.9,0.95")
+    .option("--counted", "check the intervals for event fractions and rates instead of latencies")
+    .option("--out <file>", "write the table to this CSV file")
     .option(...ON_OPTION)
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
@@ -372,13 +398,17 @@ function addChecks(add: Add, choose: Choose): void {
   addCampaigns(add, choose);
   add(
     "reproduce [tables...]",
-    "compare models and simulations with measurements and other reference numbers",
+    "compare models and simulations with published measurements and other reference numbers",
     "reproduce queue_erlang_c --json",
   )
-    .option("--list", "list the tables, and which numbers of each are compared")
-    .option("--effort <factor>", "multiply the number of operations by this for undecided verdicts", "1")
-    .option("--out <file>", "write every case as CSV there")
-    .option("--update <file>", "replace only these tables' cases in a CSV file that --out wrote")
+    .option("--list", "list the reference tables and the numbers compared in each")
+    .option(
+      "--effort <factor>",
+      "multiplier for the number of operations; raise it to resolve undecided verdicts",
+      "1",
+    )
+    .option("--out <file>", "write every case to this CSV file")
+    .option("--update <file>", "replace only the selected tables' cases in a CSV file written by --out")
     .option(...ON_OPTION)
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
@@ -388,14 +418,14 @@ function addChecks(add: Add, choose: Choose): void {
     );
   add(
     "policies [policies...]",
-    "compare load-balancing policies with their formulas and with each other",
+    "compare load-balancing policies with their models and with each other",
     "policies random d-choices --servers 10 --loads 0.5,0.9",
   )
-    .option("--servers <list>", "numbers of servers to compare at", "2,10,100")
-    .option("--loads <list>", "loads to compare at, between 0 and 1", "0.5,0.7,0.9,0.95")
-    .option("--effort <factor>", "multiply the number of operations by this", "1")
-    .option("--messages", "simulate every message, not only the queues; takes ten times as long")
-    .option("--out <file>", "write the table as CSV there")
+    .option("--servers <list>", "server counts to simulate", "2,10,100")
+    .option("--loads <list>", "utilizations to simulate, between 0 and 1", "0.5,0.7,0.9,0.95")
+    .option("--effort <factor>", "multiplier for the number of operations", "1")
+    .option("--messages", "simulate every message instead of only the queues; about ten times slower")
+    .option("--out <file>", "write the table to this CSV file")
     .option(...ON_OPTION)
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
@@ -406,12 +436,12 @@ function addChecks(add: Add, choose: Choose): void {
   addCoverage(add, choose);
   add(
     "bench [workloads...]",
-    "measure the simulator against other engines on this machine",
+    "benchmark the simulator against other engines on this machine",
     "bench W1 --json",
   )
-    .option("--runs <count>", "measured rounds (default: 5)")
-    .option("--quick", "shorter runs, fewer rounds")
-    .option("--out <file>", "write the measurements as JSON there")
+    .option("--runs <count>", "number of measured rounds (default: 5)")
+    .option("--quick", "use shorter runs and fewer rounds")
+    .option("--out <file>", "write the measurements to this JSON file")
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)
     .action((workloads: readonly string[], options: BenchFlags) =>

@@ -47,7 +47,7 @@ function spaced(where: string, isLog: boolean, [from, to]: readonly number[], co
   if (!Number.isInteger(count) || count < 2 || count > MOST_VALUES)
     throw new DomainError(`${where} must have a count from 2 to ${MOST_VALUES}, got ${count}`);
   if (isLog && !(from > 0 && to > 0))
-    throw new DomainError(`${where} must have ends > 0 for log, got ${from} and ${to}`);
+    throw new DomainError(`${where} must have FROM and TO > 0 in a log range, got ${from} and ${to}`);
   const at = (fraction: number): number =>
     isLog ? from * (to / from) ** fraction : from + fraction * (to - from);
   const exact = Array.from({ length: count - 2 }, (_, i) => at((i + 1) / (count - 1)));

@@ -171,7 +171,9 @@ function struck(words: Words): { readonly node: NodesGiven; readonly role?: stri
 function groups(given: string): number[][] {
   const parts = given.split("|").map((group) => group.split(","));
   if (!parts.flat().every((name) => /^\d+$/.test(name)))
-    throw new DomainError(`--fault: groups must be like 0,1|2,3, got ${show(given)}`);
+    throw new DomainError(
+      `--fault: groups must be lists of nodes separated by |, such as 0,1|2,3, got ${show(given)}`,
+    );
   return parts.map((group) => group.map(Number));
 }
 
@@ -180,7 +182,8 @@ function links(words: Words): { links?: [number, number][] } {
   return {
     links: words.links.split(",").map((link) => {
       const ends = /^(\d+)>(\d+)$/.exec(link);
-      if (ends === null) throw new DomainError(`--fault: links must be like 0>1,2>0, got ${show(link)}`);
+      if (ends === null)
+        throw new DomainError(`--fault: links must be FROM>TO pairs, such as 0>1,2>0, got ${show(link)}`);
       return [Number(ends[1]), Number(ends[2])];
     }),
   };

@@ -15,13 +15,15 @@ export function fitProduct(
   files: readonly string[],
 ): readonly [data: object, lines: readonly string[]] {
   if (calibration === undefined)
-    throw new UsageError(`fit ${name}: its software costs nothing that matters, so there is nothing to fit`);
+    throw new UsageError(
+      `fit ${name}: nothing to fit, because this product's processing overhead is negligible`,
+    );
   const { measurements } = calibration;
   const needed = measurements.filter(({ isOptional }) => isOptional !== true).length;
   if (files.length < needed || files.length > measurements.length) {
-    const wanted = measurements.map(({ of, isOptional }) => `${of}${isOptional ? " (may be missing)" : ""}`);
+    const wanted = measurements.map(({ of, isOptional }) => `${of}${isOptional ? " (optional)" : ""}`);
     throw new UsageError(
-      `fit ${name}: files must be ${wanted.join("; ")}: got ${files.length}. See npx protolab products ${name}`,
+      `fit ${name}: needs one file for each benchmark (${wanted.join("; ")}), got ${files.length}. See npx protolab products ${name}`,
     );
   }
   const measured = files.map((file, i) => READERS[measurements[i].what](file));

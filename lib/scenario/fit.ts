@@ -25,8 +25,8 @@ export function fitFiles(what: string, paths: readonly string[]): Fitted {
   const product = productIndex.get(what);
   if (product !== undefined) return fitProduct(product, paths);
   if (what !== "latency" && what !== "usl")
-    throw unknownName("fit", "law or product", what, ["latency", "usl", ...productIndex.keys()]);
-  if (paths.length > 1) throw new UsageError(`fit ${what}: must have one file, got ${paths.length}`);
+    throw unknownName("fit", "kind or product", what, ["latency", "usl", ...productIndex.keys()]);
+  if (paths.length > 1) throw new UsageError(`fit ${what}: needs exactly one file, got ${paths.length}`);
   return what === "latency" ? fitLatency(paths[0]) : fitScaling(paths[0]);
 }
 
@@ -59,18 +59,18 @@ function fitLatency(path: string): Fitted {
       ...columns([shown.map(([name]) => name), shown.map(([, time]) => formatQuantity(time, "time"))]),
       "",
       ...(count !== null && count < LEAST
-        ? [`A law is fitted to ${LEAST} latencies or more.`]
+        ? [`Fitting a distribution needs at least ${LEAST} latencies.`]
         : [
             ...columns([
-              ["law", "distance", "p99 off by", "as a setting"],
+              ["law", "distance", "p99 error", "value for --set"],
               ...laws
                 .slice(0, SHOWN)
                 .map((law) => [law.law, law.distance.toFixed(3), signedPercent(law.p99Error), law.setting]),
             ]),
             "",
-            "distance is Kolmogorov's: the largest difference of the two distribution functions, 0 to 1.",
+            "distance is the Kolmogorov-Smirnov statistic: the largest gap between the two CDFs, from 0 to 1.",
           ]),
-      `The measurement itself is a setting too: --set rtt=${path}`,
+      `To use the measured latencies directly: --set rtt=${path}`,
     ],
   ];
 }
@@ -89,7 +89,7 @@ function fitScaling(path: string): Fitted {
   const sizes = new Set(measured.map(({ nodes }) => nodes)).size;
   if (measured.length < 4 || sizes < 3)
     throw new DataError(
-      `${path}: a fit needs at least 4 measurements at 3 different numbers of nodes, got ${measured.length} at ${sizes}`,
+      `${path}: a fit needs at least 4 measurements at 3 different node counts, got ${measured.length} at ${sizes}`,
     );
   const { single, contention, coherency, peakNodes, intervals } = fitUsl(measured);
   const points = measured.map(({ nodes, throughput }) => {

@@ -72,7 +72,7 @@ export function readSimulateInput(
   const settings = readSettings(where, "--set", texts);
   if (settings.reads !== undefined && /^[\d.+-]/.test(settings.reads))
     throw new UsageError(
-      `${where}: reads names how a protocol reads; the share of reads is readShare, got reads=${settings.reads}`,
+      `${where}: reads selects the protocol's read mode, got reads=${settings.reads}; use readShare for the fraction of reads`,
     );
   const { parameters } = protocol;
   const names = Object.keys(settings).map((key) => preferredName(parameters, key));
@@ -167,12 +167,12 @@ function readRun(reader: SettingReader, decision: number | null, withClients: bo
   const count = { dimension: "one", integer: true, min: LEAST_REPLICATIONS } as const;
   const name = reader.has("runs") ? "runs" : "replications";
   if (name === "runs" && reader.has("replications"))
-    throw new UsageError(`${where}: runs must be given without replications, its other name, got both`);
+    throw new UsageError(`${where}: runs and replications are the same setting, so give only one`);
   const replications = reader.number(name, count) ?? null;
   if (replications !== null) reader.refuse(["precision"], `with ${name}`);
   const share = { dimension: "one", above: 0, below: 1 } as const;
   const precision = replications === null ? (reader.number("precision", share) ?? null) : null;
-  if (decision !== null) reader.refuse(["measure", "horizon"], "where a run ends with a decision");
+  if (decision !== null) reader.refuse(["measure", "horizon"], "for a protocol that decides only once");
   const length = { dimension: "one", integer: true, min: 1, max: MOST_OPERATIONS } as const;
   // A run with clients ends after its operations, and one without at its horizon. A protocol's default for the
   // other kind of run is dropped. An explicit value is passed on, and the study rejects it.

@@ -28,7 +28,8 @@ export function readLoad(reader: SettingReader, system: SystemSpec): WorkloadSpe
   reader.refuse(["every"], "without schedule");
   const [process, users] = readArrivals(reader, clients.length);
   if (process !== "closed") reader.refuse(["think"], `with arrivals=${process}`);
-  else reader.refuse(["rate"], "with closed arrivals: users wait for their answers");
+  else
+    reader.refuse(["rate"], "with closed arrivals, because each user waits for a reply before sending again");
   if (process !== "on-off") reader.refuse(["on", "off"], `with arrivals=${process}`);
   const options = readContent(reader, system, clients);
   if (process === "closed")
@@ -65,7 +66,7 @@ function readChanging(reader: SettingReader, system: SystemSpec, clients: readon
   };
   if (!text.includes("=")) return scheduledLoad(text, given);
   const parts = text.split(",").map((part) => part.trim());
-  const rates = readSettings(`${where}: schedule`, "each part", parts);
+  const rates = readSettings(`${where}: schedule`, "each entry", parts);
   return scheduledLoad(
     Object.entries(rates).map(([at, rate]) => ({ at, rate })),
     given,
@@ -85,10 +86,10 @@ function readArrivals(reader: SettingReader, places: number): readonly [(typeof 
   if (count === undefined) return [process, places];
   if (process !== "closed" || rest.length > 0)
     throw new UsageError(
-      `${where}: arrivals must be ${PROCESSES.slice(0, 3).join(", ")} or closed:N, got ${show(text)}`,
+      `${where}: arrivals must be ${PROCESSES.slice(0, 3).join(", ")}, or closed:N, got ${show(text)}`,
     );
   const rule = { dimension: "one", integer: true, min: 1, max: 1e6, meaning: "users" } as const;
-  return [process, readParameter(where, "users of arrivals", count, rule, true) as number];
+  return [process, readParameter(where, "N in arrivals=closed:N", count, rule, true) as number];
 }
 
 function readClients(reader: SettingReader, system: SystemSpec): string[] {
@@ -99,7 +100,7 @@ function readClients(reader: SettingReader, system: SystemSpec): string[] {
   const places = namesIn(text, [...sites, ...nodes, "leader"]);
   for (const place of places) {
     if (place !== "leader" && !nodes.includes(place) && !sites.includes(place))
-      throw unknownName(reader.where, "client place", place, ["leader", "every node", ...nodes, ...sites]);
+      throw unknownName(reader.where, "client location", place, ["leader", "every node", ...nodes, ...sites]);
   }
   return places;
 }
@@ -145,7 +146,7 @@ function readPopularity(reader: SettingReader, keys: number): PopularitySpec {
   if (most === undefined) throw unknownName(where, "popularity", name, ["uniform", "zipf", "hot"]);
   if (given.length > most || (name === "hot" && given.length === 0))
     throw new UsageError(
-      `${where}: popularity must be uniform, zipf:EXPONENT or hot:SHARE:KEYS, got ${show(text)}`,
+      `${where}: popularity must be uniform, zipf:EXPONENT, or hot:FRACTION:KEYS, got ${show(text)}`,
     );
   const rule = { dimension: "one", meaning: "" } as const;
   const [first, second] = given.map((part) => readParameter(where, "popularity", part, rule, true) as number);

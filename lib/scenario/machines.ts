@@ -27,14 +27,14 @@ export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => 
   if (reader.has("rttMatrix") && reader.has("rtts"))
     throw new UsageError(`${where}: rtts and rttMatrix must not be given together`);
   if (reader.has("rttMatrix")) {
-    reader.refuse(["nodes", "rtt"], "with rttMatrix: place gives the number of nodes at each place");
+    reader.refuse(["nodes", "rtt"], "with rttMatrix, because place sets the number of nodes at each site");
     return readMatrix(reader, ports);
   }
   reader.refuse(["place", "within", "window"], "without rttMatrix");
   const jitter = reader.number("jitter", JITTER) ?? 0;
   const rtts = reader.text("rtts");
   if (rtts !== undefined) {
-    reader.refuse(["nodes", "rtt"], "with rtts: there is one node per round trip, and node 0");
+    reader.refuse(["nodes", "rtt"], "with rtts, which defines node 0 and one more node per round-trip time");
     const legs = rtts.split(",").map((text) => parseQuantity(`${where}: rtts`, text.trim(), "time"));
     return networks.star({ rtts: legs, jitter, ...ports });
   }
@@ -43,7 +43,7 @@ export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => 
     : (reader.number("nodes", NODES, String(nodesFor(Number(reader.usual("nodes"))))) ?? 1);
   const rtt = reader.distribution("rtt", "time") ?? 0;
   if (jitter > 0 && typeof rtt === "object" && rtt.variance > 0)
-    throw new UsageError(`${where}: jitter has no effect where rtt is a distribution`);
+    throw new UsageError(`${where}: jitter has no effect when rtt is a distribution`);
   return networks.lan({ nodes, rtt, jitter, ...ports });
 }
 
@@ -52,7 +52,7 @@ function readMatrix(reader: SettingReader, ports: PortOptions): NetworkSpec {
   const place = reader.text("place");
   if (place === undefined)
     throw new UsageError(
-      `${reader.where}: place is missing (nodes at each place of the matrix, such as "Frankfurt=2,Tokyo=1")`,
+      `${reader.where}: place is missing (the number of nodes at each site of rttMatrix, such as "Frankfurt=2,Tokyo=1")`,
     );
   const [within, window] = [reader.text("within"), reader.text("window")];
   return rttNetwork(path, {
@@ -65,7 +65,7 @@ function readMatrix(reader: SettingReader, ports: PortOptions): NetworkSpec {
 }
 
 function readPlace(where: string, text: string): Record<string, number> {
-  const counts = readSettings(`${where}: place`, "each part", namesIn(text, /=[^=]*$/));
+  const counts = readSettings(`${where}: place`, "each entry", namesIn(text, /=[^=]*$/));
   const rule = { dimension: "one", integer: true, min: 0, meaning: "nodes" } as const;
   return Object.fromEntries(
     Object.entries(counts).map(([name, count]) => [
@@ -101,7 +101,7 @@ function readFraming(reader: SettingReader): Pick<PortOptions, "framing"> {
   const parts = text.split("/").map((part) => part.trim());
   if (parts.length !== 2)
     throw new UsageError(
-      `${reader.where}: framing must be ethernet or bytes added over bytes carried, 90/1448, got ${show(text)}`,
+      `${reader.where}: framing must be ethernet or OVERHEAD/PAYLOAD in bytes per packet, such as 90/1448, got ${show(text)}`,
     );
   return { framing: { overhead: parts[0], payload: parts[1] } };
 }
@@ -150,9 +150,9 @@ export function readOwnMachines(reader: SettingReader, settings: Settings): Mach
     const [, who, rest] = /^\s*([^:=]+?)\s*:\s*(.+?)\s*$/.exec(part) ?? [];
     if (rest === undefined)
       throw new UsageError(
-        `${where}: machine must be like "node 3: cpuReceive=40 us", got ${show(part.trim())}`,
+        `${where}: machine must look like "node 3: cpuReceive=40 us", got ${show(part.trim())}`,
       );
-    const own = readSettings(`${where}: machine`, "each part", rest.split(BETWEEN));
+    const own = readSettings(`${where}: machine`, "each entry", rest.split(BETWEEN));
     refuseUnknown(`${where}: machine`, "setting", Object.keys(own), [...OWN_CPU, ...OWN_DISK]);
     const has = (names: readonly string[]): boolean => names.some((name) => Object.hasOwn(own, name));
     const of = reader.with({ ...settings, ...own });
@@ -172,7 +172,7 @@ export function readDisk(reader: SettingReader): DiskSpec | null {
   const { where } = reader;
   const fsync = reader.text("fsync");
   if (fsync === undefined) {
-    reader.refuse(["diskBandwidth"], "without fsync: there is no disk");
+    reader.refuse(["diskBandwidth"], "without fsync, because the nodes then have no disk");
     return null;
   }
   const bandwidth = reader.number("diskBandwidth", BANDWIDTH);
@@ -184,7 +184,7 @@ export function readDisk(reader: SettingReader): DiskSpec | null {
   }
   if (fsync.startsWith("p50"))
     throw new UsageError(
-      `${where}: fsync must be a time, a distribution or "p50 1 ms, p99 6 ms", got ${show(fsync)}`,
+      `${where}: fsync must be a duration, a distribution, or percentiles such as "p50 1 ms, p99 6 ms", got ${show(fsync)}`,
     );
   return disk.fsync(reader.distribution("fsync", "time") ?? 0, options);
 }

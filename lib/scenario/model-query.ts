@@ -43,7 +43,7 @@ export async function queryModel(name: string, options: ModelQuery, width: numbe
     Object.keys(chosen.inputs),
   );
   const twice = Object.keys(ranges).find((key) => Object.hasOwn(texts, key));
-  if (twice !== undefined) throw new UsageError(`${where}: ${twice} must be set or a grid, got both`);
+  if (twice !== undefined) throw new UsageError(`${where}: ${twice} must be either set or swept, got both`);
   const given: Record<string, unknown> = {};
   for (const [key, text] of Object.entries(texts)) given[key] = readInput(where, key, text, chosen.inputs);
   const axes = Object.entries(ranges).map(([key, text]) =>
@@ -51,9 +51,9 @@ export async function queryModel(name: string, options: ModelQuery, width: numbe
   );
   const { out, plot } = options;
   if (out !== undefined && axes.length === 0)
-    throw new UsageError(`${where}: --out needs --over, an input to draw the chart over`);
+    throw new UsageError(`${where}: --out needs --over, to choose the input for the chart's x axis`);
   if (plot !== undefined && out === undefined)
-    throw new UsageError(`${where}: --plot needs --out, the file of the chart`);
+    throw new UsageError(`${where}: --plot needs --out, the file to write the chart to`);
   if (axes.length === 0) return showPoint(chosen, given, width);
   const rows = gridOf(chosen, given, axes);
   const file = out && (await (await import("./model-chart.ts")).modelChart(chosen, rows, plot).save(out));
@@ -86,10 +86,10 @@ function refuseDistribution(where: string, key: string, text: string, inputs: An
   const { mean, scv } = isLaw ? toDistribution(`${where}: ${key}`, text) : measuredLatency(text).distribution;
   const spread = key.replace(/Time$/, "Scv");
   const takesSpread = spread !== key && Object.hasOwn(inputs, spread);
-  const instead = `give ${key}="${significant(1000 * mean, 6)} ms"${takesSpread ? ` and ${spread}=${significant(scv, 6)}` : ""}`;
+  const instead = `use ${key}="${significant(1000 * mean, 6)} ms"${takesSpread ? ` and ${spread}=${significant(scv, 6)}` : ""}`;
   const isEndless = mean === Number.POSITIVE_INFINITY || (takesSpread && scv === Number.POSITIVE_INFINITY);
   throw new UsageError(
-    `${where}: ${key} must be a mean, got ${show(text)}; ${isEndless ? "its variance is infinite, so there is no steady mean" : instead}`,
+    `${where}: ${key} must be a mean, got ${show(text)}; ${isEndless ? "this distribution has infinite variance, so there is no steady-state mean" : instead}`,
   );
 }
 
@@ -107,7 +107,7 @@ function parseJson(where: string, key: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new UsageError(`${where}: ${key} must be JSON where it begins like JSON, got ${show(text)}`);
+    throw new UsageError(`${where}: ${key} starts like JSON and must be valid JSON, got ${show(text)}`);
   }
 }
 
@@ -135,7 +135,7 @@ function readRange(where: string, key: string, text: string, input: ModelInput):
       `${where}: --grid ${key} must be from:to:count or from:to:countlog, got ${show(text)}`,
     );
   if (input.kind === "choice" || input.kind === "structured")
-    throw new UsageError(`${where}: --grid ${key} must be a number, got a ${input.kind} input`);
+    throw new UsageError(`${where}: --grid ${key} must be a numeric input, got a ${input.kind} input`);
   const [, first, last, count, log] = match;
   const [from, to] = [first, last].map(
     (end) => readParameter(where, key, end, input as NumberInput, true) as number,
@@ -144,19 +144,19 @@ function readRange(where: string, key: string, text: string, input: ModelInput):
     throw new DomainError(`${where}: --grid ${key} must have a count >= 1, got ${count}`);
   if (Number(count) > MOST_VALUES)
     throw new DomainError(`${where}: --grid ${key} must have a count <= ${MOST_VALUES}, got ${count}`);
-  if (from > to) throw new DomainError(`${where}: --grid ${key} from ${from} must be <= to ${to}`);
+  if (from > to) throw new DomainError(`${where}: --grid ${key} must have from <= to, got ${from} and ${to}`);
   if (log !== undefined && from <= 0)
-    throw new DomainError(`${where}: --grid ${key} must begin above 0 to be logarithmic, got ${from}`);
+    throw new DomainError(`${where}: --grid ${key} must start above 0 for logarithmic spacing, got ${from}`);
   const values = log === undefined ? evenly(from, to, Number(count)) : logspace(from, to, Number(count));
   if ((input as NumberInput).integer && values.some((value) => !Number.isInteger(value)))
-    throw new DomainError(`${where}: --grid ${key} must give integers, got ${show(values)}`);
+    throw new DomainError(`${where}: --grid ${key} must produce integers, got ${show(values)}`);
   return { key, values };
 }
 
 /** Parses the values of `--over`, in the same syntax as for `sweep`. */
 function readList(where: string, key: string, text: string, input: ModelInput): Axis {
   if (input.kind === "choice" || input.kind === "structured")
-    throw new UsageError(`${where}: --over ${key} must be a number, got a ${input.kind} input`);
+    throw new UsageError(`${where}: --over ${key} must be a numeric input, got a ${input.kind} input`);
   const rule = input as NumberInput;
   const values = readAxis(`${where}: --over ${key}`, text, rule.dimension, rule.integer === true);
   return {
@@ -219,7 +219,7 @@ function showPoint(chosen: AnyModel, given: Readonly<Record<string, unknown>>, w
     ...equationLines(chosen, "  "),
     "outputs",
     ...columns(outputRows),
-    "where this holds",
+    "assumptions and limits",
     ...limitLines(chosen, width),
   ];
   return [result, lines];
@@ -244,7 +244,8 @@ function gridOf(
   axes: readonly Axis[],
 ): ModelRow[] {
   const size = axes.reduce((product, axis) => product * axis.values.length, 1);
-  if (size > MAX_ROWS) throw new DomainError(`${chosen.id}: grid must be <= ${MAX_ROWS} points, got ${size}`);
+  if (size > MAX_ROWS)
+    throw new DomainError(`${chosen.id}: grid must have at most ${MAX_ROWS} points, got ${size}`);
   let points: Record<string, number>[] = [{}];
   for (const { key, values } of axes)
     points = points.flatMap((point) => values.map((value) => ({ ...point, [key]: value })));

@@ -16,49 +16,65 @@ export interface SettingHelp {
 
 /** Settings for the network, CPUs, disks, and prices. */
 export const MACHINE_SETTINGS = {
-  nodes: { default: "3", meaning: "number of nodes, all links equal" },
+  nodes: { default: "3", meaning: "number of nodes, connected by identical links" },
   rtt: {
     default: "0.5 ms",
-    meaning: "round trip between any two nodes; a time, a distribution or a file of latencies",
+    meaning: "round-trip time between any two nodes: a duration, a distribution, or a file of latencies",
   },
-  rtts: { meaning: 'instead of nodes and rtt: round trips from node 0 to each other, "10 ms,20 ms,30 ms"' },
-  rttMatrix: { meaning: "instead of nodes and rtt: a file of round trips between places" },
-  place: { meaning: 'with rttMatrix: nodes at each place, "Frankfurt=2,Tokyo=1"' },
-  within: { meaning: "with rttMatrix: round trip between nodes of one place, a time or a file of zones" },
-  leaderIn: { meaning: "place of the first leader" },
-  window: { meaning: "with rttMatrix: which window_end of the file to use; the latest by default" },
-  jitter: { default: "0", meaning: "coefficient of variation of every one-way delay (lognormal)" },
-  order: { default: "stream", meaning: "stream keeps order within a link, datagram does not" },
-  bandwidth: { default: "1 Gbit/s", meaning: "bandwidth of every node's port, each way; none: unlimited" },
-  egress: { meaning: "outgoing bandwidth of every node's port, instead of bandwidth" },
-  ingress: { meaning: "incoming bandwidth of every node's port, instead of bandwidth" },
-  framing: { meaning: "what packets add on a port: ethernet (90 B every 1448 B), or other bytes as 90/1448" },
-  cpuReceive: { default: "5 us", meaning: "processor time to receive a message; a time or a distribution" },
-  cpuSend: { default: "5 us", meaning: "processor time to send a message; a time or a distribution" },
-  cpuPerByte: { default: "0 s/B", meaning: "processor time per byte received or sent" },
-  cpuRequest: { meaning: "processor time to receive a client's request; default as cpuReceive" },
-  cpuReply: { meaning: "processor time to send an answer to a client; default as cpuSend" },
+  rtts: {
+    meaning:
+      'instead of nodes and rtt: round-trip times from node 0 to each other node, such as "10 ms,20 ms"',
+  },
+  rttMatrix: { meaning: "instead of nodes and rtt: a file of round-trip times between sites" },
+  place: { meaning: 'with rttMatrix: number of nodes at each site, such as "Frankfurt=2,Tokyo=1"' },
+  within: {
+    meaning: "with rttMatrix: round-trip time within a site, as a duration or a file of availability zones",
+  },
+  leaderIn: { meaning: "site of the initial leader" },
+  window: { meaning: "with rttMatrix: the measurement window (window_end) to read; defaults to the latest" },
+  jitter: {
+    default: "0",
+    meaning: "coefficient of variation of each one-way delay, which is then lognormal",
+  },
+  order: {
+    default: "stream",
+    meaning: "stream delivers each link's messages in order; datagram may reorder them",
+  },
+  bandwidth: {
+    default: "1 Gbit/s",
+    meaning: "bandwidth of each node's network link, in each direction; none means unlimited",
+  },
+  egress: { meaning: "outgoing bandwidth of each node; overrides bandwidth" },
+  ingress: { meaning: "incoming bandwidth of each node; overrides bandwidth" },
+  framing: {
+    meaning: "per-packet overhead: ethernet (90 B per 1448 B of payload), or OVERHEAD/PAYLOAD in bytes",
+  },
+  cpuReceive: { default: "5 us", meaning: "CPU time to receive a message: a duration or a distribution" },
+  cpuSend: { default: "5 us", meaning: "CPU time to send a message: a duration or a distribution" },
+  cpuPerByte: { default: "0 s/B", meaning: "CPU time per byte received or sent" },
+  cpuRequest: { meaning: "CPU time to receive a client request; defaults to cpuReceive" },
+  cpuReply: { meaning: "CPU time to send a reply to a client; defaults to cpuSend" },
   cpuDelay: {
-    meaning: "extra delay of a message between nodes that uses no processor time (threads, kernel)",
+    meaning: "extra delay per message between nodes that uses no CPU time, such as thread handoffs",
   },
-  requestDelay: { meaning: "the same for a client's request and its answer together" },
-  cores: { default: "1", meaning: "processor cores of a node" },
+  requestDelay: { meaning: "extra delay per client request and its reply, in total, that uses no CPU time" },
+  cores: { default: "1", meaning: "number of CPU cores per node" },
   machine: {
     meaning:
-      'nodes or roles whose machines differ: "node 3: cpuReceive=40 us, fsync=5 ms; server: cpuSend=1 us"',
+      'overrides for single nodes or roles, such as "node 3: cpuReceive=40 us, fsync=5 ms; server: cpuSend=1 us"',
   },
   fsync: {
     default: "none",
-    meaning: 'time of a synchronous write: a time, a distribution, "p50 1 ms, p99 6 ms"',
+    meaning: 'duration of a synchronous disk write: a duration, a distribution, or "p50 1 ms, p99 6 ms"',
   },
-  diskBandwidth: { default: "none", meaning: "sequential bandwidth of the disk; none: unlimited" },
+  diskBandwidth: { default: "none", meaning: "sequential write bandwidth of the disk; none means unlimited" },
   price: {
     meaning:
-      "price of a machine: aws/c7g.large@eu-central-1, prices.csv#ours, or US dollars per hour; measures monthlyCost",
+      "machine price in US dollars per hour, or a machine type (aws/c7g.large@eu-central-1, prices.csv#ours); adds the metric monthlyCost",
   },
   traffic: {
     meaning:
-      'with price: US dollars per GB between places, or the region of each, "Frankfurt=aws/eu-central-1,Tokyo=aws/ap-northeast-1"',
+      'with price: US dollars per GB between sites, or each site\'s cloud region, such as "Frankfurt=aws/eu-central-1,Tokyo=aws/ap-northeast-1"',
   },
 } as const satisfies Readonly<Record<string, SettingHelp>>;
 
@@ -66,61 +82,79 @@ export const MACHINE_SETTINGS = {
 export const LOAD_SETTINGS = {
   arrivals: {
     default: "poisson",
-    meaning: "poisson, deterministic, on-off, closed:N for N users; closed: one at each place",
+    meaning:
+      "arrival process: poisson, deterministic, on-off, closed:N (N closed-loop users), or closed (one user per client location)",
   },
-  rate: { default: "1000 1/s", meaning: "operations per second, unless closed" },
-  on: { default: "1 s", meaning: "with on-off: mean length of a burst" },
-  off: { default: "1 s", meaning: "with on-off: mean length of a pause" },
+  rate: { default: "1000 1/s", meaning: "requests per second; not for closed arrivals" },
+  on: { default: "1 s", meaning: "with on-off arrivals: mean duration of a burst" },
+  off: { default: "1 s", meaning: "with on-off arrivals: mean time between bursts" },
   replay: {
-    meaning: "instead of arrivals: a file with the time of each request, one per line",
+    meaning: "instead of arrivals: a file of request times, one per line",
   },
   speed: { default: "1", meaning: "with replay: speed-up factor" },
   schedule: {
     meaning:
-      'instead of arrivals: rates that change, "0 h=100 1/s,8 h=2000 1/s,20 h=100 1/s", or a file with the requests of each minute; rate scales them to its mean',
+      'instead of arrivals: a time-varying rate, such as "0 h=100/s,8 h=2000/s,20 h=100/s", or a file of requests per minute; if rate is set, the schedule is scaled to that mean',
   },
-  every: { meaning: "with schedule: length of a cycle, such as 24 h; without it, the last rate continues" },
-  think: { default: "0 s", meaning: "with closed: time before a user's first request and after each answer" },
-  payload: { default: "1 KiB", meaning: "size of a value; a size or a distribution" },
+  every: {
+    meaning:
+      "with schedule: period after which it repeats, such as 24 h; by default, the last rate continues",
+  },
+  think: {
+    default: "0 s",
+    meaning: "with closed arrivals: think time before each request, including the first",
+  },
+  payload: { default: "1 KiB", meaning: "size of each value: a size or a distribution" },
   semantics: {
     meaning:
-      "operations of the clients instead of reads and writes: counter, cas-register, lock, lease, log, queue, set, transaction",
+      "data type that clients use instead of reads and writes: counter, cas-register, lock, lease, log, queue, set, or transaction",
   },
   transactionSize: {
     meaning:
-      "makes each operation a transaction of this many keys; readShare is then the share of keys only read",
+      "makes each operation a transaction on this many keys; readShare is then the fraction of keys that are read but not written",
   },
-  readShare: { default: "0", meaning: "share of the operations that read, 0 to 1" },
+  readShare: { default: "0", meaning: "fraction of operations that are reads, from 0 to 1" },
   keys: { default: "1", meaning: "number of keys" },
   popularity: {
     default: "uniform",
-    meaning: "how often each key is used: uniform, zipf, zipf:0.99, hot:0.9 (share of key 0), hot:0.9:10",
+    meaning:
+      "key distribution: uniform, zipf, zipf:0.99, hot:0.9 (90% of requests to key 0), or hot:0.9:10 (90% to 10 keys)",
   },
   clients: {
     default: "leader",
-    meaning: 'where clients are, in equal shares: leader, "node 2", a place; none: no clients',
+    meaning:
+      'client locations, which share the load equally: leader, "node 2", "every node", or a site; none means no clients',
   },
-  timeout: { default: "none", meaning: "time after which a client gives up; the outcome is then unknown" },
-  retry: { default: "none", meaning: "time after which a client sends the same operation to the next node" },
+  timeout: {
+    default: "none",
+    meaning: "client timeout; the outcome of an operation that times out is unknown",
+  },
+  retry: { default: "none", meaning: "time after which a client retries an operation on the next node" },
 } as const satisfies Readonly<Record<string, SettingHelp>>;
 
 /** Settings for the seed and for the length and number of runs. */
 export const RUN_SETTINGS = {
-  seed: { meaning: "whole number from 0 to 2^53 - 1; chosen and printed when missing" },
-  precision: { default: "0.05", meaning: "run until the interval is this narrow relative to the mean" },
+  seed: { meaning: "random seed, from 0 to 2^53 - 1; by default, one is picked and printed" },
+  precision: {
+    default: "0.05",
+    meaning: "run until the confidence interval's half-width is at most this fraction of the mean",
+  },
   measure: {
     meaning:
-      "measure that the precision applies to, shown first: clientLatency.p99; times from a fault on: leaderElectedAfterCrash,…",
+      "metrics that precision applies to, which are shown first, such as clientLatency.p99 or the recovery time leaderElectedAfterCrash",
   },
   horizon: {
-    meaning: "with clients=none: time limit for the events measured; default 10 min after the last fault",
+    meaning:
+      "with clients=none: how long to wait for the measured events; defaults to 10 min after the last fault",
   },
-  runs: { meaning: "number of independent runs, instead of precision" },
-  replications: { meaning: "another name of runs" },
-  operations: { meaning: "measured operations per run; enough for the network and p99 by default" },
+  runs: { meaning: "instead of precision: a fixed number of independent runs" },
+  replications: { meaning: "alias of runs" },
+  operations: {
+    meaning: "measured operations per run; by default, enough to estimate p99 on the given network",
+  },
   warmUp: {
     meaning:
-      "operations before the measurement, to warm up, or mser-5; 1000 by default, more if round trips are long",
+      "unmeasured operations at the start of each run, or mser-5 to detect the warm-up; defaults to 1000, or more for long round trips",
   },
 } as const satisfies Readonly<Record<string, SettingHelp>>;
 
@@ -186,11 +220,11 @@ export function settingsHelp(): string {
     }),
   ];
   return [
-    ...part("Settings of machines", MACHINE_SETTINGS),
-    ...part("Settings of the load", LOAD_SETTINGS),
-    ...part("Settings of the run", RUN_SETTINGS),
+    ...part("Machine and network settings", MACHINE_SETTINGS),
+    ...part("Workload settings", LOAD_SETTINGS),
+    ...part("Run settings", RUN_SETTINGS),
     "",
-    "`npx protolab protocols NAME` lists the settings of a protocol. paxos decides once: by default every node",
-    "proposes, and 1000 independent decisions are measured. station is a queue: by default M/M/1 at 80 % load.",
+    "Run `npx protolab protocols NAME` for a protocol's own settings. Some protocols change the defaults above.\npaxos decides a single value, so by default every node proposes, and 1000 independent decisions are measured.",
+    "station is a single queue, by default M/M/1 at 80% utilization.",
   ].join("\n");
 }

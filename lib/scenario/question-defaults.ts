@@ -31,7 +31,7 @@ export function questionDefaults(
   const idle = LENGTHS.find((key) => stated.includes(key));
   if (idle !== undefined)
     throw new UsageError(
-      `${method}: ${idle} has no effect here; precision says how exact differences must be`,
+      `${method}: ${idle} has no effect here; use precision to control how long the comparison runs`,
     );
   const run = Object.entries({
     measure: input.measure,
@@ -53,8 +53,8 @@ export function questionDefaults(
 
 function checkDay(stated: readonly string[]): void {
   if (!stated.includes("schedule"))
-    throw new UsageError("day: schedule is missing: the load of the day, such as schedule=load_llm_day#chat");
+    throw new UsageError("day: schedule is missing (the day's load, such as schedule=load_llm_day#chat)");
   const idle = stated.find((key) => key !== "seed" && Object.hasOwn(RUN_SETTINGS, key));
   if (idle !== undefined)
-    throw new UsageError(`day: ${idle} has no effect here, use --effort to simulate more or fewer requests`);
+    throw new UsageError(`day: ${idle} has no effect here; use --effort to simulate more or fewer requests`);
 }

@@ -37,13 +37,13 @@ export function withFewerRequests(input: SimulateInput): SimulateInput {
   const own = events / TRIED;
   const between = own / arrivals.rate;
   if (REPLICATIONS * USUAL * between <= MOST_EVENTS) return input;
-  const why = `between two requests the nodes handle ${Number(between.toPrecision(2))} messages and timers of their own`;
+  const why = `the nodes handle ${Number(between.toPrecision(2))} background messages and timers per request`;
   const most = MOST_EVENTS / REPLICATIONS / (1 + WARM_UP);
   const fewer = Math.floor(most / between);
   if (fewer < LEAST)
     throw new UsageError(
       `simulate ${protocol.name}: rate must be >= ${formatQuantity((LEAST * own) / most, "rate")}, ` +
-        `got ${formatQuantity(arrivals.rate, "rate")}: ${why}; set operations to run it all the same`,
+        `got ${formatQuantity(arrivals.rate, "rate")}: ${why}; set operations to run it anyway`,
     );
   return {
     ...input,

@@ -77,7 +77,7 @@ export function scenario(
         register();
         if (names.length > 1 && question.method !== "difference")
           throw new UsageError(
-            `${question.method}: the scenario must have 1 system, got ${names.join(", ")}`,
+            `${question.method}: the scenario must have exactly one system, got ${names.join(", ")}`,
           );
         return questionDefaults(described, question, () => inputAt(point));
       },
@@ -126,15 +126,17 @@ function checkArguments(
   settings: ScenarioSettings,
   faults: readonly string[],
 ): void {
-  if (names.length === 0) throw new UsageError("scenario: systems must name at least 1 system, got []");
+  if (names.length === 0) throw new UsageError("scenario: systems must name at least one system, got []");
   if (settings === null || typeof settings !== "object" || Array.isArray(settings))
-    throw new UsageError(`scenario: settings must be like { nodes: 5 }, got ${show(settings)}`);
+    throw new UsageError(`scenario: settings must be an object such as { nodes: 5 }, got ${show(settings)}`);
   for (const name of names) checkSettingNames("scenario", name, Object.keys(settings));
   for (const [key, value] of Object.entries(settings))
     if (!["string", "number", "boolean"].includes(typeof value))
-      throw new UsageError(`scenario: ${key} must be a number, a text, or a boolean, got ${show(value)}`);
+      throw new UsageError(`scenario: ${key} must be a number, a string, or a boolean, got ${show(value)}`);
   if (!Array.isArray(faults) || faults.some((fault) => typeof fault !== "string"))
-    throw new UsageError(`scenario: faults must be like ["crash node=leader at=5s"], got ${show(faults)}`);
+    throw new UsageError(
+      `scenario: faults must be an array of strings such as ["crash node=leader at=5s"], got ${show(faults)}`,
+    );
 }
 
 const settingOf = (key: string, value: PointValue, dimension: Dimension = "one"): string =>

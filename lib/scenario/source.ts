@@ -45,7 +45,7 @@ function fileOf(system: string): ProtocolFile | undefined {
   const exports = file !== "" && fileExists(file) ? [...fileText(file).matchAll(EXPORTED)] : [];
   if (exports.length === 1) return { file, name: exports[0][1] ?? "default" };
   throw new UsageError(
-    `result: ${system} must be the only protocol that its file exports, to be named in a command or script`,
+    `result: to appear in a command or script, ${system} must be the only protocol that its file exports`,
   );
 }
 
@@ -186,7 +186,7 @@ function optionWords(
     else if (/^m(?:in|ax)R/.test(name) && least === most) settings["runs"] = least;
     else
       throw new UsageError(
-        `result: the commands have no option like ${name}: ${literal(value)}; use toScript`,
+        `result: the option ${name}: ${literal(value)} has no command-line equivalent; use toScript`,
       );
   }
   return [settings, flags];
@@ -210,7 +210,7 @@ export function commandOf(described: Described, question: StudyQuestion): string
     return values.join(isPair ? ":" : ",");
   };
   if (factors.some(({ names }) => names.length > 1))
-    throw new UsageError("result: the commands have no option like zip; use toScript");
+    throw new UsageError("result: zip has no command-line equivalent; use toScript");
   const [options, flags] = optionWords(question, protocolOf(systems[0]).name);
   const over = factors.filter(({ names: [name] }) => name !== SYSTEM || systems.length === 1);
   const asked = Object.entries(method === "day" ? {} : subject).flatMap(([key, value]) => {

@@ -39,7 +39,7 @@ export function packProtolab(): readonly [name: string, bytes: Uint8Array] {
     const [name] = readdirSync(into).filter((file) => file.endsWith(".tgz"));
     if (status !== 0 || name === undefined)
       throw new DataError(
-        `archive: npm cannot pack Protolab (${error?.message ?? stderr.trim().split("\n")[0]})`,
+        `archive: npm pack failed for Protolab (${error?.message ?? stderr.trim().split("\n")[0]})`,
       );
     return [name, readFileSync(join(into, name))];
   } finally {
@@ -51,7 +51,7 @@ export function packProtolab(): readonly [name: string, bytes: Uint8Array] {
 function filesIn(folder: string): string[] {
   if (!existsSync(join(folder, PROVENANCE)))
     throw new DataError(
-      `${folder}: must be a folder that sweep or result.export has written, got no ${PROVENANCE}`,
+      `${folder}: must be a folder written by sweep or result.export, but it has no ${PROVENANCE}`,
     );
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
     .map((name) => resolve(folder, name))
@@ -83,9 +83,9 @@ function readme(place: string, file: string, results: readonly string[], seeds: 
           `diff ${folder}/rows.csv again/${basename(folder)}/rows.csv`,
         ]);
   return [
-    `# Repeat ${basename(file)}`,
+    `# Reproduce ${basename(file)}`,
     "",
-    `Made with Protolab ${protolabVersion()} and Node ${process.version.slice(1)}. Install Node 20.19 or later, unpack this archive, and run in its folder:`,
+    `Created with Protolab ${protolabVersion()} and Node ${process.version.slice(1)}. Install Node 20.19 or later, unpack this archive, and run these commands in its folder:`,
     "",
     "```sh",
     "npm install",
@@ -95,7 +95,10 @@ function readme(place: string, file: string, results: readonly string[], seeds: 
     "",
     ...(isNotebook || results.length === 0
       ? []
-      : ["`diff` prints nothing: equal seeds give equal bytes, on any number of cores.", ""]),
+      : [
+          "`diff` should print nothing, because the same seed produces identical output on any number of cores.",
+          "",
+        ]),
   ].join("\n");
 }
 
@@ -116,7 +119,7 @@ export async function archive(
   checkOutputFile(out);
   const { files, elsewhere, packages } = await neededBy(file);
   for (const path of elsewhere)
-    terminal.err(`archive: leaves out ${path}: name it by a path from here, and it comes along\n`);
+    terminal.err(`archive: skipping ${path}; refer to it by a relative path to include it\n`);
   const all = [...new Set([...files, ...results.flatMap(filesIn)])];
   // The study runs in the working directory, or in its own folder if it is outside that directory.
   const here = resolve(file).startsWith(process.cwd() + sep) ? process.cwd() : dirname(resolve(file));
@@ -126,7 +129,7 @@ export async function archive(
   const seeds = results.map(
     (folder) => (JSON.parse(readFileSync(join(folder, PROVENANCE), "utf8")) as { seed: number }).seed,
   );
-  terminal.err("archive: packs Protolab itself, which takes a minute where it must be built first\n");
+  terminal.err("archive: packing Protolab, which takes about a minute if it must be built first\n");
   const [name, bytes] = packed();
   const project = {
     name: "repeat",
@@ -143,7 +146,7 @@ export async function archive(
   };
   await writeAtomic(out, zipSync(contents, { mtime: MTIME }));
   terminal.out(
-    `${out}: ${all.length} files of yours and Protolab itself; its README.md says how to repeat the study\n`,
+    `${out}: contains ${all.length} of your files and Protolab itself; its README.md explains how to reproduce the study\n`,
   );
   return 0;
 }

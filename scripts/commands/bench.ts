@@ -69,17 +69,7 @@ function benchLines(rows: readonly BenchRow[]): string[] {
     baseline,
     String(runs),
   ]);
-  const heads = [
-    "workload",
-    "engine",
-    "median",
-    "unit",
-    "runs between",
-    "ratio",
-    "ratios between",
-    "to",
-    "runs",
-  ];
+  const heads = ["workload", "engine", "median", "unit", "range", "ratio", "ratio range", "to", "runs"];
   return columns([heads, ...cells]);
 }
 

@@ -64,14 +64,14 @@ export async function check(
       ? [...protocolIndex.keys()].filter(recovers)
       : given.map((name) => protocolOf(name).name);
   if (flags.diagram !== undefined && flags.seed === undefined && flags.schedule === undefined)
-    throw new UsageError("check: diagram needs --seed, whose walk it draws");
+    throw new UsageError("check: --diagram needs --seed, to select the walk to draw");
   checkOutputFile(flags.diagram);
   if (flags.schedule !== undefined) return reproduceSchedule(terminal, protocols, flags);
   if (flags.seed !== undefined) return reproduceWalk(terminal, protocols, flags);
   const known = readTable(flags.against);
   const tasks = protocols.flatMap((name) => tasksOf(name, flags));
   if (tasks.length === 0)
-    throw new UsageError(`check: ${protocols.join(", ")} must have known bugs to hunt, got none`);
+    throw new UsageError(`check: no known bugs (mutants) are defined for ${protocols.join(", ")}`);
   checkOutputFile(flags.out);
   const progress = progressOf(terminal, flags.quiet ?? false);
   const finished: Finished[] = [];
@@ -92,7 +92,7 @@ export async function check(
     const told = finished.map(([task, result]) => ({ ...task, ...result }));
     if (flags.json) terminal.out(`${JSON.stringify(told, null, 2)}\n`);
     else if (terminal.signal.aborted)
-      terminal.out(`stopped: ${finished.length} of ${tasks.length} are finished\n`);
+      terminal.out(`stopped: ${finished.length} of ${tasks.length} checks are finished\n`);
     await writeTable(terminal, finished, flags);
   });
   return verdict(terminal, tasks, results, flags, known);
@@ -162,7 +162,7 @@ function verdict(
 /** Returns the task to replay. Replaying needs exactly one protocol. */
 function oneTask(what: "seed" | "schedule", protocols: readonly string[], flags: CheckFlags): CampaignTask {
   if (protocols.length !== 1)
-    throw new UsageError(`check: ${what} must be of one protocol, got ${protocols.length}`);
+    throw new UsageError(`check: --${what} needs exactly one protocol, got ${protocols.length}`);
   return tasksOf(protocols[0], flags)[0];
 }
 
@@ -207,5 +207,5 @@ function checkAlone(what: "seed" | "schedule", flags: CheckFlags): void {
   const others = what === "seed" ? [] : (["seed", "diagram"] as const);
   for (const other of [...others, "mutants", "out", "against"] as const)
     if (flags[other] !== undefined)
-      throw new UsageError(`check: ${what} must be given without --${other}, got both`);
+      throw new UsageError(`check: --${what} cannot be combined with --${other}`);
 }

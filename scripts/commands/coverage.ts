@@ -70,11 +70,11 @@ export async function coverage(terminal: Terminal, flags: CoverageFlags): Promis
 
 function readLoads({ loads: text, counted }: CoverageFlags): number[] {
   if (counted && text !== LOADS.join())
-    throw new UsageError(`coverage: loads must be left out with --counted, got ${text}`);
+    throw new UsageError(`coverage: --loads cannot be combined with --counted, got ${text}`);
   return text.split(",").map((word) => {
     const known = LOADS.find((load) => String(load) === word.trim());
     if (known !== undefined) return known;
-    throw new UsageError(`coverage: loads must be of ${LOADS.join(", ")}, got ${word}`);
+    throw new UsageError(`coverage: each load must be one of ${LOADS.join(", ")}, got ${word}`);
   });
 }
 
@@ -91,7 +91,7 @@ async function ofEvents(options: Omit<CoverageOptions, "loads">): Promise<Measur
 const percent = (share: number): string => `${significant(100 * share, 3)} %`;
 
 const latencyLines = (rows: readonly Coverage[]): string[] => [
-  "Response time of M/M/1, studies at default settings: how often intervals of 95 % hold the truth",
+  "Coverage of 95% confidence intervals for M/M/1 response time, with default study settings",
   ...columns([
     ["load", "of", "studies", "covered", "too low", "too high", "half-width", "not steady"],
     ...rows.map((row) => [
@@ -108,9 +108,9 @@ const latencyLines = (rows: readonly Coverage[]): string[] => [
 ];
 
 const eventLines = (rows: readonly CountedCoverage[]): string[] => [
-  "Shares and rates of events, studies of 20 short runs: how often intervals of 95 % hold the truth",
+  "Coverage of 95% confidence intervals for event fractions and rates, with 20 short runs per study",
   ...columns([
-    ["measure", "truth", "studies", "covered", "too low", "too high", "none seen"],
+    ["measure", "truth", "studies", "covered", "too low", "too high", "no events"],
     ...rows.map((row) => [
       row.measure,
       percent(row.truth),

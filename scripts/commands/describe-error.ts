@@ -23,5 +23,5 @@ export function describeError(error: unknown): { readonly message: string; reado
     const done = WRITING.includes(error.syscall ?? "") ? "written" : "used";
     return { message: `${error.path}: cannot be ${done} (${reasonOf(error)})`, code: 1 };
   }
-  return { message: `${name}: ${message} (PROTOLAB_DEBUG=1 shows where)`, code: 1 };
+  return { message: `${name}: ${message} (set PROTOLAB_DEBUG=1 for a stack trace)`, code: 1 };
 }

@@ -54,7 +54,7 @@ export async function exportResult(
     terminal.out(`${JSON.stringify({ files: written.files, skipped: written.skipped }, null, 2)}\n`);
   else terminal.out(`${fileLines(written.files).join("\n")}\n`);
   if (terminal.signal.aborted && !flags.json)
-    terminal.out(`stopped: ${written.files.length} files are written\n`);
+    terminal.out(`stopped: ${written.files.length} files were written\n`);
   if (written.hint !== undefined) terminal.err(`${written.hint}\n`);
   return 0;
 }
@@ -118,14 +118,14 @@ async function drawFigures(
   );
   if (wanted.length === 0)
     throw new UsageError(
-      `export: formats of a figure must be svg, png, pdf or html, got ${formats.join(",")}`,
+      `export: formats for a figure must be svg, png, pdf, or html, got ${formats.join(",")}`,
     );
   const jobs = figureFiles(path).map(([file, figure]): ExportJob => {
     const name = basename(file).replace(/(\.plotly)?\.json$/, "");
     return { figure, path: join(out ?? dirname(file), name), formats: wanted as FigureFormat[] };
   });
   if (jobs.length === 0)
-    throw new DataError(`${path}: must hold a result.json or figures (plotly JSON), got neither`);
+    throw new DataError(`${path}: must contain a result.json or figures (Plotly JSON), got neither`);
   return exportFigures(jobs, options);
 }
 

@@ -160,13 +160,13 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
 
 /** Notes on units and fields that the shapes do not explain. */
 const NOTES: Readonly<Record<string, string>> = {
-  sweep: "units has the unit of every swept parameter and measure.",
-  collect: "units has the unit of every swept parameter and measure.",
-  reproduce: "measure ends with its unit in brackets.",
-  policies: "Times are in mean services.",
+  sweep: "units gives the unit of each swept parameter and metric.",
+  collect: "units gives the unit of each swept parameter and metric.",
+  reproduce: "measure is the metric's name, followed by its unit in brackets.",
+  policies: "Times are in multiples of the mean service time.",
   bench:
-    "spread is the lowest and the highest rate of a run, ratioSpread the same for the ratio; an engine passes if mean is within tolerance of expected.",
-  model: "set is false for a default.",
+    "spread is the lowest and highest rate among the runs, and ratioSpread is the same for the ratio. An engine passes if mean is within tolerance of expected.",
+  model: "set is false for an input that has its default value.",
 };
 
 const WIDTH = 96;
@@ -182,7 +182,7 @@ export function jsonHelp(command: string): string {
   const note = Object.hasOwn(NOTES, command) ? wrapped(NOTES[command]) : [];
   return [
     "",
-    "JSON (SI units; CAPITALS: any name; ?: optional):",
+    "JSON output (SI units; an UPPERCASE key is a placeholder for any name; ? marks an optional field):",
     ...[...lines, ...note].map((line) => INDENT + line),
     "",
   ].join("\n");

@@ -12,7 +12,7 @@ export async function kernel(
     terminal.out(`${JSON.stringify(kernelSpec(), null, 2)}\n`);
   } else if (action === "install") {
     const path = installKernel(options);
-    terminal.out(`Kernel: ${path}\nIn Jupyter or VS Code choose the kernel ${kernelSpec().display_name}.\n`);
+    terminal.out(`Kernel: ${path}\nIn Jupyter or VS Code, select the kernel ${kernelSpec().display_name}.\n`);
   } else {
     const removed = uninstallKernel(options);
     terminal.out(removed === undefined ? "No kernel was installed.\n" : `Removed: ${removed}\n`);

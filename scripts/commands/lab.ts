@@ -20,7 +20,9 @@ export interface LabFlags {
 function placesOf(given: string, isApp: boolean): { readonly folder: string; readonly first?: string } {
   if (!given.endsWith(".ipynb") || !existsSync(given)) {
     if (isApp)
-      throw new UsageError(`lab: --app needs a notebook: npx protolab lab FILE.ipynb --app, got ${given}`);
+      throw new UsageError(
+        `lab: --app needs a notebook, got ${given}; run npx protolab lab FILE.ipynb --app`,
+      );
     return { folder: given };
   }
   const page = isApp ? "app" : "notebook";
@@ -39,7 +41,7 @@ export async function lab(terminal: Terminal, given: string, flags: LabFlags): P
     return pages;
   };
   const server = await startLab({ ...placesOf(given, flags.app === true), ...port, pages: ask });
-  terminal.out(`Workbench: ${server.address}\nCtrl-C ends it.\n`);
+  terminal.out(`Workbench: ${server.address}\nPress Ctrl-C to stop.\n`);
   if (flags.open) openBrowser(server.address);
   ask().catch((error: Error) => terminal.err(`protolab: ${error.message}\n`));
   await new Promise<void>((resolve) => {
@@ -53,7 +55,7 @@ export async function lab(terminal: Terminal, given: string, flags: LabFlags): P
 function readPort(text: string): number {
   const port = Number(text);
   if (text.trim() === "" || !Number.isInteger(port) || port < 0 || port > 65_535)
-    throw new DomainError(`lab: --port must be a whole number from 0 to 65535, got ${text}`);
+    throw new DomainError(`lab: --port must be an integer from 0 to 65535, got ${text}`);
   return port;
 }
 

@@ -17,16 +17,17 @@ export async function newProject(terminal: Terminal, folder: string): Promise<nu
   checkOutputFolder(folder);
   if (existsSync(folder)) {
     const [first] = readdirSync(folder);
-    if (first !== undefined) throw new DataError(`${folder}: must be a new or an empty folder, has ${first}`);
+    if (first !== undefined)
+      throw new DataError(`${folder}: must be a new or empty folder, but it contains ${first}`);
   }
   makeFolder(folder);
   cpSync(PROJECT, folder, { recursive: true });
   const run = (command: string, file: string): string => `npx protolab ${command} ${join(folder, file)}`;
   terminal.out(
     `${folder}: ${readdirSync(folder).join(", ")}\n\n` +
-      `Run the study:        ${run("sweep", "study.ts")}\n` +
-      `Run the notebook:     ${run("notebook", "latency.ipynb")} --report ${join(folder, "report")}\n` +
-      `A protocol of yours:  ${run("sweep", "store-study.ts")}\n`,
+      `Run the study:         ${run("sweep", "study.ts")}\n` +
+      `Run the notebook:      ${run("notebook", "latency.ipynb")} --report ${join(folder, "report")}\n` +
+      `Run your own protocol: ${run("sweep", "store-study.ts")}\n`,
   );
   return 0;
 }

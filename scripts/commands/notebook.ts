@@ -66,7 +66,7 @@ export async function notebook(
   flags: NotebookFlags,
 ): Promise<number> {
   if (flags.out !== undefined && files.length > 1)
-    throw new UsageError(`notebook: --out must be for one notebook, got ${files.length}`);
+    throw new UsageError(`notebook: --out needs exactly one notebook, got ${files.length}`);
   refuseInPlace(flags);
   if (flags.report !== undefined) refuseNamesakes(files);
   const given = readParameters(flags.parameter);
@@ -119,10 +119,10 @@ function givenOrShipped(file: string): string {
  */
 function refuseInPlace({ inPlace, out, parameter }: NotebookFlags): void {
   if (!inPlace) return;
-  if (out !== undefined) throw new UsageError("notebook: --in-place must be without --out");
+  if (out !== undefined) throw new UsageError("notebook: --in-place cannot be combined with --out");
   if (parameter.length > 0)
     throw new UsageError(
-      `notebook: --in-place must be without -p, got ${parameter[0]}; --out FILE keeps a run with other values`,
+      `notebook: --in-place cannot be combined with -p, got ${parameter[0]}; use --out FILE to save a run with other values`,
     );
 }
 
@@ -143,9 +143,7 @@ function reportFolder(folder: string, file: string, count: number): string {
 function refuseNamesakes(files: readonly string[]): void {
   const twice = files.find((file, i) => files.slice(0, i).some((other) => nameOf(other) === nameOf(file)));
   if (twice === undefined) return;
-  throw new UsageError(
-    `notebook: --report must be for notebooks of different names, got ${nameOf(twice)} twice`,
-  );
+  throw new UsageError(`notebook: --report needs notebooks with distinct names, got ${nameOf(twice)} twice`);
 }
 
 const nameOf = (file: string): string => basename(file, extname(file));
@@ -329,18 +327,18 @@ function announce(terminal: Terminal, file: string, { cells, metadata }: Noteboo
   const [stated, last] = [protolab?.expectedSeconds, papermill?.duration];
   const time =
     typeof stated === "number"
-      ? `about ${Math.ceil(stated)} s on two free cores`
+      ? `about ${Math.ceil(stated)} s on two idle cores`
       : typeof last === "number" && papermill?.exception !== true
-        ? `took ${Math.ceil(last)} s when it was last run`
+        ? `last run took ${Math.ceil(last)} s`
         : "";
   terminal.err(
-    `${file}: ${count} ${count === 1 ? "cell" : "cells"}${time === "" ? "" : `, ${time}`}; findings as they come\n`,
+    `${file}: running ${count} ${count === 1 ? "cell" : "cells"}${time === "" ? "" : `, ${time}`}\n`,
   );
 }
 
 /** Hint printed when no flag says where to save the outputs. */
 const NOT_KEPT =
-  "Outputs were not kept: --in-place writes them into the notebook, --out FILE into a copy, --report FOLDER onto a page";
+  "Outputs were not saved. Use --in-place to update the notebook, --out FILE for a copy, or --report FOLDER for an HTML report.";
 
 function printExecuted(
   terminal: Terminal,
@@ -357,6 +355,6 @@ function printExecuted(
   const page =
     flags.report === undefined ? undefined : files.find((path) => path.endsWith(`${nameOf(file)}.html`));
   if (!ok || page === undefined) return;
-  terminal.out(`\nOpen ${page} in a browser: the whole study on one page\n`);
-  terminal.out("Workbench, to change it and to move sliders: npx protolab lab\n");
+  terminal.out(`\nOpen ${page} in a browser to read the report.\n`);
+  terminal.out("To edit the notebook and use its sliders, run: npx protolab lab\n");
 }

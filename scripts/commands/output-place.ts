@@ -28,7 +28,7 @@ export function makeFolder(folder: string): void {
   try {
     mkdirSync(folder);
   } catch (error) {
-    throw new DataError(`${folder}: cannot be made (${reasonOf(error)})`);
+    throw new DataError(`${folder}: cannot be created (${reasonOf(error)})`);
   }
 }
 

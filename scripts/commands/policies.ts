@@ -63,7 +63,7 @@ function listed(option: string, words: string): number[] {
   return words.split(",").map((word) => {
     const value = Number(word);
     if (word.trim() === "" || Number.isNaN(value))
-      throw new UsageError(`policies: ${option} must be numbers, got ${word}`);
+      throw new UsageError(`policies: ${option} must be a list of numbers, got ${word}`);
     return value;
   });
 }
@@ -79,7 +79,7 @@ function text({ rows, orders, complete, points }: Grid, width: number): string[]
   );
   const mark = (note: string): string => (note === "" ? "" : `(${notes.indexOf(note) + 1})`);
   return [
-    "Mean time in system, in services; 95 % intervals",
+    "Mean response time, in multiples of the mean service time, with 95% confidence intervals",
     ...columns([
       ["policy", "servers", "load", "simulated", "theory", "", "tolerance", "error", "verdict", ""],
       ...rows.map((row) => [
@@ -88,7 +88,7 @@ function text({ rows, orders, complete, points }: Grid, width: number): string[]
         String(row.load),
         between(row.simulated),
         ...theoryCells(row),
-        row.verdict ?? "no formula",
+        row.verdict ?? "no model",
         mark(row.verdict === "agrees" ? "" : noteOf(row)),
       ]),
     ]),
@@ -103,9 +103,9 @@ function orderLines(orders: readonly OrderRow[], mark: (note: string) => string)
   if (orders.length === 0) return [];
   return [
     "",
-    "The first waits no longer than the second: difference on the same arrivals and services",
+    "Expected rankings (first is no slower than second), tested on identical arrivals and service times",
     ...columns([
-      ["first", "second", "servers", "load", "first less second", "verdict", "source", ""],
+      ["first", "second", "servers", "load", "first minus second", "verdict", "source", ""],
       ...orders.map((order) => [
         order.better,
         order.worse,
@@ -135,10 +135,10 @@ function summary(rows: readonly GridRow[], orders: readonly OrderRow[]): string[
     [...new Set(words)].map((word) => `${word} ${words.filter((one) => one === word).length}`).join(", ");
   return [
     "",
-    `${rows.length} points: ${counted(rows.map(({ verdict }) => verdict ?? "no formula"))}`,
+    `${rows.length} points: ${counted(rows.map(({ verdict }) => verdict ?? "no model"))}`,
     ...(orders.length === 0
       ? []
-      : [`${orders.length} orders: ${counted(orders.map(({ verdict }) => verdict))}`]),
+      : [`${orders.length} rankings: ${counted(orders.map(({ verdict }) => verdict))}`]),
   ];
 }
 

@@ -35,7 +35,7 @@ export async function protocolArgument(text: string): Promise<string> {
   if (!isPath(text)) {
     const file = findProtocol(text) === undefined && !productIndex.has(text) && `./${text}.ts`;
     if (file && existsSync(file))
-      throw new UsageError(`protocols: unknown protocol "${text}"; the file of that name is ${file}`);
+      throw new UsageError(`protocols: unknown protocol "${text}"; did you mean the file ${file}?`);
     return text;
   }
   if (allowedFiles.getStore()?.includes(text) === false)
@@ -49,7 +49,9 @@ export async function protocolArgument(text: string): Promise<string> {
       : null;
   if (chosen === null) {
     const exported = Object.keys(module).join(", ") || "nothing";
-    throw new UsageError(`${text}: must export one protocol, or one by default, got ${exported}`);
+    throw new UsageError(
+      `${text}: must export exactly one protocol, or have one as its default export, got ${exported}`,
+    );
   }
   // Register it here too, because the file may have imported a different copy of Protolab.
   registerProtocol(chosen);

@@ -169,7 +169,7 @@ export interface DifferenceFlags extends ScenarioFlags {
 export async function difference(terminal: Terminal, given: string, flags: DifferenceFlags): Promise<number> {
   if (flags.design.length < 2)
     throw new UsageError(
-      `difference: two designs are needed, such as --design policy=random --design policy=d-choices, got ${flags.design.length}`,
+      `difference: needs at least two designs, such as --design policy=random --design policy=d-choices, got ${flags.design.length}`,
     );
   const name = await protocolArgument(given);
   const subject: Record<string, PointShape> = {};

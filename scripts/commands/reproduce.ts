@@ -168,8 +168,9 @@ function summary(cases: readonly ReproducedCase[]): string {
     cases.filter((one) => one.verdict === verdict).length;
   const tables = new Set(cases.map(({ table }) => table)).size;
   const calibrated = count("calibration");
-  const besides = calibrated > 0 ? `; ${calibrated} more were calibrated, which shows nothing` : "";
-  return `${cases.length - calibrated} numbers of ${tables} ${tables === 1 ? "table" : "tables"}: ${count("agrees")} agree, ${count("differs")} differ, ${count("undecided")} undecided${besides}`;
+  const besides =
+    calibrated > 0 ? `; ${calibrated} more were used for calibration and do not count as evidence` : "";
+  return `${cases.length - calibrated} numbers from ${tables} ${tables === 1 ? "table" : "tables"}: ${count("agrees")} agree, ${count("differs")} differ, ${count("undecided")} undecided${besides}`;
 }
 
 /** Breaks down the verdicts by kind of evidence, using the same groups as the manual. */
@@ -177,7 +178,7 @@ function byEvidence(cases: readonly ReproducedCase[]): string[] {
   const classified = classify(cases);
   const lines = Object.entries(GROUPS).flatMap(([title, belongs]) => {
     const { agree, counted, constant } = tally(classified.filter(belongs));
-    return counted === 0 ? [] : [`  ${title}: ${agree} of ${counted} agree (a constant: ${constant})`];
+    return counted === 0 ? [] : [`  ${title}: ${agree} of ${counted} agree (constant baseline: ${constant})`];
   });
   const { fitted, repeated } = tally(classified);
   return fitted + repeated === 0

@@ -8,19 +8,16 @@ export type Choose = (action: Action) => void;
 export type Add = (name: string, summary: string, example: string) => Command;
 
 export const collect = (text: string, before: readonly string[]): string[] => [...before, text];
-export const JSON_OPTION = ["--json", "print JSON with the field names below, for programs"] as const;
-export const QUIET_OPTION = ["--quiet", "no progress"] as const;
+export const JSON_OPTION = ["--json", "print JSON instead of text"] as const;
+export const QUIET_OPTION = ["--quiet", "do not show progress"] as const;
 export const ON_OPTION = [
-  "--on <place>",
-  "where to simulate: threads of this machine, or redis://HOST:PORT for its workers (default: threads)",
+  "--on <backend>",
+  "where to simulate: threads on this machine, or redis://HOST:PORT for remote workers (default: threads)",
 ] as const;
-export const WORKERS_OPTION = [
-  "--workers <count>",
-  "number of threads (default: as many as make it faster)",
-] as const;
+export const WORKERS_OPTION = ["--workers <count>", "number of threads (default: automatic)"] as const;
 export const CONTROL_VARIATE_OPTION = [
   "--control-variate",
-  "remove known noise (arrivals, service, disks) from mean latencies where that saves operations",
+  "use control variates (arrival, service, and disk times) to estimate mean latencies with fewer operations",
 ] as const;
 
 /** Flags of the commands that simulate, as parsed by Commander. */

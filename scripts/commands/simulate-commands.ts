@@ -21,16 +21,21 @@ function withScenario<Flags extends ScenarioFlags>(
   choose: Choose,
   load: () => Promise<Run<Flags>>,
 ): Command {
-  const listed = command.name() === "simulate" ? "listed below" : "as for simulate";
+  const listed = command.name() === "simulate" ? "listed below" : "listed in simulate --help";
   return command
     .option(
       "--set <key=value>",
-      `a setting, ${listed}; may be repeated; also as key=value alone, or --key value`,
+      `a setting (${listed}); repeatable; key=value and --key value also work`,
       collect,
       [],
     )
-    .option("--fault <what>", 'a fault; may be repeated: "crash node=leader at=5s lasts=2s"', collect, [])
-    .option("--print-script", "print the equivalent TypeScript program, and exit")
+    .option(
+      "--fault <fault>",
+      'inject a fault, such as "crash node=leader at=5s lasts=2s"; repeatable',
+      collect,
+      [],
+    )
+    .option("--print-script", "print the equivalent TypeScript program and exit")
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)
@@ -44,7 +49,7 @@ const questions = () => import("./questions.ts");
 export function addSimulation(add: Add, choose: Choose): void {
   const simulate = add(
     "simulate <protocol> [settings...]",
-    "simulate a protocol, a product, or your own protocol file, and compare it with its model",
+    "simulate a protocol, product, or protocol file, and compare it with its analytical model",
     "simulate raft nodes=5 rtt=10ms fsync=1ms rate=2000/s",
   ).option(...CONTROL_VARIATE_OPTION);
   withScenario(simulate, choose, async () => (await import("./simulate.ts")).simulate).addHelpText(
@@ -56,15 +61,20 @@ export function addSimulation(add: Add, choose: Choose): void {
 export function addDay(add: Add, choose: Choose): void {
   const day = add(
     "day <protocol> [settings...]",
-    "estimate the latencies, losses, and costs of a whole day",
+    "estimate latency, failed requests, and cost over a full day of traffic",
     "day balancer schedule=load_llm_day#chat --requests 1e8 nodes=95 serviceTime=50ms",
   )
-    .option("--requests <count>", "scale the load to this many requests in all (default: as recorded)")
-    .option("--within <time>", "also count the requests that succeed within this time")
-    .option("--survive <machines>", 'keep these machines down all day: "1 server", "1 zone"', collect, [])
-    .option("--piece <time>", "length of the pieces that are simulated (default: 2 min, or more)")
-    .option("--before <time>", "unmeasured lead-in before each piece (default: 30 s, or more)")
-    .option("--effort <factor>", "multiply the number of simulated requests by this (default: 1)");
+    .option("--requests <count>", "scale the load to this total number of requests (default: as recorded)")
+    .option("--within <time>", "also report the fraction of requests that succeed within this time")
+    .option(
+      "--survive <machines>",
+      'keep these machines down all day, such as "1 server" or "1 zone"',
+      collect,
+      [],
+    )
+    .option("--piece <time>", "length of each simulated sample of the day (default: at least 2 min)")
+    .option("--before <time>", "unmeasured warm-up before each sample (default: at least 30 s)")
+    .option("--effort <factor>", "multiplier for the number of simulated requests (default: 1)");
   withScenario(day, choose, async () => (await questions()).day);
 }
 
@@ -76,57 +86,60 @@ export function addSizing(add: Add, choose: Choose): void {
   )
     .option(
       "--find <parameter=from:to>",
-      "setting to minimize, with its range: servers=1:200; if repeated, find the cheapest combination",
+      "setting to minimize and its range, such as servers=1:200; repeat to find the cheapest combination",
       collect,
       [],
     )
-    .option("--meet <target>", 'a target; may be repeated: "clientLatency.p99 <= 100 ms"', collect, [])
+    .option("--meet <target>", 'a target, such as "clientLatency.p99 <= 100 ms"; repeatable', collect, [])
     .option(
       "--survive <machines>",
-      'meet the targets also while these are down: "1 server", "1 zone", "1 server within 30 s"',
+      'also meet the targets while these machines are down, such as "1 server", "1 zone", or "1 server within 30 s"',
       collect,
       [],
     )
-    .option("--highest", "find the highest value that meets the target, such as the highest rate")
-    .option("--during <period>", "with a changing load: meet the targets at its peak, or over the whole day")
-    .addOption(new Option("--machine <name>", "the same as the setting price").hideHelp())
-    .option("--confidence <probability>", "probability that the result is right (default: 0.95)")
+    .option("--highest", "find the highest value that meets the targets, such as the highest rate")
+    .option(
+      "--during <period>",
+      "with a time-varying load: meet the targets at its peak (peak) or over the whole day (day)",
+    )
+    .addOption(new Option("--machine <name>", "alias of the price setting").hideHelp())
+    .option("--confidence <probability>", "confidence level of the result (default: 0.95)")
     .option(
       "--effort <factor>",
-      "multiply the operations by this for candidates close to a target (default: 1)",
+      "multiplier for the operations spent on candidates that are close to a target (default: 1)",
     );
   withScenario(size, choose, async () => (await questions()).size).addHelpText(
     "after",
-    "\nExit code 1: no value meets the targets.",
+    "\nExits with code 1 if no value meets the targets.",
   );
 }
 
 export function addComparisons(add: Add, choose: Choose): void {
   const sensitivity = add(
     "sensitivity <protocol> [settings...]",
-    "rank uncertain settings by their effect, to see which one to measure better",
+    "rank uncertain settings by their effect on a metric",
     'sensitivity balancer --vary "rate=±20%" --vary "serviceTime=±20%" measure=clientLatency.p99',
   )
     .option(
       "--vary <parameter=range>",
-      'an uncertain setting and its range; may be repeated: "rate=±20%", servers=8:12',
+      'an uncertain setting and its range, such as "rate=±20%" or servers=8:12; repeatable',
       collect,
       [],
     )
-    .option("--no-simulate", "use the system's analytical model instead, which takes milliseconds")
+    .option("--no-simulate", "use the analytical model instead of simulation, which takes only milliseconds")
     .option(
       "--interactions",
-      "also show how settings act together; takes thousands of runs, unless a model is used",
+      "also estimate interactions between settings; needs thousands of runs unless --no-simulate is given",
     )
-    .option("--out <file>", "write a tornado chart there, as .svg, .png, .pdf, or .html");
+    .option("--out <file>", "write a tornado chart to this file (.svg, .png, .pdf, or .html)");
   withScenario(sensitivity, choose, async () => (await questions()).sensitivity);
   const difference = add(
     "difference <protocol> [settings...]",
-    "find out which design is faster under the same load, and by how much",
+    "compare designs under the same load to see which is faster, and by how much",
     "difference balancer --design policy=random --design policy=d-choices",
   ).option(
     "--design <settings>",
-    'the settings of one design; needed at least twice: "policy=d-choices choices=3", "zab nodes=5"',
+    'settings of one design, such as "policy=d-choices choices=3" or "zab nodes=5"; give at least two',
     collect,
     [],
   );

@@ -38,6 +38,6 @@ export async function simulate(terminal: Terminal, given: string, flags: Simulat
   }).finally(progress.end);
   if (outcome !== null)
     return print(terminal, flags, simulateJson(input, outcome), () => simulateText(input, outcome));
-  terminal.err("protolab: simulate: stopped before anything was finished\n");
+  terminal.err("protolab: simulate: stopped before there were any results\n");
   return 1;
 }

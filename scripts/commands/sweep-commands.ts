@@ -14,46 +14,60 @@ import type { SweepFlags } from "./sweep.ts";
 import type { WorkerFlags } from "./worker.ts";
 
 const WORKER_HELP = `
-Start one on each machine, with the same version of Protolab, then a study anywhere with --on and the
-same address. Anyone who can write to that Redis can run code on its workers: give it a password, let only
-your machines reach it, and use rediss:// across networks that others share.`;
+Start a worker on each machine, all with the same version of Protolab. Then run a study from any machine
+with --on and the same Redis address.
+
+Anyone who can write to the Redis server can run code on its workers. Set a password, allow connections only
+from your own machines, and use rediss:// (TLS) on shared networks.`;
 
 function addSweep(add: Add, choose: Choose): void {
   add(
-    "sweep <file> [settings...]",
-    "sweep systems (raft,etcd,./mine.ts) over settings and compare each with its model, or run the study that a file exports",
+    "sweep <target> [settings...]",
+    "simulate systems (raft,etcd,./mine.ts) over a range of settings and compare each with its model, or run a study file",
     'sweep raft --over nodes=3,5,7 --over "rate=log(100/s,20000/s,6)" --seed 7 --out report/raft',
   )
     .option(
       "--over <key=values>",
-      "a setting to sweep; may be repeated: 3,5,7 or 2:10:2 or log(FROM,TO,COUNT) or lin(FROM,TO,COUNT)",
+      "a setting to sweep and its values: 3,5,7 or FROM:TO:STEP or log(FROM,TO,COUNT) or lin(FROM,TO,COUNT); repeatable",
       collect,
       [],
     )
     .option(
       "--set <key=value>",
-      "a fixed setting, as for simulate, or the value of a parameter that a study file sweeps; may be repeated",
+      "a fixed setting (listed in simulate --help), or a fixed value for a parameter that the study file sweeps; repeatable",
       collect,
       [],
     )
-    .option("--fault <what>", "with --over: a fault, as for simulate; may be repeated", collect, [])
-    .option("--print-script", "with --over: print the sweep as a TypeScript file, and exit")
-    .option("--seed <number>", "whole number from 0 to 2^53 - 1 (default: chosen and printed)")
-    .option("--precision <share>", "half-width of every interval relative to its mean (default: 0.05)")
+    .option("--fault <fault>", "with --over: inject a fault, as for simulate; repeatable", collect, [])
+    .option("--print-script", "with --over: print the equivalent study file and exit")
+    .option("--seed <number>", "random seed, from 0 to 2^53 - 1 (default: picked at random and printed)")
+    .option(
+      "--precision <fraction>",
+      "target half-width of each confidence interval, relative to its mean (default: 0.05)",
+    )
     .option(...CONTROL_VARIATE_OPTION)
-    .option("--out <folder>", "write tables, charts and provenance there")
+    .option("--out <folder>", "write tables, charts, and provenance to this folder")
     .option(
       "--journal <file>",
-      "save each replication when it is finished; a killed study then continues from there",
+      "record each finished run in this file, so that an interrupted study can resume",
     )
-    .option("--part <3/8>", "run only part 3 of 8; with --out, the command collect merges the parts")
     .option(
-      "--on <place>",
-      "where to simulate: threads, redis://HOST:PORT for its workers, or slurm (default: threads)",
+      "--part <3/8>",
+      "run only one part of the sweep, such as part 3 of 8; with --out, collect can merge the parts",
     )
-    .option("--slurm <options>", 'with --on slurm: options of sbatch, "--partition=debug --time=1:00:00"')
-    .option("--parts <count>", "with --on slurm: tasks of the job (default: as many as points, at most 100)")
-    .option("--max-running <count>", "with --on slurm: largest number of parts that run at the same time")
+    .option(
+      "--on <backend>",
+      "where to simulate: threads on this machine, redis://HOST:PORT for remote workers, or slurm (default: threads)",
+    )
+    .option(
+      "--slurm <options>",
+      'with --on slurm: options for sbatch, such as "--partition=debug --time=1:00:00"',
+    )
+    .option(
+      "--parts <count>",
+      "with --on slurm: number of tasks in the job array (default: one per point, at most 100)",
+    )
+    .option("--max-running <count>", "with --on slurm: maximum number of parts that run at once")
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)
@@ -67,13 +81,12 @@ function addSweep(add: Add, choose: Choose): void {
 /** Adds `sweep`, `collect`, `archive`, and `worker`. */
 export function addSweeps(add: Add, choose: Choose): void {
   addSweep(add, choose);
-  add(
-    "collect <folder>",
-    "merge the parts of a sweep into one table and its files",
-    "collect report/my-study",
-  )
-    .option("--finish", "simulate missing replications here")
-    .option("--out <folder>", "write tables, charts and provenance there (default: the folder itself)")
+  add("collect <folder>", "merge the parts of a split sweep into one result", "collect report/my-study")
+    .option("--finish", "simulate any missing runs on this machine")
+    .option(
+      "--out <folder>",
+      "write tables, charts, and provenance to this folder (default: the input folder)",
+    )
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)
@@ -82,19 +95,19 @@ export function addSweeps(add: Add, choose: Choose): void {
     );
   add(
     "archive <file> [results...]",
-    "make one zip from which others repeat a study or notebook: its code, data, results and Protolab itself",
+    "package a study or notebook with its data, its results, and Protolab, so that others can reproduce it",
     "archive my-study.ts report/my-study",
   )
-    .option("--out <file>", "the zip (default: named like the study)")
+    .option("--out <file>", "zip file to write (default: the study's name with .zip)")
     .action((file: string, results: readonly string[], options: { readonly out?: string }) =>
       choose(async (t) => (await import("./archive.ts")).archive(t, file, results, options)),
     );
   add(
     "worker",
-    "simulate on this machine for all studies that use the same Redis",
+    "run simulations on this machine for studies submitted through Redis",
     "worker --redis redis://127.0.0.1:6379",
   )
-    .requiredOption("--redis <address>", "redis://:PASSWORD@HOST:PORT, or rediss:// for a connection by TLS")
+    .requiredOption("--redis <address>", "Redis address: redis://:PASSWORD@HOST:PORT, or rediss:// for TLS")
     .option("--workers <count>", "number of threads (default: all cores)")
     .option(...QUIET_OPTION)
     .addHelpText("after", WORKER_HELP)

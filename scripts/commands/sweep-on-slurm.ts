@@ -43,11 +43,11 @@ const MOST_PARTS = 100_000;
 
 /** `sbatch` options that users may not pass, with the reason for each. */
 const NOT_THEIRS: Readonly<Record<string, string>> = {
-  array: "the parts are its tasks; --parts sets their number, --max-running how many run at the same time",
-  parsable: "it is set already",
-  "test-only": "it submits nothing",
-  wait: "protolab waits itself",
-  wrap: "the parts have a script already",
+  array: "Protolab creates one array task per part; use --parts and --max-running instead",
+  parsable: "Protolab already sets it",
+  "test-only": "no job would be submitted",
+  wait: "Protolab already waits for the job",
+  wrap: "Protolab supplies the job script",
 };
 const SHORT: Readonly<Record<string, string>> = { a: "array", W: "wait" };
 
@@ -62,7 +62,7 @@ function readWords(text: string): string[] {
     const [, long, short = ""] = /^--([a-z-]+)|^-([a-zA-Z])/.exec(word) ?? [];
     const name = long ?? SHORT[short];
     if (name !== undefined && Object.hasOwn(NOT_THEIRS, name))
-      throw new UsageError(`sweep: --slurm must not have --${name}, got ${word}: ${NOT_THEIRS[name]}`);
+      throw new UsageError(`sweep: --slurm must not include --${name}, got ${word}: ${NOT_THEIRS[name]}`);
   }
   return words;
 }
@@ -71,10 +71,12 @@ function readWords(text: string): string[] {
 export function slurmRun(file: string, flags: SweepFlags, stated: Stated): SlurmRun {
   const { out: folder, quiet, json } = flags;
   if (folder === undefined)
-    throw new UsageError("sweep: --on slurm needs --out, a folder that the nodes see as well");
+    throw new UsageError("sweep: --on slurm needs --out, a folder shared with the compute nodes");
   for (const name of ["part", "journal"] as const)
     if (flags[name] !== undefined)
-      throw new UsageError(`sweep: --on slurm makes parts with journals itself, got --${name} besides`);
+      throw new UsageError(
+        `sweep: --on slurm cannot be combined with --${name}, because it creates its own parts and journals`,
+      );
   const rule = { dimension: "one", integer: true, min: 1, max: MOST_PARTS, meaning: "parts" } as const;
   const count = (name: string, given: string | undefined): number | undefined =>
     given === undefined ? undefined : (readParameter("sweep", name, given, rule, true) as number);
@@ -117,7 +119,7 @@ export async function sweepOnSlurm(terminal: Terminal, run: SlurmRun): Promise<n
   if (!terminal.signal.aborted) return collect(terminal, folder, flags);
   if (jobs.length > 0)
     terminal.err(
-      `${nameOf(jobs)} keeps running: the same line follows it again, "${commandFor("scancel", jobs)}" ends it\n`,
+      `${nameOf(jobs)} is still running; rerun this command to reattach, or cancel it with "${commandFor("scancel", jobs)}"\n`,
     );
   return 0;
 }
@@ -170,7 +172,7 @@ async function follow(
   let silent = false;
   for (let pause = SOON; !signal.aborted; pause = Math.min(SELDOM, pause * 1.3)) {
     const state = await stateOfJobs(jobs).catch((error: unknown) => {
-      if (!silent) progress.note(`${(error as Error).message}; asking again`);
+      if (!silent) progress.note(`${(error as Error).message}; retrying`);
       silent = true;
     });
     if (state !== undefined) {
@@ -179,8 +181,11 @@ async function follow(
       if (running.length + waiting.length === 0) return;
       refuseHeld(jobs, state);
       const done = all - [...running, ...waiting].reduce((sum, part) => sum + sizes[part - 1], 0);
-      const why = waiting.length === 0 ? "" : `, ${waiting.length} wait (${state.reasons.join(", ")})`;
-      progress.update(done / all, `${name}: ${done} of ${all} points; parts: ${running.length} run${why}`);
+      const why = waiting.length === 0 ? "" : `, ${waiting.length} pending (${state.reasons.join(", ")})`;
+      progress.update(
+        done / all,
+        `${name}: ${done} of ${all} points; parts: ${running.length} running${why}`,
+      );
     }
     await wait(pause, undefined, { signal }).catch(() => {});
   }
@@ -193,6 +198,6 @@ async function follow(
 function refuseHeld(jobs: readonly PartsJob[], { running, reasons }: ArrayState): void {
   if (running.length > 0 || !reasons.every((reason) => /held/i.test(reason))) return;
   throw new DataError(
-    `slurm: ${nameOf(jobs)} is held (${reasons.join(", ")}); "${commandFor("scontrol release", jobs)}" releases it, and the same line follows it again`,
+    `slurm: ${nameOf(jobs)} is held (${reasons.join(", ")}); release it with "${commandFor("scontrol release", jobs)}", and then rerun this command`,
   );
 }

@@ -39,7 +39,7 @@ export interface SweepFlags extends NamedSweepFlags {
 }
 
 /** Hint printed when `--out` is not given. */
-const NOT_WRITTEN = "No files were written: --out FOLDER writes the report, charts and tables";
+const NOT_WRITTEN = "No files were written. Use --out FOLDER to write the report, charts, and tables.";
 
 /** The seed and run options given on the command line. */
 export interface Stated {
@@ -117,7 +117,7 @@ function sweepFile(terminal: Terminal, file: string, flags: SweepFlags): Promise
     (on === SLURM || (part !== undefined && out !== undefined))
   )
     throw new UsageError(
-      `sweep: the parts of a study file load the file as it is, so put the settings into ${file}`,
+      `sweep: --set and --over cannot be used when a study file runs in parts; put the settings in ${file}`,
     );
   return sweepStudy(terminal, file, flags, async () => {
     const loaded = await loadStudyFile(file);
@@ -150,7 +150,7 @@ async function sweepStudy(
     if (value !== undefined) throw new UsageError(`sweep: --${name} needs --on slurm`);
   if (flags.part !== undefined && out !== undefined) {
     const { part, into } = await partInto(terminal, file, out, flags, stated);
-    const hint = `Part ${flags.part} is in ${into}; when all are: npx protolab collect ${out}`;
+    const hint = `Part ${flags.part} is saved in ${into}. When all parts are done, run: npx protolab collect ${out}`;
     await runStudy(terminal, progress, { file, ...part, json, hint });
     return 0;
   }
@@ -175,7 +175,9 @@ async function partInto(
   { seed, options }: Stated,
 ): Promise<{ readonly part: Pick<StudyRun, "study" | "options">; readonly into: string }> {
   if (flags.journal !== undefined)
-    throw new UsageError("sweep: --part with --out keeps a journal in that folder, got --journal besides");
+    throw new UsageError(
+      "sweep: --journal cannot be combined with --part and --out, which already keep a journal in the output folder",
+    );
   const { number, of } = readPart("sweep", flags.part);
   const { study, options: asked } = await endingAtOnce(() =>
     layParts(folder, file, {
@@ -194,7 +196,7 @@ async function partInto(
 
 const needsSeed = (flag: string): UsageError =>
   new UsageError(
-    `sweep: --${flag} needs --seed, or a seed in the file: by another seed nothing is found again`,
+    `sweep: --${flag} needs --seed or a seed in the study file, because saved runs can be reused only with the same seed`,
   );
 
 function readPrecision(text: string): number {

@@ -76,7 +76,7 @@ const repeatLine = (words: readonly string[]): string => `Repeat: ${LAUNCHER} ${
 
 const SAVE_AS: Argument = {
   kind: "text",
-  description: "also save the answer under this name in the user's folder: servers-for-black-friday",
+  description: "also save the result under this name in the user's folder, such as servers-for-black-friday",
 };
 
 /** Adds the `save_as` argument to a tool if the user named a folder. */
@@ -86,7 +86,7 @@ const withSaving = (tool: Tool, folder: string | undefined): Tool =>
 /** Validates the name of a saved result. It must not contain a path. */
 function fileName(tool: string, name: unknown): string {
   if (typeof name === "string" && /^\w[\w-]{0,99}$/.test(name)) return name;
-  throw new DataError(`${tool}: save_as must be a name of letters, digits, - and _, got ${show(name)}`);
+  throw new DataError(`${tool}: save_as must contain only letters, digits, - and _, got ${show(name)}`);
 }
 
 /** Writes a new file and returns its path. Appends a number to the name if the name is taken. */

@@ -18,11 +18,13 @@ const designs = argumentOfKind("designs");
 
 const SYSTEM: Argument = {
   kind: "system",
-  description: `a system's name, as list_systems gives it: raft; or a product: ${[...productIndex.keys()].join(", ")}`,
+  description: `a system name from list_systems, such as raft, or a product: ${[...productIndex.keys()].join(", ")}`,
 };
-const SETTINGS = values('settings by name, with units: {"nodes": 5, "rtt": "10 ms", "rate": "2000/s"}');
+const SETTINGS = values(
+  'settings by name, with units, such as {"nodes": 5, "rtt": "10 ms", "rate": "2000/s"}',
+);
 const FAULTS = texts(
-  'faults to inject: ["crash node=leader at=5s lasts=2s"]; one that loses requests needs the setting timeout',
+  'faults to inject, such as ["crash node=leader at=5s lasts=2s"]; if a fault can lose requests, also set timeout',
 );
 
 const pairs = (given: unknown, flag: string): string[] =>
@@ -41,45 +43,47 @@ const describe = (name: string): string[] => [productIndex.has(name) ? "products
 
 export const TOOLS: Readonly<Record<string, Tool>> = {
   list_systems: {
-    description: "Lists the distributed systems that can be simulated, all or those about a topic.",
-    properties: { about: topic("a topic: consensus, lock, load balancer") },
+    description: "Lists the distributed systems that can be simulated, optionally filtered by topic.",
+    properties: { about: topic("a topic, such as consensus, lock, or load balancer") },
     words: ({ about }) => (about === undefined ? ["protocols"] : describe(String(about))),
   },
   describe_system: {
     description:
-      "Describes a system: source, guarantees, assumptions, what it leaves out, and all settings with defaults.",
+      "Describes a system: its source, guarantees, assumptions, omissions, and all settings with their defaults.",
     properties: { system: SYSTEM },
     required: ["system"],
     words: (given) => describe(String(given["system"])),
   },
   list_formulas: {
     description:
-      "Lists closed-form performance models, all or those about a question, or describes one by its name.",
-    properties: { about: text("a question or a name: how many servers, mm1") },
+      "Lists the analytical performance models, optionally filtered by a question, or describes one model by name.",
+    properties: { about: text('a question such as "how many servers", or a model name such as mm1') },
     words: ({ about }) => ["models", ...(about === undefined ? [] : [String(about)])],
   },
   evaluate_formula: {
-    description: "Evaluates a closed-form model.",
+    description: "Evaluates an analytical model.",
     properties: {
-      formula: text("a model's name, as list_formulas gives it: mm1"),
-      inputs: values('inputs by name, with units: {"arrivalRate": "800 1/s", "serviceTime": "1 ms"}'),
+      formula: text("a model name from list_formulas, such as mm1"),
+      inputs: values('inputs by name, with units, such as {"arrivalRate": "800/s", "serviceTime": "1 ms"}'),
     },
     required: ["formula", "inputs"],
     words: ({ formula, inputs }) => ["model", String(formula), ...pairs(inputs, "--set")],
   },
   simulate: {
     description:
-      "Simulates a system message by message: latencies and throughput with 95% intervals, and the formula next to them.",
+      "Simulates a system message by message. Returns latency and throughput with 95% confidence intervals, and the analytical model's prediction.",
     properties: { system: SYSTEM, settings: SETTINGS, faults: FAULTS },
     required: ["system"],
     words: (given) => ["simulate", String(given["system"]), ...scenario(given)],
   },
   sweep: {
     description:
-      "Simulates a system at every combination of some settings, and compares each point with its analytical model.",
+      "Simulates a system at every combination of the given setting values, and compares each point with its analytical model.",
     properties: {
       system: { kind: "systems", description: `${SYSTEM.description}; separate several with commas` },
-      over: values('values by setting: {"nodes": "3,5,7", "rate": "log(100/s,20000/s,6)"}'),
+      over: values(
+        'values to sweep for each setting, such as {"nodes": "3,5,7", "rate": "log(100/s,20000/s,6)"}',
+      ),
       settings: SETTINGS,
       faults: FAULTS,
     },
@@ -93,10 +97,10 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
   },
   day: {
     description:
-      "Estimates the latencies, losses, and costs of a whole day. The setting schedule gives its load.",
+      "Estimates latency, failed requests, and cost over a full day of traffic. The schedule setting defines the load.",
     properties: {
       system: SYSTEM,
-      survive: texts('machines that are down all day: ["1 server"]'),
+      survive: texts('machines that are down all day, such as ["1 server"]'),
       settings: SETTINGS,
       faults: FAULTS,
     },
@@ -110,13 +114,13 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
   },
   size: {
     description:
-      "Finds how many machines a target needs, also while some are down, and what they cost a month.",
+      "Finds the fewest machines that meet the targets, optionally while some are down, and their monthly cost.",
     properties: {
       system: SYSTEM,
-      find: texts('what to find, with its range: ["servers=1:200"]'),
-      meet: texts('targets: ["clientLatency.p99 <= 100 ms"]'),
-      survive: texts('failures to survive: ["1 server"]'),
-      machine: textOrNumber("a rented machine, for the cost: aws/c7g.large@eu-central-1"),
+      find: texts('settings to minimize, with their ranges, such as ["servers=1:200"]'),
+      meet: texts('targets to meet, such as ["clientLatency.p99 <= 100 ms"]'),
+      survive: texts('failures to survive, such as ["1 server"]'),
+      machine: textOrNumber("machine type for the cost estimate, such as aws/c7g.large@eu-central-1"),
       settings: SETTINGS,
       faults: FAULTS,
     },
@@ -133,7 +137,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
   },
   compare: {
     description:
-      "Says by how much two or more designs of a system differ, with an interval, on the same random numbers.",
+      "Compares two or more designs of a system using common random numbers, and returns the differences with confidence intervals.",
     properties: {
       system: SYSTEM,
       designs: designs('["policy=random", "policy=d-choices"]'),
@@ -149,10 +153,10 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     ],
   },
   what_matters_most: {
-    description: "Ranks uncertain parameters of a system by how much each moves a measure.",
+    description: "Ranks a system's uncertain settings by their effect on a metric.",
     properties: {
       system: SYSTEM,
-      vary: values('ranges: {"rate": "±20%", "rtt": "±20%"}'),
+      vary: values('range of each uncertain setting, such as {"rate": "±20%", "rtt": "±20%"}'),
       settings: SETTINGS,
       faults: FAULTS,
     },
@@ -166,7 +170,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
   },
   check: {
     description:
-      "Searches random orders of messages, losses and crashes for violations of a protocol's guarantees.",
+      "Fuzzes a protocol with random message orders, message loss, and crashes to find violations of its guarantees.",
     properties: { system: SYSTEM, settings: values("settings by name") },
     required: ["system"],
     words: ({ system, settings = {} }) => [

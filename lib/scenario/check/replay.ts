@@ -38,7 +38,7 @@ export function seeLines(
   settings: readonly string[],
 ): string[] {
   const line = (option: "seed" | "schedule", seed: number, hash: string): string =>
-    `see it: ${commandOf(task, settings)} --${option} ${seed}  # trace ${hash}`;
+    `replay: ${commandOf(task, settings)} --${option} ${seed}  # trace ${hash}`;
   const failed = [schedules.first, schedules.firstStuck].filter((seed): seed is number => seed !== null);
   return [
     ...(walks.first === null ? [] : [line("seed", walks.first, walkHash(task, walks.first))]),
@@ -72,10 +72,10 @@ export function scheduleText(name: string, report: ScheduleReport): string {
     violation !== null
       ? `${violation.kind} ${violation.name}: ${violation.detail}`
       : unserved.length > 0
-        ? `stuck: after all faults had ended, no node served client ${unserved.join(", ")}`
+        ? `stuck: no node served client ${unserved.join(", ")} after the last fault ended`
         : undecided
-          ? "undecided: an order of the clients' calls was neither found in time nor ruled out"
-          : "nothing went wrong";
+          ? "undecided: the linearizability check reached its step limit"
+          : "no violation found";
   const list = (title: string, lines: readonly string[]): string[] => [
     `${title}:${lines.length === 0 ? " none" : ""}`,
     ...lines.map((line) => `  ${line}`),

@@ -15,7 +15,7 @@ export function lineOf(task: CampaignTask, { walks, schedules }: CampaignResult)
     `${tally.violations} violations`,
     tally.first === null
       ? ""
-      : `first with seed ${tally.first}; ${runsFor95(tally.violations / tally.tried)} runs show it with 95 %`,
+      : `first at seed ${tally.first}; ${runsFor95(tally.violations / tally.tried)} runs find it with 95% probability`,
     tally.violation === null ? "" : `${tally.violation.kind} ${tally.violation.name}`,
   ];
   const rows = [
@@ -24,7 +24,7 @@ export function lineOf(task: CampaignTask, { walks, schedules }: CampaignResult)
       ? [
           [
             ...count(schedules, "fault schedules"),
-            schedules.stuck === 0 ? "" : `${schedules.stuck} stuck, first ${schedules.firstStuck}`,
+            schedules.stuck === 0 ? "" : `${schedules.stuck} stuck, first at seed ${schedules.firstStuck}`,
           ],
         ]
       : []),
@@ -45,9 +45,7 @@ function undecidedLines({ walks, schedules }: CampaignResult): string[] {
     ...(schedules.undecided > 0 ? [`${schedules.undecided} fault schedules`] : []),
   ];
   if (parts.length === 0) return [];
-  return [
-    `  undecided: ${parts.join(" and ")}, an order of whose calls was neither found in time nor ruled out`,
-  ];
+  return [`  undecided: the linearizability check reached its step limit in ${parts.join(" and ")}`];
 }
 
 /**
@@ -57,8 +55,8 @@ function rareLines(task: CampaignTask, { walks, schedules }: CampaignResult): st
   if (task.mutant !== null) return [];
   return Object.keys(schedules.sometimes).flatMap((name) => {
     const most = Math.max(share(walks, name), share(schedules, name));
-    if (most === 0) return [`  ${name} never happened: not checked under these settings`];
-    return most < 0.01 ? [`  ${name} happened in less than 1 % of the runs`] : [];
+    if (most === 0) return [`  ${name} never happened, so these settings do not test it`];
+    return most < 0.01 ? [`  ${name} happened in less than 1% of runs`] : [];
   });
 }
 

@@ -43,7 +43,7 @@ function nodesOf(name: string, flags: CheckSettings): number {
 export function tasksOf(protocol: string, flags: CheckSettings): CampaignTask[] {
   const counts = ["walks", "schedules"] as const;
   if (counts.every((name) => whole(name, flags[name], 0) === 0))
-    throw new UsageError("check: walks or schedules must be > 0, got 0 of both");
+    throw new UsageError("check: walks or schedules must be > 0, got 0 for both");
   const base = {
     protocol,
     nodes: nodesOf(protocol, flags),

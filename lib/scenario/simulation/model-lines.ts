@@ -21,6 +21,6 @@ export function modelLines({ predictions: [prediction], comparisons, measures }:
     "",
     `model ${prediction.model}, tolerance ${100 * DEFAULT_TOLERANCE}%`,
     ...columns(comparisons.map(row)),
-    ...(ignored.length === 0 ? [] : [`  it ignores ${ignored.join(", ")}`]),
+    ...(ignored.length === 0 ? [] : [`  not modeled: ${ignored.join(", ")}`]),
   ];
 }

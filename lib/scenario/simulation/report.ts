@@ -77,10 +77,10 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
   const { replications, operations, warmUp, state, reason, first, audits } = outcome;
   const billed = billingOf(input.system, outcome.measures);
   const what = input.decidesOnce ? "independent decisions" : "runs";
-  const dropped = warmUp === 0 ? "" : `, after ${warmUp} to warm up`;
+  const dropped = warmUp === 0 ? "" : `, after ${warmUp} warm-up requests`;
   const length =
     operations === 0
-      ? "without clients, each until the events measured had happened"
+      ? "without clients, each ending when the measured events had occurred"
       : `of ${operations} requests each${dropped}`;
   const steady = state === "steady" || state === "decided";
   const isUnstable = state === "unstable";
@@ -133,13 +133,13 @@ function settingLines(used: SimulateInput["used"]): string[] {
 /** Reports how many requests succeeded, because the latencies cover only those. */
 function requestLines({ requests, answers, refused, unanswered }: SimulateOutcome["requests"]): string[] {
   if (requests === 0) return [];
-  if (answers === requests) return [`all ${requests} requests were answered`];
+  if (answers === requests) return [`all ${requests} requests succeeded`];
   const others = [
-    ...(refused > 0 ? [`${refused} refused or aborted`] : []),
-    ...(unanswered > 0 ? [`${unanswered} without an answer`] : []),
+    ...(refused > 0 ? [`${refused} rejected or aborted`] : []),
+    ...(unanswered > 0 ? [`${unanswered} without a reply`] : []),
   ];
   return [
-    `${requests} requests: ${answers} answered, ${others.join(", ")}; latencies are of the answered ones`,
+    `${requests} requests: ${answers} succeeded, ${others.join(", ")}; latencies cover successful requests only`,
   ];
 }
 
@@ -150,17 +150,15 @@ function missedLines(outcome: SimulateOutcome): string[] {
   if (precisionReached !== false || asked === undefined) return [];
   const { mean, halfWidth } = asked.estimate;
   if (mean === 0)
-    return [
-      `precision not reached: no event of ${asked.title} was seen; measure more operations to see some`,
-    ];
+    return [`precision not reached: no events were observed for ${asked.title}; increase operations`];
   if (halfWidth <= precision * mean)
     return [
-      `precision not reached: ${asked.title} depends on rare events (slow services, slow writes, large values, faults) that hardly occurred in this run; measure more operations`,
+      `precision not reached: ${asked.title} depends on rare events (slow services, slow writes, large values, faults) that occurred too few times; increase operations`,
     ];
   // Precision is relative to the true mean, which may be a half-width below the estimate.
   const off = halfWidth < mean / 2 ? `${significant((100 * halfWidth) / (mean - halfWidth), 2)} %` : "half";
   return [
-    `precision not reached: the mean ${asked.title} may be off by ${off}, ${significant(100 * precision, 3)} % was asked; ${operations === 0 ? "more runs give narrower intervals" : "measure more operations"}`,
+    `precision not reached: the mean ${asked.title} may be off by ${off}, and the target is ${significant(100 * precision, 3)} %; ${operations === 0 ? "increase runs" : "increase operations"}`,
   ];
 }
 
@@ -172,7 +170,9 @@ function unadjustedLines({ unadjusted, measures }: SimulateOutcome): string[] {
     const unit = columnUnit(dimension, [measured.mean]);
     return [`${headed(title, unit)} ${plusMinus(measured.mean, measured.halfWidth, unit)}`];
   });
-  return texts.length === 0 ? [] : [`means adjusted by control variates; as measured: ${texts.join(", ")}`];
+  return texts.length === 0
+    ? []
+    : [`means are adjusted with control variates; unadjusted: ${texts.join(", ")}`];
 }
 
 /**
@@ -232,7 +232,7 @@ function utilisationLines({ utilisation }: SimulateOutcome["first"]): string[] {
   const rows = Object.entries(utilisation)
     .filter(([, shares]) => shares.some((share) => share > 0))
     .map(([station, shares]) => [`  ${station}`, told(shares)]);
-  return rows.length === 0 ? [] : ["utilisation by node, first run", ...columns(rows)];
+  return rows.length === 0 ? [] : ["utilization by node, first run", ...columns(rows)];
 }
 
 function kindText(first: SimulateOutcome["first"]): string {
@@ -240,7 +240,7 @@ function kindText(first: SimulateOutcome["first"]): string {
   if (kinds.length === 0) return "none";
   const total = kinds.reduce((sum, [, count]) => sum + count, 0);
   const each = kinds.map(([kind, count]) => `${kind} ${significant(count, 4)}`).join(", ");
-  return `${each}; together ${significant(total, 4)}`;
+  return `${each}; total ${significant(total, 4)}`;
 }
 
 /** Formats the final state that the protocol reports, such as its leader and term. */

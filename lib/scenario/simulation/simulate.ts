@@ -95,7 +95,7 @@ export async function simulateOnce(
   options: SimulateOptions,
 ): Promise<{ readonly input: SimulateInput; readonly outcome: SimulateOutcome | null }> {
   if (options.controlVariate && asked.decidesOnce)
-    throw new UsageError("simulate: --control-variate has no effect where a run ends with a decision");
+    throw new UsageError("simulate: --control-variate has no effect for a protocol that decides only once");
   return withoutIdleDefaults(asked, (input) =>
     (input.decidesOnce ? runDecisions : runSteady)(input, options),
   );
@@ -111,7 +111,7 @@ async function runSteady(
     ...given,
     onProgress: ({ done, total, rate, secondsLeft }) => {
       const left = secondsLeft === null ? "" : `, ${Math.ceil(secondsLeft)} s left`;
-      const text = `${protocol.name}: replication ${done} of about ${total}, ${Math.round(rate)} operations/s${left}`;
+      const text = `${protocol.name}: run ${done} of about ${total}, ${Math.round(rate)} operations/s${left}`;
       progress(done / Math.max(1, total), text);
     },
     ...runOptionsOf(input),
@@ -119,9 +119,7 @@ async function runSteady(
   const asked = hasClients(workload);
   const flood = floodOf(system, workload);
   if (flood !== null)
-    throw new UsageError(
-      `simulate ${protocol.name}: rate must be one that can be served: ${overloadText(flood)}`,
-    );
+    throw new UsageError(`simulate ${protocol.name}: rate is too high to simulate: ${overloadText(flood)}`);
   const [model] = asked ? ownModels([{ point: {}, system, workload }]) : [];
   const plain = study({ system, ...(asked ? { workload } : {}), name: protocol.name });
   const result = await (model === undefined
