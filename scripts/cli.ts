@@ -10,7 +10,7 @@ import type { ModelQuery } from "../lib/scenario/model-query.ts";
 import { protolabVersion } from "../lib/study/version.ts";
 import { asMeant } from "./as-meant.ts";
 import type { CheckFlags } from "./commands/check.ts";
-import { inOurWords } from "./commands/command-errors.ts";
+import { toUsageError } from "./commands/command-errors.ts";
 import type { CoverageFlags } from "./commands/coverage.ts";
 import { describeError } from "./commands/describe-error.ts";
 import { jsonHelp } from "./commands/json-shapes.ts";
@@ -84,7 +84,7 @@ function report(error: unknown, terminal: Terminal): number {
 const EXIT_CODES =
   "Exit codes: 0 success; 1 invalid value or file, or a failed run or check; 2 unknown name or\noption, or incorrect usage; 130 after Ctrl-C; 143 after SIGTERM.";
 
-const FOR_MAINTAINERS = ["policies", "coverage", "bench"];
+const MAINTAINER_COMMANDS = ["policies", "coverage", "bench"];
 
 /** Builds the command tree. Parsing a command line passes the selected action to `choose`. */
 export function buildProgram(terminal: Terminal, choose: Choose): Command {
@@ -101,7 +101,7 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
     program
       .command(name)
       .description(summary)
-      .helpGroup(FOR_MAINTAINERS.includes(name.split(" ")[0]) ? "Commands for maintainers:" : "Commands:")
+      .helpGroup(MAINTAINER_COMMANDS.includes(name.split(" ")[0]) ? "Commands for maintainers:" : "Commands:")
       .helpOption("--help", "print this help")
       .addHelpText("after", `${jsonHelp(name.split(" ")[0])}\nExample:\n  npx protolab ${example}`);
   addSimulation(add, choose);
@@ -109,22 +109,22 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
   addSizing(add, choose);
   addComparisons(add, choose);
   addDay(add, choose);
-  addCatalogue(add, choose);
+  addCatalog(add, choose);
   addLab(add, choose);
-  addAssistants(add, choose);
+  addMcp(add, choose);
   addNotebooks(add, choose);
   addNew(add, choose);
   addChecks(add, choose);
   for (const command of [program, ...program.commands, ...program.commands.flatMap((c) => [...c.commands])]) {
     command.exitOverride((error) => {
-      throw inOurWords(command, error);
+      throw toUsageError(command, error);
     });
     command.configureOutput({ writeOut: terminal.out, writeErr: terminal.err, outputError: () => {} });
   }
   return program;
 }
 
-function addCatalogue(add: Add, choose: Choose): void {
+function addCatalog(add: Add, choose: Choose): void {
   add(
     "models [name]",
     "list the analytical models, search them by keyword, or show one with its equations",
@@ -212,7 +212,7 @@ function addLab(add: Add, choose: Choose): void {
     );
 }
 
-function addAssistants(add: Add, choose: Choose): void {
+function addMcp(add: Add, choose: Choose): void {
   add(
     "mcp",
     "run a Model Context Protocol server, so that AI assistants can use Protolab",
@@ -312,7 +312,7 @@ function addKernel(add: Add, choose: Choose): void {
   part("spec", "print the kernelspec that install writes");
 }
 
-function addCampaigns(add: Add, choose: Choose): void {
+function addFuzzing(add: Add, choose: Choose): void {
   add(
     "check [protocols...]",
     "fuzz protocols or protocol files with random walks and random faults to find bugs",
@@ -365,7 +365,7 @@ function addCampaigns(add: Add, choose: Choose): void {
  * Explains a failed import of `bench`. The published package omits it, because it needs the other engines'
  * sources and development dependencies.
  */
-function inCheckout(error: NodeJS.ErrnoException): never {
+function explainMissingBench(error: NodeJS.ErrnoException): never {
   if (error.code !== "ERR_MODULE_NOT_FOUND") throw error;
   throw new UsageError(
     "bench: must run in a source checkout of Protolab, because the package omits the other engines",
@@ -395,7 +395,7 @@ function addCoverage(add: Add, choose: Choose): void {
 }
 
 function addChecks(add: Add, choose: Choose): void {
-  addCampaigns(add, choose);
+  addFuzzing(add, choose);
   add(
     "reproduce [tables...]",
     "compare models and simulations with published measurements and other reference numbers",
@@ -446,7 +446,7 @@ function addChecks(add: Add, choose: Choose): void {
     .option(...JSON_OPTION)
     .action((workloads: readonly string[], options: BenchFlags) =>
       choose(async (t) =>
-        (await import("./commands/bench.ts").catch(inCheckout)).bench(t, workloads, options),
+        (await import("./commands/bench.ts").catch(explainMissingBench)).bench(t, workloads, options),
       ),
     );
 }

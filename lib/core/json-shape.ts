@@ -18,21 +18,21 @@ export function missingField(value: unknown, shape: Shape, path = ""): string | 
   if (typeof value !== "object") return path;
   if (!(shape instanceof Map)) {
     if (!Array.isArray(value)) return path;
-    return firstOf(value.entries(), ([i, item]) =>
+    return firstDefined(value.entries(), ([i, item]) =>
       missingField(item, (shape as readonly [Shape])[0], `${path}[${i}]`),
     );
   }
   const given = value as Readonly<Record<string, unknown>>;
-  return firstOf(shape, ([name, inner]) => {
+  return firstDefined(shape, ([name, inner]) => {
     const names = isAnyName(name) ? Object.keys(given) : [name];
-    return firstOf(names, (one) => {
+    return firstDefined(names, (one) => {
       const at = path === "" ? one : `${path}.${one}`;
       return Object.hasOwn(given, one) ? missingField(given[one], inner, at) : at;
     });
   });
 }
 
-function firstOf<T>(items: Iterable<T>, find: (item: T) => string | undefined): string | undefined {
+function firstDefined<T>(items: Iterable<T>, find: (item: T) => string | undefined): string | undefined {
   for (const item of items) {
     const found = find(item);
     if (found !== undefined) return found;
@@ -44,15 +44,15 @@ function firstOf<T>(items: Iterable<T>, find: (item: T) => string | undefined): 
 export function readShape(text: string): Shape {
   const tokens = text.match(/\{…\}|[{}[\],:]|[\w?]+/g) ?? [];
   let at = 0;
-  const take = (wanted: string): boolean => tokens[at] === wanted && at++ >= 0;
+  const accept = (wanted: string): boolean => tokens[at] === wanted && at++ >= 0;
   const expect = (wanted: string): void => {
-    if (!take(wanted))
+    if (!accept(wanted))
       throw new Error(`${wanted} must follow ${tokens[at - 1]}, got ${tokens[at]} in ${text}`);
   };
   const value = (): Shape => {
-    if (take("{…}")) return "any";
-    if (take("[")) {
-      if (take("]")) return ["leaf"];
+    if (accept("{…}")) return "any";
+    if (accept("[")) {
+      if (accept("]")) return ["leaf"];
       const inner = value();
       expect("]");
       return [inner];
@@ -61,8 +61,8 @@ export function readShape(text: string): Shape {
     const fields = new Map<string, Shape>();
     do {
       const name = tokens[at++];
-      fields.set(name, take(":") ? value() : "leaf");
-    } while (take(","));
+      fields.set(name, accept(":") ? value() : "leaf");
+    } while (accept(","));
     expect("}");
     return fields;
   };

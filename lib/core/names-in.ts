@@ -7,14 +7,14 @@
  *
  * @param complete the valid names, or a pattern that matches a complete item
  */
-export function namesIn(text: string, whole: readonly string[] | RegExp): string[] {
-  const parts = text.split(OUTSIDE_QUOTES);
-  const isWhole = (part: string): boolean =>
-    whole instanceof RegExp ? whole.test(part) : whole.includes(part);
+export function namesIn(text: string, complete: readonly string[] | RegExp): string[] {
+  const parts = text.split(UNQUOTED_COMMA);
+  const isComplete = (part: string): boolean =>
+    complete instanceof RegExp ? complete.test(part) : complete.includes(part);
   const found: string[] = [];
   for (let i = 0; i < parts.length; i++) {
     let last = i;
-    while (last < parts.length && !isWhole(joined(parts, i, last))) last++;
+    while (last < parts.length && !isComplete(joined(parts, i, last))) last++;
     if (last === parts.length) last = i;
     found.push(joined(parts, i, last));
     i = last;
@@ -22,7 +22,7 @@ export function namesIn(text: string, whole: readonly string[] | RegExp): string
   return found;
 }
 
-const OUTSIDE_QUOTES = /,(?=(?:[^"]*"[^"]*")*[^"]*$)/;
+const UNQUOTED_COMMA = /,(?=(?:[^"]*"[^"]*")*[^"]*$)/;
 
 const joined = (parts: readonly string[], from: number, to: number): string =>
   parts

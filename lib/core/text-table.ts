@@ -31,18 +31,18 @@ function width(text: string): number {
 /**
  * Wraps text to `screenWidth` columns with a hanging indent, and puts the label in the first line's indent.
  */
-export function paragraph(label: string, text: string, indent: number, screen: number): string[] {
-  const room = Math.max(30, screen - indent);
+export function paragraph(label: string, text: string, indent: number, screenWidth: number): string[] {
+  const textWidth = Math.max(30, screenWidth - indent);
   const lines: string[] = [];
-  for (const part of text.split("\n")) lines.push(...wrap(part, room));
+  for (const part of text.split("\n")) lines.push(...wrap(part, textWidth));
   return lines.map((line, i) => (i === 0 ? label : "").padEnd(indent) + line);
 }
 
-function wrap(text: string, room: number): string[] {
+function wrap(text: string, textWidth: number): string[] {
   const lines: string[] = [];
   let line = "";
   for (const word of text.split(/\s+/).filter((w) => w !== "")) {
-    if (line !== "" && width(line) + 1 + width(word) > room) {
+    if (line !== "" && width(line) + 1 + width(word) > textWidth) {
       lines.push(line);
       line = word;
     } else {

@@ -3,7 +3,7 @@ import { DomainError, show, UsageError } from "../core/errors.ts";
 import { type Dimension, parseQuantity } from "../core/units.ts";
 import type { PointValue } from "../study/points.ts";
 
-const MOST_VALUES = 10_000;
+const MAX_VALUES = 10_000;
 /**
  * Interior values of a `log` or `lin` range are rounded to this many significant digits, for readable tables.
  */
@@ -15,7 +15,12 @@ const DIGITS = 4;
  * @param where the setting's name, for errors
  * @param isInteger whether to round the values of a `log` or `lin` range to integers
  */
-export function readAxis(where: string, text: string, dimension: Dimension, isWhole: boolean): PointValue[] {
+export function readAxis(
+  where: string,
+  text: string,
+  dimension: Dimension,
+  isInteger: boolean,
+): PointValue[] {
   const quantity = (part: string): number => parseQuantity(where, part, dimension);
   const isQuantity = (part: string): boolean => {
     try {
@@ -30,7 +35,7 @@ export function readAxis(where: string, text: string, dimension: Dimension, isWh
     if (parts.length !== 3)
       throw new UsageError(`${where} must be ${spacing}(FROM,TO,COUNT), got ${show(text)}`);
     const values = spaced(where, spacing === "log", parts.slice(0, 2).map(quantity), Number(parts[2]));
-    return [...new Set(isWhole ? values.map(Math.round) : values)];
+    return [...new Set(isInteger ? values.map(Math.round) : values)];
   }
   const ends = text.split(":").map((end) => end.trim());
   if (ends.length > 1 && ends.every(isQuantity)) return stepped(where, text, ends.map(quantity), dimension);
@@ -44,8 +49,8 @@ const itemsOf = (text: string): string[] =>
   text.split(text.includes(";") ? ";" : /,(?![^(]*\))/).map((item) => item.trim());
 
 function spaced(where: string, isLog: boolean, [from, to]: readonly number[], count: number): number[] {
-  if (!Number.isInteger(count) || count < 2 || count > MOST_VALUES)
-    throw new DomainError(`${where} must have a count from 2 to ${MOST_VALUES}, got ${count}`);
+  if (!Number.isInteger(count) || count < 2 || count > MAX_VALUES)
+    throw new DomainError(`${where} must have a count from 2 to ${MAX_VALUES}, got ${count}`);
   if (isLog && !(from > 0 && to > 0))
     throw new DomainError(`${where} must have FROM and TO > 0 in a log range, got ${from} and ${to}`);
   const at = (fraction: number): number =>
@@ -58,7 +63,7 @@ function spaced(where: string, isLog: boolean, [from, to]: readonly number[], co
 function stepped(where: string, text: string, ends: readonly number[], dimension: Dimension): number[] {
   const [from, to, step = dimension === "one" ? 1 : 0] = ends;
   const count = Math.floor((to - from) / step + 1e-9) + 1;
-  if (ends.length > 3 || !(step > 0 && count >= 2 && count <= MOST_VALUES))
-    throw new UsageError(`${where} must be FROM:TO:STEP with 2 to ${MOST_VALUES} values, got ${show(text)}`);
+  if (ends.length > 3 || !(step > 0 && count >= 2 && count <= MAX_VALUES))
+    throw new UsageError(`${where} must be FROM:TO:STEP with 2 to ${MAX_VALUES} values, got ${show(text)}`);
   return Array.from({ length: count }, (_, i) => Number((from + i * step).toPrecision(12)));
 }

@@ -3,18 +3,18 @@ import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../co
 import type { FaultSpec } from "../core/fault-types.ts";
 import { fault, type NodesGiven } from "../core/faults.ts";
 
-type Words = Readonly<Record<string, string>>;
+type FaultOptions = Readonly<Record<string, string>>;
 
 interface Kind {
   readonly options: readonly string[];
-  readonly make: (words: Words) => FaultSpec;
+  readonly make: (words: FaultOptions) => FaultSpec;
 }
 
 export const TIMES = ["at", "lasts", "every", "until", "mttf", "mttr"] as const;
 
 const BYZANTINE: Kind = {
   options: ["node", "role", "bug"],
-  make: (w) => fault.byzantine({ ...times(w), ...struck(w), ...(w.bug === undefined ? {} : { bug: w.bug }) }),
+  make: (w) => fault.byzantine({ ...times(w), ...targetNodes(w), ...(w.bug === undefined ? {} : { bug: w.bug }) }),
 };
 
 /** Fault kinds by their command-line names. The builders in `fault` validate the option values. */
@@ -22,27 +22,27 @@ export const KINDS: Readonly<Record<string, Kind>> = {
   crash: {
     options: ["node", "role", "killed"],
     make: (w) =>
-      fault.crash({ ...times(w), ...struck(w), ...(w.killed === undefined ? {} : killed(w.killed)) }),
+      fault.crash({ ...times(w), ...targetNodes(w), ...(w.killed === undefined ? {} : killed(w.killed)) }),
   },
-  pause: { options: ["node", "role"], make: (w) => fault.pause({ ...times(w), ...struck(w) }) },
+  pause: { options: ["node", "role"], make: (w) => fault.pause({ ...times(w), ...targetNodes(w) }) },
   "slow-node": {
     options: ["node", "role", "factor"],
-    make: (w) => fault.slowNode({ ...times(w), ...struck(w), factor: number(w, "factor") }),
+    make: (w) => fault.slowNode({ ...times(w), ...targetNodes(w), factor: number(w, "factor") }),
   },
   "slow-disk": {
     options: ["node", "role", "factor"],
-    make: (w) => fault.slowDisk({ ...times(w), ...struck(w), factor: number(w, "factor") }),
+    make: (w) => fault.slowDisk({ ...times(w), ...targetNodes(w), factor: number(w, "factor") }),
   },
   "failing-disk": {
     options: ["node", "role"],
-    make: (w) => fault.failingDisk({ ...times(w), ...struck(w) }),
+    make: (w) => fault.failingDisk({ ...times(w), ...targetNodes(w) }),
   },
   clock: {
     options: ["node", "role", "offset", "drift"],
     make: (w) =>
       fault.clock({
         ...times(w),
-        ...struck(w),
+        ...targetNodes(w),
         ...(w.offset === undefined ? {} : { offset: w.offset as never }),
         ...(w.drift === undefined ? {} : { drift: number(w, "drift") }),
       }),
@@ -86,7 +86,7 @@ export const KINDS: Readonly<Record<string, Kind>> = {
     make: (w) =>
       fault.isolation({
         ...times(w),
-        ...struck(w),
+        ...targetNodes(w),
         ...(w.way === undefined ? {} : { way: w.way as "both" | "in" | "out" }),
       }),
   },
@@ -97,7 +97,7 @@ export const KINDS: Readonly<Record<string, Kind>> = {
     make: (w) =>
       fault.command({
         ...times(w),
-        ...struck(w),
+        ...targetNodes(w),
         command: text(w, "command"),
         ...(w.argument === undefined ? {} : { argument: number(w, "argument") }),
       }),
@@ -129,18 +129,18 @@ export function readFaults(texts: readonly string[]): FaultSpec[] {
   });
 }
 
-function times(words: Words): Record<string, never> {
+function times(words: FaultOptions): Record<string, never> {
   const given = TIMES.filter((name) => words[name] !== undefined);
   return Object.fromEntries(given.map((name) => [name, words[name] as never]));
 }
 
-function text(words: Words, option: string): string {
+function text(words: FaultOptions, option: string): string {
   const value = words[option];
   if (value === undefined) throw new UsageError(`--fault: ${option} is missing`);
   return value;
 }
 
-function number(words: Words, option: string): number {
+function number(words: FaultOptions, option: string): number {
   const value = text(words, option);
   if (value.trim() === "" || Number.isNaN(Number(value)))
     throw new DomainError(`--fault: ${option} must be a number, got ${show(value)}`);
@@ -154,7 +154,7 @@ function killed(word: string): { readonly killed: boolean } {
 }
 
 /** Parses the nodes that a fault targets. With `role` but no `node`, it targets every node in that role. */
-function struck(words: Words): { readonly node: NodesGiven; readonly role?: string } {
+function targetNodes(words: FaultOptions): { readonly node: NodesGiven; readonly role?: string } {
   const { role } = words;
   const value = role === undefined ? text(words, "node") : (words.node ?? "each");
   const percent = /^(\d+(?:\.\d+)?)%$/.exec(value);
@@ -177,7 +177,7 @@ function groups(given: string): number[][] {
   return parts.map((group) => group.map(Number));
 }
 
-function links(words: Words): { links?: [number, number][] } {
+function links(words: FaultOptions): { links?: [number, number][] } {
   if (words.links === undefined) return {};
   return {
     links: words.links.split(",").map((link) => {

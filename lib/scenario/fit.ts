@@ -33,9 +33,9 @@ export function fitFiles(what: string, paths: readonly string[]): Fitted {
 const QUANTILES = { p50: 0.5, p90: 0.9, p99: 0.99, p999: 0.999 } as const;
 
 /** Number of best-fitting distributions in the text table. The JSON output has all of them. */
-const SHOWN = 4;
+const FITS_SHOWN = 4;
 /** Minimum sample size for showing fits. Smaller samples cannot distinguish the distributions. */
-const LEAST = 10;
+const MIN_SAMPLES = 10;
 
 function fitLatency(path: string): Fitted {
   const { distribution, count, notes } = measuredLatency(path);
@@ -58,13 +58,13 @@ function fitLatency(path: string): Fitted {
       "",
       ...columns([shown.map(([name]) => name), shown.map(([, time]) => formatQuantity(time, "time"))]),
       "",
-      ...(count !== null && count < LEAST
-        ? [`Fitting a distribution needs at least ${LEAST} latencies.`]
+      ...(count !== null && count < MIN_SAMPLES
+        ? [`Fitting a distribution needs at least ${MIN_SAMPLES} latencies.`]
         : [
             ...columns([
               ["law", "distance", "p99 error", "value for --set"],
               ...laws
-                .slice(0, SHOWN)
+                .slice(0, FITS_SHOWN)
                 .map((law) => [law.law, law.distance.toFixed(3), signedPercent(law.p99Error), law.setting]),
             ]),
             "",

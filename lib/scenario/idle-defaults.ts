@@ -32,14 +32,14 @@ export async function withoutIdleDefaults<Outcome>(
     try {
       return { input, outcome: await run(input) };
     } catch (error) {
-      if (!(error instanceof IdleError) || isStated(given, error.part)) throw error;
+      if (!(error instanceof IdleError) || isExplicit(given, error.part)) throw error;
       // Drop all such defaults at once, because each retry is a full simulation.
-      for (const part of error.parts) if (!isStated(given, part)) input = without(input, part);
+      for (const part of error.parts) if (!isExplicit(given, part)) input = without(input, part);
     }
   }
 }
 
-const isStated = ({ used }: SimulateInput, part: IdlePart): boolean =>
+const isExplicit = ({ used }: SimulateInput, part: IdlePart): boolean =>
   used.some(({ key, default: isDefault }) => !isDefault && SETTINGS[part].keys.includes(key));
 
 function without(input: SimulateInput, part: IdlePart): SimulateInput {

@@ -14,7 +14,7 @@ import { MOST_OPERATIONS, type RunOptions, type WarmUp } from "../study/options.
 import { readFaults } from "./fault-text.ts";
 import { fileExists, fileText } from "./files.ts";
 import { readLoad } from "./load.ts";
-import { readCpu, readDisk, readNetwork, readOwnMachines } from "./machines.ts";
+import { readCpu, readDisk, readMachineOverrides, readNetwork } from "./machines.ts";
 import { SHARED_KEYS, type SharedKey } from "./names.ts";
 import { nodesFor } from "./nodes.ts";
 import { readPrices } from "./prices.ts";
@@ -55,7 +55,7 @@ export interface SimulateInput extends Run {
 }
 
 /** A confidence interval needs independent runs. The stopping rule also starts with five. */
-const LEAST_REPLICATIONS = 5;
+const MIN_RUNS = 5;
 
 /**
  * Parses the `key=value` settings and the faults for a protocol.
@@ -84,7 +84,7 @@ export function readSimulateInput(
   const reader = new SettingReader(where, usualOf(protocol, { ...settings, ...own }), settings);
   const network = readNetwork(reader, (usual) => nodesFor(protocol, own, usual));
   const machines = { network, cpu: readCpu(reader), disk: readDisk(reader) };
-  const others = readOwnMachines(reader, settings);
+  const others = readMachineOverrides(reader, settings);
   const leaderIn = reader.text("leaderIn");
   const built = buildSystem(
     protocol,
@@ -101,8 +101,10 @@ export function readSimulateInput(
   const workload = readLoad(reader, system);
   const decidesOnce = protocol.answers === "decision";
   const run = readRun(reader, decidesOnce ? network.placement.length : null, hasClients(workload));
-  const place = ({ key }: UsedSetting): number => (SHARED_KEYS as readonly string[]).indexOf(key);
-  const used = [...ownSettings(protocol, system, own), ...reader.used].sort((a, b) => place(a) - place(b));
+  const position = ({ key }: UsedSetting): number => (SHARED_KEYS as readonly string[]).indexOf(key);
+  const used = [...ownSettings(protocol, system, own), ...reader.used].sort(
+    (a, b) => position(a) - position(b),
+  );
   const notes = [...(network.notes ?? []).map((note) => `rttMatrix: ${note}`), ...reader.notes];
   return { protocol, system, workload, ...run, decidesOnce, used, notes };
 }
@@ -164,26 +166,28 @@ function ownSettings(protocol: AnyProtocol, system: SystemSpec, given: Settings)
 function readRun(reader: SettingReader, decision: number | null, withClients: boolean): Run {
   const { where } = reader;
   const seed = readSeed(where, reader.text("seed"));
-  const count = { dimension: "one", integer: true, min: LEAST_REPLICATIONS } as const;
+  const count = { dimension: "one", integer: true, min: MIN_RUNS } as const;
   const name = reader.has("runs") ? "runs" : "replications";
   if (name === "runs" && reader.has("replications"))
     throw new UsageError(`${where}: runs and replications are the same setting, so give only one`);
   const replications = reader.number(name, count) ?? null;
-  if (replications !== null) reader.refuse(["precision"], `with ${name}`);
-  const share = { dimension: "one", above: 0, below: 1 } as const;
-  const precision = replications === null ? (reader.number("precision", share) ?? null) : null;
-  if (decision !== null) reader.refuse(["measure", "horizon"], "for a protocol that decides only once");
+  if (replications !== null) reader.rejectIfSet(["precision"], `with ${name}`);
+  const fraction = { dimension: "one", above: 0, below: 1 } as const;
+  const precision = replications === null ? (reader.number("precision", fraction) ?? null) : null;
+  if (decision !== null) reader.rejectIfSet(["measure", "horizon"], "for a protocol that decides only once");
   const length = { dimension: "one", integer: true, min: 1, max: MOST_OPERATIONS } as const;
   // A run with clients ends after its operations, and one without at its horizon. A protocol's default for the
   // other kind of run is dropped. An explicit value is passed on, and the study rejects it.
   const applies = (key: SharedKey): boolean => reader.has(key) || withClients === (key !== "horizon");
-  const usualOperations = decision === null ? undefined : String(decision);
+  const defaultOperations = decision === null ? undefined : String(decision);
   return {
     seed: seed ?? chooseSeed(),
     seedChosen: seed === null,
     replications,
     precision,
-    operations: applies("operations") ? (reader.number("operations", length, usualOperations) ?? null) : null,
+    operations: applies("operations")
+      ? (reader.number("operations", length, defaultOperations) ?? null)
+      : null,
     warmUp: applies("warmUp") ? readWarmUp(where, reader.text("warmUp")) : null,
     measure: reader.text("measure")?.split(",") ?? null,
     horizon: applies("horizon") ? (reader.number("horizon", { dimension: "time", above: 0 }) ?? null) : null,

@@ -19,19 +19,22 @@ const PERIOD = { dimension: "time", above: 0 } as const;
 export function readLoad(reader: SettingReader, system: SystemSpec): WorkloadSpec {
   if (reader.text("clients") === undefined) {
     const others = (Object.keys(LOAD_SETTINGS) as LoadKey[]).filter((key) => key !== "clients");
-    reader.refuse(others, "without clients");
+    reader.rejectIfSet(others, "without clients");
     return NO_CLIENTS;
   }
   const clients = readClients(reader, system);
-  if (reader.has("replay") || reader.has("schedule")) return readChanging(reader, system, clients);
-  reader.refuse(["speed"], "without replay");
-  reader.refuse(["every"], "without schedule");
+  if (reader.has("replay") || reader.has("schedule")) return readVaryingLoad(reader, system, clients);
+  reader.rejectIfSet(["speed"], "without replay");
+  reader.rejectIfSet(["every"], "without schedule");
   const [process, users] = readArrivals(reader, clients.length);
-  if (process !== "closed") reader.refuse(["think"], `with arrivals=${process}`);
+  if (process !== "closed") reader.rejectIfSet(["think"], `with arrivals=${process}`);
   else
-    reader.refuse(["rate"], "with closed arrivals, because each user waits for a reply before sending again");
-  if (process !== "on-off") reader.refuse(["on", "off"], `with arrivals=${process}`);
-  const options = readContent(reader, system, clients);
+    reader.rejectIfSet(
+      ["rate"],
+      "with closed arrivals, because each user waits for a reply before sending again",
+    );
+  if (process !== "on-off") reader.rejectIfSet(["on", "off"], `with arrivals=${process}`);
+  const options = readWorkloadOptions(reader, system, clients);
   if (process === "closed")
     return workload.closed(users, { ...options, think: reader.distribution("think", "time") ?? 0 });
   const rate = reader.number("rate", RATE) ?? 0;
@@ -42,15 +45,19 @@ export function readLoad(reader: SettingReader, system: SystemSpec): WorkloadSpe
 }
 
 /** Reads a replayed trace (`replay`) or a time-varying rate (`schedule`). */
-function readChanging(reader: SettingReader, system: SystemSpec, clients: readonly string[]): WorkloadSpec {
+function readVaryingLoad(
+  reader: SettingReader,
+  system: SystemSpec,
+  clients: readonly string[],
+): WorkloadSpec {
   const { where } = reader;
   const replayed = reader.has("replay");
-  reader.refuse(["arrivals", "on", "off", "think"], `with ${replayed ? "replay" : "schedule"}`);
-  reader.refuse(
+  reader.rejectIfSet(["arrivals", "on", "off", "think"], `with ${replayed ? "replay" : "schedule"}`);
+  reader.rejectIfSet(
     replayed ? ["rate", "schedule", "every"] : ["speed"],
     replayed ? "with replay" : "with schedule",
   );
-  const options = readContent(reader, system, clients);
+  const options = readWorkloadOptions(reader, system, clients);
   if (replayed) {
     const path = reader.text("replay") ?? "";
     const speed = reader.number("speed", { dimension: "one", above: 0 }) ?? 1;
@@ -76,14 +83,17 @@ function readChanging(reader: SettingReader, system: SystemSpec, clients: readon
 /**
  * Returns the arrival process and the number of closed-loop users, which defaults to one per client location.
  */
-function readArrivals(reader: SettingReader, places: number): readonly [(typeof PROCESSES)[number], number] {
+function readArrivals(
+  reader: SettingReader,
+  locationCount: number,
+): readonly [(typeof PROCESSES)[number], number] {
   const { where } = reader;
   const text = reader.text("arrivals") ?? "poisson";
   const [name, count, ...rest] = text.split(":");
   const process = PROCESSES.find((known) => known === name);
   if (process === undefined)
     throw unknownName(where, "arrivals", name, [...PROCESSES.slice(0, 3), "closed:N"]);
-  if (count === undefined) return [process, places];
+  if (count === undefined) return [process, locationCount];
   if (process !== "closed" || rest.length > 0)
     throw new UsageError(
       `${where}: arrivals must be ${PROCESSES.slice(0, 3).join(", ")}, or closed:N, got ${show(text)}`,
@@ -97,27 +107,32 @@ function readClients(reader: SettingReader, system: SystemSpec): string[] {
   const nodes = placement.map((_, node) => `node ${node}`);
   const text = reader.text("clients") ?? "leader";
   if (text === "every node") return nodes;
-  const places = namesIn(text, [...sites, ...nodes, "leader"]);
-  for (const place of places) {
-    if (place !== "leader" && !nodes.includes(place) && !sites.includes(place))
-      throw unknownName(reader.where, "client location", place, ["leader", "every node", ...nodes, ...sites]);
+  const locations = namesIn(text, [...sites, ...nodes, "leader"]);
+  for (const location of locations) {
+    if (location !== "leader" && !nodes.includes(location) && !sites.includes(location))
+      throw unknownName(reader.where, "client location", location, [
+        "leader",
+        "every node",
+        ...nodes,
+        ...sites,
+      ]);
   }
-  return places;
+  return locations;
 }
 
-function readContent(
+function readWorkloadOptions(
   reader: SettingReader,
   { network: net, cpu, disk }: SystemSpec,
   clients: readonly string[],
 ): WorkloadOptions {
   // If no link, CPU, or disk charges per byte, a payload would be rejected as having no effect, so default to
   // 0 B.
-  const charged =
+  const hasPerByteCost =
     net.egress !== null || net.ingress !== null || cpu.perByte > 0 || (disk?.bandwidth ?? null) !== null;
   const payload = reader.distribution(
     "payload",
     "size",
-    charged || reader.has("payload") ? undefined : "0 B",
+    hasPerByteCost || reader.has("payload") ? undefined : "0 B",
   );
   const timeout = reader.number("timeout", PERIOD);
   const retry = reader.number("retry", PERIOD);

@@ -23,24 +23,30 @@ const BANDWIDTH = { dimension: "bandwidth", above: 0 } as const;
  */
 export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => number): NetworkSpec {
   const { where } = reader;
-  const ports = readPorts(reader);
+  const ports = readLinkOptions(reader);
   if (reader.has("rttMatrix") && reader.has("rtts"))
     throw new UsageError(`${where}: rtts and rttMatrix must not be given together`);
   if (reader.has("rttMatrix")) {
-    reader.refuse(["nodes", "rtt"], "with rttMatrix, because place sets the number of nodes at each site");
+    reader.rejectIfSet(
+      ["nodes", "rtt"],
+      "with rttMatrix, because place sets the number of nodes at each site",
+    );
     return readMatrix(reader, ports);
   }
-  reader.refuse(["place", "within", "window"], "without rttMatrix");
+  reader.rejectIfSet(["place", "within", "window"], "without rttMatrix");
   const jitter = reader.number("jitter", JITTER) ?? 0;
   const rtts = reader.text("rtts");
   if (rtts !== undefined) {
-    reader.refuse(["nodes", "rtt"], "with rtts, which defines node 0 and one more node per round-trip time");
+    reader.rejectIfSet(
+      ["nodes", "rtt"],
+      "with rtts, which defines node 0 and one more node per round-trip time",
+    );
     const legs = rtts.split(",").map((text) => parseQuantity(`${where}: rtts`, text.trim(), "time"));
     return networks.star({ rtts: legs, jitter, ...ports });
   }
   const nodes = reader.has("nodes")
     ? (reader.number("nodes", NODES) ?? 1)
-    : (reader.number("nodes", NODES, String(nodesFor(Number(reader.usual("nodes"))))) ?? 1);
+    : (reader.number("nodes", NODES, String(nodesFor(Number(reader.defaultFor("nodes"))))) ?? 1);
   const rtt = reader.distribution("rtt", "time") ?? 0;
   if (jitter > 0 && typeof rtt === "object" && rtt.variance > 0)
     throw new UsageError(`${where}: jitter has no effect when rtt is a distribution`);
@@ -56,7 +62,7 @@ function readMatrix(reader: SettingReader, ports: PortOptions): NetworkSpec {
     );
   const [within, window] = [reader.text("within"), reader.text("window")];
   return rttNetwork(path, {
-    place: readPlace(reader.where, place),
+    place: readPlacement(reader.where, place),
     jitter: reader.number("jitter", JITTER) ?? 0,
     ...(within === undefined ? {} : { within }),
     ...(window === undefined ? {} : { window }),
@@ -64,7 +70,7 @@ function readMatrix(reader: SettingReader, ports: PortOptions): NetworkSpec {
   });
 }
 
-function readPlace(where: string, text: string): Record<string, number> {
+function readPlacement(where: string, text: string): Record<string, number> {
   const counts = readSettings(`${where}: place`, "each entry", namesIn(text, /=[^=]*$/));
   const rule = { dimension: "one", integer: true, min: 0, meaning: "nodes" } as const;
   return Object.fromEntries(
@@ -75,9 +81,9 @@ function readPlace(where: string, text: string): Record<string, number> {
   );
 }
 
-function readPorts(reader: SettingReader): PortOptions {
+function readLinkOptions(reader: SettingReader): PortOptions {
   const both = reader.has("egress") && reader.has("ingress");
-  if (both) reader.refuse(["bandwidth"], "with egress and ingress");
+  if (both) reader.rejectIfSet(["bandwidth"], "with egress and ingress");
   const shared = both ? undefined : reader.number("bandwidth", BANDWIDTH);
   const port = (key: "egress" | "ingress"): number | undefined =>
     reader.has(key) ? reader.number(key, BANDWIDTH) : shared;
@@ -112,12 +118,12 @@ export function readCpu(reader: SettingReader): CpuSpec {
     send: reader.distribution("cpuSend", "time") ?? 0,
     perByte: reader.number("cpuPerByte", { dimension: "timePerByte", min: 0 }) ?? 0,
     cores: reader.number("cores", { dimension: "one", integer: true, min: 1 }) ?? 1,
-    ...readMoreCosts(reader),
+    ...readOptionalCosts(reader),
   });
 }
 
 /** Reads the optional CPU costs and delays. Omits those that are not set. */
-function readMoreCosts(reader: SettingReader): Partial<CpuOptions> {
+function readOptionalCosts(reader: SettingReader): Partial<CpuOptions> {
   const names = {
     request: "cpuRequest",
     reply: "cpuReply",
@@ -133,33 +139,33 @@ function readMoreCosts(reader: SettingReader): Partial<CpuOptions> {
 }
 
 /** Settings that `machine` can override for a node or role. */
-const OWN_CPU = ["cpuReceive", "cpuSend", "cpuPerByte", "cpuRequest", "cpuReply"] as const;
-const OWN_DISK = ["fsync", "diskBandwidth"] as const;
+const CPU_OVERRIDES = ["cpuReceive", "cpuSend", "cpuPerByte", "cpuRequest", "cpuReply"] as const;
+const DISK_OVERRIDES = ["fsync", "diskBandwidth"] as const;
 /** Matches a comma that precedes another override, and so skips the commas inside a distribution. */
-const BETWEEN = new RegExp(`,(?=\\s*(?:${[...OWN_CPU, ...OWN_DISK].join("|")})\\s*=)`);
+const OVERRIDE_SEPARATOR = new RegExp(`,(?=\\s*(?:${[...CPU_OVERRIDES, ...DISK_OVERRIDES].join("|")})\\s*=)`);
 
 /**
  * Parses per-machine overrides, such as `node 3: cpuReceive=40 us; server: fsync=5 ms`. Other settings are
  * inherited.
  */
-export function readOwnMachines(reader: SettingReader, settings: Settings): MachinesGiven {
+export function readMachineOverrides(reader: SettingReader, settings: Settings): MachinesGiven {
   const { where } = reader;
   const text = reader.text("machine");
   if (text === undefined) return {};
   const parts = text.split(";").map((part) => {
-    const [, who, rest] = /^\s*([^:=]+?)\s*:\s*(.+?)\s*$/.exec(part) ?? [];
+    const [, target, rest] = /^\s*([^:=]+?)\s*:\s*(.+?)\s*$/.exec(part) ?? [];
     if (rest === undefined)
       throw new UsageError(
         `${where}: machine must look like "node 3: cpuReceive=40 us", got ${show(part.trim())}`,
       );
-    const own = readSettings(`${where}: machine`, "each entry", rest.split(BETWEEN));
-    refuseUnknown(`${where}: machine`, "setting", Object.keys(own), [...OWN_CPU, ...OWN_DISK]);
+    const own = readSettings(`${where}: machine`, "each entry", rest.split(OVERRIDE_SEPARATOR));
+    refuseUnknown(`${where}: machine`, "setting", Object.keys(own), [...CPU_OVERRIDES, ...DISK_OVERRIDES]);
     const has = (names: readonly string[]): boolean => names.some((name) => Object.hasOwn(own, name));
     const of = reader.with({ ...settings, ...own });
-    const disk = has(OWN_DISK) ? readDisk(of) : null;
+    const disk = has(DISK_OVERRIDES) ? readDisk(of) : null;
     const { delay: _, requestDelay: __, ...cpu } = readCpu(of);
-    const name = /^\d+$/.test(who) ? `node ${who}` : who;
-    return [name, { ...(has(OWN_CPU) ? { cpu } : {}), ...(disk === null ? {} : { disk }) }] as const;
+    const name = /^\d+$/.test(target) ? `node ${target}` : target;
+    return [name, { ...(has(CPU_OVERRIDES) ? { cpu } : {}), ...(disk === null ? {} : { disk }) }] as const;
   });
   return Object.fromEntries(parts);
 }
@@ -172,7 +178,7 @@ export function readDisk(reader: SettingReader): DiskSpec | null {
   const { where } = reader;
   const fsync = reader.text("fsync");
   if (fsync === undefined) {
-    reader.refuse(["diskBandwidth"], "without fsync, because the nodes then have no disk");
+    reader.rejectIfSet(["diskBandwidth"], "without fsync, because the nodes then have no disk");
     return null;
   }
   const bandwidth = reader.number("diskBandwidth", BANDWIDTH);

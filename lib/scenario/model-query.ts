@@ -19,7 +19,7 @@ import { valueText } from "./value-text.ts";
 /** Maximum number of grid points. Larger grids belong in a study, not in a terminal. */
 const MAX_ROWS = 100_000;
 
-type Shown = readonly [data: object, lines: readonly string[]];
+type Output = readonly [data: object, lines: readonly string[]];
 
 export interface ModelQuery {
   readonly set: readonly string[];
@@ -30,7 +30,7 @@ export interface ModelQuery {
 }
 
 /** Evaluates a model, and draws it if `out` is given. Returns the data, and its text for a screen of `width` columns. */
-export async function queryModel(name: string, options: ModelQuery, width: number): Promise<Shown> {
+export async function queryModel(name: string, options: ModelQuery, width: number): Promise<Output> {
   const chosen = modelNamed(name);
   const where = chosen.id;
   const texts = readSettings(where, "--set", options.set);
@@ -65,7 +65,7 @@ export async function queryModel(name: string, options: ModelQuery, width: numbe
 function readInput(where: string, key: string, text: string, inputs: AnyModel["inputs"]): unknown {
   const input = inputs[key];
   if (input.kind === "choice") return text;
-  if (input.kind !== "structured") refuseDistribution(where, key, text, inputs);
+  if (input.kind !== "structured") rejectDistribution(where, key, text, inputs);
   if (input.kind !== "structured") return readParameter(where, key, text, input as NumberInput, true);
   const { type } = input as { readonly type: string };
   if (/^[[{"]|^null$/.test(text)) return parseJson(where, key, text);
@@ -79,17 +79,19 @@ function readInput(where: string, key: string, text: string, inputs: AnyModel["i
  * Rejects a distribution given for a mean time. The error suggests its mean, and its SCV if the model accepts
  * one.
  */
-function refuseDistribution(where: string, key: string, text: string, inputs: AnyModel["inputs"]): void {
+function rejectDistribution(where: string, key: string, text: string, inputs: AnyModel["inputs"]): void {
   const { dimension } = inputs[key] as NumberInput;
-  const isLaw = /^\s*[a-z]\w*\(.*\)\s*$/i.test(text);
-  if (dimension !== "time" || !(isLaw || isFile(text))) return;
-  const { mean, scv } = isLaw ? toDistribution(`${where}: ${key}`, text) : measuredLatency(text).distribution;
+  const isDistribution = /^\s*[a-z]\w*\(.*\)\s*$/i.test(text);
+  if (dimension !== "time" || !(isDistribution || isFile(text))) return;
+  const { mean, scv } = isDistribution
+    ? toDistribution(`${where}: ${key}`, text)
+    : measuredLatency(text).distribution;
   const spread = key.replace(/Time$/, "Scv");
   const takesSpread = spread !== key && Object.hasOwn(inputs, spread);
   const instead = `use ${key}="${significant(1000 * mean, 6)} ms"${takesSpread ? ` and ${spread}=${significant(scv, 6)}` : ""}`;
-  const isEndless = mean === Number.POSITIVE_INFINITY || (takesSpread && scv === Number.POSITIVE_INFINITY);
+  const isInfinite = mean === Number.POSITIVE_INFINITY || (takesSpread && scv === Number.POSITIVE_INFINITY);
   throw new UsageError(
-    `${where}: ${key} must be a mean, got ${show(text)}; ${isEndless ? "this distribution has infinite variance, so there is no steady-state mean" : instead}`,
+    `${where}: ${key} must be a mean, got ${show(text)}; ${isInfinite ? "this distribution has infinite variance, so there is no steady-state mean" : instead}`,
   );
 }
 
@@ -117,7 +119,7 @@ interface Axis {
 }
 
 /** Returns evenly spaced values, including both ends. The range may start at 0. */
-function evenly(from: number, to: number, count: number): number[] {
+function linspace(from: number, to: number, count: number): number[] {
   if (count === 1) return [from];
   return Array.from({ length: count }, (_, i) =>
     Number((from + ((to - from) * i) / (count - 1)).toPrecision(12)),
@@ -125,7 +127,7 @@ function evenly(from: number, to: number, count: number): number[] {
 }
 
 /** Maximum number of values for one `--grid` input. */
-const MOST_VALUES = 1_000_000;
+const MAX_VALUES = 1_000_000;
 
 /** Parses `from:to:count` (linear spacing) or `from:to:countlog` (logarithmic spacing). */
 function readRange(where: string, key: string, text: string, input: ModelInput): Axis {
@@ -142,12 +144,12 @@ function readRange(where: string, key: string, text: string, input: ModelInput):
   );
   if (Number(count) < 1)
     throw new DomainError(`${where}: --grid ${key} must have a count >= 1, got ${count}`);
-  if (Number(count) > MOST_VALUES)
-    throw new DomainError(`${where}: --grid ${key} must have a count <= ${MOST_VALUES}, got ${count}`);
+  if (Number(count) > MAX_VALUES)
+    throw new DomainError(`${where}: --grid ${key} must have a count <= ${MAX_VALUES}, got ${count}`);
   if (from > to) throw new DomainError(`${where}: --grid ${key} must have from <= to, got ${from} and ${to}`);
   if (log !== undefined && from <= 0)
     throw new DomainError(`${where}: --grid ${key} must start above 0 for logarithmic spacing, got ${from}`);
-  const values = log === undefined ? evenly(from, to, Number(count)) : logspace(from, to, Number(count));
+  const values = log === undefined ? linspace(from, to, Number(count)) : logspace(from, to, Number(count));
   if ((input as NumberInput).integer && values.some((value) => !Number.isInteger(value)))
     throw new DomainError(`${where}: --grid ${key} must produce integers, got ${show(values)}`);
   return { key, values };
@@ -189,7 +191,7 @@ function unitsOf(chosen: AnyModel, role: "input" | "output"): ReadonlyMap<string
   );
 }
 
-function showPoint(chosen: AnyModel, given: Readonly<Record<string, unknown>>, width: number): Shown {
+function showPoint(chosen: AnyModel, given: Readonly<Record<string, unknown>>, width: number): Output {
   const outputs = chosen(given);
   const units = unitsOf(chosen, "output");
   const inputs = shownInputs(chosen, given).map(([name, value, unit, set]) => [name, { value, unit, set }]);
@@ -252,7 +254,7 @@ function gridOf(
   return points.map((point) => ({ point, answer: chosen.evaluate({ ...given, ...point }) }));
 }
 
-function showGrid(chosen: AnyModel, rows: readonly ModelRow[]): Shown {
+function showGrid(chosen: AnyModel, rows: readonly ModelRow[]): Output {
   const names = Object.keys(chosen.outputs);
   const units = {
     ...Object.fromEntries(unitsOf(chosen, "input")),

@@ -172,7 +172,7 @@ const SHARED: Readonly<Record<SharedSetting, SettingHelp>> = {
 /** Names of the settings that every protocol accepts. */
 export const SHARED_KEYS = Object.keys(SHARED) as readonly SharedKey[];
 
-const OF_DIMENSION: Readonly<Partial<Record<Dimension, readonly SharedKey[]>>> = {
+const KEYS_BY_DIMENSION: Readonly<Partial<Record<Dimension, readonly SharedKey[]>>> = {
   time: [
     "rtt",
     "within",
@@ -199,7 +199,7 @@ const OF_DIMENSION: Readonly<Partial<Record<Dimension, readonly SharedKey[]>>> =
 
 /** The dimension of each shared setting that has a unit. */
 export const SHARED_DIMENSIONS: Readonly<Partial<Record<string, Dimension>>> = Object.fromEntries(
-  Object.entries(OF_DIMENSION).flatMap(([dimension, keys]) =>
+  Object.entries(KEYS_BY_DIMENSION).flatMap(([dimension, keys]) =>
     keys.map((key) => [key, dimension as Dimension]),
   ),
 );

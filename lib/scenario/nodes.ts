@@ -6,7 +6,7 @@ import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 
 /** Settings, across all protocols, from which a node count can be derived. */
-const COUNTS = [
+const COUNT_SETTINGS = [
   "servers",
   "dispatchers",
   "routers",
@@ -29,7 +29,7 @@ const COUNTS = [
  * Returns the error that the protocol reports for these settings and this node count, or null if it accepts
  * them.
  */
-function refusal(protocol: AnyProtocol, own: Settings, nodes: number): string | null {
+function validationError(protocol: AnyProtocol, own: Settings, nodes: number): string | null {
   try {
     buildSystem(protocol, { network: networks.lan({ nodes, rtt: 0 }), ...own }, true);
     return null;
@@ -46,10 +46,10 @@ function refusal(protocol: AnyProtocol, own: Settings, nodes: number): string | 
  * The candidates are sums and products of the counts in the settings. The protocol's own validation picks
  * among them. Counts below the default are tried last.
  */
-export function nodesFor(protocol: AnyProtocol, own: Settings, usual: number): number {
-  const given = COUNTS.filter((name) => Object.hasOwn(own, name)).map((name) => Number(own[name]));
-  if (given.length === 0 || refusal(protocol, own, usual) === null) return usual;
-  const all = COUNTS.flatMap((name) => {
+export function nodesFor(protocol: AnyProtocol, own: Settings, defaultCount: number): number {
+  const given = COUNT_SETTINGS.filter((name) => Object.hasOwn(own, name)).map((name) => Number(own[name]));
+  if (given.length === 0 || validationError(protocol, own, defaultCount) === null) return defaultCount;
+  const all = COUNT_SETTINGS.flatMap((name) => {
     const parameter = protocol.parameters[name];
     return parameter === undefined ? [] : [Number(own[name] ?? parameter.default)];
   });
@@ -59,13 +59,13 @@ export function nodesFor(protocol: AnyProtocol, own: Settings, usual: number): n
     ...all.flatMap((b) => [a + b, a + b + 1, a * b, a * b + 1, a + 2 * b + 1, b + 2 * a + 1]),
   ]);
   const counts = [...new Set(sums)].filter((n) => Number.isInteger(n) && n >= 1 && n <= 1e6);
-  const distance = (n: number): number => (n >= usual ? n - usual : 1e6 + usual - n);
+  const distance = (n: number): number => (n >= defaultCount ? n - defaultCount : 1e6 + defaultCount - n);
   const tried = counts
     .sort((a, b) => distance(a) - distance(b))
-    .map((nodes) => ({ nodes, refused: refusal(protocol, own, nodes) }));
+    .map((nodes) => ({ nodes, refused: validationError(protocol, own, nodes) }));
   // If no count is valid, prefer one whose error is not about nodes, so that the user sees the real problem.
   const found =
     tried.find(({ refused }) => refused === null) ??
     tried.find(({ refused }) => !/nodes/.test(refused ?? ""));
-  return found?.nodes ?? usual;
+  return found?.nodes ?? defaultCount;
 }

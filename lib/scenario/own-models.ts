@@ -18,10 +18,10 @@ type Case = Pick<PointPlan, "point" | "system" | "workload">;
 /** Relative error within which a default model counts as agreeing with the simulation. */
 export const DEFAULT_TOLERANCE = 0.1;
 /** No default model is chosen above this node count, because some would take longer than the simulation. */
-const MOST_NODES = 50;
+const MAX_NODES = 50;
 
 /** Returns one model for each protocol that has any. A model is never compared with another protocol's systems. */
-export function ownModels(cases: readonly Case[]): CompareSpec[] {
+export function defaultModels(cases: readonly Case[]): CompareSpec[] {
   const chosen = new Map<string, CompareSpec>();
   for (const protocol of new Set(cases.map(({ system }) => system.protocol))) {
     const spec = bestModel(
@@ -36,7 +36,7 @@ export function ownModels(cases: readonly Case[]): CompareSpec[] {
 }
 
 /** Returns options that compare only a model's latencies, at the default tolerance. */
-export function ownComparison({ outputs }: ComparableModel): CompareOptions<PointShape> {
+export function defaultComparison({ outputs }: ComparableModel): CompareOptions<PointShape> {
   const latencies = LATENCY_NAMES.filter((name) => Object.hasOwn(outputs, name));
   return { tolerance: DEFAULT_TOLERANCE, map: Object.fromEntries(latencies.map((name) => [name, name])) };
 }
@@ -46,10 +46,10 @@ export function ownComparison({ outputs }: ComparableModel): CompareOptions<Poin
  * features.
  */
 function bestModel(protocol: string, cases: readonly Case[]): CompareSpec | undefined {
-  if (cases.some(({ system }) => system.network.placement.length > MOST_NODES)) return undefined;
+  if (cases.some(({ system }) => system.network.placement.length > MAX_NODES)) return undefined;
   const scored = formulasReading(protocol).flatMap((model) => {
     if (!Object.hasOwn(model.outputs, "commitLatency")) return [];
-    const spec = readCompare(model, ownComparison(model));
+    const spec = readCompare(model, defaultComparison(model));
     const usable = cases.map((one) => predict(spec, one)).filter(({ inapplicable }) => inapplicable === null);
     return usable.length === 0
       ? []

@@ -11,7 +11,7 @@ const isNumber = (text: string): boolean => /^\s*[\d.]+\s*$/.test(text);
 export function readPrices(reader: SettingReader, system: SystemSpec): SystemSpec {
   const machine = reader.text("price");
   if (machine === undefined) {
-    reader.refuse(["traffic"], "without price");
+    reader.rejectIfSet(["traffic"], "without price");
     return system;
   }
   const traffic = reader.text("traffic");

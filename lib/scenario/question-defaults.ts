@@ -9,7 +9,7 @@ import { RUN_SETTINGS } from "./names.ts";
 import type { Described } from "./source.ts";
 
 /** Settings that fix the length or number of runs. Paired comparisons choose these themselves. */
-const LENGTHS = ["runs", "replications", "warmUp", "horizon"];
+const RUN_LENGTH_SETTINGS = ["runs", "replications", "warmUp", "horizon"];
 
 /**
  * Returns the method's default options.
@@ -28,7 +28,7 @@ export function questionDefaults(
   for (const note of input.notes) (options as JobOptions | undefined)?.warn?.(note);
   const seed = input.seedChosen ? {} : { seed: input.seed };
   if (method === "size" || method === "day") return seed;
-  const idle = LENGTHS.find((key) => stated.includes(key));
+  const idle = RUN_LENGTH_SETTINGS.find((key) => stated.includes(key));
   if (idle !== undefined)
     throw new UsageError(
       `${method}: ${idle} has no effect here; use precision to control how long the comparison runs`,

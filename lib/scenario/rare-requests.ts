@@ -10,16 +10,16 @@ import { simulateRun } from "../simulation/timed/run.ts";
 import type { SimulateInput } from "./input.ts";
 
 /** Event budget for all runs together, which takes about ten seconds to simulate. */
-const MOST_EVENTS = 5e7;
+const MAX_EVENTS = 5e7;
 /** Number of runs that a study starts with. */
-const REPLICATIONS = 5;
+const INITIAL_RUNS = 5;
 /** Warm-up requests per measured request. */
 const WARM_UP = 0.2;
 /** Default number of requests per run, including warm-up. */
-const USUAL = 6000;
-const LEAST = 50;
+const DEFAULT_REQUESTS = 6000;
+const MIN_REQUESTS = 50;
 /** Length in seconds of the client-free probe run that counts background events. */
-const TRIED = 10;
+const PROBE_SECONDS = 10;
 
 /**
  * Reduces the number of requests per run if the default would take minutes to simulate.
@@ -29,20 +29,23 @@ const TRIED = 10;
 export function withFewerRequests(input: SimulateInput): SimulateInput {
   const { protocol, system, workload, seed, used, decidesOnce, notes } = input;
   const { arrivals } = workload;
-  const isStated = used.some(({ key, default: isDefault }) => key === "operations" && !isDefault);
-  if (isStated || decidesOnce || !hasClients(workload)) return input;
+  const isExplicit = used.some(({ key, default: isDefault }) => key === "operations" && !isDefault);
+  if (isExplicit || decidesOnce || !hasClients(workload)) return input;
   if (arrivals.process === "closed" || arrivals.process === "replay" || changes(workload)) return input;
   if (arrivals.rate >= 1) return input;
-  const { events } = simulateRun(protocol, { ...system, faults: [] }, null, { seed, maxSeconds: TRIED });
-  const own = events / TRIED;
-  const between = own / arrivals.rate;
-  if (REPLICATIONS * USUAL * between <= MOST_EVENTS) return input;
-  const why = `the nodes handle ${Number(between.toPrecision(2))} background messages and timers per request`;
-  const most = MOST_EVENTS / REPLICATIONS / (1 + WARM_UP);
-  const fewer = Math.floor(most / between);
-  if (fewer < LEAST)
+  const { events } = simulateRun(protocol, { ...system, faults: [] }, null, {
+    seed,
+    maxSeconds: PROBE_SECONDS,
+  });
+  const backgroundRate = events / PROBE_SECONDS;
+  const eventsPerRequest = backgroundRate / arrivals.rate;
+  if (INITIAL_RUNS * DEFAULT_REQUESTS * eventsPerRequest <= MAX_EVENTS) return input;
+  const why = `the nodes handle ${Number(eventsPerRequest.toPrecision(2))} background messages and timers per request`;
+  const most = MAX_EVENTS / INITIAL_RUNS / (1 + WARM_UP);
+  const fewer = Math.floor(most / eventsPerRequest);
+  if (fewer < MIN_REQUESTS)
     throw new UsageError(
-      `simulate ${protocol.name}: rate must be >= ${formatQuantity((LEAST * own) / most, "rate")}, ` +
+      `simulate ${protocol.name}: rate must be >= ${formatQuantity((MIN_REQUESTS * backgroundRate) / most, "rate")}, ` +
         `got ${formatQuantity(arrivals.rate, "rate")}: ${why}; set operations to run it anyway`,
     );
   return {

@@ -10,7 +10,7 @@ import type { StudyDefinition } from "../study/study.ts";
 import { defaultParts } from "./idle-defaults.ts";
 import { readSeed, runOptionsOf, type SimulateInput } from "./input.ts";
 import { RUN_SETTINGS } from "./names.ts";
-import { ownModels } from "./own-models.ts";
+import { defaultModels } from "./own-models.ts";
 import { questionDefaults } from "./question-defaults.ts";
 import { withFewerRequests } from "./rare-requests.ts";
 import { commandOf, type Described, scriptOf } from "./source.ts";
@@ -26,9 +26,9 @@ export type ScenarioSettings = Readonly<Record<string, PointValue>>;
 export type ScenarioSystem = string | OwnSystemBuilder;
 
 /** Number of sweep points per system that are sampled to choose its default model. */
-const SAMPLED = 5;
+const SAMPLE_SIZE = 5;
 /** Maximum number of cached points. The cache avoids rereading input files. */
-const CACHED = 64;
+const CACHE_SIZE = 64;
 
 /**
  * Creates a study definition from a system name and settings, as on the command line. The study can sweep,
@@ -68,7 +68,7 @@ export function scenario(
         return {
           run: sharedOptions(cases.map(runOf)),
           get compared() {
-            return ownModels(cases);
+            return defaultModels(cases);
           },
           machines: defaultParts(Object.keys({ ...settings, ...points[0] })),
         };
@@ -106,7 +106,7 @@ function readerOf({ systems, settings, faults }: Described): (point: PointShape)
       settingOf(key, value, units[key]),
     );
     const input = readSystem("scenario", name, texts, faults);
-    if (inputs.size === CACHED) inputs.clear();
+    if (inputs.size === CACHE_SIZE) inputs.clear();
     inputs.set(id, input);
     return input;
   };
@@ -148,10 +148,10 @@ const settingOf = (key: string, value: PointValue, dimension: Dimension = "one")
 function sampleOf(points: readonly PointShape[]): PointShape[] {
   return [...new Set(points.map((point) => point[SYSTEM]))].flatMap((name) => {
     const own = points.filter((point) => point[SYSTEM] === name);
-    const places = Array.from({ length: SAMPLED }, (_, i) =>
-      Math.round((i * (own.length - 1)) / (SAMPLED - 1)),
+    const indices = Array.from({ length: SAMPLE_SIZE }, (_, i) =>
+      Math.round((i * (own.length - 1)) / (SAMPLE_SIZE - 1)),
     );
-    return [...new Set(places)].map((place) => own[place]);
+    return [...new Set(indices)].map((index) => own[index]);
   });
 }
 

@@ -50,7 +50,7 @@ export class SettingReader {
   }
 
   /** Returns a setting's default without recording the setting as used. */
-  usual(key: SharedKey): string | undefined {
+  defaultFor(key: SharedKey): string | undefined {
     return defaultOf(key, this.defaults);
   }
 
@@ -77,11 +77,11 @@ export class SettingReader {
   distribution(key: SharedKey, dimension: Dimension, fallback?: string): Distribution | undefined {
     const text = this.text(key, fallback ?? defaultOf(key, this.defaults));
     if (text === undefined) return undefined;
-    const drawn =
+    const parsed =
       dimension === "time" && isFile(text)
         ? this.measured(key, text)
         : toDistribution(`${this.where}: ${key}`, text, dimension);
-    if (drawn.minimum >= 0) return drawn;
+    if (parsed.minimum >= 0) return parsed;
     throw new DomainError(`${this.where}: ${key} must be >= 0 ${SI_UNIT[dimension]}, got ${show(text)}`);
   }
 
@@ -93,7 +93,7 @@ export class SettingReader {
   }
 
   /** Throws if the user set any of `keys`. `reason` completes the message "KEY has no effect". */
-  refuse(keys: readonly SharedKey[], reason: string): void {
+  rejectIfSet(keys: readonly SharedKey[], reason: string): void {
     const idle = keys.find((key) => this.has(key));
     if (idle !== undefined) throw new UsageError(`${this.where}: ${idle} has no effect ${reason}`);
   }

@@ -54,7 +54,7 @@ const EXPORTED = /^export (?:default|const (\w+) =) defineProtocol\b/gm;
 type Entries = readonly (readonly [name: string, value: unknown])[];
 
 /** Returns the options that were set, except those that cannot affect results, such as `workers`. */
-const statedOptions = ({ options }: StudyQuestion): Entries =>
+const explicitOptions = ({ options }: StudyQuestion): Entries =>
   Object.entries(options ?? {}).filter(
     ([name, value]) => value !== undefined && !(JOB_KEYS as string[]).includes(name),
   );
@@ -120,7 +120,7 @@ export function scriptOf(described: Described, question: StudyQuestion): string 
   );
   const given = [
     ...(subject === undefined || isDay ? [] : [subject]),
-    Object.fromEntries(statedOptions(question)),
+    Object.fromEntries(explicitOptions(question)),
   ];
   return `${lines}const result = await ${study}.${method}(${given.map(literal).join(", ")});\nconsole.log(result);\n`;
 }
@@ -172,7 +172,7 @@ function optionWords(
   const flags: string[] = [];
   const run = question.options as Partial<RunOptions>;
   const [least, most] = [run.minRuns ?? run.minReplications, run.maxRuns ?? run.maxReplications];
-  for (const [name, given] of statedOptions(question)) {
+  for (const [name, given] of explicitOptions(question)) {
     const value = name === "meet" ? targetTexts(given as Targets, protocol) : given;
     const texts = [value].flat().map((one) => valueText(one, TIMES.includes(name) ? "time" : "one"));
     const isPlain = [value].flat().every((one) => typeof one !== "object" && typeof one !== "function");
@@ -213,7 +213,7 @@ export function commandOf(described: Described, question: StudyQuestion): string
     throw new UsageError("result: zip has no command-line equivalent; use toScript");
   const [options, flags] = optionWords(question, protocolOf(systems[0]).name);
   const over = factors.filter(({ names: [name] }) => name !== SYSTEM || systems.length === 1);
-  const asked = Object.entries(method === "day" ? {} : subject).flatMap(([key, value]) => {
+  const subjectArguments = Object.entries(method === "day" ? {} : subject).flatMap(([key, value]) => {
     if (method !== "difference")
       return [method === "size" ? "--find" : "--vary", `${key}=${rangeText(key, value)}`];
     const { [SYSTEM]: system, ...own } = value as PointShape;
@@ -236,7 +236,7 @@ export function commandOf(described: Described, question: StudyQuestion): string
       "--over",
       `${key}=${listText(texts(key, values))}`,
     ]),
-    ...asked,
+    ...subjectArguments,
     ...pairs(settings),
     ...faults.flatMap((fault) => ["--fault", fault]),
     ...flags,

@@ -24,7 +24,7 @@ export interface SweepPlan {
 }
 
 /** Shared settings that accept only integers. */
-const WHOLE = ["nodes", "cores", "keys", "transactionSize"];
+const INTEGER_SETTINGS = ["nodes", "cores", "keys", "transactionSize"];
 
 /**
  * Parses the values of each swept setting.
@@ -40,8 +40,9 @@ export function readAxes(where: string, fixed: Omit<SweepPlan, "axes">, over: Se
       throw new UsageError(`${where}: ${key} must be either set or swept, got both`);
     const { parameters } = protocolOf(systems[0]);
     const parameter = parameters[storedKey(parameters, key)] ?? {};
-    const isWhole = WHOLE.includes(key) || ("integer" in parameter && parameter.integer === true);
-    return [key, readAxis(`${where}: --over ${key}`, text, dimensions[key], isWhole)];
+    const isInteger =
+      INTEGER_SETTINGS.includes(key) || ("integer" in parameter && parameter.integer === true);
+    return [key, readAxis(`${where}: --over ${key}`, text, dimensions[key], isInteger)];
   };
   return Object.fromEntries(Object.entries(over).map(read));
 }
@@ -78,7 +79,7 @@ export function withSettings(
   const axes = [
     ...Object.entries(fixed).map(([key, text]) => read(key, [text])),
     ...Object.entries(over).map(([key, text]) =>
-      read(key, readAxis(`sweep: --over ${key}`, text, given.unitOf(key), WHOLE.includes(key))),
+      read(key, readAxis(`sweep: --over ${key}`, text, given.unitOf(key), INTEGER_SETTINGS.includes(key))),
     ),
   ];
   return {

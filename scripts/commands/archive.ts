@@ -72,7 +72,12 @@ const slashed = (path: string): string => path.split(sep).join("/");
 /**
  * Generates the archive's README. `workingFolder` is the folder within the archive to run the commands in.
  */
-function readme(place: string, file: string, results: readonly string[], seeds: readonly number[]): string {
+function readme(
+  workingFolder: string,
+  file: string,
+  results: readonly string[],
+  seeds: readonly number[],
+): string {
   const isNotebook = extname(file) === ".ipynb";
   const runs = isNotebook
     ? [`npx protolab notebook ${file} --report again`]
@@ -89,7 +94,7 @@ function readme(place: string, file: string, results: readonly string[], seeds: 
     "",
     "```sh",
     "npm install",
-    ...(place === "" ? [] : [`cd ${place}`]),
+    ...(workingFolder === "" ? [] : [`cd ${workingFolder}`]),
     ...runs,
     "```",
     "",

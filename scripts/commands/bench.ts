@@ -37,12 +37,13 @@ export async function bench(
     ...(flags.out === undefined ? {} : { out: flags.out }),
   }).finally(() => progress.end());
   if (flags.json) terminal.out(`${JSON.stringify(rows, null, 2)}\n`);
-  else terminal.out(`${[...benchLines(rows), ...ending(terminal, rows, workloads, flags)].join("\n")}\n`);
+  else
+    terminal.out(`${[...benchLines(rows), ...closingLines(terminal, rows, workloads, flags)].join("\n")}\n`);
   return 0;
 }
 
 /** Returns the closing lines: the number of finished workloads if interrupted, and the output file if any. */
-function ending(
+function closingLines(
   { signal }: Terminal,
   rows: readonly BenchRow[],
   workloads: readonly string[],
@@ -63,9 +64,9 @@ function benchLines(rows: readonly BenchRow[]): string[] {
     engine,
     significant(rate, 3),
     unit,
-    between(spread),
+    rangeText(spread),
     significant(ratio, 3),
-    between(ratioSpread),
+    rangeText(ratioSpread),
     baseline,
     String(runs),
   ]);
@@ -73,5 +74,5 @@ function benchLines(rows: readonly BenchRow[]): string[] {
   return columns([heads, ...cells]);
 }
 
-const between = ([least, most]: readonly [number, number]): string =>
+const rangeText = ([least, most]: readonly [number, number]): string =>
   `${significant(least, 3)} to ${significant(most, 3)}`;

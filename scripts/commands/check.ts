@@ -10,9 +10,9 @@ import { readSettings } from "../../lib/core/setting-texts.ts";
 import { readFileText } from "../../lib/input/file-text.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
 import { mutantNamed } from "../../lib/protocols/mutants.ts";
-import { scheduleOf, scheduleText, seeLines, triedBy } from "../../lib/scenario/check/replay.ts";
-import { lineOf, nameOf } from "../../lib/scenario/check/report.ts";
-import { type CheckSettings, tasksOf, whole } from "../../lib/scenario/check/tasks.ts";
+import { replayLines, scheduleOf, scheduleText, systemUnderTest } from "../../lib/scenario/check/replay.ts";
+import { nameOf, resultText } from "../../lib/scenario/check/report.ts";
+import { type CheckSettings, readInteger, tasksOf } from "../../lib/scenario/check/tasks.ts";
 import { protocolOf, protocolTexts } from "../../lib/scenario/systems.ts";
 import {
   fallen,
@@ -68,7 +68,7 @@ export async function check(
   checkOutputFile(flags.diagram);
   if (flags.schedule !== undefined) return reproduceSchedule(terminal, protocols, flags);
   if (flags.seed !== undefined) return reproduceWalk(terminal, protocols, flags);
-  const known = readTable(flags.against);
+  const baseline = readTable(flags.against);
   const tasks = protocols.flatMap((name) => tasksOf(name, flags));
   if (tasks.length === 0)
     throw new UsageError(`check: no known bugs (mutants) are defined for ${protocols.join(", ")}`);
@@ -84,18 +84,18 @@ export async function check(
       finished.push([task, result]);
       if (flags.json) return;
       progress.end();
-      terminal.out(`${lineOf(task, result)}\n`);
+      terminal.out(`${resultText(task, result)}\n`);
     },
   }).finally(async () => {
     progress.end();
     // Report the finished tasks even after Ctrl-C.
-    const told = finished.map(([task, result]) => ({ ...task, ...result }));
-    if (flags.json) terminal.out(`${JSON.stringify(told, null, 2)}\n`);
+    const rows = finished.map(([task, result]) => ({ ...task, ...result }));
+    if (flags.json) terminal.out(`${JSON.stringify(rows, null, 2)}\n`);
     else if (terminal.signal.aborted)
       terminal.out(`stopped: ${finished.length} of ${tasks.length} checks are finished\n`);
     await writeTable(terminal, finished, flags);
   });
-  return verdict(terminal, tasks, results, flags, known);
+  return verdict(terminal, tasks, results, flags, baseline);
 }
 
 /** Adds settings that were given without `--set`. The setting `nodes` is the same as `--nodes`. */
@@ -139,28 +139,32 @@ function verdict(
   tasks: readonly CampaignTask[],
   results: readonly CampaignResult[],
   flags: CheckFlags,
-  known: readonly MutantRow[] | null,
+  baseline: readonly MutantRow[] | null,
 ): number {
   const rows = tasks.flatMap((task, i) => rowOf(task, results[i]));
-  let wrong = false;
-  if (known !== null) {
-    for (const line of fallen(known, rows)) {
+  let failed = false;
+  if (baseline !== null) {
+    for (const line of fallen(baseline, rows)) {
       terminal.err(`protolab: check: ${line}\n`);
-      wrong = true;
+      failed = true;
     }
   }
   for (const [i, task] of tasks.entries()) {
     // With `--mutants`, every task is expected to fail, so skip the replay commands.
     if (task.mutant !== null && flags.mutant === undefined) continue;
-    const lines = seeLines(task, results[i], flags.set);
+    const lines = replayLines(task, results[i], flags.set);
     for (const line of lines) terminal.err(`${line}\n`);
-    if (task.mutant === null && lines.length > 0) wrong = true;
+    if (task.mutant === null && lines.length > 0) failed = true;
   }
-  return wrong ? 1 : 0;
+  return failed ? 1 : 0;
 }
 
 /** Returns the task to replay. Replaying needs exactly one protocol. */
-function oneTask(what: "seed" | "schedule", protocols: readonly string[], flags: CheckFlags): CampaignTask {
+function taskToReplay(
+  what: "seed" | "schedule",
+  protocols: readonly string[],
+  flags: CheckFlags,
+): CampaignTask {
   if (protocols.length !== 1)
     throw new UsageError(`check: --${what} needs exactly one protocol, got ${protocols.length}`);
   return tasksOf(protocols[0], flags)[0];
@@ -168,9 +172,9 @@ function oneTask(what: "seed" | "schedule", protocols: readonly string[], flags:
 
 /** Replays one fault schedule and prints its faults, outcome, and trace hash. */
 function reproduceSchedule(terminal: Terminal, protocols: readonly string[], flags: CheckFlags): number {
-  checkAlone("schedule", flags);
-  const task = oneTask("schedule", protocols, flags);
-  const report = scheduleOf(task, whole("schedule", flags.schedule as string, 0));
+  rejectConflictingFlags("schedule", flags);
+  const task = taskToReplay("schedule", protocols, flags);
+  const report = scheduleOf(task, readInteger("schedule", flags.schedule as string, 0));
   terminal.out(`${flags.json ? JSON.stringify(report, null, 2) : scheduleText(nameOf(task), report)}\n`);
   return 0;
 }
@@ -181,18 +185,18 @@ async function reproduceWalk(
   protocols: readonly string[],
   flags: CheckFlags,
 ): Promise<number> {
-  checkAlone("seed", flags);
-  const task = oneTask("seed", protocols, flags);
-  const seed = whole("seed", flags.seed as string, 0);
-  const { protocol, system } = triedBy(task);
+  rejectConflictingFlags("seed", flags);
+  const task = taskToReplay("seed", protocols, flags);
+  const seed = readInteger("seed", flags.seed as string, 0);
+  const { protocol, system } = systemUnderTest(task);
   const report = reportWalk(protocol, seed, system);
-  const { trace, ...told } = report;
+  const { trace, ...summary } = report;
   if (flags.diagram !== undefined) {
     const diagram = spaceTime(trace);
     await writeAtomic(flags.diagram, flags.diagram.endsWith(".svg") ? diagram.svg() : diagram.html());
   }
   if (flags.json) {
-    terminal.out(`${JSON.stringify(told, null, 2)}\n`);
+    terminal.out(`${JSON.stringify(summary, null, 2)}\n`);
     return 0;
   }
   const { hash, violation, actions } = report;
@@ -203,7 +207,7 @@ async function reproduceWalk(
 }
 
 /** Rejects flags that do not apply when replaying a single walk or schedule. */
-function checkAlone(what: "seed" | "schedule", flags: CheckFlags): void {
+function rejectConflictingFlags(what: "seed" | "schedule", flags: CheckFlags): void {
   const others = what === "seed" ? [] : (["seed", "diagram"] as const);
   for (const other of [...others, "mutants", "out", "against"] as const)
     if (flags[other] !== undefined)

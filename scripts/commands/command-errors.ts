@@ -6,7 +6,7 @@ import { UsageError, unknownName } from "../../lib/core/errors.ts";
  * Returns a UsageError for an invalid command line. Other errors, including the exit after `--help`, pass
  * through.
  */
-export function inOurWords(command: Command, error: CommanderError): Error {
+export function toUsageError(command: Command, error: CommanderError): Error {
   const where = command.parent === null ? "command line" : command.name();
   const quoted = /'([^']*)'/.exec(error.message)?.[1] ?? "";
   switch (error.code) {

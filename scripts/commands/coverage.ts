@@ -45,20 +45,21 @@ export async function coverage(terminal: Terminal, flags: CoverageFlags): Promis
   const on = readOn("coverage", flags.on);
   checkOutputFile(flags.out);
   const workers = readWorkers("coverage", flags.workers) ?? processors();
-  const place = await openPlace({ work: replications, on, workers, isShort: false, journal: null });
+  const backend = await openPlace({ work: replications, on, workers, isShort: false, journal: null });
   const progress = progressOf(terminal, flags.quiet ?? false);
   const options = {
     seeds,
-    executor: place.executor,
+    executor: backend.executor,
     signal: terminal.signal,
     progress: (fraction: number, text: string) => progress.update(fraction, text),
   };
-  const measured = await (flags.counted ? ofEvents(options) : ofLatencies({ ...options, loads })).finally(
-    () => {
-      progress.end();
-      return place.close();
-    },
-  );
+  const measured = await (flags.counted
+    ? eventCoverage(options)
+    : latencyCoverage({ ...options, loads })
+  ).finally(() => {
+    progress.end();
+    return backend.close();
+  });
   if (measured === null) return 1;
   terminal.out(`${measured.lines.join("\n")}\n`);
   if (flags.out !== undefined) {
@@ -78,12 +79,12 @@ function readLoads({ loads: text, counted }: CoverageFlags): number[] {
   });
 }
 
-async function ofLatencies(options: CoverageOptions): Promise<Measured> {
+async function latencyCoverage(options: CoverageOptions): Promise<Measured> {
   const rows = await measureCoverage(options);
   return rows.length === 0 ? null : { lines: latencyLines(rows), csv: coverageTable(rows) };
 }
 
-async function ofEvents(options: Omit<CoverageOptions, "loads">): Promise<Measured> {
+async function eventCoverage(options: Omit<CoverageOptions, "loads">): Promise<Measured> {
   const rows = await measureCountedCoverage(options);
   return rows.length === 0 ? null : { lines: eventLines(rows), csv: countedCoverageTable(rows) };
 }

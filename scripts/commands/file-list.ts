@@ -10,7 +10,7 @@ const KINDS: readonly (readonly [string, readonly string[]])[] = [
   ["data", [".json", ".ipynb"]],
 ];
 /** A folder with more files of one kind is shown as a count. Data files are counted across all folders. */
-const LISTED = 4;
+const MAX_LISTED = 4;
 
 /**
  * Returns one line per file, such as `report  report/x/x.html`, or per folder if it has many. Shallower paths
@@ -23,12 +23,12 @@ export function fileLines(files: readonly string[]): string[] {
     const ofKind = sorted.filter((file) => endings.includes(extname(file)));
     const folders = [...new Set(ofKind.map((file) => dirname(file)))];
     const groups =
-      kind === "data" && ofKind.length > LISTED
+      kind === "data" && ofKind.length > MAX_LISTED
         ? [{ folder: commonFolder(folders), inside: ofKind }]
         : folders.map((folder) => ({ folder, inside: ofKind.filter((file) => dirname(file) === folder) }));
     return groups.flatMap(({ folder, inside }) =>
-      inside.length <= LISTED
-        ? inside.map((file) => [kind, shown(file)])
+      inside.length <= MAX_LISTED
+        ? inside.map((file) => [kind, displayPath(file)])
         : [[kind, `${folderText(folder)} (${countText(inside)})`]],
     );
   });
@@ -46,11 +46,11 @@ function commonFolder(folders: readonly string[]): string {
 
 /** Formats a folder for display. The root means that the files have no common folder. */
 function folderText(folder: string): string {
-  return dirname(folder) === folder ? "in several folders" : `${shown(folder)}/`;
+  return dirname(folder) === folder ? "in several folders" : `${displayPath(folder)}/`;
 }
 
 /** Returns a relative path if the file is under the working directory, and otherwise the path as given. */
-function shown(path: string): string {
+function displayPath(path: string): string {
   const near = relative("", path);
   return near === "" || near.startsWith("..") ? path : near;
 }

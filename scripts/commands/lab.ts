@@ -17,7 +17,7 @@ export interface LabFlags {
 }
 
 /** Returns the folder to serve and, if `given` is a notebook, the page to open first. */
-function placesOf(given: string, isApp: boolean): { readonly folder: string; readonly first?: string } {
+function resolveTarget(given: string, isApp: boolean): { readonly folder: string; readonly first?: string } {
   if (!given.endsWith(".ipynb") || !existsSync(given)) {
     if (isApp)
       throw new UsageError(
@@ -33,17 +33,17 @@ function placesOf(given: string, isApp: boolean): { readonly folder: string; rea
 export async function lab(terminal: Terminal, given: string, flags: LabFlags): Promise<number> {
   const port = flags.port === undefined ? {} : { port: readPort(flags.port) };
   let pages: Promise<Pages> | undefined;
-  const ask = (): Promise<Pages> => {
+  const getPages = (): Promise<Pages> => {
     pages ??= madePages().catch((error: unknown) => {
       pages = undefined;
       throw error;
     });
     return pages;
   };
-  const server = await startLab({ ...placesOf(given, flags.app === true), ...port, pages: ask });
+  const server = await startLab({ ...resolveTarget(given, flags.app === true), ...port, pages: getPages });
   terminal.out(`Workbench: ${server.address}\nPress Ctrl-C to stop.\n`);
   if (flags.open) openBrowser(server.address);
-  ask().catch((error: Error) => terminal.err(`protolab: ${error.message}\n`));
+  getPages().catch((error: Error) => terminal.err(`protolab: ${error.message}\n`));
   await new Promise<void>((resolve) => {
     if (terminal.signal.aborted) resolve();
     else terminal.signal.addEventListener("abort", () => resolve(), { once: true });

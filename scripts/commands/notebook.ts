@@ -31,7 +31,7 @@ import {
 import { projectRoot } from "../../lib/notebook/project-root.ts";
 import { provenance } from "../../lib/notebook/provenance.ts";
 import { notebookReport } from "../../lib/notebook/report.ts";
-import { describeError, isOfFile } from "./describe-error.ts";
+import { describeError, isFileError } from "./describe-error.ts";
 import { fileLines, filesSince } from "./file-list.ts";
 import { checkOutputFile, checkOutputFolder } from "./output-place.ts";
 import { type Progress, progressOf } from "./progress.ts";
@@ -67,19 +67,19 @@ export async function notebook(
 ): Promise<number> {
   if (flags.out !== undefined && files.length > 1)
     throw new UsageError(`notebook: --out needs exactly one notebook, got ${files.length}`);
-  refuseInPlace(flags);
-  if (flags.report !== undefined) refuseNamesakes(files);
+  checkInPlace(flags);
+  if (flags.report !== undefined) rejectDuplicateNames(files);
   const given = readParameters(flags.parameter);
   const batch = given.table !== undefined;
   if (batch) checkOutputFolder(flags.out);
   else checkOutputFile(flags.out);
   checkOutputFolder(flags.report);
   const cellTimeout = readTimeout(flags.timeout);
-  const places = files.map(givenOrShipped);
-  for (const file of places) checkSets(file, given);
+  const paths = files.map(resolveNotebook);
+  for (const file of paths) checkSets(file, given);
   const done: Executed[] = [];
   const rows: BatchRow[] = [];
-  for (const file of places) {
+  for (const file of paths) {
     const shared = flags.report === undefined ? undefined : reportFolder(flags.report, file, files.length);
     for (const [i, { parameters }] of given.sets.entries()) {
       if (terminal.signal.aborted) break;
@@ -109,7 +109,7 @@ export async function notebook(
 }
 
 /** Resolves a notebook's path. Falls back to the notebooks that ship with Protolab. */
-function givenOrShipped(file: string): string {
+function resolveNotebook(file: string): string {
   const found = projectFile(file);
   return found === resolve(file) ? file : relative("", found);
 }
@@ -117,7 +117,7 @@ function givenOrShipped(file: string): string {
 /**
  * Rejects `--in-place` with `--out` or `-p`. A notebook's stored outputs must match its own parameter values.
  */
-function refuseInPlace({ inPlace, out, parameter }: NotebookFlags): void {
+function checkInPlace({ inPlace, out, parameter }: NotebookFlags): void {
   if (!inPlace) return;
   if (out !== undefined) throw new UsageError("notebook: --in-place cannot be combined with --out");
   if (parameter.length > 0)
@@ -140,7 +140,7 @@ function reportFolder(folder: string, file: string, count: number): string {
   return count === 1 ? folder : join(folder, nameOf(file));
 }
 
-function refuseNamesakes(files: readonly string[]): void {
+function rejectDuplicateNames(files: readonly string[]): void {
   const twice = files.find((file, i) => files.slice(0, i).some((other) => nameOf(other) === nameOf(file)));
   if (twice === undefined) return;
   throw new UsageError(`notebook: --report needs notebooks with distinct names, got ${nameOf(twice)} twice`);
@@ -156,7 +156,7 @@ interface RunFlags extends NotebookFlags {
 
 async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promise<Executed> {
   const progress = progressOf(terminal, flags.quiet ?? false);
-  const begun = Date.now();
+  const startTime = Date.now();
   try {
     const source = readNotebook(file);
     const run = await execute(terminal, file, source, flags, progress);
@@ -166,7 +166,7 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
     const files = [
       ...(flags.out === undefined ? [] : [run.ok ? flags.out : failedFile(flags.out)]),
       ...(flags.inPlace && run.ok ? [file] : []),
-      ...writeReport(file, source, run, flags, begun),
+      ...writeReport(file, source, run, flags, startTime),
     ];
     const { failedCell } = run;
     const error =
@@ -185,11 +185,11 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
       files,
     };
   } catch (error) {
-    if (!isRefusal(error) && !isOfFile(error)) throw error;
+    if (!isRefusal(error) && !isFileError(error)) throw error;
     // Record the error and continue with the other notebooks. An invalid notebook or parameter name exits
     // with 2.
-    const code = error instanceof DomainError || isOfFile(error) ? 1 : 2;
-    const seconds = (Date.now() - begun) / 1000;
+    const code = error instanceof DomainError || isFileError(error) ? 1 : 2;
+    const seconds = (Date.now() - startTime) / 1000;
     return {
       notebook: file,
       ok: false,
@@ -216,7 +216,7 @@ function execute(
   const { folder } = flags;
   const declared = declaredParameters(source, file).some(({ name }) => name === FOLDER_PARAMETER);
   if (folder !== undefined && declared && !Object.hasOwn(parameters, FOLDER_PARAMETER))
-    parameters[FOLDER_PARAMETER] = seenFromProject(folder, file);
+    parameters[FOLDER_PARAMETER] = relativeToProject(folder, file);
   return runNotebook(file, {
     parameters,
     cellTimeout: flags.cellTimeout,
@@ -244,7 +244,7 @@ function execute(
  * Returns the folder relative to the project root, where the notebook runs. A folder outside the project
  * stays absolute.
  */
-function seenFromProject(folder: string, file: string): string {
+function relativeToProject(folder: string, file: string): string {
   const near = relative(projectRoot(resolve(file, "..")), resolve(folder));
   return near.startsWith("..") || isAbsolute(near) ? resolve(folder) : near.replaceAll("\\", "/");
 }
@@ -258,7 +258,7 @@ function writeReport(
   source: Notebook,
   run: NotebookRun,
   flags: RunFlags,
-  begun: number,
+  startTime: number,
 ): string[] {
   const { folder } = flags;
   if (folder === undefined) return [];
@@ -286,7 +286,7 @@ function writeReport(
   publishFile(run.ok ? whole : failedFile(whole), page);
   if (run.ok) rmSync(failedFile(whole), { force: true });
   // Allow 2 s of slack, because file system timestamps can be coarse.
-  return filesSince(folder, begun - 2000);
+  return filesSince(folder, startTime - 2000);
 }
 
 /** Returns the value of the notebook's `seed` parameter, or undefined if it has none. */
@@ -337,7 +337,7 @@ function announce(terminal: Terminal, file: string, { cells, metadata }: Noteboo
 }
 
 /** Hint printed when no flag says where to save the outputs. */
-const NOT_KEPT =
+const NOT_SAVED_HINT =
   "Outputs were not saved. Use --in-place to update the notebook, --out FILE for a copy, or --report FOLDER for an HTML report.";
 
 function printExecuted(
@@ -348,8 +348,8 @@ function printExecuted(
   if (!ok && files.length === 0) return;
   terminal.out(`${file}: ${ok ? "finished" : "failed"} after ${seconds.toFixed(1)} s\n`);
   if (files.length > 0) terminal.out(`\n${fileLines(files).join("\n")}\n`);
-  const asked = flags.out ?? flags.report ?? flags.inPlace;
-  if (asked === undefined) terminal.out(`\n${NOT_KEPT}\n`);
+  const destination = flags.out ?? flags.report ?? flags.inPlace;
+  if (destination === undefined) terminal.out(`\n${NOT_SAVED_HINT}\n`);
   const drawn = files.some((path) => path.endsWith(".svg")) && !files.some((path) => path.endsWith(".png"));
   if (drawn && findBrowser() === undefined) terminal.out(`${NO_BROWSER_HINT}\n`);
   const page =

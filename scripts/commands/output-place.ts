@@ -11,12 +11,12 @@ export function checkOutputFile(path: string | undefined): void {
   if (path === undefined) return;
   if (existsSync(path) && statSync(path).isDirectory())
     throw new DataError(`${path}: must be a file, got a folder`);
-  checkPlace(path, dirname(resolve(path)));
+  checkWritable(path, dirname(resolve(path)));
 }
 
 /** Throws if files cannot be written in this folder. Creates nothing. */
 export function checkOutputFolder(folder: string | undefined): void {
-  if (folder !== undefined) checkPlace(folder, resolve(folder));
+  if (folder !== undefined) checkWritable(folder, resolve(folder));
 }
 
 /**
@@ -33,7 +33,7 @@ export function makeFolder(folder: string): void {
 }
 
 /** Whether a path exists. Throws if the path can never exist, for example because a name is too long. */
-function isThere(path: string): boolean {
+function exists(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
@@ -43,17 +43,17 @@ function isThere(path: string): boolean {
 }
 
 /** Checks that `folder`, or its nearest existing ancestor, is a writable folder. Errors name `path`. */
-function checkPlace(told: string, folder: string): void {
-  if (told === "") throw new DomainError('--out: must be a path, got ""');
+function checkWritable(path: string, folder: string): void {
+  if (path === "") throw new DomainError('--out: must be a path, got ""');
   try {
-    isThere(resolve(told));
+    exists(resolve(path));
     let nearest = folder;
-    while (!isThere(nearest)) nearest = dirname(nearest);
+    while (!exists(nearest)) nearest = dirname(nearest);
     if (!statSync(nearest).isDirectory())
-      throw new DataError(`${told}: cannot be written (${nearest} is a file)`);
+      throw new DataError(`${path}: cannot be written (${nearest} is a file)`);
     accessSync(nearest, constants.W_OK);
   } catch (error) {
     if (error instanceof DataError) throw error;
-    throw new DataError(`${told}: cannot be written (${reasonOf(error)})`);
+    throw new DataError(`${path}: cannot be written (${reasonOf(error)})`);
   }
 }

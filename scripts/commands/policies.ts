@@ -39,8 +39,8 @@ export async function policies(
   const workers = readWorkers("policies", flags.workers);
   const grid = await policyGrid({
     policies: names,
-    servers: listed("servers", flags.servers),
-    loads: listed("loads", flags.loads),
+    servers: readNumbers("servers", flags.servers),
+    loads: readNumbers("loads", flags.loads),
     effort: readParameter("policies", "effort", flags.effort, rule, true) as number,
     messages: flags.messages ?? false,
     ...(workers === undefined ? {} : { workers }),
@@ -59,7 +59,7 @@ export async function policies(
 }
 
 /** Parses a comma-separated list of numbers. `policyGrid` validates their values. */
-function listed(option: string, words: string): number[] {
+function readNumbers(option: string, words: string): number[] {
   return words.split(",").map((word) => {
     const value = Number(word);
     if (word.trim() === "" || Number.isNaN(value))
@@ -68,7 +68,7 @@ function listed(option: string, words: string): number[] {
   });
 }
 
-const between = ({ mean, low, high }: Interval): string =>
+const intervalText = ({ mean, low, high }: Interval): string =>
   `${significant(mean, 5)} (${significant(low, 5)} to ${significant(high, 5)})`;
 
 function text({ rows, orders, complete, points }: Grid, width: number): string[] {
@@ -86,7 +86,7 @@ function text({ rows, orders, complete, points }: Grid, width: number): string[]
         row.policy,
         String(row.servers),
         String(row.load),
-        between(row.simulated),
+        intervalText(row.simulated),
         ...theoryCells(row),
         row.verdict ?? "no model",
         mark(row.verdict === "agrees" ? "" : noteOf(row)),
@@ -111,7 +111,7 @@ function orderLines(orders: readonly OrderRow[], mark: (note: string) => string)
         order.worse,
         String(order.servers),
         String(order.load),
-        between(order.difference),
+        intervalText(order.difference),
         order.verdict,
         order.source,
         mark(order.verdict === "holds" ? "" : (order.note ?? "")),

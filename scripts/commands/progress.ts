@@ -15,49 +15,49 @@ export interface Progress {
 
 const SILENT: Progress = { update: () => {}, note: () => {}, end: () => {} };
 /** Minimum time between redraws, in milliseconds. */
-const REDRAW = 80;
+const REDRAW_INTERVAL_MS = 80;
 /** Progress lines are not logged until the command has run for this many milliseconds. */
-const SILENCE = 1000;
+const LOG_DELAY_MS = 1000;
 
 /** Returns a progress reporter for the terminal, or a silent one with `--quiet`. */
 export function progressOf(terminal: Terminal, quiet: boolean): Progress {
   if (quiet) return SILENT;
-  return terminal.interactive ? onScreen(terminal) : inLines(terminal);
+  return terminal.interactive ? interactiveProgress(terminal) : loggedProgress(terminal);
 }
 
-function onScreen(terminal: Terminal): Progress {
+function interactiveProgress(terminal: Terminal): Progress {
   let drawn = Number.NEGATIVE_INFINITY;
   let shown = false;
-  const wipe = (): void => {
+  const clear = (): void => {
     if (shown) terminal.err("\r\x1b[2K");
     shown = false;
   };
   return {
     update(fraction, text) {
       const now = performance.now();
-      if (fraction < 1 && now - drawn < REDRAW) return;
+      if (fraction < 1 && now - drawn < REDRAW_INTERVAL_MS) return;
       drawn = now;
       const line = `${percent(fraction)} ${text}`;
       terminal.err(`\r\x1b[2K${line.slice(0, Math.max(20, terminal.width - 1))}`);
       shown = true;
     },
     note(text) {
-      wipe();
+      clear();
       terminal.err(`${text}\n`);
     },
-    end: wipe,
+    end: clear,
   };
 }
 
-function inLines(terminal: Terminal): Progress {
+function loggedProgress(terminal: Terminal): Progress {
   let tenths = 0;
-  const begun = performance.now();
+  const startTime = performance.now();
   return {
     update(fraction, text) {
       const reached = Math.floor(fraction * 10 + 1e-9);
       if (reached <= tenths) return;
       tenths = reached;
-      if (performance.now() - begun < SILENCE) return;
+      if (performance.now() - startTime < LOG_DELAY_MS) return;
       terminal.err(`${percent(fraction)} ${text}\n`);
     },
     note: (text) => terminal.err(`${text}\n`),

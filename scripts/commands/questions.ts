@@ -18,14 +18,14 @@ import { defined, readWorkers } from "./run-flags.ts";
 import type { ScenarioFlags } from "./shared-options.ts";
 import { print, type Terminal } from "./terminal.ts";
 
-type Asked = StudyQuestion["method"];
+type StudyMethod = StudyQuestion["method"];
 type Texts<Name extends string> = Readonly<Partial<Record<Name, string>>>;
 
 /**
  * Calls a `Study` method and shows its progress. With `--print-script`, prints the equivalent program and
  * returns null.
  */
-async function ask<Method extends Exclude<Asked, "run">>(
+async function runMethod<Method extends Exclude<StudyMethod, "run">>(
   terminal: Terminal,
   name: string,
   flags: ScenarioFlags,
@@ -33,7 +33,7 @@ async function ask<Method extends Exclude<Asked, "run">>(
 ): Promise<Awaited<ReturnType<Study<PointShape>[Method]>> | null> {
   const settings = readSettings(method, "--set", flags.set);
   const described = { systems: [name], settings, faults: flags.fault };
-  const asked = study(scenario(name, settings, flags.fault));
+  const target = study(scenario(name, settings, flags.fault));
   const seed = Object.hasOwn(settings, "seed") ? undefined : chooseSeed();
   const question = { method, ...(subject && { subject }), options: defined({ ...options, seed }) };
   if (flags.printScript) {
@@ -65,7 +65,7 @@ async function ask<Method extends Exclude<Asked, "run">>(
   };
   const given = [...(subject === undefined ? [] : [subject]), { ...question.options, ...job }];
   try {
-    const result = await Reflect.apply(asked[method], asked, given);
+    const result = await Reflect.apply(target[method], target, given);
     noteSeed();
     return result;
   } finally {
@@ -112,7 +112,7 @@ export async function size(terminal: Terminal, given: string, flags: SizeFlags):
     confidence,
     effort,
   };
-  const result = await ask(terminal, name, { ...flags, set }, { method: "size", subject, options });
+  const result = await runMethod(terminal, name, { ...flags, set }, { method: "size", subject, options });
   if (result === null) return 0;
   const table =
     result.scenarios.length > 1
@@ -148,7 +148,7 @@ export async function sensitivity(
   });
   checkOutputFile(flags.out);
   const options = { simulate: flags.simulate && undefined, interactions: flags.interactions };
-  const result = await ask(terminal, name, flags, {
+  const result = await runMethod(terminal, name, flags, {
     method: "sensitivity",
     subject: Object.fromEntries(ranges),
     options,
@@ -185,7 +185,7 @@ export async function difference(terminal: Terminal, given: string, flags: Diffe
       words[0]?.includes("=") === false ? await protocolArgument(words.shift() as string) : undefined;
     subject[text] = { ...defined({ system }), ...readSettings("difference", "--design", words) };
   }
-  const result = await ask(terminal, name, flags, { method: "difference", subject, options: {} });
+  const result = await runMethod(terminal, name, flags, { method: "difference", subject, options: {} });
   return result === null
     ? 0
     : print(terminal, flags, result, () => [...result.sentences(), "", String(result.table())]);
@@ -212,7 +212,7 @@ export async function day(terminal: Terminal, given: string, flags: DayFlags): P
     before,
     survive: survive.length > 0 ? survive : undefined,
   };
-  const result = await ask(terminal, name, flags, { method: "day", options });
+  const result = await runMethod(terminal, name, flags, { method: "day", options });
   if (result === null) return 0;
   return print(terminal, flags, dayJson(protocolOf(name).name, result), () => dayLines(name, result));
 }

@@ -118,9 +118,9 @@ function tableText(
     one.verdict,
     noteMark(cases, one),
   ]);
-  const said = notesOf(cases);
-  const indent = 5 + String(said.length).length;
-  const notes = said.flatMap((note, i) => paragraph(`  (${i + 1})`, note, indent, width));
+  const noteTexts = notesOf(cases);
+  const indent = 5 + String(noteTexts.length).length;
+  const notes = noteTexts.flatMap((note, i) => paragraph(`  (${i + 1})`, note, indent, width));
   return [
     table,
     ...paragraph("  source", source, 13, width),

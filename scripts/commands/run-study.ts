@@ -84,13 +84,13 @@ async function resultOf(
     return { result: await (running as unknown as Promise<StudyResult>) };
   } catch (error) {
     const { result } = error as { readonly result?: StudyResult };
-    if (result === undefined) throw inFile(file, error);
+    if (result === undefined) throw withFileName(file, error);
     return { result, lost: error };
   }
 }
 
 /** Prefixes a DomainError or UsageError with the name of the study file. */
-function inFile(file: string, error: unknown): unknown {
+function withFileName(file: string, error: unknown): unknown {
   const Kind = [DomainError, UsageError].find((kind) => error instanceof kind);
   return Kind === undefined
     ? error

@@ -20,7 +20,7 @@ import { type Inventory, takeInventory } from "../../lib/study/results/parts-inv
 import { type CollectFlags, collect } from "./collect.ts";
 import { PROGRAM } from "./program-path.ts";
 import { type Progress, progressOf } from "./progress.ts";
-import type { Stated, SweepFlags } from "./sweep.ts";
+import type { RunArguments, SweepFlags } from "./sweep.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** A sweep to run on Slurm. */
@@ -32,17 +32,17 @@ export interface SlurmRun {
   /** Options for `sbatch`. */
   readonly words: readonly string[];
   /** Maximum number of parts that run at once, or undefined for no limit. */
-  readonly atOnce: number | undefined;
+  readonly maxRunning: number | undefined;
   readonly flags: Omit<CollectFlags, "finish" | "out" | "workers">;
 }
 
 /** The value of `--on` that selects Slurm. */
 export const SLURM = "slurm";
 
-const MOST_PARTS = 100_000;
+const MAX_PARTS = 100_000;
 
 /** `sbatch` options that users may not pass, with the reason for each. */
-const NOT_THEIRS: Readonly<Record<string, string>> = {
+const RESERVED_OPTIONS: Readonly<Record<string, string>> = {
   array: "Protolab creates one array task per part; use --parts and --max-running instead",
   parsable: "Protolab already sets it",
   "test-only": "no job would be submitted",
@@ -56,19 +56,21 @@ const SHORT: Readonly<Record<string, string>> = { a: "array", W: "wait" };
  *
  * @throws UsageError for a reserved option
  */
-function readWords(text: string): string[] {
+function readSbatchOptions(text: string): string[] {
   const words = wordsOf(text);
   for (const word of words) {
     const [, long, short = ""] = /^--([a-z-]+)|^-([a-zA-Z])/.exec(word) ?? [];
     const name = long ?? SHORT[short];
-    if (name !== undefined && Object.hasOwn(NOT_THEIRS, name))
-      throw new UsageError(`sweep: --slurm must not include --${name}, got ${word}: ${NOT_THEIRS[name]}`);
+    if (name !== undefined && Object.hasOwn(RESERVED_OPTIONS, name))
+      throw new UsageError(
+        `sweep: --slurm must not include --${name}, got ${word}: ${RESERVED_OPTIONS[name]}`,
+      );
   }
   return words;
 }
 
 /** Parses and validates the flags of a sweep on Slurm. */
-export function slurmRun(file: string, flags: SweepFlags, stated: Stated): SlurmRun {
+export function slurmRun(file: string, flags: SweepFlags, stated: RunArguments): SlurmRun {
   const { out: folder, quiet, json } = flags;
   if (folder === undefined)
     throw new UsageError("sweep: --on slurm needs --out, a folder shared with the compute nodes");
@@ -77,7 +79,7 @@ export function slurmRun(file: string, flags: SweepFlags, stated: Stated): Slurm
       throw new UsageError(
         `sweep: --on slurm cannot be combined with --${name}, because it creates its own parts and journals`,
       );
-  const rule = { dimension: "one", integer: true, min: 1, max: MOST_PARTS, meaning: "parts" } as const;
+  const rule = { dimension: "one", integer: true, min: 1, max: MAX_PARTS, meaning: "parts" } as const;
   const count = (name: string, given: string | undefined): number | undefined =>
     given === undefined ? undefined : (readParameter("sweep", name, given, rule, true) as number);
   const parts = count("parts", flags.parts);
@@ -96,9 +98,9 @@ export function slurmRun(file: string, flags: SweepFlags, stated: Stated): Slurm
     },
     words: [
       ...(workers === undefined ? [] : [`--cpus-per-task=${workers}`]),
-      ...readWords(flags.slurm ?? ""),
+      ...readSbatchOptions(flags.slurm ?? ""),
     ],
-    atOnce: count("max-running", flags.maxRunning),
+    maxRunning: count("max-running", flags.maxRunning),
     flags: { ...(quiet === undefined ? {} : { quiet }), ...(json === undefined ? {} : { json }) },
   };
 }
@@ -113,7 +115,8 @@ export async function sweepOnSlurm(terminal: Terminal, run: SlurmRun): Promise<n
   const progress = progressOf(terminal, flags.quiet ?? false);
   const parts = await endingAtOnce(() => layParts(folder, file, wanted));
   const inventory = await takeInventory(folder, parts, terminal.signal);
-  const jobs = inventory.unfinished.length === 0 ? [] : await jobsOf(terminal, run, parts, inventory);
+  const jobs =
+    inventory.unfinished.length === 0 ? [] : await findOrSubmitJobs(terminal, run, parts, inventory);
   if (jobs.length > 0) await follow(terminal, progress, jobs, parts.study.name, inventory.sizes);
   progress.end();
   if (!terminal.signal.aborted) return collect(terminal, folder, flags);
@@ -128,9 +131,9 @@ export async function sweepOnSlurm(terminal: Terminal, run: SlurmRun): Promise<n
 const nameOf = (jobs: readonly PartsJob[]): string => `job ${jobs.map(({ id }) => id).join(", ")}`;
 
 /** Returns the folder's active jobs, or submits the unfinished parts if there are none. */
-async function jobsOf(
+async function findOrSubmitJobs(
   terminal: Terminal,
-  { folder, words, atOnce, flags }: SlurmRun,
+  { folder, words, maxRunning: atOnce, flags }: SlurmRun,
   { study, asked }: StudyInParts,
   { unfinished }: Inventory,
 ): Promise<readonly PartsJob[]> {
@@ -158,7 +161,7 @@ async function jobsOf(
  * Initial and maximum `squeue` polling interval, in milliseconds. Frequent polling slows Slurm for all its
  * users.
  */
-const [SOON, SELDOM] = [500, 15_000];
+const [MIN_POLL_MS, MAX_POLL_MS] = [500, 15_000];
 
 /** Shows the jobs' progress until they end or the command is interrupted. */
 async function follow(
@@ -169,17 +172,17 @@ async function follow(
   sizes: readonly number[],
 ): Promise<void> {
   const all = sizes.reduce((sum, size) => sum + size, 0);
-  let silent = false;
-  for (let pause = SOON; !signal.aborted; pause = Math.min(SELDOM, pause * 1.3)) {
+  let hasWarned = false;
+  for (let pause = MIN_POLL_MS; !signal.aborted; pause = Math.min(MAX_POLL_MS, pause * 1.3)) {
     const state = await stateOfJobs(jobs).catch((error: unknown) => {
-      if (!silent) progress.note(`${(error as Error).message}; retrying`);
-      silent = true;
+      if (!hasWarned) progress.note(`${(error as Error).message}; retrying`);
+      hasWarned = true;
     });
     if (state !== undefined) {
-      silent = false;
+      hasWarned = false;
       const { running, waiting } = state;
       if (running.length + waiting.length === 0) return;
-      refuseHeld(jobs, state);
+      throwIfHeld(jobs, state);
       const done = all - [...running, ...waiting].reduce((sum, part) => sum + sizes[part - 1], 0);
       const why = waiting.length === 0 ? "" : `, ${waiting.length} pending (${state.reasons.join(", ")})`;
       progress.update(
@@ -195,7 +198,7 @@ async function follow(
  * Throws if all remaining tasks are held, because they will not start until a user or administrator releases
  * them.
  */
-function refuseHeld(jobs: readonly PartsJob[], { running, reasons }: ArrayState): void {
+function throwIfHeld(jobs: readonly PartsJob[], { running, reasons }: ArrayState): void {
   if (running.length > 0 || !reasons.every((reason) => /held/i.test(reason))) return;
   throw new DataError(
     `slurm: ${nameOf(jobs)} is held (${reasons.join(", ")}); release it with "${commandFor("scontrol release", jobs)}", and then rerun this command`,

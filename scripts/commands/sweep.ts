@@ -39,15 +39,15 @@ export interface SweepFlags extends NamedSweepFlags {
 }
 
 /** Hint printed when `--out` is not given. */
-const NOT_WRITTEN = "No files were written. Use --out FOLDER to write the report, charts, and tables.";
+const NO_FILES_HINT = "No files were written. Use --out FOLDER to write the report, charts, and tables.";
 
 /** The seed and run options given on the command line. */
-export interface Stated {
+export interface RunArguments {
   readonly seed: number | null;
   readonly options: Partial<Pick<RunOptions, "precision" | "controlVariate" | "on" | "workers" | "part">>;
 }
 
-function readFlags(flags: SweepFlags): Stated {
+function readFlags(flags: SweepFlags): RunArguments {
   const seed = readSeed("sweep", flags.seed);
   const workers = readWorkers("sweep", flags.workers);
   const on = flags.on === SLURM ? undefined : readOn("sweep", flags.on, [SLURM]);
@@ -149,7 +149,7 @@ async function sweepStudy(
   }))
     if (value !== undefined) throw new UsageError(`sweep: --${name} needs --on slurm`);
   if (flags.part !== undefined && out !== undefined) {
-    const { part, into } = await partInto(terminal, file, out, flags, stated);
+    const { part, into } = await preparePart(terminal, file, out, flags, stated);
     const hint = `Part ${flags.part} is saved in ${into}. When all parts are done, run: npx protolab collect ${out}`;
     await runStudy(terminal, progress, { file, ...part, json, hint });
     return 0;
@@ -162,24 +162,24 @@ async function sweepStudy(
   const used = seed ?? randomInt(2 ** 47);
   if (seed === undefined) progress.note(`seed ${used} (chosen)`);
   const options = { ...run, seed: used, ...stated.options, ...(journal === undefined ? {} : { journal }) };
-  await runStudy(terminal, progress, { file, study, options, out, json, hint: NOT_WRITTEN });
+  await runStudy(terminal, progress, { file, study, options, out, json, hint: NO_FILES_HINT });
   return 0;
 }
 
 /** Prepares one part of a study, and returns it with the path of its journal in the shared output folder. */
-async function partInto(
+async function preparePart(
   { endingAtOnce = (work) => work() }: Terminal,
   file: string,
   folder: string,
   flags: SweepFlags,
-  { seed, options }: Stated,
+  { seed, options }: RunArguments,
 ): Promise<{ readonly part: Pick<StudyRun, "study" | "options">; readonly into: string }> {
   if (flags.journal !== undefined)
     throw new UsageError(
       "sweep: --journal cannot be combined with --part and --out, which already keep a journal in the output folder",
     );
   const { number, of } = readPart("sweep", flags.part);
-  const { study, options: asked } = await endingAtOnce(() =>
+  const { study, options: savedOptions } = await endingAtOnce(() =>
     layParts(folder, file, {
       parts: of,
       ...(seed === null ? {} : { seed }),
@@ -191,7 +191,7 @@ async function partInto(
     }),
   );
   const into = journalOf(folder, number);
-  return { part: { study, options: { ...asked, ...options, journal: into } }, into };
+  return { part: { study, options: { ...savedOptions, ...options, journal: into } }, into };
 }
 
 const needsSeed = (flag: string): UsageError =>

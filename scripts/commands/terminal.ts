@@ -29,22 +29,22 @@ export interface Terminal {
 }
 
 /** Signals that stop a command gracefully, and their exit codes. */
-const CODES = { SIGINT: 130, SIGTERM: 143 } as const;
+const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
 /** The abort reason after SIGINT or SIGTERM. */
 export class Interrupted extends Error {
   override readonly name = "Interrupted";
   readonly code: number;
 
-  constructor(signal: keyof typeof CODES) {
+  constructor(signal: keyof typeof SIGNAL_EXIT_CODES) {
     super(`interrupted by ${signal}`);
-    this.code = CODES[signal];
+    this.code = SIGNAL_EXIT_CODES[signal];
   }
 }
 
 /** Returns the exit code for an aborted signal: 130 after Ctrl-C, or 143 after SIGTERM. */
 export function interruptionCode(signal: AbortSignal): number {
-  return signal.reason instanceof Interrupted ? signal.reason.code : CODES.SIGINT;
+  return signal.reason instanceof Interrupted ? signal.reason.code : SIGNAL_EXIT_CODES.SIGINT;
 }
 
 /**
@@ -56,12 +56,12 @@ export function processTerminal(): Terminal {
   // Each worker task adds a listener, so hundreds of listeners do not indicate a leak.
   setMaxListeners(0, controller.signal);
   const names = ["SIGINT", "SIGTERM"] as const;
-  const hear = (name: (typeof names)[number]): void => {
-    if (controller.signal.aborted) process.exit(CODES[name]);
+  const onSignal = (name: (typeof names)[number]): void => {
+    if (controller.signal.aborted) process.exit(SIGNAL_EXIT_CODES[name]);
     controller.abort(new Interrupted(name));
   };
-  for (const name of names) process.on(name, hear);
-  for (const stream of [process.stdout, process.stderr]) stream.on("error", leaveOnBrokenPipe);
+  for (const name of names) process.on(name, onSignal);
+  for (const stream of [process.stdout, process.stderr]) stream.on("error", exitOnWriteError);
   return {
     out: (text) => void process.stdout.write(text),
     err: (text) => void process.stderr.write(text),
@@ -70,11 +70,11 @@ export function processTerminal(): Terminal {
     signal: controller.signal,
     endingAtOnce: async (work) => {
       // With no handler installed, a signal takes its default action and kills the process.
-      for (const name of names) process.off(name, hear);
+      for (const name of names) process.off(name, onSignal);
       try {
         return await work();
       } finally {
-        for (const name of names) process.on(name, hear);
+        for (const name of names) process.on(name, onSignal);
       }
     },
     debug: (process.env["PROTOLAB_DEBUG"] ?? "") !== "",
@@ -82,7 +82,7 @@ export function processTerminal(): Terminal {
 }
 
 /** Exits with 0 on a closed pipe, as in `protolab models | head -1`, and with 1 on other write errors. */
-function leaveOnBrokenPipe(error: NodeJS.ErrnoException): void {
+function exitOnWriteError(error: NodeJS.ErrnoException): void {
   if (error.code === "EPIPE") {
     // A command that still has files to write carries on without its output.
     if (process.argv.some((word) => /^(--out|--journal|--in-place)(=|$)|^out=/.test(word))) return;

@@ -23,7 +23,7 @@ export async function worker(terminal: Terminal, flags: WorkerFlags): Promise<nu
   const threads = readWorkers("worker", flags.workers) ?? processors();
   const { interactive } = terminal;
   const say = (text: string): void => terminal.err(`${interactive ? "\r\x1b[2K" : ""}worker: ${text}`);
-  let [done, said] = [0, performance.now()];
+  let [done, lastLogged] = [0, performance.now()];
   await serveRedis(flags.redis, {
     threads,
     modules: WORK_MODULES,
@@ -31,8 +31,8 @@ export async function worker(terminal: Terminal, flags: WorkerFlags): Promise<nu
     say: (line) => say(`${line}\n`),
     finished: (tasks) => {
       done = tasks;
-      if (flags.quiet || (!interactive && performance.now() - said < MINUTE)) return;
-      said = performance.now();
+      if (flags.quiet || (!interactive && performance.now() - lastLogged < MINUTE)) return;
+      lastLogged = performance.now();
       say(`tasks done: ${done}${interactive ? "" : "\n"}`);
     },
   });

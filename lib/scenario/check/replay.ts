@@ -12,7 +12,7 @@ import { reportSchedule, type ScheduleReport } from "../../study/results/schedul
 import { argumentOf } from "../source.ts";
 
 /** Returns the protocol and system that a task tests. A mutant may supply its own node count and settings. */
-export function triedBy(task: CampaignTask): {
+export function systemUnderTest(task: CampaignTask): {
   readonly protocol: AnyProtocol;
   readonly system: Pick<CampaignTask, "nodes" | "settings" | "semantics">;
 } {
@@ -32,7 +32,7 @@ export function triedBy(task: CampaignTask): {
 /**
  * Returns replay commands, with trace hashes, for the first failed walk, failed schedule, and stuck schedule.
  */
-export function seeLines(
+export function replayLines(
   task: CampaignTask,
   { walks, schedules }: CampaignResult,
   settings: readonly string[],
@@ -52,7 +52,7 @@ function commandOf({ protocol, mutant, nodes }: CampaignTask, settings: readonly
 }
 
 function walkHash(task: CampaignTask, seed: number): string {
-  const { protocol, system } = triedBy(task);
+  const { protocol, system } = systemUnderTest(task);
   const { network, settings } = campaignSystem(protocol, system.nodes, system.settings);
   const { semantics } = system;
   const judge = walkJudge(protocol, settings, semantics);
@@ -61,7 +61,7 @@ function walkHash(task: CampaignTask, seed: number): string {
 
 /** Replays the fault schedule with the given seed. */
 export function scheduleOf(task: CampaignTask, seed: number): ScheduleReport {
-  const { protocol, system } = triedBy(task);
+  const { protocol, system } = systemUnderTest(task);
   return reportSchedule(protocol, seed, system);
 }
 

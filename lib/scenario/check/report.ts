@@ -7,7 +7,7 @@ import { mutantNamed } from "../../protocols/mutants.ts";
 export const nameOf = ({ protocol, mutant }: CampaignTask): string =>
   mutant === null ? protocol : `${protocol} ${mutant}`;
 
-export function lineOf(task: CampaignTask, { walks, schedules }: CampaignResult): string {
+export function resultText(task: CampaignTask, { walks, schedules }: CampaignResult): string {
   const name = task.mutant === null ? null : mutantNamed(task.protocol, task.mutant).name;
   const label = name === task.mutant ? "" : ` ${name}`;
   const count = (tally: CampaignResult["walks"], what: string): string[] => [
@@ -54,11 +54,11 @@ function undecidedLines({ walks, schedules }: CampaignResult): string[] {
 function rareLines(task: CampaignTask, { walks, schedules }: CampaignResult): string[] {
   if (task.mutant !== null) return [];
   return Object.keys(schedules.sometimes).flatMap((name) => {
-    const most = Math.max(share(walks, name), share(schedules, name));
+    const most = Math.max(fractionOfRuns(walks, name), fractionOfRuns(schedules, name));
     if (most === 0) return [`  ${name} never happened, so these settings do not test it`];
     return most < 0.01 ? [`  ${name} happened in less than 1% of runs`] : [];
   });
 }
 
-const share = ({ sometimes, tried }: CampaignResult["walks"], name: string): number =>
+const fractionOfRuns = ({ sometimes, tried }: CampaignResult["walks"], name: string): number =>
   tried === 0 ? 0 : (sometimes[name] ?? 0) / tried;

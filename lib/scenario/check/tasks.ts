@@ -22,7 +22,7 @@ export interface CheckSettings {
   readonly mutant?: string;
 }
 
-export const whole = (name: string, text: string, min: number): number => {
+export const readInteger = (name: string, text: string, min: number): number => {
   const rule = { dimension: "one", integer: true, min, meaning: name } as const;
   return readParameter("check", name, text, rule, true) as number;
 };
@@ -31,33 +31,34 @@ export const whole = (name: string, text: string, min: number): number => {
  * Returns the cluster size. For a BFT protocol, the default is raised until it tolerates one Byzantine node.
  */
 function nodesOf(name: string, flags: CheckSettings): number {
-  const nodes = whole("nodes", flags.nodes, 1);
+  const nodes = readInteger("nodes", flags.nodes, 1);
   const protocol = protocolNamed(name);
   const { liars } = protocol;
   if (!flags.hasDefaultNodes || liars === undefined) return nodes;
   const given = settingsOf(name, flags);
-  const bearsOne = (size: number): boolean => liars(size, campaignSystem(protocol, size, given).settings) > 0;
-  return [0, 1, 2, 3].map((more) => nodes + more).find(bearsOne) ?? nodes;
+  const toleratesOne = (size: number): boolean =>
+    liars(size, campaignSystem(protocol, size, given).settings) > 0;
+  return [0, 1, 2, 3].map((more) => nodes + more).find(toleratesOne) ?? nodes;
 }
 
 export function tasksOf(protocol: string, flags: CheckSettings): CampaignTask[] {
   const counts = ["walks", "schedules"] as const;
-  if (counts.every((name) => whole(name, flags[name], 0) === 0))
+  if (counts.every((name) => readInteger(name, flags[name], 0) === 0))
     throw new UsageError("check: walks or schedules must be > 0, got 0 for both");
   const base = {
     protocol,
     nodes: nodesOf(protocol, flags),
     settings: settingsOf(protocol, flags),
     ...semanticsIn(flags),
-    walks: whole("walks", flags.walks, 0),
-    schedules: whole("schedules", flags.schedules, 0),
-    from: whole("from", flags.from, 0),
+    walks: readInteger("walks", flags.walks, 0),
+    schedules: readInteger("schedules", flags.schedules, 0),
+    from: readInteger("from", flags.from, 0),
   };
   const mutants = flags.mutant !== undefined ? [mutantNamed(protocol, flags.mutant)] : mutantsOf(protocol);
   // Validate the settings here, because an error thrown on a worker thread loses its class.
   if (flags.mutant !== undefined || flags.mutants) {
     for (const { nodes, settings, semantics } of mutants)
-      refuseEarly(
+      validateSystem(
         protocol,
         nodes ?? base.nodes,
         { ...settings, ...base.settings },
@@ -69,11 +70,11 @@ export function tasksOf(protocol: string, flags: CheckSettings): CampaignTask[] 
       mutant: id,
     }));
   }
-  refuseEarly(protocol, base.nodes, base.settings, base.semantics);
+  validateSystem(protocol, base.nodes, base.settings, base.semantics);
   return [{ ...base, mutant: null }];
 }
 
-function refuseEarly(
+function validateSystem(
   name: string,
   nodes: number,
   given: CampaignTask["settings"],

@@ -97,7 +97,7 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
     `${replications} ${what} ${length}; 95 % intervals`,
     ...(steady ? [] : [`${state}: ${reason ?? ""}`, ...depends]),
     ...requestLines(outcome.requests),
-    ...missedLines(outcome),
+    ...precisionLines(outcome),
     ...warningSentences(
       outcome.warnings.filter(({ message }) => message !== reason && !isRequestLoss(message)),
       Number.POSITIVE_INFINITY,
@@ -110,7 +110,7 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
     ...modelLines(outcome),
     "",
     ...bottleneckLines(outcome),
-    ...(input.decidesOnce ? [] : utilisationLines(first)),
+    ...(input.decidesOnce ? [] : utilizationLines(first)),
     `messages ${operations === 0 ? "" : "per operation "}by kind, first run: ${kindText(first)}`,
     `all ${audits} self-checks passed`,
     // Omit the protocol's own bottleneck line. It covers only the first run, and the one above covers all
@@ -144,7 +144,7 @@ function requestLines({ requests, answers, refused, unanswered }: SimulateOutcom
 }
 
 /** Explains why the requested precision was not reached. Returns no lines if it was. */
-function missedLines(outcome: SimulateOutcome): string[] {
+function precisionLines(outcome: SimulateOutcome): string[] {
   const { precisionReached, precision, measure, measures, operations } = outcome;
   const asked = measures.find(({ name }) => name === measure);
   if (precisionReached !== false || asked === undefined) return [];
@@ -219,19 +219,19 @@ function bottleneckLines({ bottleneck }: SimulateOutcome): string[] {
 }
 
 /** Above this node count, only the mean and maximum utilization are shown. */
-const MOST_NODES_TOLD = 16;
+const MAX_NODES_LISTED = 16;
 
-function utilisationLines({ utilisation }: SimulateOutcome["first"]): string[] {
+function utilizationLines({ utilisation }: SimulateOutcome["first"]): string[] {
   const percent = (share: number): string => `${significant(100 * share, 3)} %`;
-  const told = (shares: readonly number[]): string => {
-    if (shares.length <= MOST_NODES_TOLD) return shares.map(percent).join("  ");
+  const describe = (shares: readonly number[]): string => {
+    if (shares.length <= MAX_NODES_LISTED) return shares.map(percent).join("  ");
     const busiest = shares.reduce((most, share, node) => (share > shares[most] ? node : most), 0);
     const mean = shares.reduce((sum, share) => sum + share, 0) / shares.length;
     return `mean of ${shares.length} nodes ${percent(mean)}, highest ${percent(shares[busiest])} (node ${busiest})`;
   };
   const rows = Object.entries(utilisation)
     .filter(([, shares]) => shares.some((share) => share > 0))
-    .map(([station, shares]) => [`  ${station}`, told(shares)]);
+    .map(([station, shares]) => [`  ${station}`, describe(shares)]);
   return rows.length === 0 ? [] : ["utilization by node, first run", ...columns(rows)];
 }
 

@@ -31,7 +31,7 @@ import type { StudyRow } from "../../study/results/row.ts";
 import { study } from "../../study/study.ts";
 import { withoutIdleDefaults } from "../idle-defaults.ts";
 import { runOptionsOf, type SimulateInput } from "../input.ts";
-import { ownComparison, ownModels } from "../own-models.ts";
+import { defaultComparison, defaultModels } from "../own-models.ts";
 
 /** A metric with its confidence interval, in SI units. */
 export interface ShownMeasure {
@@ -91,12 +91,12 @@ export interface SimulateOptions extends Pick<RunOptions, "workers" | "controlVa
  * null if the signal aborted before there was a result.
  */
 export async function simulateOnce(
-  asked: SimulateInput,
+  requested: SimulateInput,
   options: SimulateOptions,
 ): Promise<{ readonly input: SimulateInput; readonly outcome: SimulateOutcome | null }> {
-  if (options.controlVariate && asked.decidesOnce)
+  if (options.controlVariate && requested.decidesOnce)
     throw new UsageError("simulate: --control-variate has no effect for a protocol that decides only once");
-  return withoutIdleDefaults(asked, (input) =>
+  return withoutIdleDefaults(requested, (input) =>
     (input.decidesOnce ? runDecisions : runSteady)(input, options),
   );
 }
@@ -116,27 +116,27 @@ async function runSteady(
     },
     ...runOptionsOf(input),
   };
-  const asked = hasClients(workload);
+  const withClients = hasClients(workload);
   const flood = floodOf(system, workload);
   if (flood !== null)
     throw new UsageError(`simulate ${protocol.name}: rate is too high to simulate: ${overloadText(flood)}`);
-  const [model] = asked ? ownModels([{ point: {}, system, workload }]) : [];
-  const plain = study({ system, ...(asked ? { workload } : {}), name: protocol.name });
+  const [model] = withClients ? defaultModels([{ point: {}, system, workload }]) : [];
+  const baseStudy = study({ system, ...(withClients ? { workload } : {}), name: protocol.name });
   const result = await (model === undefined
-    ? plain
-    : plain.compareWith(model.model, ownComparison(model.model))
+    ? baseStudy
+    : baseStudy.compareWith(model.model, defaultComparison(model.model))
   ).run(options);
   const [row] = result.rows;
   if (row === undefined) return null;
   const moments = momentsAmong(result.facts.measures);
   // Apply the study's time limit. Without it, a run that serves no client would continue up to the event
   // limit.
-  const maxSeconds = asked
+  const maxSeconds = withClients
     ? longestRun({ system, workload, operations: row.operations }, row.warmUp)
     : horizonOf(system, moments, horizon);
-  const first = simulateRun(protocol, system, asked ? workload : null, {
+  const first = simulateRun(protocol, system, withClients ? workload : null, {
     seed: replicationSeed(seed, KEY, 0),
-    ...(asked ? { warmUp: row.warmUp, operations: row.operations } : {}),
+    ...(withClients ? { warmUp: row.warmUp, operations: row.operations } : {}),
     moments,
     ...(maxSeconds === null ? {} : { maxSeconds }),
   });
@@ -176,9 +176,9 @@ const countsOf = ({ requests, answers, refused, unanswered }: RequestCounts): Re
 function measuresOf(
   row: StudyRow,
   protocol: string,
-  asked: readonly { readonly measure: string }[],
+  requested: readonly { readonly measure: string }[],
 ): ShownMeasure[] {
-  const names = [...asked.map(({ measure }) => measure), ...measureNames(), ...Object.keys(row.measures)];
+  const names = [...requested.map(({ measure }) => measure), ...measureNames(), ...Object.keys(row.measures)];
   return [...new Set(names)].flatMap((name) => {
     const estimate = row.measures[name] ?? row.transient?.[name as keyof typeof LATENCIES] ?? null;
     if (estimate === null) return [];
@@ -193,13 +193,13 @@ function measuresOf(
 const NO_FINDINGS = { bottleneck: null, unfinished: {}, predictions: [], comparisons: [] } as const;
 
 /** Number of decisions between yields to the event loop, which let the abort signal fire. */
-const BATCH = 25;
+const YIELD_INTERVAL = 25;
 
 /**
  * Event limit per operation. Dueling proposers that retry faster than a round trip would otherwise never
  * stop.
  */
-const DUEL = 1e5;
+const MAX_EVENTS_PER_OPERATION = 1e5;
 
 /** Simulates independent runs that each end with a decision. Returns null if fewer than two finished. */
 async function runDecisions(
@@ -222,7 +222,7 @@ async function runDecisions(
       seed: replicationSeed(seed, KEY, i),
       warmUp,
       operations,
-      maxEvents: DUEL * (warmUp + operations),
+      maxEvents: MAX_EVENTS_PER_OPERATION * (warmUp + operations),
       completion: (commitLatency, clientLatency, _isRead, outcome) => {
         ends[outcome]++;
         if (outcome !== OK) return;
@@ -239,7 +239,7 @@ async function runDecisions(
     ended.push({ ok, failed, unknown, open: issued - ok - failed - unknown });
     for (const [key, value] of Object.entries(run.outcome))
       if (typeof value === "number") numbers.set(key, [...(numbers.get(key) ?? []), value]);
-    if (i % BATCH === BATCH - 1) await nextTurn();
+    if (i % YIELD_INTERVAL === YIELD_INTERVAL - 1) await nextTurn();
     progress((i + 1) / replications, `${protocol.name}: decision ${i + 1} of ${replications}`);
   }
   const done = messages.length;
@@ -263,7 +263,7 @@ async function runDecisions(
     warmUp,
     precisionReached: null,
     precision: 0,
-    measures: [...latencies, ...counted(messages, numbers)],
+    measures: [...latencies, ...outcomeMeasures(messages, numbers)],
     first,
     requests,
     audits: done * first.audits.length,
@@ -271,20 +271,20 @@ async function runDecisions(
 }
 
 /** Returns metrics for the messages per decision and for each numeric outcome field that all runs report. */
-const counted = (
+const outcomeMeasures = (
   messages: readonly number[],
   numbers: ReadonlyMap<string, readonly number[]>,
 ): ShownMeasure[] => [
-  plain("messagesPerDecision", "messages per decision", messages),
+  dimensionlessMeasure("messagesPerDecision", "messages per decision", messages),
   ...[...numbers]
     .filter(([, values]) => values.length === messages.length)
-    .map(([key, values]) => plain(key, key, values)),
+    .map(([key, values]) => dimensionlessMeasure(key, key, values)),
 ];
 
 /**
  * Builds a dimensionless metric from one value per run. The interval is clipped at 0 for nonnegative values.
  */
-const plain = (name: string, title: string, values: readonly number[]): ShownMeasure => ({
+const dimensionlessMeasure = (name: string, title: string, values: readonly number[]): ShownMeasure => ({
   name,
   title,
   dimension: "one",
