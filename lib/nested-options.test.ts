@@ -1,4 +1,4 @@
-/** Every object and list item that a public call takes refuses a field that nothing reads, by its name. */
+/** Checks that public functions reject unknown fields by name, at any depth in their arguments. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as protolab from "./index.ts";
@@ -6,7 +6,7 @@ import { GENERAL_NAMES } from "./study/estimation/measures.ts";
 
 const { defineProtocol, fault, models, ms, network, popularity, raft, study, workload } = protolab;
 
-/** What builders have made is tried in calls of its own. */
+/** Objects returned by builders. They are skipped here because each builder has its own entry in `CALLS`. */
 const made = new WeakSet<object>();
 const whole = <Value extends object>(value: Value): Value => {
   made.add(value);
@@ -22,7 +22,7 @@ const axis = { name: "x" };
 const points = [{ x: 1, y: 1 }];
 const fixed = { seed: 1, replications: 2 };
 
-/** Calls that are right, their arguments in full. */
+/** Valid calls, with all their arguments. */
 const CALLS: Readonly<Record<string, readonly [call: (...given: never[]) => unknown, ...given: unknown[]]>> =
   {
     "workload.poisson": [
@@ -155,7 +155,10 @@ const CALLS: Readonly<Record<string, readonly [call: (...given: never[]) => unkn
 const isPlain = (value: unknown): value is object =>
   value !== null && typeof value === "object" && !made.has(value);
 
-/** The value with a field more, at every place where it has fields of its own; names that users choose are left alone. */
+/**
+ * Yields copies of a value, each with an unknown field added to one nested object. Skips maps with
+ * user-chosen keys.
+ */
 function* withStray(value: unknown, path: string): Generator<readonly [string, unknown]> {
   if (!isPlain(value)) return;
   const isNames = /\.(machines|map|settings)$/.test(path);
@@ -170,7 +173,7 @@ function* withStray(value: unknown, path: string): Generator<readonly [string, u
       ];
 }
 
-test("a field that nothing reads is refused wherever it is written", () => {
+test("an unknown field is rejected at any depth", () => {
   for (const [name, [call, ...given]] of Object.entries(CALLS)) {
     assert.doesNotThrow(() => call(...(given as never[])), name);
     for (const [at, changed] of withStray(given, ""))
@@ -178,7 +181,7 @@ test("a field that nothing reads is refused wherever it is written", () => {
   }
 });
 
-test("so it is by calls that answer later, before they begin", async () => {
+test("async functions reject an unknown field before they start", async () => {
   const stray = { idleOption: 1 } as never;
   for (const call of [
     () => protolab.exportFigures([], stray),
@@ -191,7 +194,7 @@ test("so it is by calls that answer later, before they begin", async () => {
     await assert.rejects(call, /unknown .*"idleOption"/, String(call));
 });
 
-test("the refusal names the place, what is known there, and where the option belongs", () => {
+test("the error names the field's location, the known fields, and where the option belongs", () => {
   assert.throws(() => workload.poisson(500, { clients: [{ at: "leader", share: 1, reads: 1 } as never] }), {
     name: "UsageError",
     message:
@@ -202,7 +205,7 @@ test("the refusal names the place, what is known there, and where the option bel
   });
 });
 
-test("what a definition says of its settings, measures and symbols is read, or refused at once", () => {
+test("invalid settings, metrics, and symbols are rejected when a protocol or model is defined", () => {
   const echo = { name: "echo", boot: () => ({}), request: () => {}, messages: {} };
   const setting = { dimension: "one", default: 2, meaning: "copies" } as const;
   const refused = (more: object, message: RegExp): void =>
@@ -223,7 +226,7 @@ test("what a definition says of its settings, measures and symbols is read, or r
   );
   const measure = { dimension: "rate", title: "blocks", meaning: "", of: () => 1 } as const;
   for (const taken of [...GENERAL_NAMES, "responseTime", "leaderStandsAfterCrash"])
-    refused({ measures: { [taken]: measure } }, /must have another name: every protocol has/);
+    refused({ measures: { [taken]: measure } }, /must be renamed, because \w+ is a built-in metric/);
   const symbol = { tex: "x", dimension: "one", meaning: "" };
   const model = { id: "own", title: "", cites: [], assumes: [], equations: ["y = x"] };
   assert.throws(

@@ -1,4 +1,4 @@
-/** The command line: help, fields of its JSON, what it ends with, and exit codes. */
+/** Tests the command line's help, text and JSON output, and exit codes. */
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +14,7 @@ import { holdJson } from "./json-shapes.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab cli ä "));
 after(() => rmSync(folder, { recursive: true }));
-// A browser would take most of the time; what it draws is tested in `lib/charts/export.campaign.test.ts`.
+// Skip the browser, which is slow. `lib/charts/export.campaign.test.ts` tests its output.
 process.env["PROTOLAB_BROWSER"] = "none";
 const here = dirname(fileURLToPath(import.meta.url));
 const COMMANDS = [
@@ -49,7 +49,7 @@ async function json<T>(...argv: readonly string[]): Promise<T> {
   return JSON.parse(out) as T;
 }
 
-test("a word lists the models and protocols that it is about; programs are told by exact names only", async () => {
+test("a keyword lists the matching models and protocols, but --json needs an exact name", async () => {
   const told = async (...input: string[]): Promise<[number, string[], string]> => {
     const terminal = recordingTerminal();
     const code = await runCli(input, terminal);
@@ -61,7 +61,7 @@ test("a word lists the models and protocols that it is about; programs are told 
   assert.ok(locking.includes("twoPhaseLocking") && !locking.includes("commitBlocking"), locking.join());
   assert.deepEqual((await told("models", "kleinrock", "--json"))[0], 2);
   assert.deepEqual((await told("protocols", "ricart agrawala"))[1], ["mutex"]);
-  // By what a paper calls it, in either spelling.
+  // The papers' own terms match too, in American or British spelling.
   for (const [words, name] of [
     ["gray presumed-abort", "commitCosts"],
     ["truetime", "commitWait"],
@@ -103,7 +103,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
   ]);
 });
 
-/** Files of ours that a file loads when it is loaded: its static imports, and theirs. */
+/** Returns the project files that a file imports statically, directly or indirectly. */
 function closure(file: string, seen = new Set<string>()): string[] {
   if (!seen.has(file)) {
     seen.add(file);
@@ -115,7 +115,7 @@ function closure(file: string, seen = new Set<string>()): string[] {
   return [...seen].map((path) => relative(root, path)).sort((a, b) => (a < b ? -1 : 1));
 }
 
-test("models and protocols: listed and told in full, as text and with stable fields", async () => {
+test("models and protocols are listed and described, as text and as JSON", async () => {
   type Listed = Record<string, unknown> & { readonly name: string; readonly inputs: readonly object[] };
   const listed = await json<Listed[]>("models");
   assert.ok(listed.some(({ name }) => name === "leaderCommitLatency"));
@@ -124,7 +124,7 @@ test("models and protocols: listed and told in full, as text and with stable fie
   const text = (await run("models", "mm1")).out;
   assert.match(text, /utilisation = arrivalRate \* serviceTime/);
   assert.match(text, /Kleinrock/);
-  // What may be left out says so, also where it is no number.
+  // Required and optional inputs are marked, including non-numeric ones.
   const leader = (await run("models", "leaderCommitLatency")).out;
   assert.match(leader, /\n +links +required .*\n(.*\n)+ +storage +none /);
   type Protocol = Record<string, unknown> & { readonly parameters: readonly Record<string, unknown>[] };
@@ -135,7 +135,7 @@ test("models and protocols: listed and told in full, as text and with stable fie
   assert.match((await run("protocols", "raft")).out, /electionTimeoutMin +0 s +>= 0 s/);
 });
 
-test("model: values take units, outputs have them, and a grid says where it is unstable", async () => {
+test("model accepts and prints units, and a grid marks unstable points", async () => {
   const words = ["model", "mm1", "--set", "arrivalRate=0.8 1/ms", "serviceTime=1 ms"];
   type Point = { readonly outputs: Record<string, { readonly value: number; readonly unit: string }> };
   const point = await json<Point>(...words);
@@ -187,7 +187,7 @@ test("simulate paxos ends with the value that every node agrees on", async () =>
   assert.equal(replications, 1000);
 });
 
-test("simulate: measures with unit, mean, interval, quantiles and sample size; a seed that was chosen is told", async () => {
+test("simulate reports each metric's unit, mean, interval, and quantiles, and prints a random seed", async () => {
   const words = [
     "simulate",
     "raft",
@@ -222,7 +222,7 @@ test("simulate: measures with unit, mean, interval, quantiles and sample size; a
   assert.match(chosen.err, /^seed \d+ \(chosen\)\n/);
 });
 
-test("simulate: places of a matrix, stars, bursts, closed loops and several cores are all reachable", async () => {
+test("simulate accepts RTT matrices, star networks, bursts, closed loops, and multiple cores", async () => {
   const short = ["seed=1", "replications=5", "operations=100", "--quiet"];
   const matrix = [
     "rttMatrix=data/rtt/ibm-cloud-regions-2026.csv",
@@ -242,7 +242,7 @@ test("simulate: places of a matrix, stars, bursts, closed loops and several core
   }
 });
 
-test("reproduce: exactly these fields, a formula has no width, a tolerance stands in the table's file", async () => {
+test("reproduce prints the documented fields, and a model's value has a zero-width interval", async () => {
   type Row = Record<string, unknown> & { readonly ours: number; readonly low: number; readonly high: number };
   const tables = ["dissecting_load_formula", "zookeeper_throughput", "quorum_availability"];
   const rows = await json<Row[]>("reproduce", ...tables);
@@ -257,7 +257,7 @@ test("reproduce: exactly these fields, a formula has no width, a tolerance stand
   assert.match(text, /source +Hunt et al\. USENIX ATC 2010/);
   assert.match(
     text,
-    /6 numbers of 1 table: 6 agree, 0 differ, 0 undecided; 4 more were calibrated, which shows nothing\n/,
+    /6 numbers from 1 table: 6 agree, 0 differ, 0 undecided; 4 more were used for calibration and do not count as evidence\n/,
   );
 });
 
@@ -271,7 +271,7 @@ test("reproduce --update rewrites only the named table, and the summary names th
   assert.equal(readFileSync(file, "utf8"), committed);
 });
 
-test("sweep writes a folder, and export writes the same again from it", async () => {
+test("export regenerates the same files that sweep wrote", async () => {
   const [first, second] = [join(folder, "first"), join(folder, "second")];
   const words = ["--seed", "7", "--out", first, "--quiet"];
   const swept = await run(
@@ -290,7 +290,7 @@ test("sweep writes a folder, and export writes the same again from it", async ()
   const blocked = await run("export", first, "--out", join(first, "rows.csv"), "--formats", "csv");
   assert.equal(blocked.code, 1);
   assert.match(blocked.err, /^protolab: .*rows\.csv.*: cannot be written \(.*rows\.csv is a file\)/);
-  // Before the work: nobody should wait for a campaign whose table has no place.
+  // A bad output path must fail before the long-running work starts.
   for (const words of [
     ["policies", "--out", join(first, "rows.csv", "x")],
     ["bench", "--out", folder],
@@ -303,13 +303,13 @@ test("sweep writes a folder, and export writes the same again from it", async ()
     );
 });
 
-test("kernel: printed, installed into a folder, removed", async () => {
+test("kernel prints, installs, and removes the kernelspec", async () => {
   const at = join(folder, "kernel");
   const spec = await run("kernel", "spec");
   assert.equal((JSON.parse(spec.out) as { language: string }).language, "typescript");
   const installed = (await run("kernel", "install", "--folder", at)).out;
   assert.equal(installed.split("\n")[0], `Kernel: ${join(at, "kernel.json")}`);
-  assert.match(installed, /\nIn Jupyter or VS Code choose the kernel Protolab \(TypeScript\)\.\n$/);
+  assert.match(installed, /\nIn Jupyter or VS Code, select the kernel Protolab \(TypeScript\)\.\n$/);
   assert.equal(readFileSync(join(at, "kernel.json"), "utf8"), spec.out);
   assert.equal(
     (await run("kernel", "uninstall", "--folder", at)).out,
@@ -318,7 +318,7 @@ test("kernel: printed, installed into a folder, removed", async () => {
   assert.equal((await run("kernel", "uninstall", "--folder", at)).out, "No kernel was installed.\n");
 });
 
-test("a reader that goes away is no error, a full disk is one", async () => {
+test("a closed pipe is not an error, but a full disk is", async () => {
   const left = startCommand(["models", "--json"]);
   left.stdout?.once("data", () => left.stdout?.destroy());
   assert.equal(await endOf(left), 0);
@@ -332,7 +332,7 @@ test("a reader that goes away is no error, a full disk is one", async () => {
   assert.match(err, /^protolab: output cannot be written \(ENOSPC/);
 });
 
-test("no protocol's own setting has the name of one that all have: each word means one thing", () => {
+test("no protocol setting has the same name as a shared setting", () => {
   for (const [name, { parameters }] of protocolIndex)
     for (const key of Object.keys(parameters))
       assert.ok(!(SHARED_KEYS as readonly string[]).includes(key), `${name}: ${key}`);

@@ -185,7 +185,7 @@ function addCatalog(add: Add, choose: Choose): void {
     );
   add(
     "fit <kind> <file> [others...]",
-    "fit measurements: a latency distribution (latency), the universal scalability law (usl), or a product's processing costs (the product's name)",
+    "fit a model to measurements; kind is latency (a distribution), usl (the universal scalability law), or a product (its processing costs)",
     "fit latency ping.txt",
   )
     .option(...JSON_OPTION)

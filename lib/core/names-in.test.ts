@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { namesIn } from "./names-in.ts";
 
-test("a name may hold a comma, with quotes or without", () => {
+test("a name may contain a comma, with or without quotes", () => {
   const count = /=[^=]*$/;
   const capital = ["Washington, D.C.=1", "Oslo=2"];
   assert.deepEqual(namesIn("Washington, D.C.=1,Oslo=2", count), capital);

@@ -16,7 +16,7 @@ test("lists, ranges, and spaced values become SI numbers", () => {
   assert.deepEqual(read("lin(10000,10002,3)"), [10_000, 10_001, 10_002]);
 });
 
-test("words, distributions, and numbers without their unit stay texts", () => {
+test("words, distributions, and numbers without a unit stay strings", () => {
   assert.deepEqual(read("none,1Gbit/s", "bandwidth"), ["none", "1Gbit/s"]);
   assert.deepEqual(read("1ms,lognormal(p50=1ms, p99=6ms)", "time"), ["1ms", "lognormal(p50=1ms, p99=6ms)"]);
   assert.deepEqual(read("closed:4,closed:8"), ["closed:4", "closed:8"]);
@@ -24,8 +24,8 @@ test("words, distributions, and numbers without their unit stay texts", () => {
   assert.deepEqual(read("1,2", "time"), ["1", "2"]);
 });
 
-test("a malformed range is rejected with its form", () => {
-  assert.throws(() => read("log(0,10,3)"), /ends > 0/);
+test("a malformed range is rejected with the expected syntax", () => {
+  assert.throws(() => read("log(0,10,3)"), /FROM and TO > 0/);
   assert.throws(() => read("log(1,10)"), /log\(FROM,TO,COUNT\)/);
   assert.throws(() => read("lin(1,10,1)"), /count from 2/);
   assert.throws(() => read("1ms:5ms", "time"), /FROM:TO:STEP/);

@@ -62,7 +62,7 @@ function fitLatency(path: string): Fitted {
         ? [`Fitting a distribution needs at least ${MIN_SAMPLES} latencies.`]
         : [
             ...columns([
-              ["law", "distance", "p99 error", "value for --set"],
+              ["distribution", "distance", "p99 error", "value for --set"],
               ...laws
                 .slice(0, FITS_SHOWN)
                 .map((law) => [law.law, law.distance.toFixed(3), signedPercent(law.p99Error), law.setting]),
@@ -99,7 +99,7 @@ function fitScaling(path: string): Fitted {
   const row = (name: string, value: number | null, { low, high }: UslInterval): string[] => [
     name,
     value === null ? "none" : significant(value, 4),
-    `${significant(low, 4)} to ${high === null ? "any" : significant(high, 4)}`,
+    `${significant(low, 4)} to ${high === null ? "unbounded" : significant(high, 4)}`,
   ];
   return [
     { single, contention, coherency, peakNodes, intervals, points },
@@ -107,7 +107,7 @@ function fitScaling(path: string): Fitted {
       `${path}: ${measured.length} measurements, universal scalability law`,
       "",
       ...columns([
-        ["constant", "value", "95 % interval"],
+        ["constant", "value", "95% confidence interval"],
         row("single", single, intervals.single),
         row("contention", contention, intervals.contention),
         row("coherency", coherency, intervals.coherency),
@@ -116,7 +116,7 @@ function fitScaling(path: string): Fitted {
       "",
       ...columns(
         [
-          ["nodes", "throughput", "law", "error"],
+          ["nodes", "throughput", "fitted", "error"],
           ...points.map((point) => [
             String(point.nodes),
             significant(point.throughput, 4),

@@ -12,7 +12,7 @@ test("a default horizon is dropped when there are clients", () => {
     const { horizon, used } = read(name, "clients=node 1", "rate=1/s");
     assert.deepEqual([horizon, used.some(({ key }) => key === "horizon")], [null, false], name);
   }
-  // The study rejects an explicit horizon, so it must get through.
+  // An explicit horizon must be passed on, so that the study can reject it.
   assert.equal(read("block-store", "clients=node 1", "horizon=5s").horizon, 5);
 });
 

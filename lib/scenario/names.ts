@@ -55,9 +55,9 @@ export const MACHINE_SETTINGS = {
   cpuRequest: { meaning: "CPU time to receive a client request; defaults to cpuReceive" },
   cpuReply: { meaning: "CPU time to send a reply to a client; defaults to cpuSend" },
   cpuDelay: {
-    meaning: "extra delay per message between nodes that uses no CPU time, such as thread handoffs",
+    meaning: "extra delay per message between nodes, without using the CPU (thread handoffs, kernel)",
   },
-  requestDelay: { meaning: "extra delay per client request and its reply, in total, that uses no CPU time" },
+  requestDelay: { meaning: "extra delay per client round trip, without using the CPU" },
   cores: { default: "1", meaning: "number of CPU cores per node" },
   machine: {
     meaning:
@@ -216,7 +216,7 @@ export function settingsHelp(): string {
     `${title}:`,
     ...Object.entries(table).map(([name, { meaning, default: fallback }]) => {
       const ending = fallback === undefined ? "" : ` (default: ${fallback})`;
-      return `  ${name.padEnd(14)} ${meaning}${ending}`;
+      return `  ${name.padEnd(16)} ${meaning}${ending}`;
     }),
   ];
   return [

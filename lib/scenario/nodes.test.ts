@@ -6,7 +6,7 @@ import { readSimulateInput } from "./input.ts";
 const nodesOf = (protocol: string, ...texts: string[]): number =>
   readSimulateInput(protocolNamed(protocol), texts).system.network.placement.length;
 
-test("the number of nodes follows from the settings that fix it, of every protocol", () => {
+test("the node count is inferred from each protocol's settings", () => {
   for (const [nodes, protocol, ...texts] of [
     [3, "balancer"],
     [13, "balancer", "servers=12"],
@@ -35,7 +35,7 @@ test("the number of nodes follows from the settings that fix it, of every protoc
     assert.equal(nodesOf(protocol, ...texts), nodes, `${protocol} ${texts.join(" ")}`);
 });
 
-test("a number of nodes that was given stays, and what fits no number is refused as before", () => {
+test("an explicit node count is kept, and settings that fit no count report their own error", () => {
   assert.throws(
     () => nodesOf("balancer", "nodes=3", "servers=12"),
     /nodes must be 13, dispatchers 1 and servers 12, got 3/,

@@ -10,7 +10,7 @@ import { readSystem } from "./systems.ts";
 
 const QUICK = { seed: 1, workers: 1, progress: false, operations: 300, maxReplications: 5 } as const;
 
-test("every protocol and product has the same description as on the command line", () => {
+test("scenario builds the same system as the command line for every protocol and product", () => {
   for (const name of [...protocolIndex.keys(), ...productIndex.keys()]) {
     const { system, workload } = readSystem("simulate", name, ["rtt=2ms", "bandwidth=100Mbit/s"]);
     const described = study(scenario(name, { rtt: 0.002 }));
@@ -43,7 +43,7 @@ test("a study's own model and options replace those of the scenario", async () =
   );
 });
 
-test("a default bandwidth may be idle, but a stated one may not", async () => {
+test("a bandwidth with no effect is rejected only if the user set it", async () => {
   await assert.rejects(
     study(scenario("station", { bandwidth: 1e9 })).run(QUICK),
     /bandwidth 1 Gbit\/s changes nothing/,
@@ -61,9 +61,12 @@ test("bad arguments are rejected before anything runs", async () => {
   assert.throws(() => scenario("raft", { node: 5 }), /unknown setting "node".*did you mean nodes/);
   assert.throws(
     () => scenario("raft", { nodes: [3, 5] } as never),
-    /nodes must be a number, a text, or a boolean/,
+    /nodes must be a number, a string, or a boolean/,
   );
-  assert.throws(() => scenario("raft", {}, [{ fault: "crash" }] as never), /faults must be like/);
+  assert.throws(
+    () => scenario("raft", {}, [{ fault: "crash" }] as never),
+    /faults must be an array of strings/,
+  );
   await assert.rejects(
     study(scenario("raft"))
       .sweep({ precision: [0.1, 0.2] })

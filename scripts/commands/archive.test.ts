@@ -1,4 +1,4 @@
-/** Archives: what a study imports and reads comes along, whatever the folder, and what cannot is said. */
+/** Checks that an archive includes a study's imports and data files, and warns about files that it skips. */
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -33,7 +33,7 @@ async function archived(
   };
 }
 
-test("a study's imports, their imports, and the tables that it reads come along", async () => {
+test("an archive includes a study's transitive imports and the tables that it reads", async () => {
   const outside = put("outside.csv", "1");
   put("s/load.ts", 'export { rate } from "./deep/rate.ts";');
   put("s/deep/rate.ts", "export const rate = 5;");
@@ -63,10 +63,10 @@ test("a study's imports, their imports, and the tables that it reads come along"
     readme,
     /sweep study\.ts --seed 9 --out again\/report\ndiff report\/rows\.csv again\/report\/rows\.csv\n/,
   );
-  assert.ok(err.includes(`leaves out ${outside}`));
+  assert.ok(err.includes(`skipping ${outside}`));
 });
 
-test("what is not there is refused before anything is packed", async () => {
+test("missing inputs and a bad output name are rejected before packing", async () => {
   const terminal = recordingTerminal();
   const study = put("t/study.ts", "export default 1;");
   const never = () => assert.fail("packed");
@@ -76,7 +76,7 @@ test("what is not there is refused before anything is packed", async () => {
   );
   await assert.rejects(
     archive(terminal, study, [folder], { out: join(folder, "b.zip") }, never),
-    /must be a folder that sweep or result\.export has written, got no provenance\.json/,
+    /must be a folder written by sweep or result\.export, but it has no provenance\.json/,
   );
   await assert.rejects(
     archive(terminal, study, [], { out: "b.tar" }, never),

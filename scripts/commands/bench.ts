@@ -70,7 +70,7 @@ function benchLines(rows: readonly BenchRow[]): string[] {
     baseline,
     String(runs),
   ]);
-  const heads = ["workload", "engine", "median", "unit", "range", "ratio", "ratio range", "to", "runs"];
+  const heads = ["workload", "engine", "median", "unit", "range", "ratio", "ratio range", "baseline", "runs"];
   return columns([heads, ...cells]);
 }
 

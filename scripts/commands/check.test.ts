@@ -9,7 +9,7 @@ async function nodesChecked(...words: string[]): Promise<number> {
   return (JSON.parse(terminal.written.out) as { readonly nodes: number }[])[0].nodes;
 }
 
-test("by default, Byzantine consensus is checked in a group in which a node may lie", async () => {
+test("by default, a BFT protocol is checked with enough nodes to tolerate a Byzantine one", async () => {
   assert.equal(await nodesChecked("hotstuff"), 4);
   assert.equal(await nodesChecked("hotstuff", "--nodes", "3"), 3);
   assert.equal(await nodesChecked("raft"), 3);

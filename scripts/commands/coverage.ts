@@ -94,7 +94,7 @@ const percent = (share: number): string => `${significant(100 * share, 3)} %`;
 const latencyLines = (rows: readonly Coverage[]): string[] => [
   "Coverage of 95% confidence intervals for M/M/1 response time, with default study settings",
   ...columns([
-    ["load", "of", "studies", "covered", "too low", "too high", "half-width", "not steady"],
+    ["load", "statistic", "studies", "covered", "too low", "too high", "half-width", "not steady"],
     ...rows.map((row) => [
       String(row.load),
       row.statistic,
@@ -111,7 +111,7 @@ const latencyLines = (rows: readonly Coverage[]): string[] => [
 const eventLines = (rows: readonly CountedCoverage[]): string[] => [
   "Coverage of 95% confidence intervals for event fractions and rates, with 20 short runs per study",
   ...columns([
-    ["measure", "truth", "studies", "covered", "too low", "too high", "no events"],
+    ["metric", "true value", "studies", "covered", "too low", "too high", "no events"],
     ...rows.map((row) => [
       row.measure,
       percent(row.truth),

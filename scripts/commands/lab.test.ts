@@ -10,7 +10,7 @@ import { recordingTerminal } from "./recording-terminal.ts";
 const folder = mkdtempSync(join(tmpdir(), "protolab-lab-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-test("prints an address at once, serves it, and ends with Ctrl-C", async () => {
+test("lab prints its address immediately, serves it, and stops on Ctrl-C", async () => {
   const child = startCommand(["lab", folder, "--no-open"]);
   const said = await new Promise<string>((resolve) =>
     child.stdout?.once("data", (text) => resolve(`${text}`)),
@@ -24,11 +24,11 @@ test("prints an address at once, serves it, and ends with Ctrl-C", async () => {
   await assert.rejects(fetch(address));
 });
 
-test("refuses a port and a folder that cannot be, in one line", async () => {
+test("an invalid port or folder is rejected with a one-line error", async () => {
   const file = join(folder, "a.txt");
   writeFileSync(file, "");
   const refused: readonly (readonly [readonly string[], string])[] = [
-    [["lab", "--port", "http"], "protolab: lab: --port must be a whole number from 0 to 65535, got http\n"],
+    [["lab", "--port", "http"], "protolab: lab: --port must be an integer from 0 to 65535, got http\n"],
     [["lab", file], `protolab: lab: FOLDER must be a folder that can be read, got ${file} (a file)\n`],
   ];
   for (const [words, message] of refused) {
@@ -38,8 +38,11 @@ test("refuses a port and a folder that cannot be, in one line", async () => {
   }
 });
 
-test("opens a notebook as an app, and says what --app needs", async () => {
+test("--app is rejected without a notebook", async () => {
   const terminal = recordingTerminal();
   assert.equal(await runCli(["lab", folder, "--app", "--no-open"], terminal), 2);
-  assert.match(terminal.written.err, /lab: --app needs a notebook: npx protolab lab FILE\.ipynb --app, got /);
+  assert.match(
+    terminal.written.err,
+    /lab: --app needs a notebook, got .*; run npx protolab lab FILE\.ipynb --app/,
+  );
 });

@@ -7,7 +7,7 @@ import { protocolIndex } from "../../lib/protocols/index.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
-/** Names in the order in which a command lists them. */
+/** Runs a search and returns the names in the order listed. */
 async function listed(command: "models" | "protocols", asked: string): Promise<string[]> {
   const terminal = recordingTerminal();
   assert.equal(await runCli([command, asked], terminal), 0, terminal.written.err);
@@ -16,7 +16,7 @@ async function listed(command: "models" | "protocols", asked: string): Promise<s
   return lines.filter((name) => all.has(name));
 }
 
-test("formulas and protocols are found by the words of the job, the most useful first", async () => {
+test("searching by task finds models and protocols, with the most relevant first", async () => {
   for (const [command, asked, ...first] of [
     ["models", "balancing", "centralQueue", "randomSplit"],
     ["models", "load balancer", "centralQueue", "randomSplit"],
@@ -40,7 +40,7 @@ test("formulas and protocols are found by the words of the job, the most useful 
     assert.deepEqual((await listed(command, asked)).slice(0, first.length), first, `${command} ${asked}`);
 });
 
-test("a question of which nothing has all words lists the nearest, and says so", async () => {
+test("a search with no full match lists the closest results and says so", async () => {
   const terminal = recordingTerminal();
   assert.equal(await runCli(["models", "availability of my blog"], terminal), 0);
   assert.match(
@@ -52,7 +52,7 @@ test("a question of which nothing has all words lists the nearest, and says so",
   assert.match(unknown.written.err, /unknown model "blogs"/);
 });
 
-test("every question names formulas and protocols that there are, and every formula has one or is found by its title", () => {
+test("every question refers only to models and protocols that exist", () => {
   for (const { asks, models, protocols } of QUESTIONS) {
     assert.deepEqual(
       models.filter((name) => !modelIndex.has(name)),
@@ -67,7 +67,7 @@ test("every question names formulas and protocols that there are, and every form
   }
 });
 
-test("words are compared in any form and spelling", () => {
+test("search ignores inflection and spelling variants", () => {
   for (const forms of [
     ["balance", "balancing", "balancer", "balancers"],
     ["replica", "replicas", "replicate", "replication"],

@@ -30,7 +30,7 @@ const book = written(
   }),
 );
 
-test("a table after -p is a run for each row, with what else was given", () => {
+test("a table given to -p yields one run per row, combined with the other parameters", () => {
   const table = written("sets.csv", "nodes;load\r\n3;0,5\r\n7;\r\n");
   const given = readParameters(["site=b", table]);
   assert.deepEqual(
@@ -48,7 +48,7 @@ test("a table after -p is a run for each row, with what else was given", () => {
   assert.deepEqual([runName(book, 0, 12), runName(book, 11, 12)], ["n-01", "n-12"]);
 });
 
-test("a row that the notebook does not take is refused before the first run, with its line", () => {
+test("an invalid row is rejected with its line number before the first run", () => {
   const message = (path: string): string => {
     try {
       checkSets(book, readParameters([path]));
@@ -71,7 +71,7 @@ test("a row that the notebook does not take is refused before the first run, wit
   assert.throws(() => readParameters(["nodes"]), { message: 'notebook: -p must be key=value, got "nodes"' });
 });
 
-test("each run is a row, one that failed too", () => {
+test("the batch table has a row for every run, including failed ones", () => {
   const row = { notebook: book, seconds: 1.5, error: null };
   const { lines, file } = batchTable(
     [

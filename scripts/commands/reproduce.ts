@@ -125,9 +125,9 @@ function tableText(
     table,
     ...paragraph("  source", source, 13, width),
     ...paragraph("  status", `${status}; tolerance ${tolerance}`, 13, width),
-    ...paragraph("  tried", tried, 13, width),
+    ...paragraph("  compared", tried, 13, width),
     ...evidenceText(table, width),
-    ...columns([["case", "measure", "published", "ours", "tolerance", "verdict", ""], ...rows]).map(
+    ...columns([["case", "metric", "published", "Protolab", "tolerance", "verdict", ""], ...rows]).map(
       (line) => `  ${line}`,
     ),
     ...notes,

@@ -1,4 +1,4 @@
-/** Files that settings of `simulate` name. */
+/** Tests the `simulate` settings that refer to files. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,7 +18,7 @@ function fileOf(name: string, content: string): string {
 
 const read = (...texts: readonly string[]): SimulateInput => readSimulateInput(protocolNamed("raft"), texts);
 
-test("a time may be a file of latencies, with its column or its unit", () => {
+test("a duration may be a file of latencies, with a column or unit suffix", () => {
   const table = fileOf("latency.csv", "op,connect,total\nget,1.5,9\nput,2.5,9\n");
   const plain = fileOf("latency.txt", "1500\n2500\n");
   for (const text of [`${table}#connect`, `${plain}#us`]) {
@@ -28,13 +28,13 @@ test("a time may be a file of latencies, with its column or its unit", () => {
   }
   assert.equal(distributionFrom(read(`cpuReceive=${plain}#us`).system.cpu.receive).mean, 0.002);
   assert.throws(() => read(`rtt=${table}`), {
-    message: `${table}:1: one column must be chosen as that of the latency (FILE#COLUMN), got "op", "connect", "total"`,
+    message: `${table}:1: one column must be chosen for the latency (FILE#COLUMN), got "op", "connect", "total"`,
   });
   const missing = join(folder, "nowhere.txt");
   assert.throws(() => read(`rtt=${missing}`), { message: /nowhere\.txt: cannot be read \(ENOENT/ });
 });
 
-test("a place whose name holds a comma can be said", () => {
+test("a site name may contain a comma", () => {
   const matrix = fileOf("rtt.csv", 'from;to;rtt_ms\n"Washington, D.C.";Bergen;90\n');
   const places = [
     "place=Washington, D.C.=1,Bergen=1",
@@ -47,5 +47,5 @@ test("a place whose name holds a comma can be said", () => {
     workload.clients.map(({ at }) => at),
     ["Washington, D.C.", "Bergen"],
   );
-  assert.deepEqual(notes, ["rttMatrix: columns parted by semicolons"]);
+  assert.deepEqual(notes, ["rttMatrix: columns separated by semicolons"]);
 });

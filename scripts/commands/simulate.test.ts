@@ -1,4 +1,4 @@
-/** What `simulate` says of the precision that was asked, and of what was judged. */
+/** Tests how `simulate` reports precision, rare events, and control variates. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { thorough } from "../../lib/cases.fixture.ts";
@@ -17,24 +17,24 @@ async function simulated(...settings: readonly string[]): Promise<{ text: string
   return { text: said.written.out, reached: JSON.parse(data.written.out).precisionReached };
 }
 
-test("a precision that was missed is said in words and in JSON, one that was reached is not", async () => {
-  // The limit of 200 replications ends the run.
+test("a missed precision target is reported in text and JSON, and a met one only in JSON", async () => {
+  // The run limit of 200 is reached first.
   const missed = await simulated("rate=0.5 1/s", "precision=0.001", "operations=400", "warmUp=100");
   assert.match(
     missed.text,
-    /^precision not reached: the mean [a-z ]+ may be off by [1-9](\.\d)? %, 0\.1 % was asked; measure more operations$/m,
+    /^precision not reached: the mean [a-z ]+ may be off by [1-9](\.\d)? %, and the target is 0\.1 %; increase operations$/m,
   );
   assert.equal(missed.reached, false);
   const reached = await simulated("rate=0.1 1/s", "precision=0.1", "operations=400");
   assert.doesNotMatch(reached.text, /precision not reached/);
   assert.equal(reached.reached, true);
-  // Whoever states the number of replications asks for no precision.
+  // With a fixed number of runs, there is no precision target.
   const stated = await simulated("rate=0.5 1/s", "replications=5", "operations=100");
   assert.doesNotMatch(stated.text, /precision not reached/);
   assert.equal(stated.reached, null);
 });
 
-test("runs is another name of replications, and not given twice", async () => {
+test("runs and replications are aliases and cannot be combined", async () => {
   const simulated = async (...words: readonly string[]): Promise<Record<string, unknown>> => {
     const data = recordingTerminal();
     await runCli(["simulate", "raft", ...words, "operations=100", "seed=1", "--json", "--quiet"], data);
@@ -46,29 +46,30 @@ test("runs is another name of replications, and not given twice", async () => {
   assert.deepEqual(usual, other);
   assert.deepEqual((settings as Record<string, unknown>).runs, { text: "6", default: false });
   assert.deepEqual(await simulated("runs=6", "replications=6"), {
-    error: "protolab: simulate: runs must be given without replications, its other name, got both\n",
+    error: "protolab: simulate: runs and replications are the same setting, so give only one\n",
   });
 });
 
-test("where no event was seen, a bound is printed: stale reads, commits out of order, anomalies", async () => {
+test("an upper bound is printed when no stale reads, reordered commits, or anomalies are observed", async () => {
   const shown = async (...words: readonly string[]): Promise<string> => {
     const said = recordingTerminal();
     const load = ["rate=100 1/s", "replications=5", "operations=300", "seed=1", "--quiet"];
     assert.equal(await runCli(["simulate", ...words, ...load], said), 0, said.written.err);
     return said.written.out;
   };
-  assert.match(await shown("commit-wait"), /^commits out of order +none seen; at most 0\.\d+ % +5$/m);
+  assert.match(await shown("commit-wait"), /^out-of-order commits +none seen; at most 0\.\d+ % +5$/m);
   const store = await shown("quorum-store", "readShare=0.5");
   assert.match(store, /^stale reads +none seen; at most 0\.\d+ % +5$/m);
-  assert.doesNotMatch(store, /disk utilisation/, "there is no disk");
-  // Without a load of its own nothing would be sent: all would ask for the one key beside them.
+  assert.doesNotMatch(store, /disk utili[sz]ation/, "there is no disk");
+  // This relies on the protocol's default workload. With a single key on the clients' node, no messages would
+  // be sent.
   assert.match(
     await shown("transaction-store"),
     /^transactions with an anomaly +none seen; at most 0\.\d+ % +5$/m,
   );
 });
 
-test("--control-variate: a loaded queue from few replications, with what was measured beside; not where nothing is steady", async () => {
+test("--control-variate needs few runs for a loaded queue, shows the unadjusted mean, and is rejected for paxos", async () => {
   const loaded = [
     "serviceTime=1 s",
     "rate=0.9 1/s",
@@ -85,7 +86,7 @@ test("--control-variate: a loaded queue from few replications, with what was mea
   );
   assert.match(
     said.written.out,
-    /^means adjusted by control variates; as measured: response time \[s\] \d+\.\d+ ± \d\.\d+, client latency/m,
+    /^means are adjusted with control variates; unadjusted: response time \[s\] \d+\.\d+ ± \d\.\d+, client latency/m,
   );
   const data = recordingTerminal();
   await runCli(["simulate", "station", ...loaded, "--control-variate", "--json"], data);
@@ -97,11 +98,11 @@ test("--control-variate: a loaded queue from few replications, with what was mea
   assert.ok(unadjusted.clientLatency.halfWidth > 5 * measures.clientLatency.halfWidth);
   const refused = recordingTerminal();
   assert.equal(await runCli(["simulate", "paxos", "--control-variate"], refused), 2);
-  assert.match(refused.written.err, /--control-variate has no effect where a run ends with a decision/);
+  assert.match(refused.written.err, /--control-variate has no effect for a protocol that decides only once/);
 });
 
 thorough(
-  "requests so rare that nodes mostly exchange heartbeats: fewer of them are measured, or none",
+  "a very low request rate reduces the number of requests, and an extreme one is rejected",
   async () => {
     const simulate = async (rate: string): Promise<{ code: number; err: string; out: string }> => {
       const terminal = recordingTerminal();
@@ -115,10 +116,10 @@ thorough(
     assert.equal(few.code, 0, few.err);
     assert.match(
       few.err,
-      /^operations=\d+ \(chosen\): between two requests the nodes handle \d+ messages and timers of their own$/m,
+      /^operations=\d+ \(chosen\): the nodes handle \d+ background messages and timers per request$/m,
     );
     const none = await simulate("1e-6 1/s");
     assert.equal(none.code, 2);
-    assert.match(none.err, /rate must be >= 0\.0\d+ 1\/s, got 0\.000001 1\/s: between two requests/);
+    assert.match(none.err, /rate must be >= 0\.0\d+ 1\/s, got 0\.000001 1\/s: the nodes handle/);
   },
 );

@@ -1,4 +1,4 @@
-/** Sizing questions whose answers follow from queueing theory or from counting replicas. */
+/** Tests `size` on problems whose solutions follow from queueing theory or from counting replicas. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../lib/cases.fixture.ts";
@@ -29,7 +29,7 @@ const needs = ({ scenarios }: Printed): unknown[] =>
 const MM1 = "balancer | policy=random | serviceTime=10ms";
 const REGIONS = "rttMatrix=ibm-cloud-regions-2026 | within=0.5ms";
 
-thorough("the worst zone decides, wherever it is listed", async () => {
+thorough("surviving a zone failure uses the worst zone, regardless of the order listed", async () => {
   for (const place of ["Frankfurt=3,London=1,Madrid=1", "London=1,Madrid=1,Frankfurt=3"]) {
     const { answer } = await size(
       `quorum-store | ${REGIONS} | place=${place} | replicas=5 | read=1 | retry=100ms | timeout=2s | rate=20/s | ` +
@@ -39,7 +39,7 @@ thorough("the worst zone decides, wherever it is listed", async () => {
   }
 });
 
-test("several failures are met at once, and each is listed with what it needs", async () => {
+test("the result survives every listed failure, and reports the size that each one needs", async () => {
   // 1/(100 - 150/n) s <= 25 ms needs n = 3 live servers.
   const question = `${MM1} | rate=150/s | --find servers=1:40 | --meet clientLatency <= 25 ms`;
   const found = await size(`${question} | --survive 3 servers | --survive 1 server`);
@@ -52,7 +52,7 @@ test("several failures are met at once, and each is listed with what it needs", 
   assert.match(found.scenarios[1].added.join("; "), /^health checks every \d+ ms; a client timeout of 1 s$/);
 });
 
-thorough("the order of the failures does not change a byte", async () => {
+thorough("the result does not depend on the order of the failures", async () => {
   const question = `${MM1} | rate=500/s | --find servers=1:40 | --meet clientLatency <= 25 ms`;
   const found = await size(`${question} | --survive 3 servers | --survive 1 server`);
   assert.deepEqual(found.answer, { servers: 12 });
@@ -64,36 +64,39 @@ thorough("the order of the failures does not change a byte", async () => {
   assert.deepEqual(answer, { rate: 50 }, "two servers remain without London");
 });
 
-thorough("one server means the fastest one, the only database, or one that is in use", async () => {
-  const fast = await size(
-    "balancer | policy=least-connections | fastServers=1 | fastSpeed=8 | rate=800/s | serviceTime=10ms | " +
-      "--find servers=2:40 | --meet clientLatency <= 25 ms | --survive 1 server",
-  );
-  assert.deepEqual([fast.answer, needs(fast)[1]], [{ servers: 10 }, ["1 fast server is down", [1], 10]]);
-  const graph = {
-    web: {
-      servers: 2,
-      workers: 50,
-      steps: [{ call: "db" }, { call: "log", optional: true, timeout: "5 ms" }],
-    },
-    db: { workers: 8, steps: [{ work: "1 ms" }] },
-    log: { servers: 2, workers: 8, steps: [{ work: "1 ms" }] },
-  };
-  const database = await size(
-    `services | services=${JSON.stringify(graph)} | --find rate=100/s:200/s:100/s | --highest | ` +
-      "--meet clientLatency.p99 <= 50 ms | --survive 1 node",
-  );
-  assert.equal(database.answer, null);
-  assert.deepEqual(needs(database).slice(2), [
-    ["1 db server is down", [3], null],
-    ["1 log server is down", [4], 200],
-  ]);
-  const scaled = await size(
-    "balancer | autoscaler=kubernetes | scaleFrom=2 | scaleDelay=3min | policy=least-connections | serviceTime=100ms | " +
-      "rate=12/s | --find servers=3:4 | --meet clientLatency.p99 <= 2 s | --survive 1 server within 10 s",
-  );
-  assert.equal(scaled.answer, null);
-});
+thorough(
+  "surviving one server tests the worst case: the fastest, the only database, or an active one",
+  async () => {
+    const fast = await size(
+      "balancer | policy=least-connections | fastServers=1 | fastSpeed=8 | rate=800/s | serviceTime=10ms | " +
+        "--find servers=2:40 | --meet clientLatency <= 25 ms | --survive 1 server",
+    );
+    assert.deepEqual([fast.answer, needs(fast)[1]], [{ servers: 10 }, ["1 fast server is down", [1], 10]]);
+    const graph = {
+      web: {
+        servers: 2,
+        workers: 50,
+        steps: [{ call: "db" }, { call: "log", optional: true, timeout: "5 ms" }],
+      },
+      db: { workers: 8, steps: [{ work: "1 ms" }] },
+      log: { servers: 2, workers: 8, steps: [{ work: "1 ms" }] },
+    };
+    const database = await size(
+      `services | services=${JSON.stringify(graph)} | --find rate=100/s:200/s:100/s | --highest | ` +
+        "--meet clientLatency.p99 <= 50 ms | --survive 1 node",
+    );
+    assert.equal(database.answer, null);
+    assert.deepEqual(needs(database).slice(2), [
+      ["1 db server is down", [3], null],
+      ["1 log server is down", [4], 200],
+    ]);
+    const scaled = await size(
+      "balancer | autoscaler=kubernetes | scaleFrom=2 | scaleDelay=3min | policy=least-connections | serviceTime=100ms | " +
+        "rate=12/s | --find servers=3:4 | --meet clientLatency.p99 <= 2 s | --survive 1 server within 10 s",
+    );
+    assert.equal(scaled.answer, null);
+  },
+);
 
 thorough("clients of a replicated store fail over when their own node crashes", async () => {
   const found = await size(
@@ -103,7 +106,7 @@ thorough("clients of a replicated store fail over when their own node crashes", 
   assert.ok(found.scenarios[1].added.includes("clients moved from node 0 to node 1"));
 });
 
-test("timeouts count against a percentile only as far as the target says", async () => {
+test("a percentile target tolerates timeouts beyond that percentile", async () => {
   // P(T > t) = exp(-(100 - 150/n) t): with n = 3, 8.2% take over 50 ms, and 5% time out.
   const found = await size(
     `${MM1} | rate=150/s | timeout=60ms | --find servers=1:40 | --meet clientLatency.p90 <= 50 ms`,
@@ -112,7 +115,7 @@ test("timeouts count against a percentile only as far as the target says", async
   assert.match(said(found), /Measured: p90 [\d.]+ to [\d.]+ ms, [45][\d.]*% of the requests lost\./);
 });
 
-thorough("a target on losses allows them", async () => {
+thorough("a target on lost requests permits losses up to that target", async () => {
   const timeouts = `${MM1} | rate=500/s | timeout=60ms | --find servers=1:40`;
   assert.deepEqual((await size(`${timeouts} | --meet clientLatency.p90 <= 50 ms`)).answer, { servers: 10 });
   assert.deepEqual((await size(`${timeouts} | --meet unansweredShare <= 10 %`)).answer, { servers: 9 });
@@ -123,7 +126,7 @@ thorough("a target on losses allows them", async () => {
   assert.deepEqual(both.answer, { servers: 9 });
 });
 
-thorough("a mean latency is not met by dropping requests", async () => {
+thorough("a mean latency target cannot be met by dropping requests", async () => {
   // M/M/1/5 rejects 0.62% with 5 servers and 0.27% with 6.
   const found = await size(
     `${MM1} | queueLimit=5 | rate=200/s | --find servers=1:40 | --meet clientLatency <= 1 s`,
@@ -155,7 +158,7 @@ thorough("retries can beat slow service times", async () => {
   assert.deepEqual(answer, { servers: 2 });
 });
 
-test("a saturated balancer is named without simulating", async () => {
+test("a saturated balancer is identified without simulating", async () => {
   const found = await size(
     "balancer | rate=60000/s | serviceTime=10ms | workers=8 | --find servers=150:151 | --meet clientLatency.p99 <= 100 ms",
   );
@@ -180,7 +183,7 @@ thorough("many requests in flight are not an overload", async () => {
   assert.deepEqual(answer, { rate: 1900 });
 });
 
-thorough("an overloaded consumer is not enough", async () => {
+thorough("a size that overloads a consumer is rejected", async () => {
   const found = await size(
     "log | --find consumers=1:6 | --meet untilConsumed.p99 <= 2 s | partitions=12 | keys=10000 | nodes=9 | work=0.4ms | rate=3000/s",
   );
@@ -188,7 +191,7 @@ thorough("an overloaded consumer is not enough", async () => {
   assert.match(said(found), /demand on the busiest consumer is at least 120% of its capacity/);
 });
 
-thorough("the printed interval is the one that decided", async () => {
+thorough("the reported confidence interval is the one that rejected the candidate", async () => {
   const found = await size(
     "balancer | policy=random | rate=700/s | serviceTime=100ms | --find servers=1:2000 | --meet clientLatency <= 340 ms",
   );
@@ -199,8 +202,8 @@ thorough("the printed interval is the one that decided", async () => {
   assert.ok(low > 0.34 && Math.abs((low + high) / 2 - 0.3419) < 5e-4, `${low} to ${high}`);
 });
 
-thorough("a deadline is judged by time, not by a number of requests", async () => {
-  // Health checks every 2 s remove a silent server within 12 s. Until then, it swallows a twentieth of the load.
+thorough("a recovery deadline depends on elapsed time, not on the number of requests", async () => {
+  // Health checks every 2 s remove a crashed server within 12 s. Until then, it drops 5% of the requests.
   for (const rate of ["20/s", "200/s"]) {
     const question = `${MM1} | rate=${rate} | --find servers=19:20 | --meet clientLatency.p99 <= 100 ms`;
     assert.equal((await size(`${question} | --survive 1 server within 5 s`)).answer, null, rate);

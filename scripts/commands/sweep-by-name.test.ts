@@ -1,4 +1,4 @@
-/** The same question gets the same numbers from the commands and from the library. */
+/** Checks that the commands and the library produce the same numbers. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -33,7 +33,7 @@ async function json(...words: string[]): Promise<Record<string, unknown>> {
 const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 const OPTIONS = { seed: 1, workers: 1, progress: false } as const;
 
-test("simulate shows the model, and equals a study of the same scenario", async () => {
+test("simulate shows the model and matches a study of the same scenario", async () => {
   const [row] = (await study(scenario("etcd", { ...SETTINGS, rtt: "10 ms" })).run(OPTIONS)).rows;
   const { comparisons } = await json("simulate", "etcd", "rtt=10ms", ...SHORT);
   assert.deepEqual([comparisons, row.comparisons[0].verdict], [plain(row.comparisons), "agrees"]);
@@ -44,7 +44,7 @@ test("simulate shows the model, and equals a study of the same scenario", async 
   );
 });
 
-test("a sweep gives the same rows whole, in parts, and in the library", async () => {
+test("a sweep produces the same rows in one run, in parts, and through the library", async () => {
   const store = join(folder, "my-store.ts");
   cpSync("scripts/new-project/my-store.ts", store);
   const words = ["sweep", `raft,${store}`, "--over", "rate=200/s,400/s", ...SHORT];
@@ -79,7 +79,7 @@ test("difference, sensitivity, and check accept a product", async () => {
   assert.match(checked.out, /^raft\n +20 walks +0 violations/);
 });
 
-test("a model is swept and drawn alone", async () => {
+test("model --over sweeps and plots a model without simulating", async () => {
   const file = join(folder, "mm1.svg");
   const over = ["--over", "arrivalRate=500/s,900/s,1200/s", "--plot", "responseTime", "--out", file];
   const { rows } = (await json("model", "mm1", "serviceTime=1ms", ...over)) as {
@@ -92,7 +92,7 @@ test("a model is swept and drawn alone", async () => {
   assert.match(readFileSync(file, "utf8"), /responseTime \[ms\]/);
 });
 
-test("a sweep that cannot run gets one line", async () => {
+test("an invalid sweep is rejected with the cause", async () => {
   for (const [words, expected] of [
     [["raft"], /^protolab: sweep: --over is missing/],
     [["raft", "--over", "rate=1/s,2/s", "rate=5/s"], /rate must be either set or swept/],

@@ -23,7 +23,7 @@ from your own machines, and use rediss:// (TLS) on shared networks.`;
 function addSweep(add: Add, choose: Choose): void {
   add(
     "sweep <target> [settings...]",
-    "simulate systems (raft,etcd,./mine.ts) over a range of settings and compare each with its model, or run a study file",
+    "simulate systems, such as raft,etcd,./mine.ts, over a range of settings, or run a study file",
     'sweep raft --over nodes=3,5,7 --over "rate=log(100/s,20000/s,6)" --seed 7 --out report/raft',
   )
     .option(

@@ -55,7 +55,7 @@ async function ask(
   return { text: (content as { text: string }[])[0].text, isError: Boolean(isError) };
 }
 
-test("every tool has a description, and says which arguments it needs", async () => {
+test("every tool has a description and declares its required arguments", async () => {
   const { tools } = await client.listTools();
   assert.ok(tools.length >= 9);
   for (const { name, description, inputSchema } of tools) {
@@ -88,7 +88,7 @@ thorough("an assistant sizes a protocol, sizes a product with a fault, and check
   assert.match((await ask("check", { system: "etcd" })).text, / 0 violations.*check raft .*preVote=true/s);
 });
 
-test("a wrong question gets one clear sentence, and no file is run as a program", async () => {
+test("an invalid call returns a one-line error, and an unlisted file is rejected", async () => {
   const refused = async (name: string, given: Record<string, unknown>, message: RegExp): Promise<void> => {
     const { text, isError } = await ask(name, given);
     assert.ok(isError && !text.includes("\n"), text);
@@ -176,7 +176,7 @@ test("a product is simulated with faults", async () => {
   );
 });
 
-test("answers are saved only in a folder that the user has named, and no file is overwritten", async (t) => {
+test("results are saved only in the folder that the user named, and no file is overwritten", async (t) => {
   const question = {
     formula: "mm1",
     inputs: { arrivalRate: "800 1/s", serviceTime: "1 ms" },
@@ -192,7 +192,7 @@ test("answers are saved only in a folder that the user has named, and no file is
   await ask("evaluate_formula", question, writer);
   assert.match((await ask("evaluate_formula", question, writer)).text, /\nSaved: .*wait-2\.txt$/);
   const outside = await ask("evaluate_formula", { ...question, save_as: "../wait" }, writer);
-  assert.ok(outside.isError && /save_as must be a name/.test(outside.text), outside.text);
+  assert.ok(outside.isError && /save_as must contain only/.test(outside.text), outside.text);
   assert.deepEqual(new Set(readdirSync(folder)), new Set(["wait.txt", "wait-2.txt"]));
   assert.match(
     readFileSync(join(folder, "wait.txt"), "utf8"),

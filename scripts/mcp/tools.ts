@@ -140,7 +140,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       "Compares two or more designs of a system using common random numbers, and returns the differences with confidence intervals.",
     properties: {
       system: SYSTEM,
-      designs: designs('["policy=random", "policy=d-choices"]'),
+      designs: designs('settings of each design, such as ["policy=random", "policy=d-choices"]'),
       settings: SETTINGS,
       faults: FAULTS,
     },

@@ -94,7 +94,7 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
     "",
     ...settingLines(used),
     "",
-    `${replications} ${what} ${length}; 95 % intervals`,
+    `${replications} ${what} ${length}; 95% confidence intervals`,
     ...(steady ? [] : [`${state}: ${reason ?? ""}`, ...depends]),
     ...requestLines(outcome.requests),
     ...precisionLines(outcome),
@@ -156,7 +156,8 @@ function precisionLines(outcome: SimulateOutcome): string[] {
       `precision not reached: ${asked.title} depends on rare events (slow services, slow writes, large values, faults) that occurred too few times; increase operations`,
     ];
   // Precision is relative to the true mean, which may be a half-width below the estimate.
-  const off = halfWidth < mean / 2 ? `${significant((100 * halfWidth) / (mean - halfWidth), 2)} %` : "half";
+  const off =
+    halfWidth < mean / 2 ? `${significant((100 * halfWidth) / (mean - halfWidth), 2)} %` : "100 % or more";
   return [
     `precision not reached: the mean ${asked.title} may be off by ${off}, and the target is ${significant(100 * precision, 3)} %; ${operations === 0 ? "increase runs" : "increase operations"}`,
   ];
@@ -197,7 +198,7 @@ function measureLines(measures: readonly ShownMeasure[], protocol: string, isUns
       String(estimate.n),
     ];
   });
-  return columns([["measure", "mean", ...labels, "n"], ...rows]);
+  return columns([["metric", "mean", ...labels, "n"], ...rows]);
 }
 
 /** Formats a quantile with its unit and confidence interval. */
