@@ -80,6 +80,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
     assert.ok(out.includes("Example:") && out.includes(`npx protolab ${name}`), out);
     assert.match(out, /[^\n]\n$/, name);
     assert.doesNotMatch(out, /\n\n\n/, name);
+    assert.doesNotMatch(out, /default:\s+\[\]/, name);
   }
   assert.match((await run("simulate", "--help")).out, /rttMatrix +instead of nodes and rtt/);
   const nothing = await run();

@@ -4,7 +4,7 @@
  * Commands are imported on demand, so that `--help` does not wait for the models or charts to load.
  * `EXIT_CODES` documents the exit codes.
  */
-import { Command, CommanderError } from "commander";
+import { Command, CommanderError, Help, type Option } from "commander";
 import { DataError, UsageError } from "../lib/core/errors.ts";
 import type { ModelQuery } from "../lib/scenario/model-query.ts";
 import { protolabVersion } from "../lib/study/version.ts";
@@ -120,9 +120,14 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
       throw toUsageError(command, error);
     });
     command.configureOutput({ writeOut: terminal.out, writeErr: terminal.err, outputError: () => {} });
+    command.configureHelp({ optionDescription });
   }
   return program;
 }
+
+/** Describes a flag in the help, without the empty default that Commander prints for a repeatable one. */
+const optionDescription = (option: Option): string =>
+  new Help().optionDescription(option).replace(" (default: [])", "");
 
 function addCatalog(add: Add, choose: Choose): void {
   add(
