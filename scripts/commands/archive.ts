@@ -14,7 +14,7 @@ import { neededBy } from "../../lib/notebook/archive-files.ts";
 import { reasonOf } from "../../lib/runs/file-error.ts";
 import { PROVENANCE } from "../../lib/study/results/result-folder.ts";
 import { protolabVersion } from "../../lib/study/version.ts";
-import { checkOutputFile } from "./output-place.ts";
+import { checkOutputFile } from "./output-paths.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Fixed timestamp for all zip entries, so that the same contents always produce the same archive. */

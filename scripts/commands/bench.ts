@@ -4,7 +4,7 @@ import { columns, significant } from "../../lib/core/text-table.ts";
 import { type BenchRow, runBench } from "../bench/run-bench.ts";
 import { workloadsNamed } from "../bench/workloads.ts";
 import { fileLines } from "./file-list.ts";
-import { checkOutputFile } from "./output-place.ts";
+import { checkOutputFile } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import type { Terminal } from "./terminal.ts";
 

@@ -1,7 +1,7 @@
 /** `models`, `protocols`, `products`, `model`, and `fit`: the commands that simulate nothing. */
 import { type Listing, lookUp } from "../../lib/catalog/listing.ts";
 import type { ModelQuery } from "../../lib/scenario/model-query.ts";
-import { checkOutputFile } from "./output-place.ts";
+import { checkOutputFile } from "./output-paths.ts";
 import { print, type Terminal } from "./terminal.ts";
 
 type Flags = { readonly json?: boolean };

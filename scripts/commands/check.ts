@@ -22,7 +22,7 @@ import {
   parseMutantTable,
 } from "../campaign/mutant-table.ts";
 import { fileLines } from "./file-list.ts";
-import { checkOutputFile } from "./output-place.ts";
+import { checkOutputFile } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import { readOn, readWorkers } from "./run-flags.ts";

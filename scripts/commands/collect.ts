@@ -2,7 +2,7 @@
 import { DataError } from "../../lib/core/errors.ts";
 import { journalOf, openParts } from "../../lib/study/results/parts-folder.ts";
 import { Inventory } from "../../lib/study/results/parts-inventory.ts";
-import { checkOutputFolder } from "./output-place.ts";
+import { checkOutputFolder } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { readWorkers } from "./run-flags.ts";
 import { runStudy } from "./run-study.ts";

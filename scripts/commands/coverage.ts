@@ -19,7 +19,7 @@ import { processors } from "../../lib/runs/builtin.ts";
 import { openPlace } from "../../lib/runs/places.ts";
 import { replications } from "../../lib/study/estimation/replication.ts";
 import { fileLines } from "./file-list.ts";
-import { checkOutputFile } from "./output-place.ts";
+import { checkOutputFile } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { readOn, readWorkers } from "./run-flags.ts";
 import type { Terminal } from "./terminal.ts";

@@ -16,7 +16,7 @@ import { exportResult as writeResult } from "../../lib/study/results/result-expo
 import { PROVENANCE } from "../../lib/study/results/result-folder.ts";
 import { readJsonFile, readStoredResult } from "../../lib/study/results/stored-result.ts";
 import { fileLines } from "./file-list.ts";
-import { checkOutputFolder } from "./output-place.ts";
+import { checkOutputFolder } from "./output-paths.ts";
 import type { Terminal } from "./terminal.ts";
 
 const FORMATS = ["svg", "png", "pdf", "html", "csv", "parquet", "tex"] as const;

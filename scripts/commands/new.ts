@@ -3,7 +3,7 @@ import { cpSync, existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { DataError } from "../../lib/core/errors.ts";
-import { checkOutputFolder, makeFolder } from "./output-place.ts";
+import { checkOutputFolder, makeFolder } from "./output-paths.ts";
 import type { Terminal } from "./terminal.ts";
 
 const PROJECT = fileURLToPath(new URL("../new-project/", import.meta.url));

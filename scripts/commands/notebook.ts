@@ -33,7 +33,7 @@ import { provenance } from "../../lib/notebook/provenance.ts";
 import { notebookReport } from "../../lib/notebook/report.ts";
 import { describeError, isFileError } from "./describe-error.ts";
 import { fileLines, filesSince } from "./file-list.ts";
-import { checkOutputFile, checkOutputFolder } from "./output-place.ts";
+import { checkOutputFile, checkOutputFolder } from "./output-paths.ts";
 import { type Progress, progressOf } from "./progress.ts";
 import type { Terminal } from "./terminal.ts";
 

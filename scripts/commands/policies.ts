@@ -10,7 +10,7 @@ import type { Grid, GridRow, OrderRow } from "../../lib/evidence/policies/run-gr
 import { publishFile } from "../../lib/notebook/notebook-file.ts";
 import type { Interval } from "../../lib/statistics/interval.ts";
 import { fileLines } from "./file-list.ts";
-import { checkOutputFile } from "./output-place.ts";
+import { checkOutputFile } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { readOn, readWorkers } from "./run-flags.ts";
 import type { Terminal } from "./terminal.ts";

@@ -11,7 +11,7 @@ import type { JobOptions } from "../../lib/study/job-options.ts";
 import type { PointShape } from "../../lib/study/points.ts";
 import type { StudyQuestion } from "../../lib/study/presets.ts";
 import { type Study, study } from "../../lib/study/study.ts";
-import { checkOutputFile } from "./output-place.ts";
+import { checkOutputFile } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import { defined, readWorkers } from "./run-flags.ts";

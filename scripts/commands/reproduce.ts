@@ -19,7 +19,7 @@ import {
 import { classify, GROUPS, tally } from "../../lib/evidence/published/tally.ts";
 import { publishedTable } from "../../lib/input/published-table.ts";
 import { fileLines } from "./file-list.ts";
-import { checkOutputFile } from "./output-place.ts";
+import { checkOutputFile } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { readOn, readWorkers } from "./run-flags.ts";
 import type { Terminal } from "./terminal.ts";

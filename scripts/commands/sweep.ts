@@ -13,7 +13,7 @@ import type { RunOptions } from "../../lib/study/options.ts";
 import { readPart } from "../../lib/study/part.ts";
 import { journalOf, layParts } from "../../lib/study/results/parts-folder.ts";
 import { isStudy, loadStudyFile, loadUserModule, type StudyFile } from "../../lib/study/study-file.ts";
-import { checkOutputFolder } from "./output-place.ts";
+import { checkOutputFolder } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { readOn, readWorkers } from "./run-flags.ts";
 import { runStudy, type StudyRun } from "./run-study.ts";

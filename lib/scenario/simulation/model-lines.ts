@@ -4,7 +4,7 @@ import { columns } from "../../core/text-table.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { type Comparison, ignoredBy } from "../../study/estimation/comparison.ts";
 import { signedPercent } from "../../study/results/result-table.ts";
-import { DEFAULT_TOLERANCE } from "../own-models.ts";
+import { DEFAULT_TOLERANCE } from "../default-models.ts";
 import type { SimulateOutcome } from "./simulate.ts";
 
 /** Returns no lines if the protocol has no model that applies. */

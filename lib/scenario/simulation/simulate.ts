@@ -29,9 +29,9 @@ import { pointKey } from "../../study/points.ts";
 import { countRequests, type EndedRequests, lossMessage, type RequestCounts } from "../../study/requests.ts";
 import type { StudyRow } from "../../study/results/row.ts";
 import { study } from "../../study/study.ts";
+import { defaultComparison, defaultModels } from "../default-models.ts";
 import { withoutIdleDefaults } from "../idle-defaults.ts";
 import { runOptionsOf, type SimulateInput } from "../input.ts";
-import { defaultComparison, defaultModels } from "../own-models.ts";
 
 /** A metric with its confidence interval, in SI units. */
 export interface ShownMeasure {
