@@ -15,6 +15,7 @@ import type { CoverageFlags } from "./commands/coverage.ts";
 import { describeError } from "./commands/describe-error.ts";
 import { jsonHelp } from "./commands/json-shapes.ts";
 import type { LabFlags } from "./commands/lab.ts";
+import { addNotebooks } from "./commands/notebook-commands.ts";
 import type { PolicyFlags } from "./commands/policies.ts";
 import {
   type Action,
@@ -233,58 +234,6 @@ function addMcp(add: Add, choose: Choose): void {
     .action((options: McpFlags) => choose(async (t) => (await import("./mcp/server.ts")).mcp(t, options)));
 }
 
-function addNotebooks(add: Add, choose: Choose): void {
-  const notebook = "notebook notebooks/start-here.ipynb -p nodes=7 --report report/start-here";
-  add("notebook <files...>", "run notebooks from top to bottom, without Python", notebook)
-    .option(
-      "-p, --parameter <key=value>",
-      "set a notebook parameter, or give a table file to run the notebook once per row; repeatable",
-      collect,
-      [],
-    )
-    .option(
-      "--out <file>",
-      "write the executed notebook to this file, or to NAME.failed.ipynb if a cell fails (one notebook only)",
-    )
-    .option("--in-place", "save the outputs in the notebook itself if every cell succeeds")
-    .option(
-      "--report <folder>",
-      "write a self-contained HTML report to this folder, named NAME.failed.html if a cell fails",
-    )
-    .option("--timeout <time>", "time limit per cell", "10 min")
-    .option(...QUIET_OPTION)
-    .option(...JSON_OPTION)
-    .action((files: readonly string[], options: NotebookFlags) =>
-      choose(async (t) => (await import("./commands/notebook.ts")).notebook(t, files, options)),
-    );
-  add(
-    "export <path>",
-    "regenerate charts and tables from a stored result",
-    "export report/my-study --formats svg,pdf",
-  )
-    .option(
-      "--formats <list>",
-      "comma-separated list of svg, png, pdf, html, csv, parquet, or tex",
-      "svg,png,pdf,html,csv,parquet",
-    )
-    .option("--out <folder>", "write the files to this folder (default: next to the result)")
-    .option(...JSON_OPTION)
-    .action((path: string, options: { formats: string; out?: string; json?: boolean }) =>
-      choose(async (t) => (await import("./commands/export.ts")).exportResult(t, path, options)),
-    );
-  addKernel(add, choose);
-}
-
-interface NotebookFlags {
-  readonly parameter: readonly string[];
-  readonly timeout: string;
-  readonly out?: string;
-  readonly inPlace?: boolean;
-  readonly report?: string;
-  readonly quiet?: boolean;
-  readonly json?: boolean;
-}
-
 function addNew(add: Add, choose: Choose): void {
   add(
     "new <folder>",
@@ -293,28 +242,6 @@ function addNew(add: Add, choose: Choose): void {
   ).action((folder: string) =>
     choose(async (t) => (await import("./commands/new.ts")).newProject(t, folder)),
   );
-}
-
-function addKernel(add: Add, choose: Choose): void {
-  const kernel = add(
-    "kernel",
-    "manage the TypeScript kernel for Jupyter and VS Code",
-    "kernel install",
-  ).helpCommand(false);
-  const part = (name: "install" | "uninstall" | "spec", summary: string): void => {
-    kernel
-      .command(name)
-      .description(summary)
-      .helpOption("--help", "print this help")
-      .addHelpText("after", `\nExample:\n  npx protolab kernel ${name}`)
-      .option("--folder <folder>", "kernelspec folder (default: in your Jupyter data folder)")
-      .action((options: { readonly folder?: string }) =>
-        choose(async (t) => (await import("./commands/kernel.ts")).kernel(t, name, options)),
-      );
-  };
-  part("install", "add the kernel to Jupyter and VS Code");
-  part("uninstall", "remove the kernel from Jupyter and VS Code");
-  part("spec", "print the kernelspec that install writes");
 }
 
 function addFuzzing(add: Add, choose: Choose): void {
