@@ -1,8 +1,8 @@
 /**
- * Compares demand with capacity before a run, from the description of the system alone.
+ * Compares demand with capacity before a run, using only the description of the system.
  *
- * A queue has no steady state at exactly 100% utilization (Kleinrock, "Queueing Systems" vol. 1, 1975, §3.2). It then
- * grows with the square root of time, which is too slowly for a run to show.
+ * A queue has no steady state at exactly 100% utilization (Kleinrock, "Queueing Systems" vol. 1, 1975, §3.2).
+ * Its backlog then grows with the square root of time, which is too slow for a run to detect.
  */
 import { distributionFrom, meanOf } from "../../core/distributions.ts";
 import { UsageError } from "../../core/errors.ts";
@@ -18,13 +18,16 @@ import { percent } from "./state.ts";
 
 /** Allowance for rounding in products of rates and times. */
 const ROUNDING = 1e-9;
-/** At this multiple of the capacity, a run would only fill the memory with waiting requests. */
+/** Ratio of demand to capacity at which a run would only fill memory with waiting requests. */
 const FLOOD = 1000;
 
 /** Which crashed nodes count as down: those that are down for the whole run, or all that never restart. */
 type During = "whole run" | "end";
 
-/** Returns lower bounds on the demand for each resource, highest first. Closed and changing loads have none. */
+/**
+ * Returns a lower bound on the demand for each resource, highest first. The list is empty for closed-loop and
+ * time-varying loads.
+ */
 export function demandsOf(
   system: SystemSpec,
   workload: WorkloadSpec,
@@ -53,19 +56,19 @@ export function provenOverload(system: SystemSpec, workload: WorkloadSpec, durin
 export const overloadText = ({ resource, utilization }: Demand): string =>
   `demand on the ${resource} is at least ${percent(utilization)} of its capacity, so the backlog grows without bound`;
 
-/** Returns the resource that is so overloaded that a run would measure nothing, or null. */
+/** Returns a resource that is too overloaded to be worth simulating, or null. */
 export function floodOf(system: SystemSpec, workload: WorkloadSpec): Demand | null {
   try {
     const overload = provenOverload(system, workload);
     return overload !== null && overload.utilization >= FLOOD ? overload : null;
   } catch (error) {
-    // The run reports an invalid load itself, together with the point.
+    // Leave an invalid load for the run to report, because its error also names the point.
     if (error instanceof UsageError) return null;
     throw error;
   }
 }
 
-/** Describes an open load with a constant mean rate. Returns null for any other load. */
+/** Describes an open-loop load with a constant mean rate. Returns null for any other load. */
 export function offeredLoad(
   system: SystemSpec,
   workload: WorkloadSpec,
@@ -97,7 +100,10 @@ function downIn({ faults = [] }: SystemSpec, during: During): NodeId[] {
   });
 }
 
-/** The CPU of the node with the most clients. It receives each request, makes the protocol's calls, and replies. */
+/**
+ * Returns the CPU demand at the node with the highest request rate. That node receives each request, makes
+ * the protocol's calls, and replies.
+ */
 function entryCpu({ protocol, settings, cpu, machines }: SystemSpec, load: OfferedLoad): Demand[] {
   const node = load.rates.reduce((best, rate, at) => (rate > load.rates[best] ? at : best), 0);
   if (machines?.some(({ nodes }) => nodes.includes(node))) return [];

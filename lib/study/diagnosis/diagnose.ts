@@ -1,7 +1,7 @@
 /**
- * The one diagnosis of a point's runs: whether they are steady, what limits them, and what a reader must be warned of.
+ * Diagnoses a point's runs: tests for steady state, finds the bottleneck, and collects warnings.
  *
- * It uses the runs and the description of the system, never an analytical model.
+ * The diagnosis uses only the runs and the description of the system, never an analytical model.
  */
 import { changes } from "../../core/features.ts";
 import { hasClients } from "../../core/no-clients.ts";
@@ -43,20 +43,20 @@ import {
 
 /** The resource that is closest to its capacity. */
 export interface Bottleneck {
-  /** "CPU of node 0 (dispatcher)". */
+  /** Name of the resource, such as "CPU of node 0 (dispatcher)". */
   readonly resource: string;
-  /** Fraction of the time during which it was busy. Null if nothing was simulated. */
+  /** Fraction of time that the resource was busy, or null if nothing was simulated. */
   readonly utilization: Interval | null;
   /** A lower bound on demand divided by capacity. Null unless the description of the system proves an overload. */
   readonly demand: number | null;
 }
 
 export interface Diagnosis extends Steadiness {
-  /** Null without clients, or if no resource takes time. */
+  /** Null if there are no clients or no resource was ever busy. */
   readonly bottleneck: Bottleneck | null;
-  /** True if the bottleneck cannot be shown to have spare capacity. */
+  /** True if the runs show no spare capacity at some resource. */
   readonly isAtCapacity: boolean;
-  /** Measurements that had begun and not ended when their runs did, by metric. */
+  /** Number of measurements still in progress when the runs ended, by metric. */
   readonly unfinished: Readonly<Record<string, number>>;
   readonly warnings: readonly Warning[];
 }
@@ -70,7 +70,7 @@ export const UNDIAGNOSED: Diagnosis = {
   unfinished: {},
   warnings: [],
 };
-/** Fraction of lost requests that deserves a warning. */
+/** Fraction of lost requests above which a warning is given. */
 const NOTABLE_LOSS = 0.001;
 /** A bounded queue with at least this utilization may take long to fill. */
 const NEARLY_FULL = 0.9;
@@ -83,9 +83,9 @@ const KIND_OF_STATE: Readonly<Partial<Record<LoadState, WarningKind>>> = {
 };
 
 /**
- * Diagnoses the runs of one point. It needs at least 2 runs, unless a limit was reached or the overload is proven.
- *
- * @param limit the message of a limit that stopped a run
+ * Diagnoses the runs of one point. Requires at least 2 runs, unless a run hit a limit or the overload is
+ * proven.
+ * @param limit error message of the limit that stopped a run, if any
  */
 export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
   const resources = measuredResources(runs);
@@ -94,7 +94,8 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
   const proven = provenOverload(runs.system, runs.workload, staysFaulty(runs) ? "end" : "whole run");
   const steadiness = stateOf(runs, resources, busiest, proven && overloadText(proven), limit);
   const cause = busiest && rootCause(busiest, resources);
-  // An overload beside idle resources has a cause that the runs do not measure.
+  // If the system is overloaded while its resources are mostly idle, the bottleneck is one that the runs do
+  // not measure.
   const isKnown =
     cause !== undefined && (steadiness.state !== "unstable" || proven !== null || mayLimit(cause));
   const measured = isKnown
@@ -137,8 +138,8 @@ const isStationary = ({ system: { faults = [] }, workload }: Runs): boolean =>
   hasClients(workload) && faults.every(isPermanent) && !changes(workload);
 
 /**
- * Tests whether the system sustains its load; returns null if it does. If faults or the load change during the
- * run, drift is the expected result, and only sustained growth counts.
+ * Tests whether the system sustains its load, and returns null if it does. If faults or the load change
+ * during the run, drift is expected, so only sustained growth counts.
  */
 function loadState(
   runs: Runs,
@@ -159,13 +160,14 @@ function loadState(
       (isFull ? latency.manyTimeouts(runs) : null) ??
       latency.growingThroughFaults(runs);
     if (growth !== null || !staysFaulty(runs)) return overload(growth);
-    // The system never recovers from these faults, so it must sustain the load as it is.
+    // These faults are permanent, so the degraded system must sustain the load.
     return isBacklogged ? overload(latency.risingLatency(runs)) : nearCapacity(runs, resources);
   }
   const infinite = latency.infiniteWait(runs);
   if (infinite !== null) return unstable(infinite);
   const losses = latency.lossDrift(runs);
-  // Timeouts cap latency, so an overload shows as timeouts at a saturated resource, or as ever more timeouts.
+  // Timeouts cap latency, so overload appears as timeouts at a saturated resource or as a rising timeout
+  // rate.
   const isSwamped = isBacklogged || losses > 0 || (isFull && !isCapped(runs));
   const growth = (isSwamped ? latency.manyTimeouts(runs) : null) ?? latency.growingLatency(runs);
   if (growth !== null && runs.canLengthen && isCapped(runs)) return unsettled(growth);
@@ -187,7 +189,10 @@ function loadState(
   );
 }
 
-/** A growing metric is an overload if a resource is saturated, or if longer runs cannot show that it levels off. */
+/**
+ * Classifies a growing metric. It indicates overload if a resource is saturated or the runs cannot be
+ * lengthened. Otherwise, the point is unsettled.
+ */
 function metricState(
   runs: Runs,
   resources: readonly MeasuredResource[],
@@ -203,7 +208,11 @@ function metricState(
 
 const losesWork = (runs: Runs): boolean => metrics.lostWorkWarnings(runs).length > 0;
 
-/** A clear overload is reported elsewhere, and a resource that drops requests has a backlog that cannot grow. */
+/**
+ * Marks a point as unsettled if a resource is too close to capacity for the runs to show whether it keeps up.
+ * Skips clear overloads, which are reported elsewhere, and systems that drop requests, whose backlogs are
+ * bounded.
+ */
 function nearCapacity(runs: Runs, resources: readonly MeasuredResource[]): Steadiness | null {
   const { requests, answers } = countRequests(runs.replications);
   if (requests - answers > NOTABLE_LOSS * requests || losesWork(runs)) return null;
@@ -222,10 +231,13 @@ function nearCapacity(runs: Runs, resources: readonly MeasuredResource[]): Stead
 const isCapped = ({ system, workload }: Runs): boolean =>
   demandsOf(system, workload).some(({ isBounded, utilization }) => isBounded && utilization >= NEARLY_FULL);
 
-/** Signs that runs are too short. They lengthen the runs, or give a warning if the user has fixed the length. */
+/**
+ * Checks for signs that the runs are too short. The caller then lengthens the runs, or warns if the user has
+ * fixed their length.
+ */
 function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadiness | null {
   const { requests, answers } = countRequests(runs.replications);
-  // Under random arrivals, a worker that never rests has a growing backlog unless something drops requests.
+  // With random arrivals, a worker that is never idle has a growing backlog unless requests are dropped.
   const mustRest =
     ["poisson", "on-off"].includes(runs.workload.arrivals.process) &&
     answers === requests &&
@@ -264,7 +276,10 @@ function noAnswers(runs: Runs, silent: number, busiest: MeasuredResource | undef
   return { state: "no answers", reason };
 }
 
-/** Whether a recorded load is mostly served after its last arrival. Such a batch ends, so its waits are finite. */
+/**
+ * Returns true if a replayed trace is mostly served after its last arrival. Such a batch is finite, so it
+ * does not count as overload.
+ */
 function isBatch({ replications, workload: { arrivals } }: Runs): boolean {
   if (arrivals.process !== "replay") return false;
   const { instants } = arrivals;

@@ -1,4 +1,7 @@
-/** Reports costs that a system leaves out. Typed builders charge nothing by default, unlike `scenario`. */
+/**
+ * Reports resource costs that a system omits. Unlike `scenario`, the typed builders make resources free by
+ * default.
+ */
 import { meanOf } from "../../core/distributions.ts";
 import { hasClients } from "../../core/no-clients.ts";
 import { findProtocol } from "../../protocols/index.ts";
@@ -6,7 +9,7 @@ import { usualOf } from "../../simulation/usual-settings.ts";
 import type { Case } from "../results/origin.ts";
 
 const PARTS = ["CPU time", "link bandwidth", "payloads"] as const;
-/** A large sweep is judged by this many evenly spaced points. */
+/** Maximum number of points to inspect. Larger sweeps are sampled at even intervals. */
 const SAMPLED = 100;
 
 /** Returns one sentence if any of the systems has a free resource that `scenario` would charge for. */

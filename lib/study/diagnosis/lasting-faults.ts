@@ -1,4 +1,7 @@
-/** Faults that begin during the runs and are still in force at their end. The system must sustain its load with them. */
+/**
+ * Detects lasting faults, which begin during a run and never end. The system must sustain its load despite
+ * them.
+ */
 import type { FaultSpec } from "../../core/fault-types.ts";
 import { changes } from "../../core/features.ts";
 import { hasClients } from "../../core/no-clients.ts";
@@ -11,11 +14,14 @@ import type { Runs } from "./state.ts";
 
 export const startOf = ({ when }: FaultSpec): number => (when.times === "scheduled" ? when.at : 0);
 
-/** Returns the time at which a fraction of the measured requests has been sent, in the run that is last to get there. */
+/** Returns the time by which every run has sent the given fraction of its measured requests. */
 const timeAt = ({ replications }: Runs, fraction: number): number =>
   Math.max(0, ...replications.map(({ load }) => (load ? load.from + fraction * (load.to - load.from) : 0)));
 
-/** Lists the lasting faults. Runs that measure a recovery time end on purpose after the fault, so they have none. */
+/**
+ * Lists the lasting faults. The list is empty if the runs measure a recovery time, because such runs
+ * deliberately end soon after the fault.
+ */
 function lastingFaults(runs: Runs): FaultSpec[] {
   const { system, workload, measures, operations } = runs;
   if (!hasClients(workload) || changes(workload) || operations < LEAST_STEADY) return [];
@@ -24,13 +30,13 @@ function lastingFaults(runs: Runs): FaultSpec[] {
   return (system.faults ?? []).filter((fault) => neverEnds(fault) && startOf(fault) < end);
 }
 
-/** Whether the load is constant, and all faults have begun and never end. */
+/** Returns true if the load is constant and there are faults, all of which have begun and never end. */
 export function staysFaulty(runs: Runs): boolean {
   const { length } = lastingFaults(runs);
   return length > 0 && length === runs.system.faults?.length;
 }
 
-/** Warns of a lasting fault that begins too late for the runs to show an overload that it causes. */
+/** Warns if a lasting fault begins too late for the runs to reveal any overload that it causes. */
 export function lateFaults(runs: Runs): Warning[] {
   const late = lastingFaults(runs).find((fault) => startOf(fault) > timeAt(runs, 0.5));
   if (late === undefined) return [];

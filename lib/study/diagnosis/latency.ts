@@ -19,24 +19,33 @@ import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
 const FEW_TIMEOUTS = 0.02;
 /**
  * At 100% utilization, a queue grows with the square root of time. Over n requests, its latency then grows by
- * about 1/√n seconds per second. Growth beyond `EDGE`/√n indicates overload.
+ * about 1/√n seconds per second. A slope above this constant divided by √n indicates overload.
  */
 const EDGE = 1.4;
-/** Mean growth beyond `CRITICAL`/√n makes a point `unsettled` if latency rises in nearly all runs. */
+/**
+ * A mean slope above this constant divided by √n makes a point `unsettled` if latency rises in nearly all
+ * runs.
+ */
 const CRITICAL = 0.5;
 /** Smallest fraction of the runs that counts as nearly all. */
 const NEARLY_ALL = 0.8;
-/** Requests that each of several parallel queues needs before its growth means anything. They all start empty. */
+/**
+ * Minimum number of requests per parallel queue before growth is meaningful, since all queues start empty.
+ */
 const LEAST_PER_QUEUE = 200;
 /**
- * Effective sample size that a run needs: at least, and if it can be lengthened. A few long busy periods dominate
- * a queue's mean. With only a dozen of them, the variance between runs is often underestimated.
+ * Minimum effective sample size of a run. A few long busy periods dominate a queue's mean. With only a dozen
+ * of them, the variance between runs is often underestimated.
  */
 const LEAST_EFFECTIVE = 10;
+/** Effective sample size required of runs that can still be lengthened. */
 const GOOD_EFFECTIVE = 100;
 /** Latency drift tolerated with parallel queues if runs can be lengthened, as a fraction of the precision. */
 const NEGLIGIBLE_DRIFT = 0.1;
-/** Under sustained overload, each step of the latency is at least this fraction of the mean step. */
+/**
+ * Under sustained overload, each increase between consecutive batch means is at least this fraction of the
+ * average increase.
+ */
 const EVEN_STEPS = 1 / 3;
 /** Smallest change in the fraction of lost requests that counts as drift. */
 const LOSS_DRIFT = 0.005;
@@ -56,14 +65,17 @@ function eighthsOf({ load, cut, eighths }: Replication): readonly number[] | nul
     : (eighths ?? null);
 }
 
-/** Seconds by which the mean latency of the second half exceeds that of the first. */
+/** Returns the mean latency of a run's second half minus that of its first half, in seconds. */
 function growthOf(run: Replication): number {
   const eighths = eighthsOf(run);
   if (eighths !== null) return meanOf(eighths.slice(4)) - meanOf(eighths.slice(0, 4));
   return run.halves === null ? 0 : run.halves[1] - run.halves[0];
 }
 
-/** Requests per second. Closed-loop users in a mixed load send as many as are served. */
+/**
+ * Returns the arrival rate in requests per second. If the load includes closed-loop clients, the rate equals
+ * the throughput.
+ */
 const rateOf = (arrivals: Exclude<ArrivalSpec, { process: "closed" }>, { scalars }: Replication): number =>
   arrivals.process === "mixed" && arrivals.clients > 0 ? scalars.throughput : arrivals.rate;
 
@@ -71,7 +83,7 @@ const rateOf = (arrivals: Exclude<ArrivalSpec, { process: "closed" }>, { scalars
 export function growingLatency(runs: Runs): string | null {
   const { arrivals } = runs.workload;
   if (arrivals.process === "closed") return null;
-  // The middles of the two halves are half of the requests apart.
+  // The midpoints of the two halves are `run.ok / 2` requests apart.
   const slope = over(runs, (run) => (growthOf(run) * rateOf(arrivals, run)) / (run.ok / 2));
   const queues = queuesOf(runs.system);
   const perQueue = Math.max(...runs.replications.map(({ ok }) => ok)) / queues;
@@ -108,8 +120,9 @@ export function risingLatency(runs: Runs): string | null {
 }
 
 /**
- * Describes growth that no passing fault explains, or returns null. Latency must rise evenly through the second half.
- * The backlog of a single fault drains afterward, and a recurring fault adds the same to every eighth.
+ * Describes latency growth that transient faults cannot explain, or returns null. Latency must rise evenly
+ * through the second half. In contrast, the backlog from a single fault drains, and a recurring fault affects
+ * all batches equally.
  */
 export function growingThroughFaults(runs: Runs): string | null {
   const { arrivals } = runs.workload;
@@ -136,14 +149,17 @@ export function starvation(runs: Runs): string | null {
   return `only ${rate}/s of the offered ${offered}/s are served`;
 }
 
-/** Describes the timeouts if there are clearly more than a few, or returns null. */
+/** Describes the timeouts if their fraction is significantly above `FEW_TIMEOUTS`, or returns null. */
 export function manyTimeouts(runs: Runs): string | null {
   const { mean, low, high } = over(runs, (run) => run.unknown / Math.max(1, requestsIn(run)));
   if (low <= FEW_TIMEOUTS) return null;
   return `${percent(mean)} of the requests timed out (confidence interval ${percent(low)} to ${percent(Math.min(1, high))})`;
 }
 
-/** Change in the fraction of lost requests from the first half to the second. Returns 0 if it may be noise. */
+/**
+ * Returns the change in the fraction of lost requests from the first half to the second, or 0 if it may be
+ * noise.
+ */
 export function lossDrift(runs: Runs): number {
   const { mean, low, high } = over(runs, ({ load }) =>
     load ? meanOf(load.byArrival.lost.slice(4)) - meanOf(load.byArrival.lost.slice(0, 4)) : 0,
@@ -154,8 +170,8 @@ export function lossDrift(runs: Runs): number {
 }
 
 /**
- * Describes a single core whose time per message has infinite variance, or returns null. The mean wait is then
- * infinite at any load (Kiefer and Wolfowitz 1956), unless clients time out or retry.
+ * Describes a single-core CPU whose time per message has infinite variance, or returns null. The mean wait is
+ * then infinite at any load (Kiefer and Wolfowitz 1956), unless clients time out or retry.
  */
 export function infiniteWait({
   system: { cpu },
@@ -172,7 +188,7 @@ export function infiniteWait({
 
 /** Checks for runs that hit their time limit before all measured requests had ended. */
 export function cutShort({ replications, system: { faults = [] } }: Runs): Steadiness | null {
-  // If even the first requests never ended, a fault has swallowed them, and longer runs would not help.
+  // If even the earliest requests never completed, they were lost to a fault, and longer runs would not help.
   const isSwallowed = ({ load }: Replication): boolean =>
     faults.length > 0 && (load?.byArrival.lost[0] ?? 0) > 0;
   const cut = replications.filter((run) => run.cut && !isSwallowed(run)).length;
@@ -198,8 +214,9 @@ export function latencyDrift(runs: Runs): Steadiness | null {
 }
 
 /**
- * Checks for runs that are short compared with the queue's memory, so that the empty start biases their means. The
- * effective sample size is the variance of one request divided by the variance of a run's mean.
+ * Checks for runs that are short compared with the queue's relaxation time, so that starting empty biases
+ * their means. The effective sample size is the variance of one request's latency divided by the variance of
+ * a run's mean.
  */
 export function fewIndependent({ replications, precision, canLengthen }: Runs): Steadiness | null {
   const samples = replications.map(({ latencies }) => latencies.clientLatency.moments);
@@ -211,7 +228,10 @@ export function fewIndependent({ replications, precision, canLengthen }: Runs): 
   return unsettled(`latencies are so correlated that a run has an effective sample size of only ${size}`);
 }
 
-/** Describes a warm-up that ends before the first requests do, so that measuring starts while the system fills. */
+/**
+ * Describes a warm-up that ends before the first requests complete, or returns null. In that case,
+ * measurement starts while the system is still filling.
+ */
 export function stillFilling(runs: Runs): string | null {
   const { arrivals } = runs.workload;
   if (arrivals.process === "closed") return null;

@@ -11,13 +11,19 @@ import type { Replication } from "../estimation/task.ts";
 import { grows } from "./resources.ts";
 import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
 
-/** Rise from the second to the last quarter that indicates overload. Linear growth gives at least 0.36. */
+/**
+ * Relative rise from the second to the last quarter that indicates overload. Linear growth gives at least
+ * 0.36.
+ */
 const OVERLOAD_RISE = 0.2;
-/** Unfinished measurements in each run that can indicate a growing backlog even if none has finished. */
+/**
+ * Minimum number of unfinished measurements per run that indicates a growing backlog when too few have
+ * finished for a trend test.
+ */
 const MANY_PENDING = 100;
 /** A mean above this fraction of the run's duration is biased, because the longest values never finish. */
 const LONG_VALUE = 0.2;
-/** Fraction of unfinished measurements, beyond those normally in progress, that deserves a warning. */
+/** Fraction of unfinished measurements, beyond those normally in progress, above which a warning is given. */
 const NOTABLE = 0.01;
 
 const metricsOf = ({ system }: Pick<Runs, "system">): [string, OwnMeasure][] =>
@@ -35,7 +41,7 @@ function average({ replications }: Runs, of: (run: Replication) => number): numb
   return values.length === 0 ? Number.NaN : Moments.of(values).mean;
 }
 
-/** Means of the four quarters of a metric in each run. Null if a run has too few values. */
+/** Returns a metric's four batch means in each run, or null if any run has too few values. */
 function quartersOf({ replications }: Runs, name: string): (readonly number[])[] | null {
   const quarters = replications.flatMap((run) => (run.quarters?.[name] ? [run.quarters[name]] : []));
   return quarters.length === replications.length ? quarters : null;
@@ -43,8 +49,8 @@ function quartersOf({ replications }: Runs, name: string): (readonly number[])[]
 
 /**
  * Describes a metric that grows through the whole run, or returns null.
- *
- * @param isSaturated whether a worker never rests. Any clear rise then counts, because batches make growth uneven.
+ * @param isSaturated whether a worker is never idle. Any significant rise then counts, because batching makes
+ *   growth uneven.
  */
 export function growingMetric(runs: Runs, isSaturated = false): string | null {
   for (const [name, { title, dimension }] of observedOf(runs)) {
@@ -56,7 +62,8 @@ export function growingMetric(runs: Runs, isSaturated = false): string | null {
       continue;
     }
     const values = quarters.map(([, second, third, last]) => [second, third, last] as const);
-    // Timed measurements must pile up too. A metric that reports its values directly has none pending.
+    // For a timed metric, the number of pending measurements must grow too. A directly reported metric has
+    // none pending.
     const pilesUp = open.every(([, , end]) => end === 0) || grows(open, runs.level, 0);
     const rise = replicationInterval(
       quarters.map(([, second, , last]) => last - (1 + OVERLOAD_RISE) * second),
@@ -70,7 +77,7 @@ export function growingMetric(runs: Runs, isSaturated = false): string | null {
   return null;
 }
 
-/** Checks that the runs are long enough for the metrics that were asked for. */
+/** Checks the requested metrics for drift, which shows that the runs are too short. */
 export function unsettledMetric(runs: Runs): Steadiness | null {
   for (const [name, { title }] of observedOf(runs)) {
     const quarters = isAsked(runs, name) ? quartersOf(runs, name) : null;
@@ -87,7 +94,7 @@ export function unsettledMetric(runs: Runs): Steadiness | null {
   return null;
 }
 
-/** Describes an asked metric whose values are long compared with the runs, or returns null. */
+/** Describes a requested metric whose durations are long compared with the runs, or returns null. */
 export function outlastingMetric(runs: Runs): string | null {
   const seconds = average(runs, ({ load }) => (load ? load.to - load.from : Number.NaN));
   for (const [name, { title, dimension }] of observedOf(runs)) {
@@ -101,7 +108,7 @@ export function outlastingMetric(runs: Runs): string | null {
 
 const pending = (run: Replication, name: string): number => run.unfinished?.[name] ?? 0;
 
-/** Counts the measurements that had begun and not ended when their runs did, by metric. Omits zeros. */
+/** Counts the measurements still in progress when the runs ended, by metric. Omits zeros. */
 export function unfinishedOf(runs: Runs): Record<string, number> {
   const counts = observedOf(runs).map(
     ([name]) => [name, runs.replications.reduce((sum, run) => sum + pending(run, name), 0)] as const,
@@ -109,14 +116,14 @@ export function unfinishedOf(runs: Runs): Record<string, number> {
   return Object.fromEntries(counts.filter(([, count]) => count > 0));
 }
 
-/** Warns of measurements that a mean leaves out, unless they were simply in progress when the run ended. */
+/** Warns if a mean omits more unfinished measurements than are normally in progress at the end of a run. */
 export function unfinishedWarnings(runs: Runs, isSteady: boolean): Warning[] {
-  // Without clients, measurements end by design or not at all, such as the alert of a problem that went unnoticed.
+  // Without clients, an unfinished measurement is a valid outcome, such as an alert that never fires.
   if (!hasClients(runs.workload)) return [];
   return observedOf(runs).flatMap(([name, { title }]): Warning[] => {
     const open = average(runs, (run) => pending(run, name));
     const ended = average(runs, (run) => run.observed?.[name]?.moments.count ?? 0);
-    // By Little's law, the rate of measurements times their mean duration are in progress at any time.
+    // By Little's law, the mean number in progress is the rate of measurements times their mean duration.
     const usual = average(runs, ({ load, own, seconds = 0 }) => {
       const duration = load ? load.to - load.from : seconds;
       return duration > 0 && own[name] > 0 ? ((open + ended) * own[name]) / duration : 0;
@@ -133,7 +140,10 @@ export function unfinishedWarnings(runs: Runs, isSteady: boolean): Warning[] {
 export const lostWorkWarnings = (runs: Runs): Warning[] =>
   lostWorkOf(runs.system, (name) => average(runs, (run) => run.own[name] || 0));
 
-/** @param meanOf returns the mean of a metric per run */
+/**
+ * Warns of each loss metric with a nonzero mean.
+ * @param meanOf returns the mean of a metric per run
+ */
 export function lostWorkOf(system: SystemSpec, meanOf: (name: string) => number): Warning[] {
   return metricsOf({ system }).flatMap(([name, { isLoss, title, dimension, of }]): Warning[] => {
     const mean = isLoss ? meanOf(name) : 0;

@@ -1,4 +1,6 @@
-/** Detects runs that contain a recurring fault more or less often than the long run does. */
+/**
+ * Detects runs in which a recurring fault is over- or underrepresented compared with its long-run frequency.
+ */
 import { changes } from "../../core/features.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -8,9 +10,9 @@ import { type FaultCycle, faultCycles, secondsFor } from "../fault-cycles.ts";
 import { LEAST_STEADY } from "../options.ts";
 import { percent, type Runs } from "./state.ts";
 
-/** Relative error in the time under a scheduled fault that deserves a warning. */
+/** Relative error in the time spent under a scheduled fault above which a warning is given. */
 const NOTABLE = 0.15;
-/** Random faults that all runs together must be expected to contain. */
+/** Minimum expected number of random faults across all runs. */
 const LEAST_FAULTS = 10;
 
 const timeText = (seconds: number): string => formatQuantity(seconds, "time", 2);

@@ -8,38 +8,50 @@ import { percent, type Runs } from "./state.ts";
 
 /** One resource, as measured by all runs of a point. */
 export interface MeasuredResource {
-  /** "CPU of node 0 (dispatcher)". */
+  /** Name of the resource, such as "CPU of node 0 (dispatcher)". */
   readonly resource: string;
   readonly utilization: Interval;
   readonly batches: boolean;
-  /** Layers of other resources that its jobs may wait for. */
+  /** Number of layers of other resources that this resource's jobs may block on. */
   readonly layers: number;
   /** True if the protocol manages it, false for a CPU, link, or disk. */
   readonly isSoftware: boolean;
-  /** One for each run. */
+  /** Backlog samples of each run. */
   readonly backlogs: readonly Backlog[];
 }
 
-/** A resource that is busy for this fraction of the time has no spare capacity that a run could show. */
+/**
+ * Utilization at which a resource counts as saturated. A run cannot detect less spare capacity than this
+ * leaves.
+ */
 const SATURATED = 0.98;
 /** Below this utilization, fluctuations cannot make a resource the cause of an overload. */
 const BUSY = 0.9;
 const HALF_BUSY = 0.5;
 /** Difference in utilization below which two resources count as equally busy. */
 const TIE = 0.05;
-/** Least utilization of a resource that may be full. Short runs give wide intervals, and polling leaves small gaps. */
+/**
+ * Minimum mean utilization and upper confidence bound of a resource that may be saturated. Both are below 1,
+ * because short runs give wide intervals and polling leaves small idle gaps.
+ */
 const POSSIBLY_FULL = { mean: 0.8, high: 0.97 };
-/** A backlog of this many times √n requests is too long for a run of n requests. */
+/**
+ * After n requests, a backlog of at least this constant times √n suggests that the resource is at capacity.
+ */
 const CRITICAL_BACKLOG = 0.25;
 /**
- * Growth over the second half of a run, relative to the backlog at its middle, that indicates overload. A backlog
- * that grows linearly from the start reaches 0.71 with the default warm-up, and 0.33 with one as long as the run.
+ * Growth over the second half of a run, relative to the backlog at its midpoint, that indicates overload.
+ * Linear growth from the start gives 0.71 with the default warm-up, and 0.33 with a warm-up as long as the
+ * run.
  */
 const OVERLOAD_GROWTH = 0.25;
 /** Fraction of the runs in which a slowly growing backlog may be empty at one of the samples. */
 const FEW_EMPTIED = 0.1;
 
-/** Returns the resources that most runs list among their busiest, the busiest first. */
+/**
+ * Returns the resources that at least half of the runs list among their busiest, in descending order of
+ * utilization.
+ */
 export function measuredResources({ replications, level }: Runs): MeasuredResource[] {
   const groups = new Map<string, ResourceUse[]>();
   for (const use of replications.flatMap(({ load }) => load?.resources ?? [])) {
@@ -68,7 +80,10 @@ export function measuredResources({ replications, level }: Runs): MeasuredResour
 
 const busiestText = (role: string | null): string => `the busiest ${role === null ? "" : `${role} `}node`;
 
-/** Returns the busy resource that blocks the jobs of a given one, or that resource itself if nothing does. */
+/**
+ * Returns the busy resource on which the given resource's jobs are blocked, or the given resource if there is
+ * none.
+ */
 export function rootCause(
   resource: MeasuredResource,
   resources: readonly MeasuredResource[],
@@ -106,8 +121,8 @@ export const isOverloaded = (resource: MeasuredResource, level: number): boolean
   isSaturated(resource) && grows(resource.backlogs, level);
 
 /**
- * Finds a resource that is so close to its capacity that the runs cannot tell on which side it lies. At exactly 100%,
- * the backlog after n requests is of the order of √n requests. A backlog of that size has not shown its limit.
+ * Finds a resource that is too close to capacity for the runs to show whether it is stable. At exactly 100%
+ * utilization, the backlog after n requests is of order √n, so a backlog of that size may still be growing.
  */
 export function undecidedResource(
   runs: Runs,

@@ -1,4 +1,4 @@
-/** Warns of parts of a system's description that the runs could not honor. */
+/** Warns of settings and faults that did not take effect in the runs as specified. */
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -19,16 +19,19 @@ export function setupWarnings(runs: Runs): Warning[] {
 }
 
 /**
- * Warns of given settings that have no effect, or that a default neutralizes.
- *
- * @param maySaturate false if runs have shown that no resource is saturated. Some warnings need that evidence.
+ * Warns of user settings that have no effect, or whose effect is canceled by a default.
+ * @param maySaturate false if runs have shown that no resource is saturated. Some warnings need that
+ *   evidence.
  */
 export function settingWarnings(system: SystemSpec, workload: WorkloadSpec, maySaturate = true): Warning[] {
   const messages = idleSettings(system, workload, maySaturate).map(({ message }) => message);
   return [...new Set(messages)].map((message) => ({ kind: "no-effect", message }));
 }
 
-/** Mean utilizations rule out saturation only if the load is constant, and all runs have measured them. */
+/**
+ * Returns false if the runs rule out saturation. Mean utilizations can do so only if the load is constant and
+ * every run measured them.
+ */
 function maySaturate(runs: Runs): boolean {
   const { replications, workload } = runs;
   const isConstant = ["poisson", "deterministic", "closed"].includes(workload.arrivals.process);
@@ -36,7 +39,7 @@ function maySaturate(runs: Runs): boolean {
   return measuredResources(runs).some(isSaturated);
 }
 
-/** Warns of scheduled faults that begin after the last measured request of every run. */
+/** Warns of a scheduled fault that begins after every run has ended. */
 function missedFaults({ system: { faults = [] }, replications }: Runs): Warning[] {
   if (replications.length === 0 || replications.some(({ load }) => !load)) return [];
   const end = Math.max(...replications.map(({ seconds = Number.POSITIVE_INFINITY }) => seconds));

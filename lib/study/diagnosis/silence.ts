@@ -1,4 +1,4 @@
-/** Why nobody is served: a system that answers nothing has no latency to tell, but a reason. */
+/** Explains runs in which no request succeeded, so that there is no latency to report. */
 import type { FaultSpec } from "../../core/fault-types.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { formatQuantity } from "../../core/units.ts";
@@ -6,10 +6,13 @@ import type { Replication } from "../estimation/task.ts";
 import { isPermanent } from "../requests.ts";
 import type { Steadiness } from "./state.ts";
 
-/** Share of its time that a machine is busy in a system that answers too late rather than never. */
+/** Utilization at or above which a lack of replies is attributed to overload rather than unavailability. */
 const BUSY = 0.5;
 
-/** The state of a point at which some replication answered nothing, though nothing was overloaded; else null. */
+/**
+ * Returns the "no answers" state if some run had no successful request and no resource was busy. Otherwise,
+ * returns null.
+ */
 export function silenceOf(
   replications: readonly Replication[],
   { system, workload }: { readonly system: SystemSpec; readonly workload: WorkloadSpec },
@@ -31,7 +34,7 @@ export function silenceOf(
   };
 }
 
-/** What became of the requests of a replication that were not answered. */
+/** Describes the outcomes of a run's unsuccessful requests. */
 export function endsOf({ ok, failed, unknown }: Replication, { timeout }: WorkloadSpec): string {
   const patience =
     timeout === null ? "in time" : `within the clients' timeout of ${formatQuantity(timeout, "time")}`;
@@ -42,7 +45,7 @@ export function endsOf({ ok, failed, unknown }: Replication, { timeout }: Worklo
   ].join(", ");
 }
 
-/** What the system's own description says about it. */
+/** Lists likely causes of unavailability that are evident from the system's description. */
 export function causes(system: SystemSpec): string[] {
   const { settings, network, faults = [] } = system;
   const lasting = faults.filter(isPermanent);
@@ -60,7 +63,7 @@ export function causes(system: SystemSpec): string[] {
   ];
 }
 
-/** The nodes that a fault takes out. */
+/** Returns the nodes that a fault crashes or isolates. */
 function downBy(fault: FaultSpec, nodes: number): readonly number[] {
   if (fault.fault !== "crash" && fault.fault !== "isolation") return [];
   if (typeof fault.node === "number") return [fault.node];

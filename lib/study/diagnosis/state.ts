@@ -1,15 +1,17 @@
-/** The states that a diagnosis assigns to the runs of a point, and the facts that it works from. */
+/** The states that a diagnosis can assign to a point, and the inputs of the diagnosis. */
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { MeasureReference } from "../estimation/measures.ts";
 import type { Replication } from "../estimation/task.ts";
 
 /**
+ * The diagnosed state of a simulated point.
+ *
  * - `steady`: means and quantiles estimate the steady state.
  * - `unstable`: a backlog grows without bound, or the mean wait is infinite.
- * - `partly answered`: more than 1% of the requests were not served. Latencies describe the others.
+ * - `partly answered`: more than 1% of the requests were not served. Latencies cover only those that were.
  * - `unsettled`: the runs are too short to reach a steady state.
  * - `limit`: a run reached the limit on events.
- * - `no answers`: no request succeeded.
+ * - `no answers`: in some run, fewer than 2 requests succeeded.
  */
 export type LoadState = "steady" | "unstable" | "partly answered" | "unsettled" | "limit" | "no answers";
 
@@ -32,15 +34,15 @@ export const unsettled = (cause: string, isImproving = false): Steadiness => ({
   isImproving,
 });
 
-/** The runs of one point, with the question that they should answer. */
+/** The runs of one point, with the metrics and precision that were requested. */
 export interface Runs {
   readonly replications: readonly Replication[];
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
-  /** Requests that each run measured, and requests that it sent before that. */
+  /** Number of measured requests per run, not counting the `warmUp` requests that precede them. */
   readonly operations: number;
   readonly warmUp: number;
-  /** The metrics that the user asked for. */
+  /** The requested metrics. */
   readonly measures: readonly MeasureReference[];
   /** The smallest drift that matters, relative to the mean. */
   readonly precision: number;

@@ -3,7 +3,7 @@ import type { Warning } from "../../core/warning.ts";
 
 /** The warnings of one point or design. */
 export interface Labeled {
-  /** "rate 200 1/s". Empty if there is only one point. */
+  /** Name of the point or design, such as "rate 200 1/s". Empty if there is only one. */
   readonly label: string;
   readonly warnings: readonly Warning[];
 }
@@ -25,7 +25,7 @@ export function mergeWarnings(sources: readonly Labeled[], preposition = "at"): 
   return [...(sources[0]?.warnings.filter(isShared) ?? []), ...own];
 }
 
-/** Returns the first `most` messages of each kind, and says how many were left out. */
+/** Returns the first `most` messages of each kind. The last one notes how many were omitted. */
 export function warningMessages(warnings: readonly Warning[], most = 2): string[] {
   return [...new Set(warnings.map(({ kind }) => kind))].flatMap((kind) => {
     const messages = warnings.filter((warning) => warning.kind === kind).map(({ message }) => message);
@@ -36,6 +36,6 @@ export function warningMessages(warnings: readonly Warning[], most = 2): string[
   });
 }
 
-/** The same as sentences: "Warning: …." */
+/** Formats the result of `warningMessages` as sentences that start with "Warning:". */
 export const warningSentences = (warnings: readonly Warning[], most?: number): string[] =>
   warningMessages(warnings, most).map((message) => `Warning: ${message}.`);

@@ -1,8 +1,9 @@
 /**
- * What queueing theory says of a balancer: the model of its policy, its inputs read from the system.
+ * Selects the queueing model for a load balancer's policy and derives the model's inputs from the system.
  *
- * One thing to compare a sweep over policies with: `.compareWith(balancerTheory, { tolerance: 0.05 })`. Where no formula
- * is known (join-the-shortest-queue of finitely many servers, a herd), it does not apply, and the table says so.
+ * This lets one call cover a sweep over policies: `.compareWith(balancerTheory, { tolerance: 0.05 })`. Points
+ * with no known model, such as join-the-shortest-queue with finitely many servers or herding on stale
+ * information, are reported as not applicable.
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
@@ -18,11 +19,11 @@ import type { ComparableModel } from "./comparison.ts";
 
 interface Load {
   readonly settings: PolicySettings;
-  /** All requests per second. */
+  /** Total requests per second. */
   readonly arrivalRate: number;
   readonly serviceTime: number;
   readonly servers: number;
-  /** From dispatcher to server and back. */
+  /** Mean round-trip time between a dispatcher and a server, in seconds. */
   readonly roundTrip: number;
 }
 
@@ -30,7 +31,7 @@ type Answer =
   | { readonly stable: true; readonly outputs: Readonly<Record<string, number>> }
   | { readonly stable: false; readonly reason: string };
 
-/** Settings that none of the formulas represents; each must be as it is by default. */
+/** Settings that no model covers, with the default value that each must keep. */
 const PLAIN = {
   fanOut: 1,
   workers: 1,
@@ -47,7 +48,7 @@ function refuse(rule: string, got: unknown): never {
   throw new DomainError(`balancerTheory: ${rule}, got ${String(got)}`);
 }
 
-/** Reads the load, and refuses what no formula here represents. */
+/** Derives the load from a system and its workload. Throws a DomainError if no model covers them. */
 function loadOf(system: SystemSpec, workload: WorkloadSpec): Load {
   if (system.protocol !== "balancer") refuse("protocol must be balancer", system.protocol);
   const settings = system.settings as unknown as PolicySettings;
@@ -67,6 +68,7 @@ function loadOf(system: SystemSpec, workload: WorkloadSpec): Load {
   };
 }
 
+/** Throws a DomainError unless the load meets the given model assumptions. */
 function demand(load: Load, ...rules: readonly ("exponential" | "one dispatcher" | "equal servers")[]): void {
   const { dispatchers, fastServers, policy } = load.settings;
   const law = serviceOf(load.settings);
@@ -84,7 +86,7 @@ const rates = ({ settings, servers, serviceTime }: Load): number[] =>
     (_, i) => (i < settings.fastServers ? settings.fastSpeed : 1) / serviceTime,
   );
 
-/** The model of each policy that has one. */
+/** Queueing models by policy name. */
 const FORMULAS: Readonly<Record<string, (load: Load) => Answer>> = {
   random(load) {
     demand(load, "equal servers");
@@ -116,7 +118,7 @@ const FORMULAS: Readonly<Record<string, (load: Load) => Answer>> = {
       refuse(`plannedRate must be the arrival rate ${load.arrivalRate}/s`, load.settings.plannedRate);
     return staticSplit.evaluate({ serviceRates: rates(load), arrivalRate: load.arrivalRate });
   },
-  /** What it tends to once it has measured. */
+  /** The controller converges to the optimal static split once it has enough measurements. */
   controller(load) {
     demand(load, "exponential");
     return staticSplit.evaluate({ serviceRates: rates(load), arrivalRate: load.arrivalRate });
@@ -125,7 +127,10 @@ const FORMULAS: Readonly<Record<string, (load: Load) => Answer>> = {
 
 const TIME = { dimension: "time" } as const;
 
-/** The formula for a balancer's policy: mean time from a request's arrival at the dispatcher to its answer. */
+/**
+ * Predicts a load balancer's mean response time with the queueing model of its policy. The time runs from a
+ * request's arrival at the dispatcher to its reply, so it includes the round trip to the server.
+ */
 export const balancerTheory: ComparableModel & {
   fromSystem(system: SystemSpec, workload: WorkloadSpec): Load;
   evaluate(load: Load): Answer;

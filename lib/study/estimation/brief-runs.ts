@@ -1,4 +1,7 @@
-/** Short first replications: where they are of use, how short they may be, and how far they are believed. */
+/**
+ * Short initial runs, which can finish an easy point early: eligibility, run length, and confidence
+ * intervals.
+ */
 import { changes } from "../../core/features.ts";
 import { hasClients } from "../../core/no-clients.ts";
 import type { Interval } from "../../statistics/interval.ts";
@@ -8,7 +11,10 @@ import { intervalOf, partsOf } from "./estimates.ts";
 import type { MeasureReference } from "./measures.ts";
 import type { Replication } from "./task.ts";
 
-/** Whether short runs can say what long ones would: means are asked of a system that is the same from first to last. */
+/**
+ * Returns true if short runs can replace long ones: all metrics are means, the client load is constant, and
+ * there are no faults.
+ */
 export function canBeBrief({ system, workload }: PointPlan, measures: readonly MeasureReference[]): boolean {
   return (
     hasClients(workload) &&
@@ -18,14 +24,20 @@ export function canBeBrief({ system, workload }: PointPlan, measures: readonly M
   );
 }
 
-/** Operations of a short replication: more where links, closed rounds or bursts are long, and enough for every quantile. */
+/**
+ * Returns the number of operations in a short run. The minimum is scaled up for systems whose default run is
+ * longer (slow links, closed loops, or long bursts). It also leaves at least 5 samples beyond each quantile.
+ */
 export function briefLength(plan: PointPlan, least: number, quantiles: readonly number[]): number {
   const { operations } = defaultLengths(plan.system, plan.workload);
   const beyond = quantiles.map((p) => 5 / Math.min(p, 1 - p) - 1e-9);
   return Math.ceil(Math.max((least * operations) / LEAST_OPERATIONS, ...beyond));
 }
 
-/** The interval of a mean, and of a latency the wider one that the parts of its replications give. */
+/**
+ * Returns the confidence interval of a mean. For a latency, widens it if the batch means within the runs
+ * imply a wider one.
+ */
 export function cautiousInterval(
   replications: readonly Replication[],
   reference: MeasureReference,

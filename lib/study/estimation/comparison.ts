@@ -1,7 +1,8 @@
 /**
- * Models beside simulations: predictions made before the run, verdicts after it, and what a model leaves out.
+ * Compares analytical models with simulations. Predictions are made before the runs, and verdicts after them.
  *
- * Simulator and model meet only here. They share the system's description and nothing else.
+ * This is the only module that connects the two. A model and the simulator share nothing but the description
+ * of the system, so each is an independent check of the other.
  */
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
 import { type Feature, unrepresented } from "../../core/features.ts";
@@ -23,7 +24,7 @@ import {
   referenceText,
 } from "./measures.ts";
 
-/** What a study needs of a model; every model of the index fits. */
+/** The interface that a study requires of a model. Every built-in model implements it. */
 export interface ComparableModel {
   readonly id: string;
   readonly title: string;
@@ -37,27 +38,34 @@ export interface ComparableModel {
   fromSystem?(system: SystemSpec, workload: WorkloadSpec): object;
 }
 
-/** An output that predicts a measure, with what difference does not matter there. */
+/** The model output that predicts a metric, with the tolerance for that comparison. */
 export interface Predicted {
   readonly output: string;
   readonly tolerance: Tolerance;
 }
 
-/** How a model is held against the simulation. */
+/** Options for comparing a model with the simulation. */
 export interface CompareOptions<P> {
-  /** What difference does not matter, stated before the run: 0.05 is 5 % of the prediction. */
+  /**
+   * Largest difference that counts as agreement, chosen before the runs. A value of 0.05 means 5% of the
+   * prediction.
+   */
   readonly tolerance: Tolerance;
   /**
-   * Which output predicts which measure: `{ clientLatency: "responseTime", "commitLatency.p99": "quantile" }`, where
-   * it needs one with a tolerance of its own: `{ "commitLatency.p99": { output: "quantile", tolerance: 0.1 } }`.
-   * Default: outputs that have the name of a measure.
+   * Maps each metric to the model output that predicts it: `{ clientLatency: "responseTime",
+   * "commitLatency.p99": "quantile" }`. An entry can have its own tolerance: `{ "commitLatency.p99": {
+   * output: "quantile", tolerance: 0.1 } }`. By default, each output is compared with the metric of the same
+   * name.
    */
   readonly map?: Readonly<Record<string, string | Predicted>>;
-  /** Inputs of a model that cannot read them from a system, or other inputs than those it reads. */
+  /**
+   * Returns the model's inputs at a point. Required if the model cannot derive them from the system.
+   * Otherwise, it overrides the derived inputs.
+   */
   readonly inputs?: (point: P, system: SystemSpec, workload: WorkloadSpec) => object;
 }
 
-/** A model as it was asked to compare. */
+/** A validated `compareWith` call: the model and its comparison options. */
 export interface CompareSpec {
   readonly model: ComparableModel;
   readonly tolerance: Tolerance;
@@ -67,45 +75,48 @@ export interface CompareSpec {
   readonly protocols?: readonly string[];
 }
 
-/** What a model says about one point. */
+/** A model's prediction for one point. */
 export interface Prediction {
   readonly model: string;
-  /** All outputs; null when it is unstable there or does not apply. */
+  /** All model outputs, or null if the model is unstable or does not apply at this point. */
   readonly outputs: Readonly<Record<string, number>> | null;
-  /** The model's reason when it has no steady state. */
+  /** Why the model has no steady state, or null. */
   readonly unstable: string | null;
-  /** Why the model does not apply, when it does not. */
+  /** Why the model does not apply, or null. */
   readonly inapplicable: string | null;
-  /** Features that the system uses and the model leaves out. */
+  /** Features that the system uses but the model ignores. */
   readonly notRepresented: readonly Feature[];
   /** Protocol settings that were changed and that the model does not read. Absent if there are none. */
   readonly ignoredSettings?: readonly string[];
 }
 
-/** Lists everything about a system that a prediction leaves out. */
+/** Lists the features and settings of a system that a prediction ignores. */
 export const ignoredBy = (prediction: Prediction | undefined): string[] => [
   ...(prediction?.notRepresented ?? []),
   ...(prediction?.ignoredSettings ?? []),
 ];
 
-/** One measure at one point against one model. */
+/** The result of comparing one metric with one model at one point. */
 export interface Comparison {
   readonly model: string;
-  /** `commitLatency`, `commitLatency.p99`. */
+  /** Name of the metric, such as `commitLatency` or `commitLatency.p99`. */
   readonly measure: string;
-  /** In SI; null where the model is unstable or does not apply. */
+  /** Predicted value in SI units, or null if the model is unstable or does not apply. */
   readonly prediction: number | null;
-  /** The model's reason when it is unstable. */
+  /** Why the model has no steady state, or null. */
   readonly unstable: string | null;
-  /** (simulated − prediction)/|prediction|; null without both, and for latencies where too many requests had no answer. */
+  /**
+   * Relative error, (simulated − prediction)/|prediction|. Null if either value is missing, or if the metric
+   * is a latency and too many requests were not served.
+   */
   readonly error: number | null;
-  /** null where the model does not apply. */
+  /** Null if the model does not apply. */
   readonly verdict: Verdict | null;
-  /** Features that the system uses and the model leaves out. */
+  /** Features that the system uses but the model ignores. */
   readonly notRepresented: readonly Feature[];
 }
 
-/** Reads a `compareWith` call. */
+/** Validates the arguments of a `compareWith` call. */
 export function readCompare<P>(model: ComparableModel, options: CompareOptions<P>): CompareSpec {
   if (typeof model?.evaluate !== "function" || typeof model.id !== "string")
     throw new UsageError(`study: compareWith needs a model, got ${show(model)}`);
@@ -128,7 +139,7 @@ export function readCompare<P>(model: ComparableModel, options: CompareOptions<P
   };
 }
 
-/** Checks a tolerance by the rule that will use it. */
+/** Validates a tolerance by passing it to `verdict`, which throws if it is invalid. */
 function checkTolerance(tolerance: Tolerance): void {
   verdict({ low: 1, high: 1 }, 1, tolerance);
 }
@@ -159,9 +170,10 @@ function readMap(
 }
 
 /**
- * What a model is given at a point.
- *
- * @throws DomainError where it would have to read a load whose roles arrive in different ways
+ * Returns a model's inputs at a point. Inputs given by the user take precedence over those derived from the
+ * system.
+ * @throws DomainError if the inputs must be derived from a workload whose roles have different arrival
+ *   processes
  */
 export function inputsOf(
   { inputs, model }: CompareSpec,
@@ -177,10 +189,9 @@ export function inputsOf(
 }
 
 /**
- * Asks a model about a point.
- *
- * @throws UsageError when inputs are wrong in name; a DomainError says that the model does not apply and is kept as
- * its answer
+ * Evaluates a model at a point. If the model throws a DomainError, the prediction records it as the reason
+ * why the model does not apply.
+ * @throws UsageError if an input has an unknown name
  */
 export function predict(
   spec: CompareSpec,
@@ -206,7 +217,7 @@ export function predict(
       unread.length === 0 || hasOwnInputs(spec, plan) ? nothing : { ...nothing, ignoredSettings: unread };
     if (!answer.stable) return { ...known, unstable: answer.reason };
     const { outputs } = answer;
-    // Some things are left out only where processors are busy.
+    // Some ignored features matter only at high CPU utilization.
     const busiest = outputs.busiestCpu ?? outputs.cpuUtilisation ?? 0;
     return { ...known, outputs, notRepresented: unrepresented(model, system, workload, busiest) };
   } catch (error) {
@@ -215,7 +226,7 @@ export function predict(
   }
 }
 
-/** What every model says of every point, one step each. */
+/** Evaluates every model at every point, yielding once per point. */
 export function* predictAll(
   plans: readonly PointPlan[],
   compared: readonly CompareSpec[],
@@ -230,13 +241,16 @@ export function* predictAll(
   return all;
 }
 
-/** Whether the user states the model's inputs. They may then account for a setting without reading it. */
+/**
+ * Returns true if the user supplies the model's inputs, which may then account for a setting without reading
+ * it.
+ */
 const hasOwnInputs = (
   { inputs }: CompareSpec,
   plan: Pick<PointPlan, "point" | "system" | "workload">,
 ): boolean => (inputs?.(plan.point, plan.system, plan.workload) ?? null) !== null;
 
-/** Refuses a model that applies to none of the points. */
+/** Throws a DomainError if a model applies to none of the points. */
 export function refuseInapplicable(predictions: readonly Prediction[]): void {
   const reasons = predictions.map((prediction) => prediction.inapplicable);
   if (reasons.length > 0 && reasons.every((reason) => reason !== null))
@@ -245,19 +259,19 @@ export function refuseInapplicable(predictions: readonly Prediction[]): void {
     );
 }
 
-/** What was simulated at a point, for judging a model. */
+/** The simulation results at a point that a model is checked against. */
 export interface Simulated {
   readonly state: LoadState;
   readonly estimates: Estimates | null;
-  /** Share of the requests that were not served. */
+  /** Fraction of requests that were not served. */
   readonly unserved: number;
 }
 
 /**
- * Judges every measure of one model at one point.
+ * Returns the verdict on each metric that a model predicts at one point.
  *
- * A formula's latency is that of every request. Where a relevant share was never served, the answered few say nothing for it: it
- * differs, and no error is given.
+ * A model predicts the latency of all requests, but the simulation measures only those that were served. If a
+ * significant fraction was not served, the verdict is "differs" and the error is null.
  */
 export function compare(
   spec: CompareSpec,
@@ -286,13 +300,13 @@ export function compare(
   });
 }
 
-/** The model sees no steady state: right where the simulation has none either. */
+/** Returns the verdict when the model predicts instability. It agrees if the simulation is also unstable. */
 function unstableVerdict(state: LoadState): Verdict {
   if (state === "unstable") return "agrees";
   return hasMeans(state) ? "differs" : "undecided";
 }
 
-/** The model predicts a steady state that the simulation does not show. */
+/** Returns the verdict when the model predicts a steady state but the simulation has no estimate. */
 function steadyVerdict(state: LoadState): Verdict {
   return state === "unstable" ? "differs" : "undecided";
 }

@@ -1,16 +1,18 @@
 /**
- * What a point's mean latency owes to the luck of its random numbers, told by numbers whose means are known.
+ * Reduces the variance of a point's mean latency with control variates.
  *
- * Every purpose of a run draws from a stream of its own. So arrivals, service times and disk writes are drawn again from the
- * run's seed, and nothing is asked of the run itself. The controls are
+ * Each source of randomness in a run has its own stream, so arrivals, service times, and disk writes can be
+ * replayed from the run's seed without instrumenting the run. The controls are:
  *
- * - the wait in a queue that hears the same arrivals, by Lindley's recursion (Proc. Cambridge Phil. Soc. 48, 1952), whose mean
- *   is Pollaczek and Khinchine's: one server as fast as all that the system has, as busy as its busiest machine, or as many
- *   queues as there are servers that are chosen at random;
- * - the time between arrivals, and the service where requests bring it with them;
- * - the squares of the disks' write times: a write under way is waited for by their mean over twice the mean time.
+ * - The waiting time in a reference queue with the same arrivals, computed by Lindley's recursion (Proc.
+ *   Cambridge Phil. Soc. 48, 1952). The Pollaczek–Khinchine formula gives its mean. The reference is a single
+ *   server with the system's total capacity and the utilization of its bottleneck. If requests are routed at
+ *   random, it is one queue per server.
+ * - The interarrival time, and the service time if the protocol samples one per request.
+ * - The squared disk write time, because the mean residual time of a write in progress is E[S²]/(2 E[S]).
  *
- * Each mean is the control's own and exact, so that a poor likeness to the system costs gain and never truth.
+ * The mean of each control is known exactly. A reference queue that matches the system poorly therefore
+ * removes less variance, but does not bias the estimate.
  */
 import { type Distribution, deterministic, distributionFrom } from "../../core/distributions.ts";
 import { hasClients } from "../../core/no-clients.ts";
@@ -36,23 +38,36 @@ import { LATENCY_NAMES, type LatencyName, type MeasureReference } from "./measur
 import type { Replication } from "./task.ts";
 
 /**
- * Replications from which on their own spread decides. Fewer may agree by chance, and a rule that stops where an interval is
- * narrow finds those that do: of Raft's studies at 90 % load one in eight ended so, a third of them wrong.
+ * Number of runs needed before the stopping rule trusts the sample variance of the adjusted means. Fewer runs
+ * may agree by chance, and sequential stopping favors those that do. Without this minimum, one in eight Raft
+ * studies at 90% load stopped that way, and a third of those were wrong.
  */
 export const PILOT = 13;
-/** Of the variance: what controls must explain to be used. Less is soon lost again on slopes that are not quite known. */
+/**
+ * Minimum fraction of the variance that the controls must explain to be used. A smaller gain is lost to the
+ * error in the estimated regression coefficients.
+ */
 export const GAIN = 0.36;
-/** Above this share of its time a server has no rest, and its queue no mean to speak of. */
+/** Utilization at which the reference queue counts as saturated, so that its mean wait is unusable. */
 const MOST_BUSY = 0.99;
-/** Relative error of sums over many latencies: what controls explain whole, as of M/M/1, is known no better. */
+/**
+ * Minimum relative half-width of a confidence interval. It covers floating-point error when the controls
+ * explain all of the variance, as for M/M/1.
+ */
 const ROUNDING = 1e-9;
-/** Parts of a replication, as many as it reports. */
+/** Number of batches per run. Must match the length of `Replication.eighths`. */
 const PARTS = 8;
 
-/** Numbers by part and by control, each relative to its mean: 0 where there was no luck. */
+/**
+ * Control values of one run, indexed by batch and then by control. Each is a relative deviation from the
+ * control's known mean.
+ */
 export type Heard = readonly (readonly number[])[];
 
-/** The controls of one point's latencies: used from the look on that shows a gain, and then to the end. */
+/**
+ * Control variates for one point's latencies. Once they show a large enough gain, they stay in use for that
+ * point.
+ */
 export class ControlVariates {
   private readonly plan: PointPlan;
   private readonly warmUp: number;
@@ -68,21 +83,25 @@ export class ControlVariates {
     this.seedOf = seedOf;
   }
 
-  /** Takes in further replications, and looks whether they gain by the controls. */
+  /** Refits the regression to all runs so far, and enables the controls if they explain enough variance. */
   hear(replications: readonly Replication[]): void {
-    if (!replications.every(({ eighths }) => eighths)) return; // too short, or of an old journal
+    // No batch means: a short run or an older journal.
+    if (!replications.every(({ eighths }) => eighths)) return;
     this.machines ??= { queue: queueOf(this.plan, replications), disks: writesOf(this.plan, replications) };
     if (!Number.isFinite(this.machines.queue.meanWait)) return;
     this.line = controlLine(this.partsOf(replications));
     this.isUsed ||= this.line.unexplained < 1 - GAIN;
   }
 
-  /** The controls of replications that were heard, part by part; null where there is no queue to hear. */
+  /** Returns the control values of each run, or null if no regression has been fitted. */
   controlsOf(replications: readonly Replication[]): readonly Heard[] | null {
     return this.line === null ? null : replications.map((_, i) => this.hearing(i));
   }
 
-  /** The interval of a latency's mean, or null where the controls are not used for it. */
+  /**
+   * Returns the adjusted confidence interval of a mean latency, or null if the controls do not apply to this
+   * metric or are not in use.
+   */
   intervalOf(
     replications: readonly Replication[],
     { measure, statistic }: MeasureReference,
@@ -103,8 +122,9 @@ export class ControlVariates {
   }
 
   /**
-   * The interval by which it is decided whether to go on. Before the pilot is complete it is as wide as without controls, and
-   * counts the spread that they are known to have in place of the one that a few replications happen to show.
+   * Returns the confidence interval for the stopping rule. With fewer than `PILOT` runs, it is about as wide
+   * as the unadjusted interval. The variance due to the controls is then computed from `PILOT` seeds, because
+   * a few runs may underestimate it.
    */
   lookAt(replications: readonly Replication[], measure: MeasureReference, level: number): Interval | null {
     const interval = this.intervalOf(replications, measure, level);
@@ -124,7 +144,10 @@ export class ControlVariates {
     }));
   }
 
-  /** The controls of a replication, whether or not it is ever simulated. */
+  /**
+   * Returns the control values of a run. They depend only on its seed, so the run need not have been
+   * simulated.
+   */
   private hearing(replication: number): Heard {
     while (this.heard.length <= replication) {
       const streams = randomStreams(this.seedOf(this.heard.length));
@@ -137,7 +160,9 @@ export class ControlVariates {
   }
 }
 
-/** Whether a point's luck can be heard: operations come by chance and evenly, as one stream, and nothing fails. */
+/**
+ * Returns true if control variates apply to a point: it has a single Poisson arrival stream and no faults.
+ */
 export function isHeard({ system, workload }: PointPlan): boolean {
   const { arrivals, roles = [] } = workload;
   return (
@@ -148,25 +173,34 @@ export function isHeard({ system, workload }: PointPlan): boolean {
   );
 }
 
-/** What works off the arrivals: one server as fast as all together, or each by itself where requests are split at random. */
+/**
+ * The reference queue: one server with the combined speed of all servers, or one queue per server if requests
+ * are routed at random.
+ */
 interface Queue {
   readonly rate: number;
-  /** Of one request, at one server. */
+  /** Service time of one request on one server. */
   readonly law: Distribution;
-  /** Servers that share each request's work. */
+  /** Number of servers pooled into one fast server. */
   readonly together: number;
-  /** Queues side by side. */
+  /** Number of parallel queues. */
   readonly apart: number;
-  /** What service and server are drawn from, in a run with these streams; absent where nothing is drawn. */
+  /**
+   * Returns a run's random streams for service times and server choice. A stream is absent if that value is
+   * not random.
+   */
   readonly draws: (streams: RandomStreams) => {
     readonly random?: RandomStream;
     readonly choice?: RandomStream;
   };
-  /** Exact, in seconds; NaN where there is none. */
+  /** Exact mean waiting time in seconds, or NaN if the queue is idle or saturated. */
   readonly meanWait: number;
 }
 
-/** Requests bring their service with them, or each takes as long as the busiest machine worked for one. */
+/**
+ * Builds the reference queue. The service time is the protocol's own distribution if it has one, and
+ * otherwise the measured service demand at the bottleneck.
+ */
 function queueOf({ system, workload, protocol }: PointPlan, replications: readonly Replication[]): Queue {
   const { arrivals } = workload;
   const rate = arrivals.process === "poisson" ? arrivals.rate : Number.NaN;
@@ -182,7 +216,10 @@ function queueOf({ system, workload, protocol }: PointPlan, replications: readon
   return { rate, law, together, apart, draws: (streams) => draws(streams) ?? {}, meanWait };
 }
 
-/** Seconds that the busiest processor or port worked for an operation; three digits, which hardly depend on chance. */
+/**
+ * Returns the service demand per operation at the busiest CPU or link, in seconds. Rounding to three digits
+ * removes most of the sampling noise.
+ */
 function workOf(replications: readonly Replication[]): number {
   const each = replications.map(
     ({ scalars }) => Math.max(scalars.cpuUtilisationMax, scalars.egressUtilisationMax) / scalars.throughput,
@@ -190,7 +227,7 @@ function workOf(replications: readonly Replication[]): number {
   return Number(Moments.of(each).mean.toPrecision(3));
 }
 
-/** One request in a queue. */
+/** One request's passage through the reference queue. */
 interface Served {
   readonly wait: number;
   readonly gap: number;
@@ -198,13 +235,16 @@ interface Served {
   readonly leaves: number;
 }
 
-/** Mean wait, time between arrivals and service of the measured operations, by part. */
+/**
+ * Replays the reference queue. Returns, for each batch of measured operations, the relative deviations of the
+ * mean wait, interarrival time, and service time.
+ */
 function hearQueue(plan: PointPlan, warmUp: number, queue: Queue, streams: RandomStreams): number[][] {
   const arrivals = arrivalProcess(plan.workload.arrivals, streams.stream("arrivals"));
   const { rate, law, together, apart, meanWait } = queue;
   const { random, choice } = queue.draws(streams);
   const served: Served[] = [];
-  /** When each queue will have worked off what it has. */
+  /** Time at which each queue next becomes idle. */
   const idle = new Float64Array(apart);
   let now = 0;
   for (let i = -warmUp; arrivals !== null && i < plan.operations; i++) {
@@ -216,7 +256,7 @@ function hearQueue(plan: PointPlan, warmUp: number, queue: Queue, streams: Rando
     idle[server] = begins + work / together;
     if (i >= 0) served.push({ wait: begins - now, gap, work, leaves: idle[server] });
   }
-  // Parts are of operations as they end: of queues side by side some overtake others.
+  // Batches are formed in completion order, which differs from arrival order with parallel queues.
   if (apart > 1) served.sort((a, b) => a.leaves - b.leaves);
   const sums = Array.from({ length: PARTS }, () => ({ count: 0, wait: 0, gap: 0, work: 0 }));
   for (const [i, one] of served.entries()) {
@@ -233,15 +273,18 @@ function hearQueue(plan: PointPlan, warmUp: number, queue: Queue, streams: Rando
   ]);
 }
 
-/** What one node's disk draws in a replication. */
+/** The writes to one node's disk during a run. */
 interface DiskWrites {
   readonly node: number;
   readonly law: Distribution;
-  /** In each part, roughly. */
+  /** Approximate number of writes per batch. */
   readonly count: number;
 }
 
-/** As many writes as keep each disk as busy as the busiest was; none of disks whose times are constant or have no variance. */
+/**
+ * Estimates each disk's number of writes from the utilization of the busiest disk. Omits disks whose write
+ * time has zero or infinite variance.
+ */
 function writesOf({ system, operations }: PointPlan, replications: readonly Replication[]): DiskWrites[] {
   const seconds = Moments.of(
     replications.map(({ scalars }) => (scalars.diskUtilisationMax * operations) / scalars.throughput),
@@ -256,7 +299,9 @@ function writesOf({ system, operations }: PointPlan, replications: readonly Repl
   });
 }
 
-/** Mean square of the disks' write times, by part. */
+/**
+ * Replays the disk writes. Returns, for each batch, the relative deviation of the mean squared write time.
+ */
 function hearDisks(disks: readonly DiskWrites[], warmUp: number, streams: RandomStreams): number[] {
   const parts = Array.from({ length: PARTS }, () => 0);
   for (const { node, law, count } of disks) {

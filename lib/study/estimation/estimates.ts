@@ -1,4 +1,4 @@
-/** From replications to estimates: every number with its interval. */
+/** Computes estimates with confidence intervals from independent runs. */
 import { neverName, readMomentName, timeName } from "../../simulation/moment-names.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { countedInterval, shareOfRuns } from "../../statistics/counted.ts";
@@ -20,18 +20,26 @@ import {
 } from "./measures.ts";
 import type { LatencySample, Replication } from "./task.ts";
 
-/** A measure at one point: its mean with an interval, and for latencies the quantiles. SI units. */
+/**
+ * The estimate of a metric at one point: its mean with a confidence interval and, for latencies, its
+ * quantiles. Values are in SI units.
+ */
 export interface Estimate extends Interval {
-  /** By label: `p50`, `p99`. A quantile is missing where a replication has too few answers for it. */
+  /**
+   * Quantiles by label, such as `p50` or `p99`. A quantile is omitted if any run has too few samples for it.
+   */
   readonly quantiles: Readonly<Record<string, Interval>>;
 }
 
-/** All measures of one point. */
+/** The estimates of all metrics at one point, by metric name. */
 export type Estimates = ByMeasure<Estimate>;
 
 const NONE: Estimate["quantiles"] = Object.freeze({});
 
-/** An estimate without quantiles, or with some. Field by field: a copy by `...` takes three times as much memory. */
+/**
+ * Builds an estimate. Fields are copied one by one, because an object made by spreading uses three times as
+ * much memory.
+ */
 export function estimateOf(
   { mean, low, high, halfWidth, level, n }: Interval,
   quantiles: Estimate["quantiles"] = NONE,
@@ -39,7 +47,7 @@ export function estimateOf(
   return { mean, low, high, halfWidth, level, n, quantiles };
 }
 
-/** A latency's sample, or that of an observed measure; undefined where there was no value. */
+/** Returns a run's sample of a latency or other observed metric, or undefined if it has no values. */
 const sampleOf = (replication: Replication, name: string): LatencySample | undefined =>
   replication.latencies[name as LatencyName] ?? replication.observed?.[name];
 
@@ -59,14 +67,14 @@ function quantilesOf(
   return Object.fromEntries(known.map((p, i) => [quantileLabel(p), intervals[i]]));
 }
 
-/** Estimates every measure from at least 2 replications with answers. */
+/** Estimates every metric. Requires at least 2 runs with successful operations. */
 export function estimate(
   replications: readonly Replication[],
   quantiles: readonly number[],
   level: number,
 ): Estimates {
   const all: Record<string, Estimate> = { ...estimateOwn(replications, quantiles, level) };
-  // Clients beside the leader see what it sees, and such a replication has one sample for both.
+  // If clients are colocated with the leader, both latencies share one sample, so estimate it only once.
   const isOne = replications.every(({ latencies }) => latencies.commitLatency === latencies.clientLatency);
   for (const name of LATENCY_NAMES) {
     if (isOne && name !== LATENCY_NAMES[0]) {
@@ -82,7 +90,10 @@ export function estimate(
   return { ...all, ...estimateShares(replications, level) } as Estimates;
 }
 
-/** What became of the requests: known whether or not there were answers; empty where there were no requests. */
+/**
+ * Estimates the fractions of failed and unanswered requests. This works even if no request succeeded. The
+ * result is empty if there were no requests.
+ */
 export const estimateShares = (
   replications: readonly EndedRequests[],
   level: number,
@@ -105,7 +116,9 @@ function requestShare(
   return countedInterval(runs, { isShare: true }, level);
 }
 
-/** The interval of a number that every protocol has; utilisations are shares. */
+/**
+ * Returns the confidence interval of a per-run metric that all protocols have. Utilizations are capped at 1.
+ */
 export const scalarInterval = (
   replications: readonly Replication[],
   name: ScalarName,
@@ -118,8 +131,9 @@ export const scalarInterval = (
   );
 
 /**
- * Estimates a protocol's own measures, those that every replication could measure, and moments after a fault: the share of
- * runs in which one never came, and its time where it always did.
+ * Estimates the protocol-specific metrics that every run could measure, and the recovery times after faults.
+ * For a recovery time, it estimates the fraction of runs that never recovered, and the time itself if all of
+ * them did.
  */
 export function estimateOwn(
   replications: readonly Replication[],
@@ -142,8 +156,9 @@ export function estimateOwn(
 }
 
 /**
- * The interval of a protocol's own measure; undefined where there was nothing to measure. Counted events have one that holds for
- * rare ones and for none; of anything else every replication must have a value, and one that is never below 0 is cut off there.
+ * Returns the confidence interval of a protocol-specific metric, or undefined if there is not enough data.
+ * The interval of an event count stays valid for rare events and for zero events. Any other metric needs a
+ * value from every run.
  */
 function ownInterval(
   replications: readonly Replication[],
@@ -158,10 +173,9 @@ function ownInterval(
 }
 
 /**
- * The interval of a mean over replications. One of a time, a rate or a share is cut off where no such thing can be: what is
- * below 0 in no replication is not below 0 on average.
- *
- * @param most largest possible value: 1 for a share
+ * Returns the confidence interval of a mean over independent runs, clamped to the possible range. The lower
+ * bound is clamped to 0 if no value is negative, as for a time, a rate, or a fraction.
+ * @param most largest possible value, such as 1 for a fraction
  */
 export function meanInterval(
   values: readonly number[],
@@ -177,8 +191,9 @@ export function meanInterval(
 }
 
 /**
- * A run that ended before the moment came tells only that it takes longer (it is right-censored): no mean can be made of
- * such runs, and one of the others would be too low.
+ * Estimates a recovery time and the fraction of runs that never recovered. A run that ends before recovery is
+ * right-censored. If any run is censored, the time is omitted, because the mean of the other runs would be
+ * biased low.
  */
 function estimateMoment(
   name: string,
@@ -195,22 +210,27 @@ function estimateMoment(
   return [[name, estimateOf(meanInterval(sorted, level), Object.fromEntries(ofTime))], never];
 }
 
-/** The times of the runs that had the fault, ascending. */
+/** Returns the recovery times of the runs in which the fault occurred, in ascending order. */
 const struck = (values: readonly number[]): number[] =>
   values.filter((value) => !Number.isNaN(value)).sort((a, b) => a - b);
 
-/** Of at least one run. */
+/**
+ * Returns the confidence interval of the fraction of runs that never recovered. Requires at least one run.
+ */
 const neverInterval = (values: readonly number[], level: number): Interval =>
   shareOfRuns(
     values.map((value) => value === Number.POSITIVE_INFINITY),
     level,
   ) as Interval;
 
-/** Whether so many independent values bound a quantile on both sides. */
+/**
+ * Returns true if `count` independent values are enough for a two-sided confidence interval of the quantile
+ * `p`.
+ */
 const hasQuantile = (count: number, p: number, level: number): boolean =>
   Math.max(p, 1 - p) ** count <= (1 - level) / 2;
 
-/** Without what else an estimate has: ranks that it rests on, quantiles. */
+/** Copies the fields of an interval, dropping extras such as ranks and quantiles. */
 export const intervalOnly = ({ mean, low, high, halfWidth, level, n }: Interval): Interval => ({
   mean,
   low,
@@ -220,7 +240,10 @@ export const intervalOnly = ({ mean, low, high, halfWidth, level, n }: Interval)
   n,
 });
 
-/** What the precision of a moment is asked of: its time or a quantile; the share of runs without it where there are some. */
+/**
+ * Returns the confidence interval that the stopping rule uses for a recovery time. It is that of the mean or
+ * quantile, or, if any run is censored, that of the fraction of runs that never recovered.
+ */
 function momentInterval(
   values: readonly number[],
   { measure, statistic }: MeasureReference,
@@ -229,17 +252,17 @@ function momentInterval(
   const sorted = struck(values);
   if (sorted.length < 2) return undefined;
   const isCensored = sorted[sorted.length - 1] === Number.POSITIVE_INFINITY;
-  const n = values.length; // a replication without the fault is one more to go by all the same
+  const n = values.length; // Runs without the fault still count toward the limit on runs.
   if (isCensored || readMomentName(measure)?.never) return { ...neverInterval(sorted, level), n };
   const mean = replicationInterval(sorted, level);
   const p = quantileOfLabel(statistic);
   if (p === undefined) return { ...mean, n };
-  // Too few yet to bound it: as good as unknown.
+  // With too few runs to bound the quantile, report a relative half-width of 100%.
   const isBounded = hasQuantile(sorted.length, p, level);
   return { ...(isBounded ? quantileInterval(sorted, p, level) : { ...mean, halfWidth: mean.mean }), n };
 }
 
-/** The interval of one measure or quantile from replications, for deciding whether to go on. */
+/** Returns the confidence interval of one metric or quantile, for use by the stopping rule. */
 export function intervalOf(
   replications: readonly Replication[],
   { measure, statistic }: MeasureReference,
@@ -264,7 +287,10 @@ export function intervalOf(
   return values.some(Number.isNaN) ? undefined : meanInterval(values, level);
 }
 
-/** Eighths of each replication, in order; null for what is not the latency that clients see, and of too short ones. */
+/**
+ * Returns the eight batch means of each run, in order. Returns null if the metric is not the latency that
+ * clients see, or if any run is too short.
+ */
 export function partsOf(replications: readonly Replication[], measure: string): (readonly number[])[] | null {
   const isSeen = ({ latencies: { commitLatency, clientLatency } }: Replication): boolean =>
     measure === "clientLatency" ||
@@ -273,7 +299,7 @@ export function partsOf(replications: readonly Replication[], measure: string): 
   return parts.length === replications.length ? parts : null;
 }
 
-/** The estimate that a reference names, or `undefined` when there is none. */
+/** Returns the estimate of the given metric and statistic, or undefined if there is none. */
 export function pickEstimate(
   estimates: Estimates | null,
   { measure, statistic }: MeasureReference,

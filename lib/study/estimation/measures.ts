@@ -1,4 +1,7 @@
-/** What a study measures: names, units, and how a reference such as `commitLatency.p99` is read. */
+/**
+ * Defines the metrics of a study, with their names and units, and parses references such as
+ * `commitLatency.p99`.
+ */
 
 import { DomainError, nearest, show, unknownName } from "../../core/errors.ts";
 import { preferredName, storedKey } from "../../core/preferred-names.ts";
@@ -11,15 +14,15 @@ import { observedNames } from "../../simulation/observations.ts";
 import type { OwnMeasure, TalliedMeasure } from "../../simulation/own-measures.ts";
 import { roleInfo, roleLatencies, roleOfMeasure } from "../../simulation/role-names.ts";
 
-/** One measure. */
+/** Description of a metric. */
 export interface MeasureInfo {
   readonly dimension: Dimension;
-  /** As on an axis. */
+  /** Label for chart axes. */
   readonly title: string;
   readonly meaning: string;
 }
 
-/** Latencies have a distribution: mean and quantiles. */
+/** Latency metrics, which have quantiles as well as a mean. */
 export const LATENCIES = {
   commitLatency: {
     dimension: "time",
@@ -35,7 +38,7 @@ export const LATENCIES = {
   },
 } as const satisfies Readonly<Record<string, MeasureInfo>>;
 
-/** One number a replication. */
+/** Metrics with a single value per run. */
 export const SCALARS = {
   throughput: {
     dimension: "rate",
@@ -79,7 +82,7 @@ export const SCALARS = {
   },
 } as const satisfies Readonly<Record<string, MeasureInfo>>;
 
-/** What became of the requests: a latency is of the answered ones alone. */
+/** Fractions of requests that did not succeed. Latencies exclude these requests. */
 export const SHARES = {
   unansweredShare: {
     dimension: "one",
@@ -93,7 +96,7 @@ export const SHARES = {
   },
 } as const satisfies Readonly<Record<string, MeasureInfo>>;
 
-/** What a system with prices costs. */
+/** Cost metrics, available if the system has prices. */
 export const COSTS = {
   monthlyCost: {
     dimension: "one",
@@ -116,12 +119,14 @@ export type MeasureName = LatencyName | ScalarName | ShareName;
 export const LATENCY_NAMES = Object.keys(LATENCIES) as LatencyName[];
 export const SCALAR_NAMES = Object.keys(SCALARS) as ScalarName[];
 export const SHARE_NAMES = Object.keys(SHARES) as ShareName[];
-/** What protocols measure of their own; protocols that share a name mean the same by it. */
+/**
+ * Protocol-specific metrics of all built-in protocols. If several define the same name, the last one wins.
+ */
 const OWN: Readonly<Record<string, MeasureInfo>> = Object.assign(
   {},
   ...[...protocolIndex.values()].map((protocol) => protocol.measures ?? {}),
 );
-/** Every measure, latencies first, those of single protocols last. */
+/** All built-in metrics, with latencies first and protocol-specific metrics last. */
 export const MEASURES: Readonly<Record<MeasureName, MeasureInfo> & Record<string, MeasureInfo>> = {
   ...LATENCIES,
   ...SCALARS,
@@ -130,8 +135,8 @@ export const MEASURES: Readonly<Record<MeasureName, MeasureInfo> & Record<string
   ...OWN,
 };
 /**
- * What a measure is where these protocols ran: what they say of it themselves goes first, for another protocol may mean something
- * else by the same name. Also one that begins at a fault.
+ * Returns the description of a metric, including role latencies and recovery times. Definitions by the given
+ * protocols take precedence, because another protocol may use the same name for something else.
  */
 export const measureInfo = (name: string, protocols: readonly string[] = []): MeasureInfo =>
   protocols.flatMap((protocol) => ownMeasure(protocol, name))[0] ??
@@ -143,7 +148,10 @@ const ownMeasure = (protocol: string, name: string): MeasureInfo[] => {
   const { measures = {} } = findProtocol(protocol) ?? {};
   return Object.hasOwn(measures, name) ? [measures[name]] : [];
 };
-/** Whether a measure has percentiles: latencies, those of roles too, and what protocols observe one by one. */
+/**
+ * Returns true if a metric has quantiles: a latency, a role's latency, or a value that a protocol observes
+ * per event.
+ */
 export const hasQuantiles = (name: string): boolean =>
   (LATENCY_NAMES as string[]).includes(name) ||
   roleOfMeasure(name) !== undefined ||
@@ -152,40 +160,43 @@ const observedMeasures = (): string[] =>
   [...protocolIndex.values(), ...ownProtocols().map(({ protocol }) => protocol)].flatMap(({ measures }) =>
     observedNames(measures),
   );
-/** Whether a measure is, where these protocols ran, the share of some trials that had an event. */
+/**
+ * Returns true if, for the given protocols, a metric is the fraction of trials in which an event occurred.
+ */
 export const isCountedShare = (name: string, protocols: readonly string[]): boolean =>
   (SHARE_NAMES as string[]).includes(name) ||
-  // A decision has measures that no study knows.
+  // A decision can define metrics that are not registered here.
   (
     (measureInfo(name, protocols) as Partial<OwnMeasure> | undefined)?.of as
       | Partial<TalliedMeasure>
       | undefined
   )?.isShare === true;
-/** Every measure, those of protocols that users have defined last. */
+/** Lists the names of all metrics, with those of user-defined protocols last. */
 export const measureNames = (): string[] => [
   ...new Set([...Object.keys(MEASURES), ...Object.keys(definedMeasures())]),
 ];
 const definedMeasures = (): Readonly<Record<string, MeasureInfo>> =>
   Object.assign({}, ...ownProtocols().map(({ protocol }) => protocol.measures ?? {}));
-/** Measures of every protocol. */
+/** Names of the metrics that all protocols have. */
 export const GENERAL_NAMES: readonly string[] = [...LATENCY_NAMES, ...SCALAR_NAMES, ...SHARE_NAMES];
 
-/** What the commit latency is called where nothing is committed. */
+/** Name and title of the commit latency for protocols that commit nothing, such as a queue. */
 const ANSWERED = { name: "responseTime", title: "response time" } as const;
 
-/** Whether none of the protocols commits anything. */
+/** Returns true if there is at least one protocol and none of them commits anything. */
 const answersOnly = (protocols: readonly string[]): boolean =>
   protocols.length > 0 && protocols.every((name) => findProtocol(name)?.commits === false);
 
-/** What titles call the first node of protocols without a leader. */
+/** Returns the term that titles use for the observed node, since not every protocol has a leader. */
 function firstNode(protocols: readonly string[]): string {
   if (protocols.every((name) => name === "balancer")) return "the load balancer";
   return answersOnly(protocols) ? "the first node" : "the leader";
 }
 
 /**
- * A measure in words, as on an axis, where these protocols ran: a queue has a response time, a log a commit latency. Protocols that mean
- * different things by one name are both quoted.
+ * Returns a metric's axis title for the given protocols. For example, `commitLatency` is "response time" for
+ * a queue and "commit latency" for a log. If the protocols give different titles to a metric of their own,
+ * they are joined with "or".
  */
 export function measureTitle(measure: string, protocols: readonly string[]): string {
   if (measure === "commitLatency") {
@@ -202,7 +213,10 @@ export function measureTitle(measure: string, protocols: readonly string[]): str
   return protocols.length > 0 ? title.replace(/of the leader$/, `of ${firstNode(protocols)}`) : title;
 }
 
-/** The same of one statistic: `99th percentile of response time`; a mean goes by the measure's name alone. */
+/**
+ * Returns the title of a statistic, such as `99th percentile of response time`. A mean uses the metric's
+ * title alone.
+ */
 export function statisticTitle(
   { measure, statistic }: MeasureReference,
   protocols: readonly string[],
@@ -212,48 +226,50 @@ export function statisticTitle(
   return statistic === "p50" ? `median of ${title}` : `${ordinal(statistic.slice(1))} percentile of ${title}`;
 }
 
-/** `1st`, `99th`, `99.9th`. */
+/** Formats an ordinal, such as `1st`, `99th`, or `99.9th`. */
 function ordinal(number: string): string {
   const ending = /(?:^|[^1.])([123])$/.exec(number)?.[1];
   return `${number}${ending === undefined || number.includes(".") ? "th" : ["st", "nd", "rd"][Number(ending) - 1]}`;
 }
 
-/** A reference as people read it where these protocols ran: `responseTime.p99` of a queue. Files keep `referenceText`. */
+/**
+ * Formats a metric reference for display, such as `responseTime.p99` for a queue. Saved files use
+ * `referenceText` instead.
+ */
 export function shownReference(reference: MeasureReference, protocols: readonly string[]): string {
   const own = reference.measure === "commitLatency" && answersOnly(protocols);
   const name = preferredName(findProtocol(protocols[0] ?? "")?.measures ?? {}, reference.measure);
   return referenceText({ ...reference, measure: own ? ANSWERED.name : name });
 }
 
-/** Names of a protocol's own measures. */
+/** Lists the metrics that are specific to a protocol. */
 export const ownMeasuresOf = (protocol: string): string[] =>
   Object.keys(findProtocol(protocol)?.measures ?? {});
 
-/** Names of the measures of a protocol that are moments. */
+/** Lists a protocol's metrics that are recovery conditions. */
 export const momentsOf = (protocol: string): string[] =>
   Object.entries(findProtocol(protocol)?.measures ?? {}).flatMap(([name, { moment }]) =>
     moment === undefined ? [] : [name],
   );
 
-/** The moments after a fault among some measures, by the names of their times. */
+/** Lists the recovery-time metrics that the given references depend on, without duplicates. */
 export const momentsAmong = (references: readonly MeasureReference[]): string[] => [
   ...new Set(
     references.flatMap(({ measure }) => (readMomentName(measure) === undefined ? [] : [timeName(measure)])),
   ),
 ];
 
-/** The protocols of some rows or plans. */
+/** Lists the distinct protocols of the given rows or plans. */
 export function protocolsOf(rows: readonly { readonly system: { readonly protocol: string } }[]): string[] {
   return [...new Set(rows.map((row) => row.system.protocol))];
 }
 
-/** Something known of every measure; of a protocol's own only where that protocol runs. */
+/** A value for each metric. Protocol-specific metrics are present only at points that run that protocol. */
 export type ByMeasure<T> = Readonly<Record<MeasureName, T> & Record<string, T>>;
 
 /**
- * Refuses a measure that none of the protocols has, and the latency of a role that no load has.
- *
- * @throws UsageError with the measures that there are
+ * Rejects a metric that none of the protocols has, or the latency of a role that is in none of the workloads.
+ * @throws UsageError that lists the available metrics
  */
 export function refuseForeign(
   where: string,
@@ -272,7 +288,7 @@ export function refuseForeign(
       throw unknownName(where, `measure of ${protocols.join(", ")}`, measure, known);
 }
 
-/** A measure or one of its quantiles. */
+/** A reference to the mean or a quantile of a metric. */
 export interface MeasureReference {
   readonly measure: string;
   /** `mean`, or the label of a quantile such as `p99`. */
@@ -280,14 +296,19 @@ export interface MeasureReference {
 }
 
 /**
- * The label of a quantile: `p50`, `p99`, `p99.9`.
+ * Returns the label of a quantile, such as `p50`, `p99`, or `p99.9`.
+ *
  * @example quantileLabel(0.999); // => "p99.9"
  */
 export function quantileLabel(p: number): string {
   return `p${Number((100 * p).toPrecision(12))}`;
 }
 
-/** The quantile that a label names, or `undefined` when it is no label. */
+/**
+ * Parses a quantile label such as `p99`. Returns undefined if the label is invalid or the quantile is not
+ * strictly between 0 and 1.
+ * @example quantileOfLabel("p50"); // => 0.5
+ */
 export function quantileOfLabel(label: string): number | undefined {
   const match = /^p(\d+(?:\.\d+)?)$/.exec(label);
   if (match === null) return undefined;
@@ -296,9 +317,10 @@ export function quantileOfLabel(label: string): number | undefined {
 }
 
 /**
- * Reads `commitLatency`, `commitLatency.mean` or `commitLatency.p99`; `responseTime` is the same of what commits nothing.
- *
- * @throws UsageError for a measure or statistic that does not exist
+ * Parses a reference such as `commitLatency`, `commitLatency.mean`, or `commitLatency.p99`. `responseTime` is
+ * an alias of `commitLatency`.
+ * @throws UsageError if the metric is unknown
+ * @throws DomainError if the argument is not a string or the metric has no such statistic
  */
 export function readMeasure(where: string, text: unknown): MeasureReference {
   if (typeof text !== "string")
@@ -311,7 +333,7 @@ export function readMeasure(where: string, text: unknown): MeasureReference {
   const statistic = dot < 0 ? "mean" : text.slice(dot + 1);
   const moment = readMomentName(measure);
   if (!names.includes(measure) && moment === undefined && roleOfMeasure(measure) === undefined) {
-    // One of a protocol's own is named when it is meant; all of them would be a page.
+    // Listing all protocol-specific metrics would fill a page, so list only the closest match.
     const meant = nearest(measure, names);
     const own = meant !== undefined && !GENERAL_NAMES.includes(meant) ? [meant] : [];
     throw unknownName(where, "measure", measure, [...GENERAL_NAMES, ...own]);
@@ -327,7 +349,7 @@ export function readMeasure(where: string, text: unknown): MeasureReference {
   return { measure, statistic: quantileLabel(p) };
 }
 
-/** `commitLatency` for the mean, `commitLatency.p99` for a quantile. */
+/** Formats a reference as `commitLatency` for a mean or `commitLatency.p99` for a quantile. */
 export function referenceText({ measure, statistic }: MeasureReference): string {
   return statistic === "mean" ? measure : `${measure}.${statistic}`;
 }

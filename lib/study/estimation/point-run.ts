@@ -1,9 +1,9 @@
 /**
- * One point from its first replication to its row.
+ * Runs one point of a study with sequential stopping.
  *
- * Replications run in rounds. After a round the stopping rule looks at all values so far, in the order of the
- * replications' numbers, and at nothing else: not at the clock, not at who finished first. So the number of
- * replications, and every byte of the row, is the same for any number of workers.
+ * Runs are executed in rounds. After each round, the stopping rule sees all results so far, ordered by run
+ * index. It never depends on wall-clock time or completion order, so the number of runs and the results are
+ * identical for any number of workers.
  */
 import { hasClients } from "../../core/no-clients.ts";
 import { placed } from "../../protocols/handler-error.ts";
@@ -27,62 +27,80 @@ import { intervalOf } from "./estimates.ts";
 import type { MeasureReference } from "./measures.ts";
 import type { Pilot, Replication, ReplicationTask } from "./task.ts";
 
-/** What running one point needs besides the point. */
+/** The study-wide state needed to run a point. */
 export interface RunContext {
   readonly settings: RunSettings;
   readonly measures: readonly MeasureReference[];
   readonly executor: Executor;
-  /** Code of the protocols that are users' own, by name. */
+  /** Source code of user-defined protocols, by protocol name. */
   readonly codes: ReadonlyMap<string, ProtocolCode>;
   readonly work: Work<ReplicationTask, Replication | Pilot>;
   readonly signal: AbortSignal | undefined;
-  /** Told of every finished batch: operations simulated, and replications of the point now done. */
+  /**
+   * Called after each task with the number of operations simulated and the number of runs completed in that
+   * task.
+   */
   readonly finished: (plan: PointPlan, operations: number, replications: number) => void;
-  /** Told after every look: the widest interval, relative to its mean, and how many replications may come. */
+  /**
+   * Called after each precision check with the largest relative half-width and the expected total number of
+   * runs.
+   */
   readonly looked: (plan: PointPlan, relative: number, expected: number) => void;
   /**
-   * Asked after every round: whether the replications so far answer the question, whatever the precision. It must look at
-   * nothing else, so that a point ends alike on any number of workers.
-   *
-   * @param isWhole whether the rare events that matter are expected to have come often enough
+   * Custom stopping rule, called after each round. Returns true if the runs so far are conclusive, regardless
+   * of their precision. It must depend only on its arguments, so that results are the same for any number of
+   * workers.
+   * @param isWhole whether the runs are expected to include enough of the rare events that affect the metrics
    */
   readonly isSettled?: (soFar: PointOutcome & { readonly canLengthen: boolean }, isWhole: boolean) => boolean;
-  /** Refuses machines that change nothing; absent where many systems are tried. */
+  /** Rejects machine settings that have no effect. Absent in searches that try many systems. */
   readonly idle?: IdleMachines;
 }
 
-/** A finished point. */
+/** The runs and diagnosis of a finished point. */
 export interface PointOutcome {
   readonly plan: PointPlan;
-  /** Operations dropped before measuring. */
+  /** Number of warm-up operations discarded from each run. */
   readonly warmUp: number;
   readonly replications: readonly Replication[];
   readonly diagnosis: Diagnosis;
   readonly precisionReached: boolean;
-  /** What the means of the latencies are adjusted by; null where they are as measured. */
+  /** Control variates for the mean latencies, or null if they are disabled or do not apply. */
   readonly control: ControlVariates | null;
 }
 
-/** Operations in a task: enough that messages cost nothing beside them, few enough that progress is seen. */
+/**
+ * Target number of operations per task. Large enough to amortize messaging, and small enough for regular
+ * progress updates.
+ */
 const TASK_OPERATIONS = 25_000;
+/** Number of pilot runs used to estimate the warm-up. */
 const PILOTS = 5;
-/** A precision that no point reaches: where a question decides, it alone ends the point, or the limit on replications. */
+/**
+ * A relative precision that no point reaches. With it, only the custom stopping rule or the limit on runs
+ * ends a point.
+ */
 const NEVER = 1e-9;
 
-/** By how much runs are lengthened, and how often, where they prove too short and no length was stated. */
+/** Factor by which runs are lengthened if they prove too short and the user did not set their length. */
 export const LENGTHEN = 4;
+/** Number of times that runs may be lengthened. Systems with many queues may get more. */
 export const LONGER_RUNS = 2;
-/** Operations that each of several queues side by side may hear: enough to tell one that is filling from one that is given too much. */
+/**
+ * Operations per parallel queue up to which runs may be lengthened. This is enough to distinguish a queue
+ * that is still warming up from an overloaded one.
+ */
 const MOST_A_QUEUE = 1000;
 /**
- * Replications before the first look at the precision of lengthened runs. Where they had to be long, crowds are rare and
- * decide; a handful that agrees by chance, mostly for having seen none, would end the point with too narrow an interval.
+ * Minimum number of lengthened runs before the first precision check. When long runs are needed, rare
+ * congestion episodes dominate the mean. A few runs that all miss them would agree by chance and give too
+ * narrow a confidence interval.
  */
 const LEAST_LONG = 13;
 
 /**
- * Runs a point until its intervals are narrow enough, its state is known, or its replications are used up. Where the
- * length of a replication was left to the study and proves too short, the point starts again with longer ones.
+ * Runs a point until it reaches the target precision, is found to have no steady state, or hits the limit on
+ * runs. If the default run length proves too short, the point restarts with longer runs.
  */
 export async function runPoint(plan: PointPlan, context: RunContext): Promise<PointOutcome> {
   const { settings } = context;
@@ -116,14 +134,14 @@ export function runsOf(
 }
 
 /**
- * Of the width asked for: what intervals of short replications must keep to. A model whose prediction lies beside the middle of a
- * wide one would be left undecided, and whoever is near the limit may be within it by chance.
+ * Short runs must reach this fraction of the requested half-width. A wider interval would leave a slightly
+ * biased model undecided, and might meet the target only by chance.
  */
 const BRIEF_SHARE = 0.5;
 
 /**
- * A few short replications, where that is asked for; null where they do not tell all there is to tell. Whether a system
- * carries its load they are too short to say: only a steady state is taken from them.
+ * Tries to finish a point with a few short runs, if `minOperations` is set. Returns null if they are not
+ * conclusive. Short runs cannot establish overload, so only a "steady" diagnosis is accepted.
  */
 async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOutcome | null> {
   const { measures, settings } = context;
@@ -153,20 +171,20 @@ async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOu
   return { plan: brief, warmUp, replications, diagnosis, precisionReached: true, control: null };
 }
 
-/** Replications after which the rare events that matter to the measures are expected to have come often enough. */
+/** Returns the number of runs expected to include enough of the rare events that affect the metrics. */
 const replicationsForTails = (
   plan: PointPlan,
   { measures, settings: { precision, level } }: RunContext,
   replications: readonly Replication[],
 ): number => Math.ceil(operationsForTails(plan, replications, measures, precision, level) / plan.operations);
 
-/** How often the replications of a point may be lengthened. */
+/** Returns the number of times that a point's runs may be lengthened. */
 function longerRuns({ system, operations }: PointPlan): number {
   const factor = (MOST_A_QUEUE * queuesOf(system)) / operations;
   return Math.max(LONGER_RUNS, Math.ceil(Math.log(factor) / Math.log(LENGTHEN)));
 }
 
-/** One length of replications; null when they are too short and may be longer. */
+/** Runs a point at a fixed run length. Returns null if the runs are too short and may be lengthened. */
 async function runAtLength(
   plan: PointPlan,
   context: RunContext,
@@ -178,7 +196,7 @@ async function runAtLength(
     precision: context.isSettled === undefined ? precision : NEVER,
     level,
     minReplications,
-    // The same number of operations in all, whatever their length.
+    // Keep the total budget of operations the same at every run length.
     maxReplications: Math.max(minReplications, Math.ceil(maxReplications / factor)),
   });
   const warmUp = plan.warmUp ?? (await findWarmUp(plan, context));
@@ -201,7 +219,7 @@ async function runAtLength(
     const limit = await runRound(plan, context, round, replications);
     const diagnosis = diagnose(runsOf(plan, context, replications, warmUp, canLengthen), limit);
     if (!hasMeans(diagnosis.state) && diagnosis.state !== "unsettled") return done(diagnosis, false);
-    // Only of a load that is carried: in a flood of requests nothing may leave a node.
+    // Check only after ruling out overload, since an overloaded node may never get to send a message.
     if (replications.length === minReplications) await refuseIdle(plan, context, replications);
     control?.hear(replications);
     if (replications.length === minReplications) forTails = replicationsForTails(plan, context, replications);
@@ -223,7 +241,7 @@ async function runAtLength(
     );
     context.looked(plan, look.relative, replications.length + look.next);
     if (look.done) return done(diagnosis, look.reached && isWhole);
-    // To as many as say by themselves how far apart they lie, and no further before.
+    // Stop at the pilot size to check again, because the adjusted interval may then be narrow enough.
     const isPilot = control?.isUsed && replications.length < PILOT;
     next = isPilot ? Math.min(look.next, PILOT - replications.length) : look.next;
   }
@@ -238,7 +256,7 @@ interface Look {
 
 function decide(stop: PrecisionPlan, intervals: readonly (Interval | undefined)[]): Look {
   const missing = intervals.includes(undefined);
-  // What never varies is known: a disk that is not there is busy for exactly 0 of the time.
+  // A constant metric is exact and needs no more runs. An example is disk utilization with no disk.
   const open = intervals.filter((i): i is Interval => i !== undefined && i.halfWidth > 0);
   const relative = Math.max(0, ...open.map((i) => (i.mean === 0 ? 1 : i.halfWidth / Math.abs(i.mean))));
   if (open.length === 0) return { done: true, reached: !missing, next: 0, relative };
@@ -253,7 +271,9 @@ interface Round {
   readonly warmUp: number;
 }
 
-/** Runs a round and appends its replications in order; returns the message of a limit that was reached, or null. */
+/**
+ * Executes a round and appends its runs in order. Returns the error message if a run hit a limit, or null.
+ */
 export async function runRound(
   plan: PointPlan,
   context: RunContext,
@@ -310,7 +330,7 @@ function taskOf(plan: PointPlan, context: RunContext, round: Round, purpose: See
   };
 }
 
-/** An error of a run, with the point and the seed that show it again. */
+/** Builds the error for a failed run, with the point and seed needed to reproduce it. */
 function failed(
   outcome: Extract<Outcome<unknown>, { is: "error" }>,
   plan: PointPlan,
@@ -326,8 +346,9 @@ function failed(
 }
 
 /**
- * The warm-up of a point by MSER-5: the truncation of the average of some pilots from the empty system on. It then
- * holds for all replications of the point, so that none is cut by its own luck.
+ * Estimates a point's warm-up by applying MSER-5 to the average of pilot runs that start from an empty
+ * system. All runs of the point use this warm-up, because truncating each run by its own data would bias the
+ * estimate.
  */
 async function findWarmUp(plan: PointPlan, context: RunContext): Promise<number> {
   const round = { first: 0, count: PILOTS, warmUp: 0 };
@@ -339,7 +360,7 @@ async function findWarmUp(plan: PointPlan, context: RunContext): Promise<number>
     return outcome.is === "done" ? (outcome.value as Pilot).latencies : [];
   });
   const length = Math.min(...pilots.map((latencies) => latencies.length));
-  // With too few answers to say anything, the replications themselves will tell that the point is not steady.
+  // Too few samples for MSER-5. The measured runs will reveal that the point is not in steady state.
   if (length < 50) return plan.operations;
   const average = Float64Array.from(
     { length },
@@ -349,10 +370,10 @@ async function findWarmUp(plan: PointPlan, context: RunContext): Promise<number>
   return tooShort ? plan.operations : count;
 }
 
-/** Operations that show which machines a point uses. */
+/** Number of operations in the probe run that shows which machines a point uses. */
 const FEW = 100;
 
-/** Refuses machines that change nothing, where a study asks for that. */
+/** Rejects machine settings that have no effect, if the study enables this check. */
 export async function refuseIdle(
   plan: PointPlan,
   context: RunContext,

@@ -1,21 +1,27 @@
 /**
- * Two runs of a moment, thrown away, before a thread's first run of a protocol.
+ * Warms up the JIT compiler with two tiny runs before a thread first runs a protocol.
  *
- * The compiler notes of each field of an object what it has held so far, a whole number, say, and compiles for that. The
- * second run of a process makes its objects anew with what the first has learned, which contradicts those notes: all that
- * was compiled in the first run was thrown away, and half a second of the second was spent without. A rehearsal
- * contradicts them before anything is compiled. It changes no result: each run has objects and random streams of its own.
+ * V8 optimizes code for the values that each field has held so far, such as small integers. The second run in
+ * a process allocates objects with updated layouts, which invalidates the code optimized during the first run
+ * and costs about half a second. The tiny runs trigger that change before anything is optimized. Results are
+ * unaffected, because each run has its own objects and random streams.
  */
 import { noting } from "../../runs/long-runs.ts";
 import type { ReplicationTask } from "./task.ts";
 
 const OPERATIONS = 50;
-/** Where an operation takes long in virtual time, heartbeats in between would take long in ours. */
+/**
+ * Event limit for a JIT warm-up run. Without it, heartbeats between slow operations could take a long time to
+ * simulate.
+ */
 const MOST_EVENTS = 20_000;
 
 const rehearsed = new Set<string>();
 
-/** @param run one replication; what it gives is thrown away */
+/**
+ * Warms up the JIT compiler for the task's protocol, once per thread.
+ * @param run executes one run, whose result is discarded
+ */
 export function rehearse(task: ReplicationTask, run: (task: ReplicationTask, seed: number) => unknown): void {
   const { protocol } = task.system;
   if (rehearsed.has(protocol)) return;

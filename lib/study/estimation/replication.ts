@@ -1,8 +1,8 @@
 /**
- * One replication: a simulated run reduced to what a study keeps of it.
+ * Simulates one run and reduces it to the summary that a study keeps.
  *
- * This is all that a worker does. Nothing here may load the models, the charts or mathjs: a worker starts in the
- * time of its imports.
+ * This is the only code that a worker executes. It must not import the models, the charts, or mathjs, because
+ * imports dominate a worker's startup time.
  */
 import { CallMonitor, calledRows } from "../../checkers/call-monitor.ts";
 import { CallStaleness } from "../../checkers/call-staleness.ts";
@@ -29,20 +29,20 @@ import type { ScalarName } from "./measures.ts";
 import { rehearse } from "./rehearsal.ts";
 import type { LatencySample, Pilot, Replication, ReplicationTask, TaskResult } from "./task.ts";
 
-/** Runs the replications of a task one after the other, up to the first that reaches a limit or fails. */
+/** Executes the runs of a task in order, stopping at the first one that hits a limit or fails. */
 export function runTask(task: ReplicationTask): TaskResult {
   if (hasClients(task.workload)) rehearse(task, runSeed);
   return runSeeds(task, runSeed);
 }
 
-/** Runs one seed. */
+/** Executes one measured run or pilot run with the given seed. */
 export function runSeed(task: ReplicationTask, seed: number): Outcome<Replication | Pilot> {
   return outcomeOfTask(task, () =>
     task.kind === "pilot" ? runPilot(task, seed) : runReplication(task, seed),
   );
 }
 
-/** The work of a study. */
+/** Tells an executor how to run a study's tasks, in process or on a worker. */
 export const replications: Work<ReplicationTask, Replication | Pilot> = {
   module: "lib/study/estimation/worker",
   name: "runTask",
@@ -50,7 +50,7 @@ export const replications: Work<ReplicationTask, Replication | Pilot> = {
   run: runTask,
 };
 
-/** The same where a worker has many operations before it. */
+/** Variant of `replications` for workers that will simulate many operations. */
 export const longReplications: typeof replications = { ...replications, name: "runLongTask" };
 
 class LatencyRecorder {
@@ -77,20 +77,24 @@ class LatencyRecorder {
   }
 }
 
-/** Values of an observed metric that a trend needs, and the batches in which they are summed. */
+/** Minimum number of values of an observed metric that a trend test needs. */
 const LEAST_FOR_TREND = 40;
+/** Number of batches in which the values of an observed metric are summed. */
 const TREND_BATCHES = 256;
 
-/** Takes in every measured operation as it ends. */
+/** Records each measured operation as it completes. */
 class Recorder {
   readonly commit = new LatencyRecorder();
-  /** Null as long as clients beside the leader see what it sees, number for number: taking both in costs a run a twentieth. */
+  /**
+   * Client latencies, or null while they are identical to the commit latencies, as with colocated clients.
+   * Recording both slows a run by 5%.
+   */
   private apart: LatencyRecorder | null = null;
   readonly counts = [0, 0, 0];
   readonly parts = new Float64Array(PARTS.length);
   traced = 0;
   partsError = 0;
-  /** Client latencies in the order in which operations ended ok. */
+  /** Client latencies of successful operations, in completion order. */
   readonly inOrder: Halves;
 
   constructor(operations: number) {
@@ -99,7 +103,7 @@ class Recorder {
 
   private readonly observed = new Map<string, { readonly all: LatencyRecorder; readonly inOrder: Halves }>();
 
-  /** Takes in a value of one of the protocol's own measures. */
+  /** Records a value of a protocol-specific metric. */
   observe(name: string, value: number): void {
     let recorder = this.observed.get(name);
     if (recorder === undefined) {
@@ -130,7 +134,10 @@ class Recorder {
     if (attribution !== null) this.attribute(client, attribution);
   }
 
-  /** One sample for both where both are the same: it stays one on its way from a thread, and is estimated once. */
+  /**
+   * If both latencies are identical, they share one sample object. The sharing survives transfer from a
+   * worker, so the sample is estimated only once.
+   */
   get latencies(): Replication["latencies"] {
     const commitLatency = this.commit.sample;
     return { commitLatency, clientLatency: this.apart?.sample ?? commitLatency };
@@ -148,9 +155,12 @@ class Recorder {
   }
 }
 
-/** What judges a run's history as it is recorded: it refuses the run, and with it the point, or it counts. */
+/**
+ * Checks a run's history as it is recorded. A checker either throws on a violation, which fails the whole
+ * point, or counts anomalies.
+ */
 interface HistoryJudge extends Pick<SimulateOptions, "sink" | "atEnd" | "history"> {
-  /** What was counted, by name: what the protocol's measures of it are made of. */
+  /** Returns the checker's counts by name, from which the protocol's metrics are computed. */
   readonly counted?: () => Counts;
 }
 
@@ -178,7 +188,8 @@ function historyJudge(protocol: AnyProtocol, { system, workload, warmUp }: Repli
       counted: () => ({ ...monitor.result() }),
     };
   }
-  if (answers !== "register" && answers !== "sessions") return NO_HISTORY; // nobody would read it
+  // No checker applies, so skip recording.
+  if (answers !== "register" && answers !== "sessions") return NO_HISTORY;
   const [monitor, must] = monitorOf(protocol, system, workload);
   let any = false;
   return {
@@ -196,7 +207,10 @@ function historyJudge(protocol: AnyProtocol, { system, workload, warmUp }: Repli
   };
 }
 
-/** What refuses a wrong history, and what that must be. */
+/**
+ * Returns the monitor for a protocol's consistency guarantee, and the phrase that follows "history must" in
+ * its error.
+ */
 function monitorOf(
   protocol: AnyProtocol,
   { settings }: ReplicationTask["system"],
@@ -212,7 +226,10 @@ function monitorOf(
   return [monitor, "be linearizable"] as const;
 }
 
-/** The protocol's measures: those that its nodes' counts do not give are made of what was counted in the history. */
+/**
+ * Returns the protocol's metrics. Any that the nodes' counters leave undefined are computed from the history
+ * checker's counts.
+ */
 function measuresOf(
   { measures = {} }: AnyProtocol,
   run: RunResult,
@@ -252,7 +269,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
   const used = (shares: readonly number[]): boolean => shares.some((share) => share > 0);
   return {
     latencies: recorder.latencies,
-    // Of nobody's operations none a second is no finding.
+    // Without clients, throughput is undefined rather than zero.
     scalars: { ...scalarsOf(task, run), ...(asked ? {} : { throughput: Number.NaN }) },
     ...recorder.observations,
     ...withCosts(task, run, measuresOf(protocol, run, counted?.())),
@@ -286,17 +303,22 @@ const withCosts = (
   { own, tallies }: Pick<RunResult, "own" | "tallies">,
 ): Pick<RunResult, "own" | "tallies"> => ({ own: { ...own, ...costsOf(system, run) }, tallies });
 
-/** Measured requests that were issued and had not ended: the measured ones follow the warm-up. */
+/**
+ * Returns the number of measured requests still in flight when the run ended. Warm-up requests are excluded.
+ */
 const openAtEnd = ({ operations }: ReplicationTask, run: RunResult, ended: number): number =>
   Math.min(operations, Math.max(0, run.operations.issued - run.warmUp)) - ended;
 
-/** Who leads in the end, where somebody does: the first leader may have died long before. */
+/**
+ * Returns the leader at the end of the run, since the initial leader may have crashed long before. Falls back
+ * to the initial leader if there is none.
+ */
 function leaderOf({ system }: ReplicationTask, { outcome }: RunResult): number {
   const last = Number(outcome.leader ?? outcome.coordinator ?? -1);
   return last >= 0 ? last : Math.max(0, Number(system.settings.initialLeader ?? 0));
 }
 
-/** Of as many as there are nodes: too many to be arguments of one call. */
+/** Returns the maximum. A large cluster has too many values to spread into `Math.max`. */
 const largest = (shares: readonly number[]): number =>
   shares.reduce((most, share) => Math.max(most, share), Number.NEGATIVE_INFINITY);
 
@@ -315,7 +337,7 @@ function scalarsOf(task: ReplicationTask, run: RunResult): Record<ScalarName, nu
   };
 }
 
-/** A run from the empty system on, of which every latency is kept in order. */
+/** Executes a pilot run, which starts from an empty system and keeps every client latency in order. */
 function runPilot(task: ReplicationTask, seed: number): Pilot {
   const latencies: number[] = [];
   simulateOneOfMany(protocolOf(task), task.system, task.workload, {

@@ -1,4 +1,4 @@
-/** What goes to a worker for a replication and comes back: plain data, small. */
+/** The tasks sent to a worker and the results that it returns. Both are small, plain data. */
 import type { WorkloadSpec } from "../../core/system.ts";
 import type { Outcomes } from "../../runs/task.ts";
 import type { Tally } from "../../simulation/own-measures.ts";
@@ -8,80 +8,88 @@ import type { MomentsData } from "../../statistics/moments.ts";
 import type { SystemTask } from "../protocol-run.ts";
 import type { LatencyName, ScalarName } from "./measures.ts";
 
-/** A few replications of one point. */
+/** A few runs of one point, executed together. */
 export interface ReplicationTask extends SystemTask {
   readonly kind: "measure" | "pilot";
   readonly workload: WorkloadSpec;
   readonly warmUp: number;
-  /** Virtual seconds before which nothing is measured. */
+  /** Virtual time in seconds before which nothing is measured. */
   readonly warmUpUntil?: number;
   readonly operations: number;
   readonly attribution: boolean;
-  /** Whether what clients saw is recorded and judged. */
+  /** Whether to record and check the history of client operations. */
   readonly histories: boolean;
-  /** Moments after a fault that are measured; absent where there are none. */
+  /** Recovery-time metrics to measure. Absent if there are none. */
   readonly moments?: readonly string[];
   readonly maxEvents: number;
-  /** Virtual seconds after which a replication is cut; null never. */
+  /** Limit on a run's virtual time in seconds, or null for no limit. */
   readonly maxSeconds: number | null;
 }
 
-/** One latency's sample in one replication. */
+/** Moments and histogram of one latency in one run. */
 export interface LatencySample {
   readonly moments: MomentsData;
   readonly histogram: HistogramData;
 }
 
-/** What one replication gives. */
+/** The summary of one independent simulation run. */
 export interface Replication {
   readonly latencies: Readonly<Record<LatencyName, LatencySample>>;
   readonly scalars: Readonly<Record<ScalarName, number>>;
-  /** The protocol's own measures; NaN where there was nothing to measure. */
+  /** Protocol-specific metrics. A value is NaN if there was nothing to measure. */
   readonly own: Readonly<Record<string, number>>;
-  /** Events that those of them have counted that count any; absent from journals older than it. */
+  /** Event counts behind the protocol-specific metrics that count events. Absent from older journals. */
   readonly tallies?: Readonly<Record<string, Tally>>;
-  /** The protocol's observed measures, each with its distribution; absent where it has none. */
+  /** Distributions of the metrics that the protocol observes per event. Absent if there are none. */
   readonly observed?: Readonly<Record<string, LatencySample>>;
-  /** Mean client latency of the first and of the second half of the operations that ended ok; null for fewer than 2. */
+  /**
+   * Mean client latency of the first and second halves of the successful operations. Null with fewer than 2
+   * operations.
+   */
   readonly halves: readonly [number, number] | null;
-  /** The same of eight equal parts; null for fewer than 8, absent from journals older than it. */
+  /**
+   * Mean client latency of eight equal, consecutive batches of successful operations. Null with fewer than 8
+   * operations. Absent from older journals.
+   */
   readonly eighths?: readonly number[] | null;
-  /** Backlogs and the use of resources. This and the next four fields are absent from older journals. */
+  /** Backlogs and resource utilization. This and the next four fields are absent from older journals. */
   readonly load?: LoadProfile | null;
   /**
-   * For each observed metric, the means of its values split into four equal parts, in order of completion.
-   * Omits metrics with fewer than 40 values.
+   * Four batch means for each observed metric, in completion order. Omits metrics with fewer than 40 values.
    */
   readonly quarters?: Readonly<Record<string, readonly number[]>>;
-  /** Measurements that had begun and not ended, by observed metric. */
+  /** Number of measurements still in progress when the run ended, by observed metric. */
   readonly unfinished?: Readonly<Record<string, number>>;
-  /** Number of times that a timeout was extended, because large messages were in transit. */
+  /** Number of times that a timeout was extended because large messages were in transit. */
   readonly postponedTimeouts?: number;
-  /** Virtual duration of the run. */
+  /** Duration of the run in virtual seconds. */
   readonly seconds?: number;
-  /** Whether it was cut before all measured operations had ended. */
+  /** Whether the run stopped before all measured operations had completed. */
   readonly cut: boolean;
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;
-  /** Measured requests that had not ended when the run did; absent from journals older than it. */
+  /** Number of measured requests still in flight when the run ended. Absent from older journals. */
   readonly open?: number;
-  /** Mean seconds of each part of the latency, in the order of the tracer's parts; null without attribution. */
+  /**
+   * Latency breakdown: mean seconds per component, in the order of the tracer's `PARTS`. Null without
+   * attribution.
+   */
   readonly parts: readonly number[] | null;
-  /** Operations whose parts could not be followed. */
+  /** Number of operations whose latency could not be broken down. */
   readonly untraced: number;
-  /** Largest |sum of parts − latency| of any operation, in seconds. */
+  /** Largest absolute difference between an operation's latency and the sum of its components, in seconds. */
   readonly partsError: number;
   readonly seen: readonly string[];
-  /** Whether the disk wrote, the egress ports and the ingress ports carried a byte. */
+  /** Whether any disk, egress link, or ingress link was used. */
   readonly used: { readonly disk: boolean; readonly egress: boolean; readonly ingress: boolean };
   readonly events: number;
 }
 
-/** Client latencies of a pilot, in order of completion. */
+/** Client latencies of a pilot run, in completion order. */
 export interface Pilot {
   readonly latencies: readonly number[];
 }
 
-/** What a replication's task gave. */
+/** The outcomes of a task's runs. */
 export type TaskResult = Outcomes<Replication | Pilot>;

@@ -1,11 +1,11 @@
-/** The file that a worker thread loads: it runs tasks and nothing else. */
+/** Entry point for the worker threads that execute a study's runs. */
 import { expectLongRuns } from "../../runs/long-runs.ts";
 import { runTask } from "./replication.ts";
 import type { ReplicationTask, TaskResult } from "./task.ts";
 
 export { runTask };
 
-/** `runTask` for a thread that has many operations before it. */
+/** Variant of `runTask` for a thread that will simulate many operations. */
 export function runLongTask(task: ReplicationTask): TaskResult {
   expectLongRuns();
   return runTask(task);

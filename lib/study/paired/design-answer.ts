@@ -1,4 +1,4 @@
-/** What a comparison of designs found: sentences, a table and plain data. */
+/** The result of comparing designs, as sentences, a table, and plain data. */
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -28,16 +28,19 @@ interface Facts {
   readonly seed: number;
 }
 
-/** Designs compared with the first of them. `String(comparison)` is its text. */
+/** The result of comparing each design with the first one. `String(comparison)` gives a text summary. */
 export class DesignComparison extends BaseResult implements Result<SimulatedDesign> {
-  /** The answer in one sentence: `B is 12 to 15 ms faster than A (mean client latency, 95 %).` */
+  /**
+   * The first difference as a sentence, such as `B is 12 to 15 ms faster than A (mean client latency, 95%
+   * confidence).`
+   */
   readonly headline: string;
   readonly differences: readonly DesignDifference[];
   readonly designs: readonly SimulatedDesign[];
-  /** Level at which all differences hold together. */
+  /** Simultaneous confidence level of all the differences. */
   readonly level: number;
   readonly seed: number;
-  /** The warnings of all designs, each with its design. */
+  /** The warnings of all designs, labeled by design. */
   readonly warnings: readonly Warning[];
   private readonly protocols: readonly string[];
 
@@ -52,12 +55,15 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     this.headline = this.sentences()[0];
   }
 
-  /** The designs. */
+  /** One row per design. */
   get rows(): readonly SimulatedDesign[] {
     return this.designs;
   }
 
-  /** Charts the first metric of each design. The differences are more precise than these intervals suggest. */
+  /**
+   * Charts the first metric of each design. The paired differences are more precise than these confidence
+   * intervals suggest.
+   */
   plot(words?: FigureWords): Chart {
     const [{ measure }] = this.differences;
     const reference = readMeasure("compareDesigns", measure);
@@ -70,12 +76,15 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     );
   }
 
-  /** One sentence a difference. */
+  /** Returns one sentence per difference. */
   sentences(): string[] {
     return this.differences.map((one) => `${this.sentenceOf(one)}${this.lossesOf(one)}`);
   }
 
-  /** Says how many requests the two designs lose, since a design can look fast by dropping its slow requests. */
+  /**
+   * Describes the request losses of both designs, since a design can appear fast by dropping its slow
+   * requests.
+   */
   private lossesOf({ design, than, difference }: DesignDifference): string {
     const [lost, other] = [design, than].map(
       (name) => this.designs.find((one) => one.design === name)?.lost ?? 0,
@@ -85,7 +94,7 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     return ` This counts only successful requests: ${design} loses ${text(lost)} of its requests, and ${than} loses ${text(other)}.`;
   }
 
-  /** Warnings that the sentences about the differences do not already give. */
+  /** Returns the warnings that `sentences` does not already cover. */
   private cautions(): string[] {
     const others = this.designs.map(({ design, reason, warnings }) => ({
       label: design,
@@ -115,7 +124,10 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     return `${design} is ${spanText(from, to, dimension)} ${low > 0 ? more : less} than ${than} ${sure}.`;
   }
 
-  /** A row a design and measure: the measure itself, and how far it lies from that of the first design. */
+  /**
+   * Returns a table with one row per design and metric, showing the estimate and its difference from the
+   * first design.
+   */
   table(): TextTable {
     const names = [...new Set(this.differences.map(({ measure }) => measure))];
     const rows = names.flatMap((measure) => this.designs.map((design) => ({ ...design, measure })));

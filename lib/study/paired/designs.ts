@@ -1,4 +1,4 @@
-/** Which of several designs is faster, and by how much: differences on the same random numbers. */
+/** Compares designs by paired differences, using common random numbers. */
 
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
@@ -15,35 +15,39 @@ import { differenceOf } from "./differences.ts";
 import { enoughFor, type PairedPoint, type Pursued } from "./paired-run.ts";
 import { type DifferenceOptions, readDifference, Session } from "./session.ts";
 
+/** Options of `compareDesigns`. */
 export interface DesignOptions extends DifferenceOptions {
-  /** The load, the same for every design. */
+  /** The workload applied to every design. */
   readonly workload: WorkloadSpec;
 }
 
-/** One design on its own. */
+/** The simulation results of one design. */
 export interface SimulatedDesign {
   readonly design: string;
   readonly state: LoadState;
-  /** Why it has no steady state; null where it has. */
+  /** Why the state is not "steady", or null if it is. */
   readonly reason: string | null;
   readonly replications: number;
   /** Successful requests per second. Null if it was not measured. */
   readonly goodput: Interval | null;
-  /** Fraction of the requests that were rejected or got no reply. Latencies leave them out. */
+  /** Fraction of requests that were rejected or got no reply. Latencies exclude these requests. */
   readonly lost: number;
   readonly bottleneck: Bottleneck | null;
   readonly warnings: readonly Warning[];
-  /** By name: `clientLatency.p99`; empty without a steady state. SI units. */
+  /** Estimates in SI units by metric name, such as `clientLatency.p99`. Empty if there is no steady state. */
   readonly measures: Readonly<Record<string, Interval>>;
 }
 
-/** A measure of one design less that of the first. */
+/** The difference in one metric between a design and the first design. */
 export interface DesignDifference {
   readonly design: string;
-  /** The first design. */
+  /** Name of the first design, which is the baseline. */
   readonly than: string;
   readonly measure: string;
-  /** SI units; null where one of the two has no steady state, or nothing to measure. */
+  /**
+   * The design's value minus the baseline's, in SI units. Null if either has no steady state or no value for
+   * the metric.
+   */
   readonly difference: PairedInterval | null;
 }
 
@@ -51,13 +55,13 @@ const WHERE = "compareDesigns";
 const GOODPUT: MeasureReference = { measure: "throughput", statistic: "mean" };
 
 /**
- * Compares designs under the same load: "B is 12 to 15 ms faster than A".
+ * Compares designs under the same workload and reports differences such as "B is 12 to 15 ms faster than A".
  *
- * All designs get the same arrivals and service times, so that far fewer runs show a difference than would with separate ones.
- * Every design is compared with the first; all intervals hold together at `level`.
- *
- * @param systems two or more, by name
- * @throws UsageError and DomainError for what cannot be compared, before anything is simulated
+ * The designs share arrivals and service times (common random numbers), so far fewer runs are needed than
+ * with independent sampling. Each design is compared with the first. The confidence intervals hold
+ * simultaneously at `level`.
+ * @param systems two or more systems, by name
+ * @throws UsageError or DomainError if the systems or options are invalid, before any simulation starts
  * @example
  * compareDesigns.length; // => 2
  */
@@ -139,7 +143,10 @@ function simulated(
   return { ...known, measures: Object.fromEntries(measures) };
 }
 
-/** Every design less the first, for every measure; `size` is that of the measure itself. */
+/**
+ * Returns each design's difference from the first, for every metric. `size` is the first design's mean, which
+ * sets the scale for the required precision.
+ */
 function differencesFrom(
   [first, ...others]: readonly PairedPoint[],
   references: readonly MeasureReference[],

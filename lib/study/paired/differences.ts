@@ -1,4 +1,4 @@
-/** How far a measure lies apart at two points that were simulated on the same random numbers. */
+/** Estimates the difference in a metric between two points simulated with common random numbers. */
 import { timeName } from "../../simulation/moment-names.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { LatencyHistogram } from "../../statistics/histogram.ts";
@@ -23,7 +23,7 @@ import type { PairedPoint } from "./paired-run.ts";
 
 const isLatency = (name: string): name is LatencyName => (LATENCY_NAMES as string[]).includes(name);
 
-/** What one replication says of a measure by itself; NaN where it had nothing to measure. */
+/** Returns a metric's value in a single run, or NaN if the run had nothing to measure. */
 export function valueIn(replication: Replication, { measure, statistic }: MeasureReference): number {
   const p = quantileOfLabel(statistic);
   if (isLatency(measure)) {
@@ -38,7 +38,7 @@ export function valueIn(replication: Replication, { measure, statistic }: Measur
   return replication.own[measure] ?? replication.own[timeName(measure)] ?? Number.NaN;
 }
 
-/** One number a replication, whose mean is the estimate of a measure. */
+/** Returns one value per run, such that their mean estimates the metric. */
 function valuesOf(replications: readonly Replication[], reference: MeasureReference): number[] {
   const { measure, statistic } = reference;
   const p = quantileOfLabel(statistic);
@@ -49,13 +49,12 @@ function valuesOf(replications: readonly Replication[], reference: MeasureRefere
 
 const isConstant = (values: readonly number[]): boolean => values.every((value) => value === values[0]);
 
-/** Relative error of sums over many latencies: what controls explain whole is known no better. */
+/** Relative allowance for floating-point error, for when the control variates explain all of the variance. */
 const ROUNDING = 1e-9;
 
 /**
- * The interval of what a measure is at `b` less what it is at `a`, from replications that belong together pair by pair.
- *
- * @returns undefined where some replication had nothing to measure
+ * Returns the confidence interval of a metric at `b` minus the metric at `a`, from paired runs.
+ * @returns undefined if any run had nothing to measure
  */
 export function differenceOf(
   a: PairedPoint,
@@ -70,14 +69,17 @@ export function differenceOf(
   const differences = after.map((value, i) => value - before[i]);
   if (differences.every((value) => value === 0)) return paired;
   const interval = withKnownLuck(a, b, reference, differences, paired);
-  // Histograms know a value to a thousandth.
+  // Histograms resolve values to about 0.1%.
   const isQuantile = quantileOfLabel(reference.statistic) !== undefined;
   const rounding = isQuantile ? LatencyHistogram.relativeError : ROUNDING;
   const reach = rounding * (Math.abs(before[0]) + Math.abs(after[0]));
   return widened(interval, interval.low - reach, interval.high + reach);
 }
 
-/** The interval without the luck that is known, if enough of it is; and never narrower than the parts of replications allow. */
+/**
+ * Applies control variates to a paired difference if they remove enough variance. The adjusted interval is
+ * widened if the batch means imply a wider one.
+ */
 function withKnownLuck(
   a: PairedPoint,
   b: PairedPoint,
@@ -99,7 +101,10 @@ function withKnownLuck(
   };
 }
 
-/** Where nothing varies, as where no rare event was seen: by as much as either may be off. */
+/**
+ * Bounds a difference by the two separate confidence intervals. Used if neither side varies, as when no run
+ * saw a rare event, because the paired interval would then have zero width.
+ */
 function apart(
   a: PairedPoint,
   b: PairedPoint,

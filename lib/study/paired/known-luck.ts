@@ -1,8 +1,9 @@
 /**
- * What a difference of two latencies owes to the luck of arrivals and services, which is known from the seeds.
+ * Applies control variates to the difference between two latencies.
  *
- * The same random numbers cancel much of the luck that two designs share. But where one splits requests at random and the other does
- * not, the luck of the split remains. Queues whose mean wait is exact hear it too (see `control-variates.ts`).
+ * Common random numbers cancel much of the noise that two designs share. They cannot cancel noise that only
+ * one design has, such as that of random routing. The reference queues of `control-variates.ts` capture that
+ * noise too, and their mean waits are known exactly.
  */
 import {
   type ControlledParts,
@@ -16,22 +17,21 @@ import { partsOf } from "../estimation/estimates.ts";
 import type { MeasureReference } from "../estimation/measures.ts";
 import type { PairedPoint } from "./paired-run.ts";
 
-/** Differences without their known luck. */
+/** Paired differences after adjustment by control variates. */
 export interface WithoutLuck {
-  /** One number a replication. */
+  /** One adjusted difference per run. */
   readonly values: readonly number[];
-  /** Of a mean, the same by part of a replication; null of a quantile. */
+  /** Adjusted differences of each run's batch means. Null for a quantile. */
   readonly parts: readonly (readonly number[])[] | null;
 }
 
-/** Replications from which on a quantile's slopes are known well enough. */
+/** Minimum number of runs for estimating the regression coefficients of a quantile. */
 const LEAST_FOR_QUANTILE = 13;
 
 /**
- * Takes the known luck out of differences.
- *
- * @param differences one number a replication: the measure at `b` less that at `a`
- * @returns null where too little of it is known
+ * Adjusts paired differences with control variates.
+ * @param differences for each run, the metric at `b` minus the metric at `a`
+ * @returns null if the controls are unavailable or explain too little variance
  */
 export function withoutLuck(
   a: PairedPoint,
@@ -57,7 +57,10 @@ export function withoutLuck(
   };
 }
 
-/** The latencies of a point with what was heard of the same requests. */
+/**
+ * Returns each run's batch means of a latency with the matching control values, or null if either is
+ * unavailable.
+ */
 function partsAt({ control, replications }: PairedPoint, measure: string): ControlledParts[] | null {
   const controls = control?.controlsOf(replications) ?? null;
   const values = partsOf(replications, measure);
@@ -66,7 +69,10 @@ function partsAt({ control, replications }: PairedPoint, measure: string): Contr
     : values.map((each, i) => ({ values: each, controls: controls[i] }));
 }
 
-/** A quantile moves with the luck that moves the means. */
+/**
+ * Adjusts the differences of a quantile. The controls are the adjustments to the two means, since the same
+ * noise shifts both means and quantiles.
+ */
 function ofQuantile(
   before: readonly ControlledParts[],
   after: readonly ControlledParts[],

@@ -1,9 +1,9 @@
 /**
- * Several points on the same random numbers, for the differences between them.
+ * Simulates several points with common random numbers to estimate the differences between them.
  *
- * All points have as many replications as one another, of the same length. The n-th replication of each has the same arrivals,
- * service times and disk writes, so that a difference taken pair by pair has little of their noise (A. M. Law, Simulation
- * Modeling and Analysis, 5th ed. 2015, §11.2).
+ * All points get the same number and length of runs. The n-th run of every point has the same arrivals,
+ * service times, and disk writes, so most of that noise cancels in the paired differences (A. M. Law,
+ * Simulation Modeling and Analysis, 5th ed. 2015, §11.2).
  */
 import { replicationSeed } from "../../runs/seeds.ts";
 import type { Interval } from "../../statistics/interval.ts";
@@ -22,36 +22,44 @@ import {
 import type { Replication } from "../estimation/task.ts";
 import type { PointPlan } from "../plan.ts";
 
-/** A point with its replications, which belong to those of the other points one by one. */
+/** A point and its runs. Each run is paired with the run of the same index at every other point. */
 export interface PairedPoint {
   readonly plan: PointPlan;
   readonly replications: Replication[];
-  /** What is known about the luck of arrivals and services; null where nothing is. */
+  /** Control variates for the latencies, or null if they do not apply. */
   readonly control: ControlVariates | null;
-  /** Of a point without a steady state nothing more is simulated. */
+  /** The latest diagnosis. A point gets no more runs once it is found to have no steady state. */
   diagnosis: Diagnosis;
 }
 
-/** A difference, and the half-width at which it is known well enough. */
+/** A difference and its target half-width. */
 export interface Pursued {
   readonly difference: Interval;
   readonly enough: number;
 }
 
-/** The differences that are asked for, as far as they are known. */
+/** Returns the current estimates of the requested differences, each with its target half-width. */
 export type Look = (points: readonly PairedPoint[]) => readonly Pursued[];
 
-/** Drift along the run that matters, relative to the mean; as in any study. */
+/**
+ * Smallest drift within a run that matters, relative to the mean. Equals the default precision of a study.
+ */
 const DRIFT = 0.05;
-/** Of the precision asked of a difference: what is enough relative to the measure itself, however small the difference. */
+/**
+ * Factor that turns the requested precision into a floor relative to the metric itself. Without a floor, a
+ * difference near zero would never be precise enough.
+ */
 const OF_MEASURE = 0.1;
 
-/** The half-width that is enough: relative to a difference, or a tenth of that relative to the measure itself. */
+/**
+ * Returns the target half-width: about `precision` times the difference, but at least a tenth of `precision`
+ * times the metric.
+ */
 export const enoughFor = (precision: number, difference: number, measure: number): number =>
   precision * Math.max(Math.abs(difference) / (1 + precision), OF_MEASURE * Math.abs(measure)) ||
   Number.MIN_VALUE;
 
-/** Simulates all points until every difference is precise enough, or the replications are used up. */
+/** Simulates all points until every difference is precise enough or the limit on runs is reached. */
 export async function runPaired(
   plans: readonly PointPlan[],
   context: RunContext,
@@ -70,7 +78,10 @@ export async function runPaired(
   }
 }
 
-/** One length of replications; null when they are too short for some point and may be longer. */
+/**
+ * Simulates the points at a fixed run length. Returns null if the runs are too short for some point and may
+ * be lengthened.
+ */
 async function runAtLength(
   plans: readonly PointPlan[],
   context: RunContext,
@@ -79,7 +90,7 @@ async function runAtLength(
 ): Promise<readonly PairedPoint[] | null> {
   const { level, minReplications, maxReplications } = context.settings;
   const stop = precisionPlan({
-    precision: 0.5, // of nothing: the intervals below lie about 0
+    precision: 0.5, // No effect: the intervals below are centered on 0.
     absolute: 1,
     level,
     minReplications,
@@ -109,7 +120,7 @@ async function runAtLength(
   }
 }
 
-/** Runs further replications of a point and judges all it has. */
+/** Adds runs to a point and updates its diagnosis. */
 async function extend(
   point: PairedPoint,
   count: number,

@@ -1,4 +1,4 @@
-/** From points of a study to their replications on the same random numbers: options, workers, progress. */
+/** Manages the options, workers, and progress reports for simulating points with common random numbers. */
 
 import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
@@ -22,48 +22,57 @@ import { ProgressMeter, progressListener } from "../progress.ts";
 import { stopSignal } from "../stop-signal.ts";
 import { type Look, type PairedPoint, runPaired } from "./paired-run.ts";
 
-/** What is asked of differences. */
+/** Options for estimating differences between simulated points. */
 export interface DifferenceOptions extends JobOptions {
-  /** Whole number from 0 to 2^53 − 1; the same seed gives the same answer. */
+  /** Random seed, an integer from 0 to 2^53 − 1. The same seed gives the same result. */
   readonly seed: number;
-  /** `clientLatency`, `clientLatency.p99`, or several; default: the mean client latency. */
+  /**
+   * The metric or metrics to compare, such as `clientLatency` or `clientLatency.p99`. Defaults to the mean
+   * client latency.
+   */
   readonly measure?: string | readonly string[];
   /**
-   * Half of the width that a difference's interval may have, relative to the difference; default 0.1. A tenth of that relative
-   * to the measure itself is always enough: differences below 1 % are not pursued.
+   * Target half-width of each confidence interval, relative to the difference. Defaults to 0.1. For small
+   * differences, a tenth of this relative to the metric itself is enough, so by default differences below 1%
+   * are not resolved.
    */
   readonly precision?: number;
-  /** Level at which all intervals hold together; default 0.95. */
+  /** Simultaneous confidence level of all the intervals. Defaults to 0.95. */
   readonly level?: number;
-  /** Operations measured in a replication; default as in any study, more where that proves too short. */
+  /**
+   * Number of operations measured per run. Defaults to the usual length for a study, and is then increased if
+   * it proves too short.
+   */
   readonly operations?: number;
 }
 
-/** Their names. */
+/** Keys of `DifferenceOptions`, excluding the job options. */
 export const DIFFERENCE_KEYS = ["seed", "measure", "precision", "level", "operations"];
 
-/** How to make a system and its load from a point. */
+/** Builds the system and the workload for a point. */
 export interface PairedSystems {
   systemAt(point: PointShape): SystemSpec;
   workloadAt(point: PointShape): WorkloadSpec;
 }
 
-/** Replications before the first look: with fewer, differences that agree by chance would end the search. */
+/**
+ * Minimum number of runs before the first precision check. With fewer, differences that agree by chance could
+ * stop the sampling too early.
+ */
 const LEAST = 10;
 
-/** Checked options, as a run of points uses them. */
+/** Validated `DifferenceOptions`. */
 export interface Difference {
   readonly settings: RunSettings;
   readonly references: readonly MeasureReference[];
-  /** Level at which all intervals hold together. */
+  /** Simultaneous confidence level. `settings.level` is the stricter level of each single interval. */
   readonly level: number;
 }
 
 /**
- * Reads the options.
- *
- * @param intervals how many intervals must hold together
- * @param keys further options that are known
+ * Validates the options and fills in defaults.
+ * @param intervals number of confidence intervals per metric that must hold simultaneously
+ * @param keys additional option names to accept
  */
 export function readDifference(
   where: string,
@@ -85,7 +94,7 @@ export function readDifference(
   };
   const plain = readRunOptions({ ...stated, minReplications: LEAST, commonRandomNumbers: true });
   const references = plain.measures ?? [];
-  // What clients saw is recorded where a measure is made of it: it takes as long as the simulation.
+  // Record histories only if a metric may need them, because checking them takes as long as the simulation.
   const histories = references.some(({ measure: name }) => !/Latency$|throughput/.test(name));
   const settings = {
     ...plain,
@@ -96,7 +105,7 @@ export function readDifference(
   return { settings, references, level };
 }
 
-/** Points of one study, simulated in one place with the same options. */
+/** Simulates the points of one study on one backend with the same options. */
 export class Session {
   private readonly where: string;
   private readonly from: PairedSystems;
@@ -121,9 +130,8 @@ export class Session {
   }
 
   /**
-   * Opens a place for points like these.
-   *
-   * @throws UsageError and DomainError for systems and measures that cannot be, before anything is simulated
+   * Validates the points and opens a backend to run them.
+   * @throws UsageError or DomainError if a system or metric is invalid, before any simulation starts
    */
   static async open(
     where: string,
@@ -149,7 +157,7 @@ export class Session {
     return this.place.close();
   }
 
-  /** Simulates points on the same random numbers until their differences are precise enough. */
+  /** Simulates points with common random numbers until their differences are precise enough. */
   async together(points: readonly PointShape[], look: Look): Promise<readonly PairedPoint[]> {
     const plans = plansOf(this.from, points, this.difference);
     return this.watched(plans, this.difference.settings.minReplications, (context) =>
@@ -157,7 +165,7 @@ export class Session {
     );
   }
 
-  /** Simulates each point a few times, from a seed of its own. */
+  /** Simulates `count` runs of each point, using the seed given with that point. */
   async apart(
     points: readonly { readonly point: PointShape; readonly seed: number }[],
     count: number,

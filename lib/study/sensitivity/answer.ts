@@ -1,4 +1,4 @@
-/** What matters most: sentences, a table, a tornado chart and plain data. */
+/** The result of a sensitivity analysis, as sentences, a table, a tornado chart, and plain data. */
 
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
@@ -23,11 +23,14 @@ interface Facts {
   readonly parameters: readonly UncertainParameter[];
   readonly centre: PointShape;
   readonly effects: readonly ParameterEffect[];
-  /** By measure, what it is at the centre. */
+  /** Each metric's value at the base point. */
   readonly centres: readonly (readonly [measure: string, value: Interval | null])[];
   readonly corners: Corners | null;
   readonly warnings: readonly Warning[];
-  /** In the order of the parameters; a text where there are none, null where they were not asked for. */
+  /**
+   * Sobol' indices in parameter order, a string that says why they are unavailable, or null if they were not
+   * computed.
+   */
   readonly shares: readonly VarianceShare[] | string | null;
   readonly models: readonly string[];
   readonly protocol: string;
@@ -35,42 +38,51 @@ interface Facts {
   readonly seed: number;
 }
 
-/** The share of a measure's variance that a parameter is responsible for, while each value of a range is as likely as any other. */
+/**
+ * A parameter's Sobol' indices: the fractions of a metric's variance that it explains, alone and with
+ * interactions. Parameters are assumed uniform over their ranges.
+ */
 export interface ParameterShare extends VarianceShare {
   readonly parameter: string;
 }
 
+/** Options for the tornado chart of a sensitivity analysis. */
 export interface TornadoOptions extends FigureWords {
-  /** The measure; default: the first that was asked for. */
+  /** The metric to chart. Defaults to the first requested metric. */
   readonly y?: string;
 }
 
 const WHERE = "study: sensitivity";
 
-/** What parameters do together beyond their single effects, relative to these, from which on it is worth a word. */
+/** Relative amount by which the joint effect must exceed the sum of the individual effects to be reported. */
 const NOTABLE = 0.1;
 
-/** An end without a steady state matters more than any number. */
+/** Returns the sort key of an effect. A range end with no steady state ranks above any finite swing. */
 const sizeOf = ({ swing }: ParameterEffect): number => swing?.mean ?? Number.POSITIVE_INFINITY;
 
-/** The result of `sensitivity`. `String(answer)` is its text. */
+/** The result of `sensitivity`. `String(result)` gives a text summary. */
 export class SensitivityAnswer extends BaseResult implements Result<ParameterEffect> {
-  /** One for each parameter and measure, the largest first. */
+  /** One effect per parameter and metric, grouped by metric, with the largest first. */
   readonly effects: readonly ParameterEffect[];
-  /** The lowest and the highest value of the first measure, all parameters at their ends; null with a single one. */
+  /**
+   * Lowest and highest values of the first metric with every parameter at an end of its range. Null if there
+   * is only one parameter or the base point has no value.
+   */
   readonly together: Corners | null;
-  /** Of the first measure, the largest first; null where they were not asked for, or there are none. */
+  /**
+   * Sobol' indices of the first metric, largest first. Null if they were not requested or are unavailable.
+   */
   readonly shares: readonly ParameterShare[] | null;
-  /** The values around which the parameters were varied. */
+  /** The base point: the values around which the parameters were varied. */
   readonly at: PointShape;
-  /** Formulas that gave the numbers; empty where they were simulated. */
+  /** IDs of the models that produced the results. Empty if the results were simulated. */
   readonly models: readonly string[];
-  /** Level at which all intervals hold together. */
+  /** Simultaneous confidence level of all the intervals. */
   readonly level: number;
   readonly seed: number;
   /** Warnings about the simulated points, such as lost requests at one end of a range. */
   readonly warnings: readonly Warning[];
-  /** The answer in one sentence. */
+  /** The main finding in one sentence. */
   readonly headline: string;
   private readonly facts: Facts;
 
@@ -91,7 +103,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     this.headline = this.headlineOf(measures[0]);
   }
 
-  /** The effects. */
+  /** One row per effect. */
   get rows(): readonly ParameterEffect[] {
     return this.effects;
   }
@@ -120,7 +132,10 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
       : `The ${name} and the ${spoken(second.parameter)} matter about equally: over its range, each moves ${this.movedText(first)}.`;
   }
 
-  /** The share of the variance that would disappear if the parameter were known exactly. */
+  /**
+   * Describes the largest first-order index, which is the fraction of variance removed by knowing that
+   * parameter exactly.
+   */
   private shareText([first, second]: readonly ParameterShare[], measure: string): string {
     const name = spoken(first.parameter);
     const { low, high } = first.firstOrder;
@@ -131,7 +146,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
       : `The ${name} and the ${spoken(second.parameter)} matter about equally: each alone is responsible for ${part}.`;
   }
 
-  /** `clientLatency.p99 by 42 to 48 ms`. */
+  /** Formats a swing, such as `clientLatency.p99 by 42 to 48 ms`. */
   private movedText({ measure, swing }: ParameterEffect): string {
     const { dimension } = measureInfo(readMeasure(WHERE, measure).measure, [this.facts.protocol]);
     const by = swing === null ? "without limit" : `by ${spanText(swing.low, swing.high, dimension)}`;
@@ -142,7 +157,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     return shownReference(readMeasure(WHERE, measure), [this.facts.protocol]);
   }
 
-  /** A row a parameter and measure. */
+  /** Returns a table with one row per parameter and metric. */
   table(): TextTable {
     const cells = this.effects.map((effect) => {
       const { parameter, from, to, measure, swing } = effect;
@@ -206,7 +221,10 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
       : [all];
   }
 
-  /** Whether all parameters at once move a measure clearly further than one after the other. */
+  /**
+   * Returns true if varying all parameters at once moves a metric clearly more than the sum of their
+   * individual swings.
+   */
   private actTogether(measure: string, lowest: Corner, highest: Corner): boolean {
     if (lowest.value === null || highest.value === null) return false;
     const single = this.effectsOn(measure).reduce((sum, { swing }) => sum + (swing?.high ?? 0), 0);
@@ -236,7 +254,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     return typeof value === "number" ? formatQuantity(value, dimension) : String(value);
   }
 
-  /** A tornado chart: a bar for each parameter, the longest on top. */
+  /** Returns a tornado chart with one bar per parameter and the longest bar on top. */
   plot(options: TornadoOptions = {}): Chart {
     const where = `${WHERE}: plot`;
     refuseUnknown(where, "option", Object.getOwnPropertyNames(options), ["y", ...WORD_KEYS]);
@@ -265,7 +283,9 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     });
   }
 
-  /** An end of a bar: the change with its interval, from the centre on. */
+  /**
+   * Returns one end of a tornado bar: the base value plus the change, with the change's confidence interval.
+   */
   private endOf(parameter: string, { at, change }: RangeEnd, centre: number): TornadoEnd {
     const label = this.valueText(parameter, at);
     if (change === null) return { label };
@@ -307,5 +327,5 @@ function sharesIn({ parameters, shares }: Facts): ParameterShare[] | null {
     .sort((a, b) => b.firstOrder.mean - a.firstOrder.mean || b.total.mean - a.total.mean);
 }
 
-/** `serviceTime` as it is said: `service time`. */
+/** Splits a camelCase name into words, so that `serviceTime` becomes `service time`. */
 const spoken = (name: string): string => name.replace(/([a-z\d])([A-Z])/g, "$1 $2").toLowerCase();

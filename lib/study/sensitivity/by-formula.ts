@@ -1,4 +1,7 @@
-/** Answers by a formula, which has no noise and takes no time. */
+/**
+ * Evaluates the points of a sensitivity analysis with an analytical model, which is fast and has no sampling
+ * noise.
+ */
 import { DomainError, UsageError } from "../../core/errors.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { SAMPLE_SIZES } from "../../statistics/variance-shares.ts";
@@ -10,13 +13,15 @@ import type { PointShape } from "../points.ts";
 import { formulasFor } from "../sizing/formula.ts";
 import type { Outcomes, Respondent } from "./respondent.ts";
 
-/** What a formula says of one measure at a point: a number, or a text where it has none. */
+/**
+ * Evaluates one metric with a model. `valueAt` returns the value, or a string that says why there is none.
+ */
 interface FormulaReader {
   readonly model: string;
   readonly valueAt: (point: PointShape) => number | string;
 }
 
-/** Asks for each measure the first formula that gives it. */
+/** Returns an evaluator that uses, for each metric, the first model that predicts it. */
 export function byFormula(
   where: string,
   from: PairedSystems & { readonly compared: readonly CompareSpec[] },
@@ -38,9 +43,9 @@ export function byFormula(
 }
 
 /**
- * The first formula that gives a measure: one that the study compares with, or one that reads the protocol's systems.
- *
- * @throws UsageError where there is none
+ * Finds the first model that predicts a metric, among the study's `compareWith` models and the protocol's
+ * built-in ones.
+ * @throws UsageError if there is no such model
  */
 function formulaOf(
   where: string,

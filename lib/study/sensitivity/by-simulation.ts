@@ -1,4 +1,4 @@
-/** Answers by simulation, on common random numbers. */
+/** Evaluates the points of a sensitivity analysis by simulation with common random numbers. */
 import { replicationSeed } from "../../runs/seeds.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { intervalOf, intervalOnly } from "../estimation/estimates.ts";
@@ -8,10 +8,12 @@ import type { PairedPoint } from "../paired/paired-run.ts";
 import type { Difference, Session } from "../paired/session.ts";
 import type { Outcomes, Respondent } from "./respondent.ts";
 
-/** Replications of each point of a sample: two, so that the noise of one is not mistaken for an effect. */
+/**
+ * Number of runs per sampled point. Two runs allow sampling noise to be separated from a parameter's effect.
+ */
 const EACH = 2;
 
-/** Asks a simulation. */
+/** Returns an evaluator that simulates points in the given session. */
 export function bySimulation(session: Session, { settings, references }: Difference): Respondent {
   const outcomesOf = (points: readonly PairedPoint[]): Outcomes[] =>
     references.map((reference) => outcomesFrom(points, reference, settings.level));

@@ -1,4 +1,7 @@
-/** By how much a measure moves when one parameter moves over its range and all others keep their value. */
+/**
+ * One-at-a-time sensitivity: the change in a metric as one parameter spans its range and the others stay at
+ * their base values.
+ */
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
@@ -7,30 +10,30 @@ import type { PointShape } from "../points.ts";
 import type { UncertainParameter, UncertainPoint } from "./ranges.ts";
 import type { Outcomes } from "./respondent.ts";
 
-/** The measure where a parameter is at one end of its range; SI units. */
+/** A metric's value with one parameter at an end of its range, in SI units. */
 export interface RangeEnd {
-  /** The parameter there. */
+  /** The parameter's value at this end. */
   readonly at: number;
-  /** The measure; null without a steady state. */
+  /** The metric's value, or null if there is no steady state. */
   readonly value: Interval | null;
-  /** The measure less what it is where no parameter is moved. */
+  /** The metric's value minus its value at the base point. */
   readonly change: Interval | null;
-  /** Why there is no value; null where there is one. */
+  /** Why `value` is null, or null if there is a value. */
   readonly reason: string | null;
 }
 
-/** One parameter and one measure. */
+/** The effect of one parameter on one metric. */
 export interface ParameterEffect {
   readonly parameter: string;
-  /** `clientLatency.p99`. */
+  /** Name of the metric, such as `clientLatency.p99`. */
   readonly measure: string;
   readonly from: RangeEnd;
   readonly to: RangeEnd;
-  /** How far the measure moves over the range, as a positive number; null where an end has no steady state. */
+  /** Absolute change in the metric over the parameter's range. Null if either end has no steady state. */
   readonly swing: Interval | null;
 }
 
-/** The centre first, then both ends of each parameter. */
+/** Lists the points to evaluate: the base point, then the low and high ends of each parameter. */
 export function pointsOf({ parameters, centre }: UncertainPoint): PointShape[] {
   return [
     centre,
@@ -43,7 +46,7 @@ export function pointsOf({ parameters, centre }: UncertainPoint): PointShape[] {
 
 const CENTRE = 0;
 
-/** Collects the warnings of the points that `pointsOf` lists, each with its point. */
+/** Collects the warnings of the points that `pointsOf` lists, labeled by point. */
 export function warningsOf(parameters: readonly UncertainParameter[], outcomes: Outcomes): Warning[] {
   const labels = parameters.flatMap(({ name, from, to, dimension }) =>
     [from, to].map((value) => `${name} ${formatQuantity(value, dimension)}`),
@@ -56,7 +59,7 @@ export function warningsOf(parameters: readonly UncertainParameter[], outcomes: 
   );
 }
 
-/** The effect of every parameter on one measure. */
+/** Returns the effect of each parameter on one metric. */
 export function effectsOf(
   parameters: readonly UncertainParameter[],
   measure: string,
@@ -75,7 +78,10 @@ export function effectsOf(
   });
 }
 
-/** From one end to the other; where the measure has a peak or a valley between them, from there to the further end. */
+/**
+ * Returns the absolute change in a metric between the two ends of a range. If the base point is a significant
+ * peak or valley, returns the change from there to the end that differs most.
+ */
 export function swingOf(outcomes: Outcomes, [from, to]: readonly [number, number]): Interval | null {
   const whole = outcomes.change(from, to);
   const [before, after] = [outcomes.change(from, CENTRE), outcomes.change(CENTRE, to)];

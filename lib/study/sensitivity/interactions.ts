@@ -1,4 +1,4 @@
-/** What parameters do together: all at their ends at once, and the share of the variance that each is responsible for. */
+/** Joint effects of parameters: the extreme corners of their ranges, and Sobol' variance-based indices. */
 import { randomStreams } from "../../core/random.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { samplePairs, type VarianceShare, varianceShares } from "../../statistics/variance-shares.ts";
@@ -8,22 +8,28 @@ import type { ParameterEffect } from "./effects.ts";
 import type { UncertainParameter, UncertainPoint } from "./ranges.ts";
 import type { Respondent } from "./respondent.ts";
 
-/** A measure where every parameter is at one end of its range. */
+/** A metric's value with every parameter at an end of its range. */
 export interface Corner {
   readonly at: PointShape;
-  /** null without a steady state. */
+  /** Null if there is no steady state. */
   readonly value: Interval | null;
-  /** Why there is no value; null where there is one. */
+  /** Why `value` is null, or null if there is a value. */
   readonly reason: string | null;
 }
 
-/** The lowest and the highest value to which the parameters move a measure together, as far as their single effects tell. */
+/**
+ * The corners of the parameter ranges at which a metric is lowest and highest, as predicted from the
+ * one-at-a-time effects.
+ */
 export interface Corners {
   readonly lowest: Corner;
   readonly highest: Corner;
 }
 
-/** All parameters at the ends at which the measure is low, and at those at which it is high. */
+/**
+ * Evaluates two corners: every parameter at the end that lowers the metric, and every parameter at the end
+ * that raises it.
+ */
 export async function cornersOf(
   respondent: Respondent,
   { centre }: UncertainPoint,
@@ -54,9 +60,9 @@ export async function cornersOf(
   return { lowest, highest };
 }
 
-/** Half-width of a share at which it is known well enough. */
+/** Target half-width of a Sobol' index. */
 const ENOUGH = 0.02;
-/** The same where nothing acts together and it is clear what matters most. */
+/** Looser target half-width, used if there are no interactions and one parameter clearly dominates. */
 const ENOUGH_APART = 0.1;
 
 function isEnough(shares: readonly VarianceShare[]): boolean {
@@ -70,9 +76,8 @@ function isEnough(shares: readonly VarianceShare[]): boolean {
 }
 
 /**
- * The Sobol' indices of the first measure, each value of a range being as likely as any other.
- *
- * @returns one a parameter; a text where there are none
+ * Estimates the Sobol' indices of the first metric, with each parameter uniform over its range.
+ * @returns the indices of each parameter, or a string that says why they are unavailable
  */
 export async function sharesOf(
   respondent: Respondent,
@@ -101,7 +106,7 @@ export async function sharesOf(
   }
 }
 
-/** Those of some parameters that change the first measure at no point of a sample. */
+/** Returns the parameters in `some` that do not affect the first metric at any sampled point. */
 export async function unreadBy(
   respondent: Respondent,
   { parameters, centre }: UncertainPoint,
@@ -120,7 +125,7 @@ export async function unreadBy(
   return some.filter((_, i) => !read[i]);
 }
 
-/** The parameters at some place between their ends, each from 0 to 1. */
+/** Maps coordinates in the unit hypercube to a point within the parameter ranges. */
 function pointAt(
   parameters: readonly UncertainParameter[],
   centre: PointShape,

@@ -1,38 +1,41 @@
-/** Over which range each parameter may lie: `[800, 1200]`, or `"±20 %"` around its value. */
+/** Parses the ranges of uncertain parameters, such as `[800, 1200]` or `"±20 %"`. */
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import type { PointShape, PointValue } from "../points.ts";
 
-/** The two ends, `[800, 1200]` or `["8 ms", "12 ms"]`; or how far from its value: `"±20 %"`, `"±2 ms"`. */
+/**
+ * The range of an uncertain parameter. Give either both ends, as in `[800, 1200]` or `["8 ms", "12 ms"]`, or
+ * a distance from the base value, as in `"±20 %"` or `"±2 ms"`.
+ */
 export type UncertainRange = string | readonly [from: number | string, to: number | string];
 
-/** A parameter between its ends; SI units. */
+/** A parameter with its parsed range, in SI units. */
 export interface UncertainParameter {
   readonly name: string;
   readonly from: number;
   readonly to: number;
   readonly dimension: Dimension;
-  /** Only whole numbers make a system. */
+  /** True if the system accepts only integer values of this parameter. */
   readonly isWhole: boolean;
 }
 
-/** What is asked about: the parameters, and the point at which each is varied. */
+/** The parameters to vary and the base point around which they are varied. */
 export interface UncertainPoint {
   readonly parameters: readonly UncertainParameter[];
   readonly centre: PointShape;
 }
 
-/** Whether a system can be made at a point. */
+/** Returns true if a valid system can be built at a point. */
 type Accepts = (point: PointShape) => boolean;
 
 const AROUND = /^\s*(?:±|\+\/?-)\s*(.+?)\s*$/;
 const PERCENT = /^(\d+(?:\.\d+)?|\.\d+)\s*%$/;
 
 /**
- * Reads the ranges.
- *
- * @param at values of parameters, by which `"±20 %"` is understood; what is not varied keeps its value
- * @param unitOf dimension of a parameter, if its name shows it
+ * Parses the ranges and determines the base point.
+ * @param at base values. Relative ranges such as `"±20 %"` refer to them, and parameters without a range keep
+ *   them.
+ * @param unitOf returns the dimension that a parameter's name implies
  */
 export function readRanges(
   where: string,
@@ -109,7 +112,7 @@ function around(
   return { from: value - reach, to: value + reach };
 }
 
-/** A number in SI; texts that are no quantities stay as they are. */
+/** Converts a quantity to SI units. Values that are not quantities are returned unchanged. */
 function quantityOf(where: string, value: PointValue, dimension: Dimension): PointValue {
   if (typeof value === "number" && !Number.isFinite(value))
     throw new DomainError(`${where} must be finite, got ${show(value)}`);
@@ -118,7 +121,7 @@ function quantityOf(where: string, value: PointValue, dimension: Dimension): Poi
   return kind === undefined ? value : parseQuantity(where, value, kind);
 }
 
-/** What a quantity's unit says it is; undefined where there is no unit. */
+/** Returns the dimension implied by a quantity's unit, or undefined if it has no unit. */
 export function dimensionOf(value: unknown): Dimension | undefined {
   const text = typeof value === "string" ? (AROUND.exec(value)?.[1] ?? value) : undefined;
   if (text === undefined) return undefined;
@@ -133,7 +136,10 @@ export function dimensionOf(value: unknown): Dimension | undefined {
   });
 }
 
-/** Rounds the ends inwards where a system is made of whole numbers only, as of servers. */
+/**
+ * Rounds the ends of a range inward if the system accepts only integers for the parameter, such as a number
+ * of servers.
+ */
 function wholeIfNeeded(
   where: string,
   { isAround, ...given }: Omit<UncertainParameter, "isWhole"> & { readonly isAround: boolean },

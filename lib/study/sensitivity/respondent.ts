@@ -1,40 +1,38 @@
-/** Who says what a measure is at a point: a simulation or a formula. */
+/** The interface through which a sensitivity analysis evaluates metrics, by simulation or with a model. */
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Pursued } from "../paired/paired-run.ts";
 import type { PointShape } from "../points.ts";
 
-/** One measure at some points, by their numbers. */
+/** The values of one metric at several points, addressed by index. */
 export interface Outcomes {
-  /** null where there is no steady state, or nothing to measure. */
+  /** Returns null if the point has no steady state or nothing to measure. */
   value(point: number): Interval | null;
-  /** The measure at `to` less that at `from`. */
+  /** Returns the metric at `to` minus the metric at `from`. */
   change(from: number, to: number): Interval | null;
-  /** Why there is no value; null where there is one. */
+  /** Returns the reason why a point has no value, or null if it has one. */
   reason(point: number): string | null;
-  /** The diagnosis's warnings. Absent for a model. */
+  /** Returns the warnings of a simulated point. Absent for a model. */
   warnings?(point: number): readonly Warning[];
 }
 
 export interface Respondent {
-  /** Formulas that answer; empty where a simulation does. */
+  /** IDs of the models used. Empty for a simulation. */
   readonly models: readonly string[];
-  /** How many times as large as the smallest the largest sample may be, as `samplePairs` counts. */
+  /** Largest `size` argument that may be passed to `samplePairs`. Size 0 is the smallest sample. */
   readonly largestSample: number;
   /**
-   * Every measure at some points.
-   *
-   * @param pursue what must be known how well
+   * Evaluates every metric at the given points.
+   * @param pursue returns the estimates that must be precise, each with its target half-width
    */
   outcomes(
     points: readonly PointShape[],
     pursue: (outcomes: Outcomes) => readonly Pursued[],
   ): Promise<readonly Outcomes[]>;
   /**
-   * The first measure at points in groups, one number for each replication. Points of a group have the same random numbers,
-   * groups have their own.
-   *
-   * @returns by group and point; a text where there is no answer somewhere
+   * Evaluates the first metric at groups of points, with one value per run. Points within a group use common
+   * random numbers, and groups are independent.
+   * @returns the values by group and point, or a string that says why some point has none
    */
   values(groups: readonly (readonly PointShape[])[]): Promise<readonly (readonly number[][])[] | string>;
   close(): Promise<void>;

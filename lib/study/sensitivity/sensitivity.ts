@@ -1,7 +1,7 @@
 /**
- * "What matters most?": by how much a measure moves when each parameter moves over its range.
+ * Sensitivity analysis: ranks parameters by how much a metric changes as each one spans its range.
  *
- * All points are simulated on the same random numbers, or asked of a formula.
+ * Points are either simulated with common random numbers or evaluated with an analytical model.
  */
 
 import { DomainError, show } from "../../core/errors.ts";
@@ -28,20 +28,26 @@ import { cornersOf, sharesOf, unreadBy } from "./interactions.ts";
 import { readRanges, type UncertainParameter, type UncertainPoint, type UncertainRange } from "./ranges.ts";
 import type { Outcomes, Respondent } from "./respondent.ts";
 
-/** What is asked of the answer. */
+/** Options of a sensitivity analysis. */
 export interface SensitivityOptions extends DifferenceOptions {
-  /** Values of the parameters, around which `"±20 %"` is meant; default: the middle of each range. */
+  /**
+   * Base values of the parameters, to which ranges such as `"±20 %"` refer. Each defaults to the middle of
+   * its range.
+   */
   readonly at?: Readonly<Record<string, PointValue>>;
-  /** false: ask the formula of the system, which takes milliseconds; default true. */
+  /**
+   * Whether to simulate. If false, the system's analytical model is used instead, which takes milliseconds.
+   * Defaults to true.
+   */
   readonly simulate?: boolean;
   /**
-   * true: also which share of the variance each parameter is responsible for, alone and together with others. That takes thousands
-   * of runs, or of answers of a formula. Default false.
+   * Whether to estimate Sobol' indices: the fraction of the variance that each parameter explains, alone and
+   * with interactions. This takes thousands of runs or model evaluations. Defaults to false.
    */
   readonly interactions?: boolean;
 }
 
-/** What is needed of a study. */
+/** The parts of a study that a sensitivity analysis needs. */
 export interface SensitivitySource extends PairedSystems {
   readonly compared: readonly CompareSpec[];
   unitOf(parameter: string): Dimension;
@@ -49,10 +55,10 @@ export interface SensitivitySource extends PairedSystems {
 
 const WHERE = "study: sensitivity";
 const KEYS = ["at", "simulate", "interactions"];
-/** A simulated sample of more would take hours. */
+/** Maximum number of parameters for simulated Sobol' indices. More would take hours. */
 const MOST_SIMULATED = 6;
 
-/** Varies each parameter over its range. */
+/** Varies each parameter over its range and reports the effects on the requested metrics. */
 export async function findSensitivity(
   from: SensitivitySource,
   ranges: Readonly<Record<string, UncertainRange>>,
@@ -122,7 +128,7 @@ async function respondentOf(
   return bySimulation(await Session.open(WHERE, from, pointsOf(uncertain), difference, options), difference);
 }
 
-/** Whether a system can be made at a point. */
+/** Returns true if a valid system and workload can be built at a point. */
 function canBe(from: PairedSystems, point: PointShape): boolean {
   try {
     from.systemAt(point);
@@ -133,7 +139,10 @@ function canBe(from: PairedSystems, point: PointShape): boolean {
   }
 }
 
-/** Small swings need not be known better than the largest. */
+/**
+ * Returns each parameter's swing with its target half-width. All targets are relative to the largest swing,
+ * since small swings need no more absolute precision.
+ */
 function swingsOf(outcomes: Outcomes, parameters: number, precision: number): Pursued[] {
   const swings = Array.from({ length: parameters }, (_, i) =>
     swingOf(outcomes, [1 + 2 * i, 2 + 2 * i]),
@@ -143,7 +152,10 @@ function swingsOf(outcomes: Outcomes, parameters: number, precision: number): Pu
   return swings.map((difference) => ({ difference, enough }));
 }
 
-/** Refuses a parameter that changes neither system nor load, most often a misspelt one. */
+/**
+ * Rejects a parameter that changes neither the system nor the workload, which usually means that it is
+ * misspelled.
+ */
 function refuseIdle(from: SensitivitySource, uncertain: UncertainPoint): void {
   refuseIdleParameters(pointsOf(uncertain), {
     system: (point) => from.systemAt(point),
@@ -151,7 +163,10 @@ function refuseIdle(from: SensitivitySource, uncertain: UncertainPoint): void {
   });
 }
 
-/** The same with formulas, which may ignore what the system has, and take what it does not have. */
+/**
+ * Variant of `refuseIdle` for models, which may ignore a system's settings or take inputs of their own.
+ * Rejects a parameter only if it affects neither the model's result, the system, nor the workload.
+ */
 async function refuseUnread(
   from: SensitivitySource,
   uncertain: UncertainPoint,
