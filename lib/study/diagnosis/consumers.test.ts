@@ -31,7 +31,10 @@ test("a log without a live consumer is unstable", async () => {
   const options = { ...QUIET, measure: "untilConsumed.p99", operations: 500, maxReplications: 5 };
   const [{ state, reason }] = (await study({ system, workload: load }).run(options)).rows;
   assert.equal(state, "unstable");
-  assert.match(reason ?? "", /^ever more measurements of the time until consumed are unfinished/);
+  assert.match(
+    reason ?? "",
+    /^the number of unfinished measurements of the time until consumed keeps growing/,
+  );
 });
 
 test("a day warns of queued messages that were lost", async () => {

@@ -19,7 +19,7 @@ import { percent } from "./state.ts";
 /** Allowance for rounding in products of rates and times. */
 const ROUNDING = 1e-9;
 /** Ratio of demand to capacity at which a run would only fill memory with waiting requests. */
-const FLOOD = 1000;
+const FLOOD_UTILIZATION = 1000;
 
 /** Which crashed nodes count as down: those that are down for the whole run, or all that never restart. */
 type During = "whole run" | "end";
@@ -47,9 +47,10 @@ export function demandsOf(
 
 /** Returns the resource whose backlog must grow without bound, or null if the description proves no overload. */
 export function provenOverload(system: SystemSpec, workload: WorkloadSpec, during?: During): Demand | null {
-  const isEven = workload.arrivals.process === "deterministic" && workload.clients.length === 1;
+  const isEvenlySpaced = workload.arrivals.process === "deterministic" && workload.clients.length === 1;
   const overflows = ({ utilization, isBounded, isConstant }: Demand): boolean =>
-    isBounded !== true && (isEven && isConstant ? utilization > 1 + ROUNDING : utilization >= 1 - ROUNDING);
+    isBounded !== true &&
+    (isEvenlySpaced && isConstant ? utilization > 1 + ROUNDING : utilization >= 1 - ROUNDING);
   return demandsOf(system, workload, during).find(overflows) ?? null;
 }
 
@@ -60,7 +61,7 @@ export const overloadText = ({ resource, utilization }: Demand): string =>
 export function floodOf(system: SystemSpec, workload: WorkloadSpec): Demand | null {
   try {
     const overload = provenOverload(system, workload);
-    return overload !== null && overload.utilization >= FLOOD ? overload : null;
+    return overload !== null && overload.utilization >= FLOOD_UTILIZATION ? overload : null;
   } catch (error) {
     // Leave an invalid load for the run to report, because its error also names the point.
     if (error instanceof UsageError) return null;

@@ -122,14 +122,14 @@ function stateOf(
   proven: string | null,
   limit: string | null,
 ): Steadiness {
-  const isEvent = runs.operations < LEAST_STEADY;
-  if (proven !== null && (!isEvent || runs.replications.length < 2 || limit !== null))
+  const isOneOff = runs.operations < LEAST_STEADY;
+  if (proven !== null && (!isOneOff || runs.replications.length < 2 || limit !== null))
     return unstable(proven);
   if (limit !== null) return { state: "limit", reason: limit };
   if (!hasClients(runs.workload)) return STEADY;
   const silence = silenceOf(runs.replications, runs);
   if (silence !== null) return silence;
-  const load = isEvent || isBatch(runs) ? null : loadState(runs, resources, busiest);
+  const load = isOneOff || isBatch(runs) ? null : loadState(runs, resources, busiest);
   return load ?? partlyAnswered(runs) ?? STEADY;
 }
 
@@ -238,7 +238,7 @@ const isCapped = ({ system, workload }: Runs): boolean =>
 function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadiness | null {
   const { requests, answers } = countRequests(runs.replications);
   // With random arrivals, a worker that is never idle has a growing backlog unless requests are dropped.
-  const mustRest =
+  const mustIdle =
     ["poisson", "on-off"].includes(runs.workload.arrivals.process) &&
     answers === requests &&
     !losesWork(runs);
@@ -246,7 +246,7 @@ function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadines
     (one) =>
       !isOverloaded(one, runs.level) &&
       ((isSaturated(one) && grows(one.backlogs, runs.level, 0)) ||
-        (mustRest && one.isSoftware && neverRests(one))),
+        (mustIdle && one.isSoftware && neverRests(one))),
   );
   const cause =
     latency.stillFilling(runs) ??

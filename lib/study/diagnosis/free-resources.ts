@@ -8,15 +8,15 @@ import { findProtocol } from "../../protocols/index.ts";
 import { usualOf } from "../../simulation/usual-settings.ts";
 import type { Case } from "../results/origin.ts";
 
-const PARTS = ["CPU time", "link bandwidth", "payloads"] as const;
+const COSTED_RESOURCES = ["CPU time", "link bandwidth", "payloads"] as const;
 /** Maximum number of points to inspect. Larger sweeps are sampled at even intervals. */
-const SAMPLED = 100;
+const MAX_SAMPLED_POINTS = 100;
 
 /** Returns one sentence if any of the systems has a free resource that `scenario` would charge for. */
 export function freeResources(cases: readonly Case[]): string[] {
-  const stride = Math.ceil(cases.length / SAMPLED);
+  const stride = Math.ceil(cases.length / MAX_SAMPLED_POINTS);
   const sample = cases.filter((_, i) => i % stride === 0).map(freeIn);
-  const free = PARTS.filter((_, part) => sample.some((one) => one[part]));
+  const free = COSTED_RESOURCES.filter((_, part) => sample.some((one) => one[part]));
   if (free.length === 0) return [];
   const verb = free.length > 1 || free[0] === "payloads" ? "are" : "is";
   const where = sample.every((one) => String(one) === String(sample[0])) ? "here" : "at some points";

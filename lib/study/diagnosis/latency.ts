@@ -21,36 +21,36 @@ const FEW_TIMEOUTS = 0.02;
  * At 100% utilization, a queue grows with the square root of time. Over n requests, its latency then grows by
  * about 1/√n seconds per second. A slope above this constant divided by √n indicates overload.
  */
-const EDGE = 1.4;
+const OVERLOAD_SLOPE = 1.4;
 /**
  * A mean slope above this constant divided by √n makes a point `unsettled` if latency rises in nearly all
  * runs.
  */
-const CRITICAL = 0.5;
+const SUSPECT_SLOPE = 0.5;
 /** Smallest fraction of the runs that counts as nearly all. */
 const NEARLY_ALL = 0.8;
 /**
  * Minimum number of requests per parallel queue before growth is meaningful, since all queues start empty.
  */
-const LEAST_PER_QUEUE = 200;
+const MIN_REQUESTS_PER_QUEUE = 200;
 /**
  * Minimum effective sample size of a run. A few long busy periods dominate a queue's mean. With only a dozen
  * of them, the variance between runs is often underestimated.
  */
-const LEAST_EFFECTIVE = 10;
+const MIN_EFFECTIVE_SIZE = 10;
 /** Effective sample size required of runs that can still be lengthened. */
-const GOOD_EFFECTIVE = 100;
+const TARGET_EFFECTIVE_SIZE = 100;
 /** Latency drift tolerated with parallel queues if runs can be lengthened, as a fraction of the precision. */
 const NEGLIGIBLE_DRIFT = 0.1;
 /**
  * Under sustained overload, each increase between consecutive batch means is at least this fraction of the
  * average increase.
  */
-const EVEN_STEPS = 1 / 3;
+const MIN_STEP_FRACTION = 1 / 3;
 /** Smallest change in the fraction of lost requests that counts as drift. */
 const LOSS_DRIFT = 0.005;
 
-const over = ({ replications, level }: Runs, of: (run: Replication) => number): Interval =>
+const intervalOverRuns = ({ replications, level }: Runs, of: (run: Replication) => number): Interval =>
   replicationInterval(replications.map(of), level);
 
 const meanOf = (values: readonly number[]): number => Moments.of(values).mean;
@@ -84,10 +84,11 @@ export function growingLatency(runs: Runs): string | null {
   const { arrivals } = runs.workload;
   if (arrivals.process === "closed") return null;
   // The midpoints of the two halves are `run.ok / 2` requests apart.
-  const slope = over(runs, (run) => (growthOf(run) * rateOf(arrivals, run)) / (run.ok / 2));
+  const slope = intervalOverRuns(runs, (run) => (growthOf(run) * rateOf(arrivals, run)) / (run.ok / 2));
   const queues = queuesOf(runs.system);
   const perQueue = Math.max(...runs.replications.map(({ ok }) => ok)) / queues;
-  if ((queues > 1 && perQueue < LEAST_PER_QUEUE) || slope.low <= EDGE / Math.sqrt(perQueue)) return null;
+  if ((queues > 1 && perQueue < MIN_REQUESTS_PER_QUEUE) || slope.low <= OVERLOAD_SLOPE / Math.sqrt(perQueue))
+    return null;
   return `latency grows by ${formatQuantity(slope.mean, "time")} per second (${spanText(slope.low, slope.high, "time")})`;
 }
 
@@ -103,7 +104,7 @@ export function suspectedGrowth(runs: Runs): Steadiness | null {
   if (arrivals.process === "closed") return null;
   const slopes = replications.map((run) => (growthOf(run) * rateOf(arrivals, run)) / (run.ok / 2));
   const rising = slopes.filter((slope) => slope > 0).length;
-  if (rising < NEARLY_ALL * slopes.length || meanOf(slopes) <= CRITICAL / Math.sqrt(runs.operations))
+  if (rising < NEARLY_ALL * slopes.length || meanOf(slopes) <= SUSPECT_SLOPE / Math.sqrt(runs.operations))
     return null;
   return unsettled(
     `latency rises in ${rising} of ${slopes.length} runs, which are too short to show whether it levels off`,
@@ -112,7 +113,7 @@ export function suspectedGrowth(runs: Runs): Steadiness | null {
 
 /** Describes latency that rises from the third quarter of the runs to the fourth, or returns null. */
 export function risingLatency(runs: Runs): string | null {
-  const rise = over(runs, (run) => {
+  const rise = intervalOverRuns(runs, (run) => {
     const means = eighthsOf(run);
     return means === null ? 0 : meanOf(means.slice(6)) - meanOf(means.slice(4, 6));
   });
@@ -128,22 +129,23 @@ export function growingThroughFaults(runs: Runs): string | null {
   const { arrivals } = runs.workload;
   if (arrivals.process === "closed" || !runs.replications.every(eighthsOf)) return null;
   const steps = [5, 6, 7].map((at) =>
-    over(runs, (run) => {
+    intervalOverRuns(runs, (run) => {
       const means = eighthsOf(run) as readonly number[];
       return ((means[at] - means[at - 1]) * rateOf(arrivals, run)) / (run.ok / 8);
     }),
   );
   const slope = meanOf(steps.map(({ mean }) => mean));
-  const least = EDGE / Math.sqrt(Math.max(...runs.replications.map(({ ok }) => ok / 2)));
-  if (slope <= least || steps.some(({ low, mean }) => low <= 0 || mean < EVEN_STEPS * slope)) return null;
-  return `latency grows by ${formatQuantity(slope, "time")} per second, through faults and between them`;
+  const least = OVERLOAD_SLOPE / Math.sqrt(Math.max(...runs.replications.map(({ ok }) => ok / 2)));
+  if (slope <= least || steps.some(({ low, mean }) => low <= 0 || mean < MIN_STEP_FRACTION * slope))
+    return null;
+  return `latency grows by ${formatQuantity(slope, "time")} per second, both during and between faults`;
 }
 
 /** Describes runs that hit their time limit after serving less than half of the load, or returns null. */
 export function starvation(runs: Runs): string | null {
   const { arrivals } = runs.workload;
   if (arrivals.process === "closed" || !runs.replications.every(({ cut }) => cut)) return null;
-  const served = over(runs, ({ scalars }) => scalars.throughput);
+  const served = intervalOverRuns(runs, ({ scalars }) => scalars.throughput);
   if (served.high >= arrivals.rate / 2) return null;
   const [rate, offered] = [served.mean, arrivals.rate].map((value) => Number(value.toPrecision(4)));
   return `only ${rate}/s of the offered ${offered}/s are served`;
@@ -151,7 +153,7 @@ export function starvation(runs: Runs): string | null {
 
 /** Describes the timeouts if their fraction is significantly above `FEW_TIMEOUTS`, or returns null. */
 export function manyTimeouts(runs: Runs): string | null {
-  const { mean, low, high } = over(runs, (run) => run.unknown / Math.max(1, requestsIn(run)));
+  const { mean, low, high } = intervalOverRuns(runs, (run) => run.unknown / Math.max(1, requestsIn(run)));
   if (low <= FEW_TIMEOUTS) return null;
   return `${percent(mean)} of the requests timed out (confidence interval ${percent(low)} to ${percent(Math.min(1, high))})`;
 }
@@ -161,10 +163,10 @@ export function manyTimeouts(runs: Runs): string | null {
  * noise.
  */
 export function lossDrift(runs: Runs): number {
-  const { mean, low, high } = over(runs, ({ load }) =>
+  const { mean, low, high } = intervalOverRuns(runs, ({ load }) =>
     load ? meanOf(load.byArrival.lost.slice(4)) - meanOf(load.byArrival.lost.slice(0, 4)) : 0,
   );
-  const lost = over(runs, (run) => 1 - run.ok / Math.max(1, requestsIn(run))).mean;
+  const lost = intervalOverRuns(runs, (run) => 1 - run.ok / Math.max(1, requestsIn(run))).mean;
   const band = Math.max(LOSS_DRIFT, 2 * runs.precision * lost);
   return low > band || high < -band ? mean : 0;
 }
@@ -189,9 +191,9 @@ export function infiniteWait({
 /** Checks for runs that hit their time limit before all measured requests had ended. */
 export function cutShort({ replications, system: { faults = [] } }: Runs): Steadiness | null {
   // If even the earliest requests never completed, they were lost to a fault, and longer runs would not help.
-  const isSwallowed = ({ load }: Replication): boolean =>
+  const isLostToFault = ({ load }: Replication): boolean =>
     faults.length > 0 && (load?.byArrival.lost[0] ?? 0) > 0;
-  const cut = replications.filter((run) => run.cut && !isSwallowed(run)).length;
+  const cut = replications.filter((run) => run.cut && !isLostToFault(run)).length;
   if (cut === 0) return null;
   return {
     state: "unsettled",
@@ -204,12 +206,12 @@ export function cutShort({ replications, system: { faults = [] } }: Runs): Stead
  * test: while they fill, the mean is precise but too low.
  */
 export function latencyDrift(runs: Runs): Steadiness | null {
-  const { mean } = over(runs, ({ latencies }) => latencies.clientLatency.moments.mean);
-  const half = over(runs, (run) => growthOf(run) / 2);
+  const { mean } = intervalOverRuns(runs, ({ latencies }) => latencies.clientLatency.moments.mean);
+  const half = intervalOverRuns(runs, (run) => growthOf(run) / 2);
   const isStrict = runs.canLengthen && queuesOf(runs.system) > 1;
   const band = runs.precision * mean * (isStrict ? NEGLIGIBLE_DRIFT : 1);
   if (half.low <= band && half.high >= -band) return null;
-  const cause = `latency drifts by ${percent(half.mean / mean)} of its mean from the middle of the run to its ends`;
+  const cause = `latency drifts during the run: the mean of the second half differs from the overall mean by ${percent(half.mean / mean)}`;
   return unsettled(cause, half.mean < 0);
 }
 
@@ -223,7 +225,7 @@ export function fewIndependent({ replications, precision, canLengthen }: Runs): 
   const means = Moments.of(samples.map(({ mean }) => mean));
   const effective = (meanOf(samples.map(({ m2, count }) => m2 / count)) + means.variance) / means.variance;
   if (means.standardDeviation <= precision * means.mean) return null;
-  if (effective >= (canLengthen ? GOOD_EFFECTIVE : LEAST_EFFECTIVE)) return null;
+  if (effective >= (canLengthen ? TARGET_EFFECTIVE_SIZE : MIN_EFFECTIVE_SIZE)) return null;
   const size = Number(effective.toPrecision(2));
   return unsettled(`latencies are so correlated that a run has an effective sample size of only ${size}`);
 }
@@ -235,7 +237,7 @@ export function fewIndependent({ replications, precision, canLengthen }: Runs): 
 export function stillFilling(runs: Runs): string | null {
   const { arrivals } = runs.workload;
   if (arrivals.process === "closed") return null;
-  const latency = over(runs, ({ latencies }) => latencies.clientLatency.moments.mean).mean;
+  const latency = intervalOverRuns(runs, ({ latencies }) => latencies.clientLatency.moments.mean).mean;
   const inFlight = arrivals.rate * latency;
   if (!(inFlight > runs.warmUp && inFlight > runs.operations / 10)) return null;
   return `about ${Math.round(inFlight)} requests are in flight at a time, more than the warm-up of ${runs.warmUp}`;

@@ -24,7 +24,7 @@ const MANY_PENDING = 100;
 /** A mean above this fraction of the run's duration is biased, because the longest values never finish. */
 const LONG_VALUE = 0.2;
 /** Fraction of unfinished measurements, beyond those normally in progress, above which a warning is given. */
-const NOTABLE = 0.01;
+const NOTABLE_UNFINISHED = 0.01;
 
 const metricsOf = ({ system }: Pick<Runs, "system">): [string, OwnMeasure][] =>
   Object.entries(protocolNamed(system.protocol).measures ?? {});
@@ -32,7 +32,7 @@ const metricsOf = ({ system }: Pick<Runs, "system">): [string, OwnMeasure][] =>
 const observedOf = (runs: Runs): [string, OwnMeasure][] =>
   metricsOf(runs).filter(([, { isObserved }]) => isObserved);
 
-const isAsked = ({ measures }: Runs, name: string): boolean =>
+const isRequested = ({ measures }: Runs, name: string): boolean =>
   measures.some(({ measure }) => measure === name);
 
 /** Averages over the runs that have a value. NaN if none has. */
@@ -58,7 +58,8 @@ export function growingMetric(runs: Runs, isSaturated = false): string | null {
     const open = runs.replications.flatMap(({ load }) => (load?.open[name] ? [load.open[name]] : []));
     if (quarters === null) {
       const isMany = open.every(([, , end]) => end >= MANY_PENDING);
-      if (isMany && grows(open, runs.level)) return `ever more measurements of the ${title} are unfinished`;
+      if (isMany && grows(open, runs.level))
+        return `the number of unfinished measurements of the ${title} keeps growing`;
       continue;
     }
     const values = quarters.map(([, second, third, last]) => [second, third, last] as const);
@@ -80,7 +81,7 @@ export function growingMetric(runs: Runs, isSaturated = false): string | null {
 /** Checks the requested metrics for drift, which shows that the runs are too short. */
 export function unsettledMetric(runs: Runs): Steadiness | null {
   for (const [name, { title }] of observedOf(runs)) {
-    const quarters = isAsked(runs, name) ? quartersOf(runs, name) : null;
+    const quarters = isRequested(runs, name) ? quartersOf(runs, name) : null;
     if (quarters === null) continue;
     const mean = average(runs, (run) => run.own[name]);
     const drift = replicationInterval(
@@ -98,10 +99,10 @@ export function unsettledMetric(runs: Runs): Steadiness | null {
 export function outlastingMetric(runs: Runs): string | null {
   const seconds = average(runs, ({ load }) => (load ? load.to - load.from : Number.NaN));
   for (const [name, { title, dimension }] of observedOf(runs)) {
-    if (dimension !== "time" || !isAsked(runs, name) || !(average(runs, (run) => pending(run, name)) > 0))
+    if (dimension !== "time" || !isRequested(runs, name) || !(average(runs, (run) => pending(run, name)) > 0))
       continue;
     if (average(runs, (run) => run.own[name]) <= LONG_VALUE * seconds || !(seconds > 0)) continue;
-    return `the runs last ${formatQuantity(seconds, "time", 2)}, which is too short for the ${title}`;
+    return `the runs last ${formatQuantity(seconds, "time", 2)}, which is too short to measure the ${title}`;
   }
   return null;
 }
@@ -129,7 +130,7 @@ export function unfinishedWarnings(runs: Runs, isSteady: boolean): Warning[] {
       return duration > 0 && own[name] > 0 ? ((open + ended) * own[name]) / duration : 0;
     });
     const excess = isSteady ? open - 2 * usual - 1 : open;
-    if (!(excess > NOTABLE * (open + ended))) return [];
+    if (!(excess > NOTABLE_UNFINISHED * (open + ended))) return [];
     const fraction = percent(open / (open + ended));
     const message = `${fraction} of the measurements of the ${title} never finished, and its mean leaves them out`;
     return [{ kind: "unfinished", message }];

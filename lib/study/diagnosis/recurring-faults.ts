@@ -13,7 +13,7 @@ import { percent, type Runs } from "./state.ts";
 /** Relative error in the time spent under a scheduled fault above which a warning is given. */
 const NOTABLE = 0.15;
 /** Minimum expected number of random faults across all runs. */
-const LEAST_FAULTS = 10;
+const MIN_EXPECTED_FAULTS = 10;
 
 const timeText = (seconds: number): string => formatQuantity(seconds, "time", 2);
 const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
@@ -39,7 +39,7 @@ export function unrepresentedFaults(runs: Runs): Warning[] {
 function tooRare(cycle: FaultCycle, seconds: number, runs: number): string | null {
   const { name, period, lasts, sources, isMemoryless } = cycle;
   const isEnough = isMemoryless
-    ? seconds >= 5 * lasts && (runs * seconds * sources) / period >= LEAST_FAULTS
+    ? seconds >= 5 * lasts && (runs * seconds * sources) / period >= MIN_EXPECTED_FAULTS
     : seconds >= secondsFor(cycle) / 2;
   if (isEnough) return null;
   return `each run measures ${timeText(seconds)}, but the ${name} fault recurs about every ${timeText(period)} and lasts about ${timeText(lasts)}`;

@@ -17,7 +17,7 @@ const cases = {
   "2 of 3 nodes are down from the start": {
     faults: [fault.crash({ node: 1, at: 0 }), fault.crash({ node: 2, at: 0 })],
   },
-  "electionTimeoutMin equals electionTimeoutMax, so that candidates may split every vote": {
+  "electionTimeoutMin equals electionTimeoutMax, so every election may end in a split vote": {
     faults: [fault.crash({ node: 0, at: 0 })],
     electionTimeoutMin: "150 ms",
     electionTimeoutMax: "150 ms",

@@ -36,12 +36,12 @@ export function silenceOf(
 
 /** Describes the outcomes of a run's unsuccessful requests. */
 export function endsOf({ ok, failed, unknown }: Replication, { timeout }: WorkloadSpec): string {
-  const patience =
+  const deadline =
     timeout === null ? "in time" : `within the clients' timeout of ${formatQuantity(timeout, "time")}`;
   return [
-    ...(unknown > 0 ? [`${unknown} got no reply ${patience}`] : []),
+    ...(unknown > 0 ? [`${unknown} got no reply ${deadline}`] : []),
     ...(failed > 0 ? [`${failed} were rejected`] : []),
-    ...(ok + unknown + failed === 0 ? ["none ended at all"] : []),
+    ...(ok + unknown + failed === 0 ? ["none completed"] : []),
   ].join(", ");
 }
 
@@ -58,7 +58,7 @@ export function causes(system: SystemSpec): string[] {
       : []),
     ...(2 * down.size >= nodes ? [`${down.size} of ${nodes} nodes are down from the start`] : []),
     ...(typeof least === "number" && least === most
-      ? ["electionTimeoutMin equals electionTimeoutMax, so that candidates may split every vote"]
+      ? ["electionTimeoutMin equals electionTimeoutMax, so every election may end in a split vote"]
       : []),
   ];
 }

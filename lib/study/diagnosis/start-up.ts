@@ -8,5 +8,5 @@ export function shortWarmUp({ system, workload, warmUp }: Runs): string | null {
   const needed = Math.ceil(Math.max(caches.warmUp, autoscaler));
   if (warmUp >= needed / 2) return null;
   const slowest = autoscaler > caches.warmUp ? "the autoscaler to settle" : "the caches to fill";
-  return `the warm-up of ${warmUp} requests is too short for ${slowest}; set warmUp to ${needed} for the steady state`;
+  return `the warm-up of ${warmUp} requests is too short for ${slowest}; set warmUp to ${needed} to measure the steady state`;
 }

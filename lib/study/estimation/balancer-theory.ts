@@ -27,12 +27,12 @@ interface Load {
   readonly roundTrip: number;
 }
 
-type Answer =
+type ModelResult =
   | { readonly stable: true; readonly outputs: Readonly<Record<string, number>> }
   | { readonly stable: false; readonly reason: string };
 
 /** Settings that no model covers, with the default value that each must keep. */
-const PLAIN = {
+const REQUIRED_DEFAULTS = {
   fanOut: 1,
   workers: 1,
   hedgeDelay: 0,
@@ -44,17 +44,17 @@ const PLAIN = {
   scaleInterval: 0,
 } as const;
 
-function refuse(rule: string, got: unknown): never {
+function reject(rule: string, got: unknown): never {
   throw new DomainError(`balancerTheory: ${rule}, got ${String(got)}`);
 }
 
 /** Derives the load from a system and its workload. Throws a DomainError if no model covers them. */
 function loadOf(system: SystemSpec, workload: WorkloadSpec): Load {
-  if (system.protocol !== "balancer") refuse("protocol must be balancer", system.protocol);
+  if (system.protocol !== "balancer") reject("protocol must be balancer", system.protocol);
   const settings = system.settings as unknown as PolicySettings;
-  if (workload.arrivals.process !== "poisson") refuse("arrivals must be Poisson", workload.arrivals.process);
-  for (const [name, value] of Object.entries(PLAIN))
-    if (system.settings[name] !== value) refuse(`${name} must be ${value}`, system.settings[name]);
+  if (workload.arrivals.process !== "poisson") reject("arrivals must be Poisson", workload.arrivals.process);
+  for (const [name, value] of Object.entries(REQUIRED_DEFAULTS))
+    if (system.settings[name] !== value) reject(`${name} must be ${value}`, system.settings[name]);
   const { placement, oneWay } = system.network;
   const link = (from: number, to: number): number =>
     distributionFrom(oneWay[placement[from]][placement[to]]).mean;
@@ -69,15 +69,18 @@ function loadOf(system: SystemSpec, workload: WorkloadSpec): Load {
 }
 
 /** Throws a DomainError unless the load meets the given model assumptions. */
-function demand(load: Load, ...rules: readonly ("exponential" | "one dispatcher" | "equal servers")[]): void {
+function requireAssumptions(
+  load: Load,
+  ...rules: readonly ("exponential" | "one dispatcher" | "equal servers")[]
+): void {
   const { dispatchers, fastServers, policy } = load.settings;
   const law = serviceOf(load.settings);
   if (rules.includes("exponential") && law.spec.distribution !== "exponential")
-    refuse(`service must be exponential for ${policy}`, `a squared coefficient of variation of ${law.scv}`);
+    reject(`service must be exponential for ${policy}`, `a squared coefficient of variation of ${law.scv}`);
   if (rules.includes("one dispatcher") && dispatchers !== 1)
-    refuse(`dispatchers must be 1 for ${policy}`, dispatchers);
+    reject(`dispatchers must be 1 for ${policy}`, dispatchers);
   if (rules.includes("equal servers") && fastServers !== 0)
-    refuse(`fastServers must be 0 for ${policy}`, fastServers);
+    reject(`fastServers must be 0 for ${policy}`, fastServers);
 }
 
 const rates = ({ settings, servers, serviceTime }: Load): number[] =>
@@ -87,40 +90,41 @@ const rates = ({ settings, servers, serviceTime }: Load): number[] =>
   );
 
 /** Queueing models by policy name. */
-const FORMULAS: Readonly<Record<string, (load: Load) => Answer>> = {
+const POLICY_MODELS: Readonly<Record<string, (load: Load) => ModelResult>> = {
   random(load) {
-    demand(load, "equal servers");
+    requireAssumptions(load, "equal servers");
     const { arrivalRate, servers, serviceTime, settings } = load;
     const serviceScv = serviceOf(settings).scv;
     return mg1.evaluate({ arrivalRate: arrivalRate / servers, serviceTime, serviceScv });
   },
   "round-robin"(load) {
-    demand(load, "exponential", "one dispatcher", "equal servers");
+    requireAssumptions(load, "exponential", "one dispatcher", "equal servers");
     const { arrivalRate, servers, serviceTime } = load;
     return ekM1.evaluate({ arrivalRate: arrivalRate / servers, serviceTime, stages: servers });
   },
-  "weighted-round-robin": (load) => FORMULAS["round-robin"](load),
+  "weighted-round-robin": (load) => POLICY_MODELS["round-robin"](load),
   "d-choices"(load) {
-    demand(load, "exponential", "one dispatcher", "equal servers");
+    requireAssumptions(load, "exponential", "one dispatcher", "equal servers");
     const { arrivalRate, servers, serviceTime, settings } = load;
-    if (settings.information !== "own") refuse("information must be own for d-choices", settings.information);
+    if (settings.information !== "own")
+      reject('information must be "own" for d-choices', settings.information);
     const sampling = settings.replacement ? "independent" : "distinct";
     return supermarket.evaluate({ arrivalRate, serviceTime, servers, choices: settings.choices, sampling });
   },
   "idle-queue"(load) {
-    demand(load, "exponential", "equal servers");
+    requireAssumptions(load, "exponential", "equal servers");
     const { arrivalRate, servers, serviceTime, settings } = load;
     return joinIdleQueue.evaluate({ arrivalRate, serviceTime, servers, dispatchers: settings.dispatchers });
   },
   "static-split"(load) {
-    demand(load, "exponential");
+    requireAssumptions(load, "exponential");
     if (load.settings.plannedRate !== load.arrivalRate)
-      refuse(`plannedRate must be the arrival rate ${load.arrivalRate}/s`, load.settings.plannedRate);
+      reject(`plannedRate must be the arrival rate ${load.arrivalRate}/s`, load.settings.plannedRate);
     return staticSplit.evaluate({ serviceRates: rates(load), arrivalRate: load.arrivalRate });
   },
   /** The controller converges to the optimal static split once it has enough measurements. */
   controller(load) {
-    demand(load, "exponential");
+    requireAssumptions(load, "exponential");
     return staticSplit.evaluate({ serviceRates: rates(load), arrivalRate: load.arrivalRate });
   },
 };
@@ -133,19 +137,23 @@ const TIME = { dimension: "time" } as const;
  */
 export const balancerTheory: ComparableModel & {
   fromSystem(system: SystemSpec, workload: WorkloadSpec): Load;
-  evaluate(load: Load): Answer;
+  evaluate(load: Load): ModelResult;
 } = {
   id: "balancerTheory",
-  title: "Queueing theory of the policy",
+  title: "Queueing model of the load-balancing policy",
   outputs: {
-    commitLatency: { ...TIME, tex: "T", meaning: "mean time in system, and the way to the server and back" },
+    commitLatency: {
+      ...TIME,
+      tex: "T",
+      meaning: "mean response time, including the round trip to the server",
+    },
   },
   fromSystem: loadOf,
   evaluate(load) {
     const { policy } = load.settings;
-    const formula = Object.hasOwn(FORMULAS, policy) ? FORMULAS[policy] : undefined;
+    const formula = Object.hasOwn(POLICY_MODELS, policy) ? POLICY_MODELS[policy] : undefined;
     if (formula === undefined)
-      refuse(`policy must have a formula (${Object.keys(FORMULAS).join(", ")})`, policy);
+      reject(`policy must be one that has a model (${Object.keys(POLICY_MODELS).join(", ")})`, policy);
     const answer = formula(load);
     if (!answer.stable) return answer;
     return { stable: true, outputs: { commitLatency: answer.outputs.responseTime + load.roundTrip } };

@@ -122,14 +122,12 @@ export function readCompare<P>(model: ComparableModel, options: CompareOptions<P
     throw new UsageError(`study: compareWith needs a model, got ${show(model)}`);
   const where = `study: compareWith ${model.id}`;
   if (options === undefined || options === null || typeof options !== "object" || !("tolerance" in options))
-    throw new UsageError(
-      `${where}: tolerance must be stated before the run, for instance { tolerance: 0.05 }`,
-    );
+    throw new UsageError(`${where}: tolerance is required, for example { tolerance: 0.05 }`);
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), ["tolerance", "map", "inputs"]);
   checkTolerance(options.tolerance);
   if (options.inputs === undefined && model.fromSystem === undefined)
     throw new UsageError(
-      `${where}: inputs must be given, since the model cannot read them from a system: { inputs: (p) => ({ … }) }`,
+      `${where}: inputs is required, because this model cannot derive its inputs from a system. Pass { inputs: (p) => ({ … }) }`,
     );
   return {
     model,
@@ -157,7 +155,7 @@ function readMap(
       : Object.entries(given);
   if (named.length === 0)
     throw new UsageError(
-      `${where}: map must say which output predicts which measure (measures: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,
+      `${where}: map must say which output predicts which metric (metrics: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,
     );
   return named.map(([measure, by]) => {
     const predicted = typeof by === "object" && by !== null ? by : { output: by, tolerance };
@@ -183,7 +181,7 @@ export function inputsOf(
   if (given !== undefined && given !== null) return given;
   if (workload.arrivals.process === "mixed")
     throw new DomainError(
-      `${model.id}: roles must all arrive in the same way, got mixed arrivals: state the inputs of the formula`,
+      `${model.id}: all roles must have the same arrival process, got mixed arrivals. Pass the model's inputs explicitly`,
     );
   return model.fromSystem?.(system, workload);
 }
@@ -200,28 +198,28 @@ export function predict(
   const { model } = spec;
   const { point, system, workload } = plan;
   const notRepresented = unrepresented(model, system, workload);
-  const nothing = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };
+  const empty = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };
   if (spec.protocols?.includes(system.protocol) === false)
     return {
-      ...nothing,
+      ...empty,
       notRepresented: [],
-      inapplicable: `${model.id} is not the model of ${system.protocol}`,
+      inapplicable: `${model.id} does not model ${system.protocol}`,
     };
   try {
     const inputs = inputsOf(spec, plan);
-    const answer = model.evaluate(inputs as never);
+    const result = model.evaluate(inputs as never);
     const unread = ignoredSettings(system, workload, (watched) =>
       model.evaluate(inputsOf(spec, { ...plan, system: watched }) as never),
     );
     const known =
-      unread.length === 0 || hasOwnInputs(spec, plan) ? nothing : { ...nothing, ignoredSettings: unread };
-    if (!answer.stable) return { ...known, unstable: answer.reason };
-    const { outputs } = answer;
+      unread.length === 0 || hasOwnInputs(spec, plan) ? empty : { ...empty, ignoredSettings: unread };
+    if (!result.stable) return { ...known, unstable: result.reason };
+    const { outputs } = result;
     // Some ignored features matter only at high CPU utilization.
     const busiest = outputs.busiestCpu ?? outputs.cpuUtilisation ?? 0;
     return { ...known, outputs, notRepresented: unrepresented(model, system, workload, busiest) };
   } catch (error) {
-    if (error instanceof DomainError) return { ...nothing, inapplicable: error.message };
+    if (error instanceof DomainError) return { ...empty, inapplicable: error.message };
     throw thrownAt(`inputs of ${model.id}`, point, error);
   }
 }
@@ -255,7 +253,7 @@ export function refuseInapplicable(predictions: readonly Prediction[]): void {
   const reasons = predictions.map((prediction) => prediction.inapplicable);
   if (reasons.length > 0 && reasons.every((reason) => reason !== null))
     throw new DomainError(
-      `study: ${predictions[0].model} must apply to some point, got at all ${reasons.length}: ${reasons[0]}`,
+      `study: ${predictions[0].model} must apply to at least one point, got 0 of ${reasons.length}: ${reasons[0]}`,
     );
 }
 

@@ -13,7 +13,7 @@ import type { RunOptions } from "../options.ts";
 import { columnsOf } from "../results/columns.ts";
 import type { StudyResult } from "../results/result.ts";
 import { study } from "../study.ts";
-import { PILOT } from "./control-variates.ts";
+import { PILOT_RUNS } from "./control-variates.ts";
 
 after(closeWorkers);
 
@@ -43,7 +43,7 @@ test("four servers at 90 % load need a tenth of the replications, and their mean
   assert.ok(low < responseTime && responseTime < high, `${low} to ${high}, not ${responseTime}`);
   assert.ok(10 * row.replications < plain.replications, `${row.replications} of ${plain.replications}`);
   // Five would be narrow enough already, as five that agree by chance are.
-  assert.equal(row.replications, PILOT);
+  assert.equal(row.replications, PILOT_RUNS);
   assert.equal(n, row.replications);
   assert.match(String(result.table()), /1 of 1 points are adjusted by control variates/);
   // What was measured stays in the row, and is wider.

@@ -42,27 +42,27 @@ import type { Replication } from "./task.ts";
  * may agree by chance, and sequential stopping favors those that do. Without this minimum, one in eight Raft
  * studies at 90% load stopped that way, and a third of those were wrong.
  */
-export const PILOT = 13;
+export const PILOT_RUNS = 13;
 /**
  * Minimum fraction of the variance that the controls must explain to be used. A smaller gain is lost to the
  * error in the estimated regression coefficients.
  */
-export const GAIN = 0.36;
+export const MIN_EXPLAINED_VARIANCE = 0.36;
 /** Utilization at which the reference queue counts as saturated, so that its mean wait is unusable. */
-const MOST_BUSY = 0.99;
+const MAX_UTILIZATION = 0.99;
 /**
  * Minimum relative half-width of a confidence interval. It covers floating-point error when the controls
  * explain all of the variance, as for M/M/1.
  */
-const ROUNDING = 1e-9;
+const MIN_RELATIVE_HALF_WIDTH = 1e-9;
 /** Number of batches per run. Must match the length of `Replication.eighths`. */
-const PARTS = 8;
+const BATCHES = 8;
 
 /**
  * Control values of one run, indexed by batch and then by control. Each is a relative deviation from the
  * control's known mean.
  */
-export type Heard = readonly (readonly number[])[];
+export type ControlValues = readonly (readonly number[])[];
 
 /**
  * Control variates for one point's latencies. Once they show a large enough gain, they stay in use for that
@@ -72,8 +72,8 @@ export class ControlVariates {
   private readonly plan: PointPlan;
   private readonly warmUp: number;
   private readonly seedOf: (replication: number) => number;
-  private readonly heard: Heard[] = [];
-  private machines: { readonly queue: Queue; readonly disks: readonly DiskWrites[] } | null = null;
+  private readonly cachedControls: ControlValues[] = [];
+  private reference: { readonly queue: Queue; readonly disks: readonly DiskWrites[] } | null = null;
   private line: ControlLine | null = null;
   isUsed = false;
 
@@ -84,18 +84,21 @@ export class ControlVariates {
   }
 
   /** Refits the regression to all runs so far, and enables the controls if they explain enough variance. */
-  hear(replications: readonly Replication[]): void {
+  update(replications: readonly Replication[]): void {
     // No batch means: a short run or an older journal.
     if (!replications.every(({ eighths }) => eighths)) return;
-    this.machines ??= { queue: queueOf(this.plan, replications), disks: writesOf(this.plan, replications) };
-    if (!Number.isFinite(this.machines.queue.meanWait)) return;
+    this.reference ??= {
+      queue: referenceQueue(this.plan, replications),
+      disks: writesOf(this.plan, replications),
+    };
+    if (!Number.isFinite(this.reference.queue.meanWait)) return;
     this.line = controlLine(this.partsOf(replications));
-    this.isUsed ||= this.line.unexplained < 1 - GAIN;
+    this.isUsed ||= this.line.unexplained < 1 - MIN_EXPLAINED_VARIANCE;
   }
 
   /** Returns the control values of each run, or null if no regression has been fitted. */
-  controlsOf(replications: readonly Replication[]): readonly Heard[] | null {
-    return this.line === null ? null : replications.map((_, i) => this.hearing(i));
+  controlsOf(replications: readonly Replication[]): readonly ControlValues[] | null {
+    return this.line === null ? null : replications.map((_, i) => this.controlsOfRun(i));
   }
 
   /**
@@ -117,30 +120,34 @@ export class ControlVariates {
     const plain = replicationInterval(controlledValues(means, parts), level);
     const isSeen = partsOf(replications, measure) !== null;
     const interval = isSeen ? widenedByParts(plain, unexplained, level) : plain;
-    const halfWidth = Math.max(interval.halfWidth, ROUNDING * interval.mean);
+    const halfWidth = Math.max(interval.halfWidth, MIN_RELATIVE_HALF_WIDTH * interval.mean);
     return { ...interval, halfWidth, low: interval.mean - halfWidth, high: interval.mean + halfWidth };
   }
 
   /**
-   * Returns the confidence interval for the stopping rule. With fewer than `PILOT` runs, it is about as wide
-   * as the unadjusted interval. The variance due to the controls is then computed from `PILOT` seeds, because
+   * Returns the confidence interval for the stopping rule. With fewer than `PILOT_RUNS` runs, it is about as wide
+   * as the unadjusted interval. The variance due to the controls is then computed from `PILOT_RUNS` seeds, because
    * a few runs may underestimate it.
    */
-  lookAt(replications: readonly Replication[], measure: MeasureReference, level: number): Interval | null {
+  stoppingInterval(
+    replications: readonly Replication[],
+    measure: MeasureReference,
+    level: number,
+  ): Interval | null {
     const interval = this.intervalOf(replications, measure, level);
-    if (interval === null || replications.length >= PILOT) return interval;
-    const owed = Array.from({ length: PILOT }, (_, i) =>
-      owedBy(this.line as ControlLine, luckOf({ controls: this.hearing(i) })),
+    if (interval === null || replications.length >= PILOT_RUNS) return interval;
+    const adjustments = Array.from({ length: PILOT_RUNS }, (_, i) =>
+      owedBy(this.line as ControlLine, luckOf({ controls: this.controlsOfRun(i) })),
     );
-    const { variance } = Moments.of(owed);
-    const byLuck = criticalValue(level, interval.n - 1) * Math.sqrt(variance / interval.n);
-    return { ...interval, halfWidth: Math.hypot(interval.halfWidth, byLuck) };
+    const { variance } = Moments.of(adjustments);
+    const controlsHalfWidth = criticalValue(level, interval.n - 1) * Math.sqrt(variance / interval.n);
+    return { ...interval, halfWidth: Math.hypot(interval.halfWidth, controlsHalfWidth) };
   }
 
   private partsOf(replications: readonly Replication[]): ControlledParts[] {
     return replications.map(({ eighths }, i) => ({
       values: eighths as readonly number[],
-      controls: this.hearing(i),
+      controls: this.controlsOfRun(i),
     }));
   }
 
@@ -148,22 +155,22 @@ export class ControlVariates {
    * Returns the control values of a run. They depend only on its seed, so the run need not have been
    * simulated.
    */
-  private hearing(replication: number): Heard {
-    while (this.heard.length <= replication) {
-      const streams = randomStreams(this.seedOf(this.heard.length));
-      const { queue, disks } = this.machines as NonNullable<typeof this.machines>;
-      const waits = hearQueue(this.plan, this.warmUp, queue, streams);
-      const writes = hearDisks(disks, this.warmUp / this.plan.operations, streams);
-      this.heard.push(waits.map((part, i) => [...part, writes[i]]));
+  private controlsOfRun(replication: number): ControlValues {
+    while (this.cachedControls.length <= replication) {
+      const streams = randomStreams(this.seedOf(this.cachedControls.length));
+      const { queue, disks } = this.reference as NonNullable<typeof this.reference>;
+      const waits = replayQueue(this.plan, this.warmUp, queue, streams);
+      const writes = replayDisks(disks, this.warmUp / this.plan.operations, streams);
+      this.cachedControls.push(waits.map((part, i) => [...part, writes[i]]));
     }
-    return this.heard[replication];
+    return this.cachedControls[replication];
   }
 }
 
 /**
  * Returns true if control variates apply to a point: it has a single Poisson arrival stream and no faults.
  */
-export function isHeard({ system, workload }: PointPlan): boolean {
+export function supportsControlVariates({ system, workload }: PointPlan): boolean {
   const { arrivals, roles = [] } = workload;
   return (
     hasClients(workload) &&
@@ -201,18 +208,22 @@ interface Queue {
  * Builds the reference queue. The service time is the protocol's own distribution if it has one, and
  * otherwise the measured service demand at the bottleneck.
  */
-function queueOf({ system, workload, protocol }: PointPlan, replications: readonly Replication[]): Queue {
+function referenceQueue(
+  { system, workload, protocol }: PointPlan,
+  replications: readonly Replication[],
+): Queue {
   const { arrivals } = workload;
   const rate = arrivals.process === "poisson" ? arrivals.rate : Number.NaN;
   const draws = (streams: RandomStreams) =>
     protocolNamed(protocol).brings?.(system.settings, streams) ?? null;
-  const brought = draws(randomStreams(0));
-  const law = brought?.law ?? deterministic(workOf(replications));
-  const servers = brought?.servers ?? 1;
-  const [together, apart] = brought?.choice === undefined ? [servers, 1] : [1, servers];
+  const sampled = draws(randomStreams(0));
+  const law = sampled?.law ?? deterministic(serviceDemand(replications));
+  const servers = sampled?.servers ?? 1;
+  const [together, apart] = sampled?.choice === undefined ? [servers, 1] : [1, servers];
   const load = (rate * law.mean) / servers;
   const square = (law.variance + law.mean ** 2) / together ** 2;
-  const meanWait = load > 0 && load < MOST_BUSY ? ((rate / apart) * square) / (2 * (1 - load)) : Number.NaN;
+  const meanWait =
+    load > 0 && load < MAX_UTILIZATION ? ((rate / apart) * square) / (2 * (1 - load)) : Number.NaN;
   return { rate, law, together, apart, draws: (streams) => draws(streams) ?? {}, meanWait };
 }
 
@@ -220,7 +231,7 @@ function queueOf({ system, workload, protocol }: PointPlan, replications: readon
  * Returns the service demand per operation at the busiest CPU or link, in seconds. Rounding to three digits
  * removes most of the sampling noise.
  */
-function workOf(replications: readonly Replication[]): number {
+function serviceDemand(replications: readonly Replication[]): number {
   const each = replications.map(
     ({ scalars }) => Math.max(scalars.cpuUtilisationMax, scalars.egressUtilisationMax) / scalars.throughput,
   );
@@ -239,7 +250,7 @@ interface Served {
  * Replays the reference queue. Returns, for each batch of measured operations, the relative deviations of the
  * mean wait, interarrival time, and service time.
  */
-function hearQueue(plan: PointPlan, warmUp: number, queue: Queue, streams: RandomStreams): number[][] {
+function replayQueue(plan: PointPlan, warmUp: number, queue: Queue, streams: RandomStreams): number[][] {
   const arrivals = arrivalProcess(plan.workload.arrivals, streams.stream("arrivals"));
   const { rate, law, together, apart, meanWait } = queue;
   const { random, choice } = queue.draws(streams);
@@ -258,9 +269,9 @@ function hearQueue(plan: PointPlan, warmUp: number, queue: Queue, streams: Rando
   }
   // Batches are formed in completion order, which differs from arrival order with parallel queues.
   if (apart > 1) served.sort((a, b) => a.leaves - b.leaves);
-  const sums = Array.from({ length: PARTS }, () => ({ count: 0, wait: 0, gap: 0, work: 0 }));
+  const sums = Array.from({ length: BATCHES }, () => ({ count: 0, wait: 0, gap: 0, work: 0 }));
   for (const [i, one] of served.entries()) {
-    const part = sums[Math.floor((PARTS * i) / served.length)];
+    const part = sums[Math.floor((BATCHES * i) / served.length)];
     part.count++;
     part.wait += one.wait;
     part.gap += one.gap;
@@ -292,7 +303,7 @@ function writesOf({ system, operations }: PointPlan, replications: readonly Repl
   return diskSpecs(system).flatMap((spec, node) => {
     if (spec === null) return [];
     const law = distributionFrom(spec.fsync);
-    const count = Math.round(Math.min(operations, seconds / law.mean) / PARTS);
+    const count = Math.round(Math.min(operations, seconds / law.mean) / BATCHES);
     return law.variance > 0 && law.variance < Number.POSITIVE_INFINITY && count > 0
       ? [{ node, law, count }]
       : [];
@@ -302,13 +313,13 @@ function writesOf({ system, operations }: PointPlan, replications: readonly Repl
 /**
  * Replays the disk writes. Returns, for each batch, the relative deviation of the mean squared write time.
  */
-function hearDisks(disks: readonly DiskWrites[], warmUp: number, streams: RandomStreams): number[] {
-  const parts = Array.from({ length: PARTS }, () => 0);
+function replayDisks(disks: readonly DiskWrites[], warmUp: number, streams: RandomStreams): number[] {
+  const parts = Array.from({ length: BATCHES }, () => 0);
   for (const { node, law, count } of disks) {
     const random = streams.stream(`disk ${node}`);
-    for (let i = Math.round(warmUp * PARTS * count); i > 0; i--) law.sample(random);
+    for (let i = Math.round(warmUp * BATCHES * count); i > 0; i--) law.sample(random);
     const all = disks.length * count * (law.variance + law.mean ** 2);
-    for (let part = 0; part < PARTS; part++)
+    for (let part = 0; part < BATCHES; part++)
       for (let i = 0; i < count; i++) parts[part] += law.sample(random) ** 2 / all;
   }
   return parts.map((square) => (disks.length === 0 ? 0 : square - 1));

@@ -75,9 +75,11 @@ export function estimate(
 ): Estimates {
   const all: Record<string, Estimate> = { ...estimateOwn(replications, quantiles, level) };
   // If clients are colocated with the leader, both latencies share one sample, so estimate it only once.
-  const isOne = replications.every(({ latencies }) => latencies.commitLatency === latencies.clientLatency);
+  const sharesSample = replications.every(
+    ({ latencies }) => latencies.commitLatency === latencies.clientLatency,
+  );
   for (const name of LATENCY_NAMES) {
-    if (isOne && name !== LATENCY_NAMES[0]) {
+    if (sharesSample && name !== LATENCY_NAMES[0]) {
       all[name] = all[LATENCY_NAMES[0]];
       continue;
     }
@@ -144,7 +146,7 @@ export function estimateOwn(
   return Object.fromEntries(
     names.flatMap((name) => {
       const values = replications.map((r) => r.own[name]);
-      if (readMomentName(name) !== undefined) return estimateMoment(name, values, quantiles, level);
+      if (readMomentName(name) !== undefined) return estimateRecoveryTime(name, values, quantiles, level);
       const interval = ownInterval(replications, name, level);
       if (interval === undefined) return [];
       const isObserved = replications[0].observed?.[name] !== undefined;
@@ -184,8 +186,8 @@ export function meanInterval(
 ): Interval {
   const interval = replicationInterval(values, level);
   const { low, high, mean } = interval;
-  const isCut = (low < 0 && values.every((value) => value >= 0)) || high > most;
-  return isCut
+  const needsClamp = (low < 0 && values.every((value) => value >= 0)) || high > most;
+  return needsClamp
     ? { ...interval, low: Math.max(0, low), high: Math.max(mean, Math.min(high, most)) }
     : interval;
 }
@@ -195,15 +197,15 @@ export function meanInterval(
  * right-censored. If any run is censored, the time is omitted, because the mean of the other runs would be
  * biased low.
  */
-function estimateMoment(
+function estimateRecoveryTime(
   name: string,
   values: readonly number[],
   quantiles: readonly number[],
   level: number,
 ): [string, Estimate][] {
-  const sorted = struck(values);
+  const sorted = sortedRecoveryTimes(values);
   if (sorted.length < 2) return [];
-  const never: [string, Estimate] = [neverName(name), estimateOf(neverInterval(sorted, level))];
+  const never: [string, Estimate] = [neverName(name), estimateOf(censoredFractionInterval(sorted, level))];
   if (sorted[sorted.length - 1] === Number.POSITIVE_INFINITY) return [never];
   const known = quantiles.filter((p) => hasQuantile(sorted.length, p, level));
   const ofTime = known.map((p) => [quantileLabel(p), intervalOnly(quantileInterval(sorted, p, level))]);
@@ -211,13 +213,13 @@ function estimateMoment(
 }
 
 /** Returns the recovery times of the runs in which the fault occurred, in ascending order. */
-const struck = (values: readonly number[]): number[] =>
+const sortedRecoveryTimes = (values: readonly number[]): number[] =>
   values.filter((value) => !Number.isNaN(value)).sort((a, b) => a - b);
 
 /**
  * Returns the confidence interval of the fraction of runs that never recovered. Requires at least one run.
  */
-const neverInterval = (values: readonly number[], level: number): Interval =>
+const censoredFractionInterval = (values: readonly number[], level: number): Interval =>
   shareOfRuns(
     values.map((value) => value === Number.POSITIVE_INFINITY),
     level,
@@ -244,16 +246,16 @@ export const intervalOnly = ({ mean, low, high, halfWidth, level, n }: Interval)
  * Returns the confidence interval that the stopping rule uses for a recovery time. It is that of the mean or
  * quantile, or, if any run is censored, that of the fraction of runs that never recovered.
  */
-function momentInterval(
+function recoveryInterval(
   values: readonly number[],
   { measure, statistic }: MeasureReference,
   level: number,
 ): Interval | undefined {
-  const sorted = struck(values);
+  const sorted = sortedRecoveryTimes(values);
   if (sorted.length < 2) return undefined;
   const isCensored = sorted[sorted.length - 1] === Number.POSITIVE_INFINITY;
   const n = values.length; // Runs without the fault still count toward the limit on runs.
-  if (isCensored || readMomentName(measure)?.never) return { ...neverInterval(sorted, level), n };
+  if (isCensored || readMomentName(measure)?.never) return { ...censoredFractionInterval(sorted, level), n };
   const mean = replicationInterval(sorted, level);
   const p = quantileOfLabel(statistic);
   if (p === undefined) return { ...mean, n };
@@ -270,7 +272,7 @@ export function intervalOf(
 ): Interval | undefined {
   if (readMomentName(measure) !== undefined) {
     const values = replications.map((r) => r.own[timeName(measure)] ?? Number.NaN);
-    return momentInterval(values, { measure, statistic }, level);
+    return recoveryInterval(values, { measure, statistic }, level);
   }
   if (statistic !== "mean") {
     const p = Number((Number(statistic.slice(1)) / 100).toPrecision(12));
@@ -292,10 +294,10 @@ export function intervalOf(
  * clients see, or if any run is too short.
  */
 export function partsOf(replications: readonly Replication[], measure: string): (readonly number[])[] | null {
-  const isSeen = ({ latencies: { commitLatency, clientLatency } }: Replication): boolean =>
+  const isClientLatency = ({ latencies: { commitLatency, clientLatency } }: Replication): boolean =>
     measure === "clientLatency" ||
     (measure === "commitLatency" && commitLatency.moments.mean === clientLatency.moments.mean);
-  const parts = replications.flatMap((each) => (isSeen(each) && each.eighths ? [each.eighths] : []));
+  const parts = replications.flatMap((each) => (isClientLatency(each) && each.eighths ? [each.eighths] : []));
   return parts.length === replications.length ? parts : null;
 }
 

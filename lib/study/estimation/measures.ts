@@ -28,13 +28,13 @@ export const LATENCIES = {
     dimension: "time",
     title: "commit latency",
     meaning:
-      "time from a request's arrival at the node that serves it until that node answers; successful operations only",
+      "time from a request's arrival at the serving node until that node replies, for successful operations only",
   },
   clientLatency: {
     dimension: "time",
     title: "client latency",
     meaning:
-      "time that a client waits: from sending the request until the answer arrives; successful operations only",
+      "time from when a client sends a request until it receives the reply, for successful operations only",
   },
 } as const satisfies Readonly<Record<string, MeasureInfo>>;
 
@@ -43,37 +43,38 @@ export const SCALARS = {
   throughput: {
     dimension: "rate",
     title: "throughput",
-    meaning: "successful operations per second, from the first measured one on",
+    meaning: "successful operations per second, starting at the first measured operation",
   },
   cpuUtilisation: {
     dimension: "one",
-    title: "CPU utilisation of the leader",
-    meaning: "share of the measured time in which the first leader's processor was busy",
+    title: "CPU utilization of the leader",
+    meaning: "fraction of the measured time that the CPU of the leader (at the end of the run) was busy",
   },
   cpuUtilisationMax: {
     dimension: "one",
-    title: "highest CPU utilisation",
-    meaning: "the same, of the busiest node",
+    title: "highest CPU utilization",
+    meaning: "CPU utilization of the busiest node",
   },
   egressUtilisation: {
     dimension: "one",
-    title: "egress utilisation of the leader",
-    meaning: "share of the measured time in which the first leader's egress port was busy",
+    title: "egress utilization of the leader",
+    meaning:
+      "fraction of the measured time that the egress link of the leader (at the end of the run) was busy",
   },
   egressUtilisationMax: {
     dimension: "one",
-    title: "highest egress utilisation",
-    meaning: "the same, of the busiest node",
+    title: "highest egress utilization",
+    meaning: "egress link utilization of the busiest node",
   },
   diskUtilisation: {
     dimension: "one",
-    title: "disk utilisation of the leader",
-    meaning: "share of the measured time in which the first leader's disk was busy",
+    title: "disk utilization of the leader",
+    meaning: "fraction of the measured time that the disk of the leader (at the end of the run) was busy",
   },
   diskUtilisationMax: {
     dimension: "one",
-    title: "highest disk utilisation",
-    meaning: "the same, of the busiest node",
+    title: "highest disk utilization",
+    meaning: "disk utilization of the busiest node",
   },
   messagesPerOperation: {
     dimension: "one",
@@ -86,13 +87,13 @@ export const SCALARS = {
 export const SHARES = {
   unansweredShare: {
     dimension: "one",
-    title: "requests without an answer",
-    meaning: "share of the measured requests that had no answer when the client gave up or the run ended",
+    title: "requests without a reply",
+    meaning: "fraction of measured requests that had no reply when the client gave up or the run ended",
   },
   failedShare: {
     dimension: "one",
-    title: "requests refused or aborted",
-    meaning: "share of the measured requests that were refused: nothing was changed",
+    title: "requests rejected or aborted",
+    meaning: "fraction of measured requests that were rejected or aborted, and so had no effect",
   },
 } as const satisfies Readonly<Record<string, MeasureInfo>>;
 
@@ -102,12 +103,12 @@ export const COSTS = {
     dimension: "one",
     title: "cost per month [$]",
     meaning:
-      "US dollars per month at this load, for a system with prices: machines, traffic between places, requests",
+      "US dollars per month for machines, inter-site traffic, and requests at this load, if the system has prices",
   },
   costPerMillion: {
     dimension: "one",
     title: "cost per million requests [$]",
-    meaning: "the same per million answered requests",
+    meaning: "US dollars per million requests served, if the system has prices",
   },
 } as const satisfies Readonly<Record<string, MeasureInfo>>;
 
@@ -122,7 +123,7 @@ export const SHARE_NAMES = Object.keys(SHARES) as ShareName[];
 /**
  * Protocol-specific metrics of all built-in protocols. If several define the same name, the last one wins.
  */
-const OWN: Readonly<Record<string, MeasureInfo>> = Object.assign(
+const PROTOCOL_METRICS: Readonly<Record<string, MeasureInfo>> = Object.assign(
   {},
   ...[...protocolIndex.values()].map((protocol) => protocol.measures ?? {}),
 );
@@ -132,7 +133,7 @@ export const MEASURES: Readonly<Record<MeasureName, MeasureInfo> & Record<string
   ...SCALARS,
   ...SHARES,
   ...COSTS,
-  ...OWN,
+  ...PROTOCOL_METRICS,
 };
 /**
  * Returns the description of a metric, including role latencies and recovery times. Definitions by the given
@@ -181,16 +182,16 @@ const definedMeasures = (): Readonly<Record<string, MeasureInfo>> =>
 export const GENERAL_NAMES: readonly string[] = [...LATENCY_NAMES, ...SCALAR_NAMES, ...SHARE_NAMES];
 
 /** Name and title of the commit latency for protocols that commit nothing, such as a queue. */
-const ANSWERED = { name: "responseTime", title: "response time" } as const;
+const RESPONSE_TIME = { name: "responseTime", title: "response time" } as const;
 
 /** Returns true if there is at least one protocol and none of them commits anything. */
-const answersOnly = (protocols: readonly string[]): boolean =>
+const commitsNothing = (protocols: readonly string[]): boolean =>
   protocols.length > 0 && protocols.every((name) => findProtocol(name)?.commits === false);
 
 /** Returns the term that titles use for the observed node, since not every protocol has a leader. */
 function firstNode(protocols: readonly string[]): string {
   if (protocols.every((name) => name === "balancer")) return "the load balancer";
-  return answersOnly(protocols) ? "the first node" : "the leader";
+  return commitsNothing(protocols) ? "the first node" : "the leader";
 }
 
 /**
@@ -200,10 +201,10 @@ function firstNode(protocols: readonly string[]): string {
  */
 export function measureTitle(measure: string, protocols: readonly string[]): string {
   if (measure === "commitLatency") {
-    const said = new Set(protocols.map((name) => findProtocol(name)?.latencyTitle));
-    const [title] = said;
-    if (said.size === 1 && title !== undefined) return title;
-    if (answersOnly(protocols)) return ANSWERED.title;
+    const titles = new Set(protocols.map((name) => findProtocol(name)?.latencyTitle));
+    const [title] = titles;
+    if (titles.size === 1 && title !== undefined) return title;
+    if (commitsNothing(protocols)) return RESPONSE_TIME.title;
   }
   const own = new Set(
     protocols.flatMap((protocol) => ownMeasure(protocol, measure)).map(({ title }) => title),
@@ -237,9 +238,9 @@ function ordinal(number: string): string {
  * `referenceText` instead.
  */
 export function shownReference(reference: MeasureReference, protocols: readonly string[]): string {
-  const own = reference.measure === "commitLatency" && answersOnly(protocols);
+  const own = reference.measure === "commitLatency" && commitsNothing(protocols);
   const name = preferredName(findProtocol(protocols[0] ?? "")?.measures ?? {}, reference.measure);
-  return referenceText({ ...reference, measure: own ? ANSWERED.name : name });
+  return referenceText({ ...reference, measure: own ? RESPONSE_TIME.name : name });
 }
 
 /** Lists the metrics that are specific to a protocol. */
@@ -278,14 +279,14 @@ export function refuseForeign(
 ): void {
   const protocols = [...new Set(plans.map(({ protocol }) => protocol))];
   const ofRoles = references.some(({ measure }) => roleOfMeasure(measure) !== undefined);
-  const had = [
+  const available = [
     ...protocols.flatMap((name) => Object.keys(findProtocol(name)?.measures ?? {})),
     ...(ofRoles ? plans.flatMap(({ workload }) => roleLatencies(workload.roles)) : []),
   ];
-  const known = [...GENERAL_NAMES, ...Object.keys(COSTS), ...new Set(had)];
+  const known = [...GENERAL_NAMES, ...Object.keys(COSTS), ...new Set(available)];
   for (const { measure } of references)
     if (!known.includes(measure) && readMomentName(measure) === undefined)
-      throw unknownName(where, `measure of ${protocols.join(", ")}`, measure, known);
+      throw unknownName(where, `metric of ${protocols.join(", ")}`, measure, known);
 }
 
 /** A reference to the mean or a quantile of a metric. */
@@ -324,12 +325,12 @@ export function quantileOfLabel(label: string): number | undefined {
  */
 export function readMeasure(where: string, text: unknown): MeasureReference {
   if (typeof text !== "string")
-    throw new DomainError(`${where}: measure must be a text such as "commitLatency.p99", got ${show(text)}`);
+    throw new DomainError(`${where}: metric must be a string such as "commitLatency.p99", got ${show(text)}`);
   const dot = text.indexOf(".");
   const written = dot < 0 ? text : text.slice(0, dot);
   const names = measureNames();
   const key = names.includes(written) ? written : storedKey(OWN, written);
-  const measure = written === ANSWERED.name ? "commitLatency" : key;
+  const measure = written === RESPONSE_TIME.name ? "commitLatency" : key;
   const statistic = dot < 0 ? "mean" : text.slice(dot + 1);
   const moment = readMomentName(measure);
   if (!names.includes(measure) && moment === undefined && roleOfMeasure(measure) === undefined) {
@@ -340,7 +341,9 @@ export function readMeasure(where: string, text: unknown): MeasureReference {
   }
   if (statistic === "mean") return { measure, statistic };
   if (!hasQuantiles(measure) && moment?.never !== false)
-    throw new DomainError(`${where}: ${measure} has one number per run and no ${show(statistic)}`);
+    throw new DomainError(
+      `${where}: ${measure} has only one value per run, so it has no statistic ${show(statistic)}`,
+    );
   const p = quantileOfLabel(statistic);
   if (p === undefined)
     throw new DomainError(

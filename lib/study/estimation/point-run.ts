@@ -22,7 +22,7 @@ import type { RunSettings } from "../options.ts";
 import { longestRun, type PointPlan, queuesOf } from "../plan.ts";
 import { operationsForTails } from "../rare-tails.ts";
 import { briefLength, canBeBrief, cautiousInterval } from "./brief-runs.ts";
-import { ControlVariates, isHeard, PILOT } from "./control-variates.ts";
+import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "./control-variates.ts";
 import { intervalOf } from "./estimates.ts";
 import type { MeasureReference } from "./measures.ts";
 import type { Pilot, Replication, ReplicationTask } from "./task.ts";
@@ -75,12 +75,12 @@ export interface PointOutcome {
  */
 const TASK_OPERATIONS = 25_000;
 /** Number of pilot runs used to estimate the warm-up. */
-const PILOTS = 5;
+const WARM_UP_PILOTS = 5;
 /**
  * A relative precision that no point reaches. With it, only the custom stopping rule or the limit on runs
  * ends a point.
  */
-const NEVER = 1e-9;
+const UNREACHABLE_PRECISION = 1e-9;
 
 /** Factor by which runs are lengthened if they prove too short and the user did not set their length. */
 export const LENGTHEN = 4;
@@ -90,13 +90,13 @@ export const LONGER_RUNS = 2;
  * Operations per parallel queue up to which runs may be lengthened. This is enough to distinguish a queue
  * that is still warming up from an overloaded one.
  */
-const MOST_A_QUEUE = 1000;
+const MAX_OPERATIONS_PER_QUEUE = 1000;
 /**
  * Minimum number of lengthened runs before the first precision check. When long runs are needed, rare
  * congestion episodes dominate the mean. A few runs that all miss them would agree by chance and give too
  * narrow a confidence interval.
  */
-const LEAST_LONG = 13;
+const MIN_LENGTHENED_RUNS = 13;
 
 /**
  * Runs a point until it reaches the target precision, is found to have no steady state, or hits the limit on
@@ -113,7 +113,7 @@ export async function runPoint(plan: PointPlan, context: RunContext): Promise<Po
   if (brief !== null) return brief;
   let current = plan;
   for (let longer = 0; ; longer++) {
-    const canLengthen = settings.operations === null && longer < longerRuns(plan);
+    const canLengthen = settings.operations === null && longer < maxLengthenings(plan);
     const outcome = await runAtLength(current, context, LENGTHEN ** longer, canLengthen);
     if (outcome !== null) return outcome;
     const warmUp =
@@ -137,7 +137,7 @@ export function runsOf(
  * Short runs must reach this fraction of the requested half-width. A wider interval would leave a slightly
  * biased model undecided, and might meet the target only by chance.
  */
-const BRIEF_SHARE = 0.5;
+const BRIEF_PRECISION_FACTOR = 0.5;
 
 /**
  * Tries to finish a point with a few short runs, if `minOperations` is set. Returns null if they are not
@@ -156,17 +156,17 @@ async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOu
   if (diagnosis.state !== "steady") return null;
   if (replicationsForTails(brief, context, replications) > minReplications) return null;
   const stop = precisionPlan({
-    precision: precision * BRIEF_SHARE,
+    precision: precision * BRIEF_PRECISION_FACTOR,
     level,
     minReplications,
     maxReplications: minReplications,
   });
-  const look = decide(
+  const check = checkPrecision(
     stop,
     measures.map((measure) => cautiousInterval(replications, measure, level)),
   );
-  context.looked(plan, look.relative, minReplications);
-  if (!look.reached) return null;
+  context.looked(plan, check.relative, minReplications);
+  if (!check.reached) return null;
   await refuseIdle(plan, context, replications);
   return { plan: brief, warmUp, replications, diagnosis, precisionReached: true, control: null };
 }
@@ -179,8 +179,8 @@ const replicationsForTails = (
 ): number => Math.ceil(operationsForTails(plan, replications, measures, precision, level) / plan.operations);
 
 /** Returns the number of times that a point's runs may be lengthened. */
-function longerRuns({ system, operations }: PointPlan): number {
-  const factor = (MOST_A_QUEUE * queuesOf(system)) / operations;
+function maxLengthenings({ system, operations }: PointPlan): number {
+  const factor = (MAX_OPERATIONS_PER_QUEUE * queuesOf(system)) / operations;
   return Math.max(LONGER_RUNS, Math.ceil(Math.log(factor) / Math.log(LENGTHEN)));
 }
 
@@ -193,7 +193,7 @@ async function runAtLength(
 ): Promise<PointOutcome | null> {
   const { minReplications, maxReplications, precision, level } = context.settings;
   const stop = precisionPlan({
-    precision: context.isSettled === undefined ? precision : NEVER,
+    precision: context.isSettled === undefined ? precision : UNREACHABLE_PRECISION,
     level,
     minReplications,
     // Keep the total budget of operations the same at every run length.
@@ -203,7 +203,7 @@ async function runAtLength(
   const replications: Replication[] = [];
   let forTails = 0;
   const control =
-    context.settings.controlVariate && isHeard(plan)
+    context.settings.controlVariate && supportsControlVariates(plan)
       ? new ControlVariates(plan, warmUp, (replication) => seedOf(plan, context, replication, "replication"))
       : null;
   const done = (diagnosis: Diagnosis, precisionReached: boolean): PointOutcome => ({
@@ -221,40 +221,40 @@ async function runAtLength(
     if (!hasMeans(diagnosis.state) && diagnosis.state !== "unsettled") return done(diagnosis, false);
     // Check only after ruling out overload, since an overloaded node may never get to send a message.
     if (replications.length === minReplications) await refuseIdle(plan, context, replications);
-    control?.hear(replications);
+    control?.update(replications);
     if (replications.length === minReplications) forTails = replicationsForTails(plan, context, replications);
     const isWhole = replications.length >= forTails;
     if (context.isSettled?.({ ...done(diagnosis, true), canLengthen }, isWhole)) return done(diagnosis, true);
     if (diagnosis.state === "unsettled" && canLengthen) return null;
-    const first = Math.max(forTails, factor === 1 ? minReplications : LEAST_LONG);
+    const first = Math.max(forTails, factor === 1 ? minReplications : MIN_LENGTHENED_RUNS);
     const least = Math.min(first, stop.target.maxReplications);
     if (replications.length < least) {
       next = least - replications.length;
       continue;
     }
-    const look = decide(
+    const check = checkPrecision(
       stop,
       context.measures.map(
         (measure) =>
-          control?.lookAt(replications, measure, level) ?? intervalOf(replications, measure, level),
+          control?.stoppingInterval(replications, measure, level) ?? intervalOf(replications, measure, level),
       ),
     );
-    context.looked(plan, look.relative, replications.length + look.next);
-    if (look.done) return done(diagnosis, look.reached && isWhole);
+    context.looked(plan, check.relative, replications.length + check.next);
+    if (check.done) return done(diagnosis, check.reached && isWhole);
     // Stop at the pilot size to check again, because the adjusted interval may then be narrow enough.
-    const isPilot = control?.isUsed && replications.length < PILOT;
-    next = isPilot ? Math.min(look.next, PILOT - replications.length) : look.next;
+    const isPilot = control?.isUsed && replications.length < PILOT_RUNS;
+    next = isPilot ? Math.min(check.next, PILOT_RUNS - replications.length) : check.next;
   }
 }
 
-interface Look {
+interface PrecisionCheck {
   readonly done: boolean;
   readonly reached: boolean;
   readonly next: number;
   readonly relative: number;
 }
 
-function decide(stop: PrecisionPlan, intervals: readonly (Interval | undefined)[]): Look {
+function checkPrecision(stop: PrecisionPlan, intervals: readonly (Interval | undefined)[]): PrecisionCheck {
   const missing = intervals.includes(undefined);
   // A constant metric is exact and needs no more runs. An example is disk utilization with no disk.
   const open = intervals.filter((i): i is Interval => i !== undefined && i.halfWidth > 0);
@@ -297,7 +297,7 @@ export async function runRound(
   );
   for (const [i, outcome] of results.flat().entries()) {
     if (outcome.is === "limit") return outcome.message;
-    if (outcome.is === "error") throw failed(outcome, plan, context, round.first + i, "replication");
+    if (outcome.is === "error") throw runError(outcome, plan, context, round.first + i, "replication");
     replications.push(outcome.value as Replication);
   }
   return null;
@@ -331,7 +331,7 @@ function taskOf(plan: PointPlan, context: RunContext, round: Round, purpose: See
 }
 
 /** Builds the error for a failed run, with the point and seed needed to reproduce it. */
-function failed(
+function runError(
   outcome: Extract<Outcome<unknown>, { is: "error" }>,
   plan: PointPlan,
   context: RunContext,
@@ -351,12 +351,12 @@ function failed(
  * estimate.
  */
 async function findWarmUp(plan: PointPlan, context: RunContext): Promise<number> {
-  const round = { first: 0, count: PILOTS, warmUp: 0 };
+  const round = { first: 0, count: WARM_UP_PILOTS, warmUp: 0 };
   const { executor, work, signal } = context;
   const outcomes = await runRetrying(executor, work, taskOf(plan, context, round, "pilot"), signal);
-  context.finished(plan, PILOTS * plan.operations, 0);
+  context.finished(plan, WARM_UP_PILOTS * plan.operations, 0);
   const pilots = outcomes.map((outcome, i) => {
-    if (outcome.is === "error") throw failed(outcome, plan, context, i, "pilot");
+    if (outcome.is === "error") throw runError(outcome, plan, context, i, "pilot");
     return outcome.is === "done" ? (outcome.value as Pilot).latencies : [];
   });
   const length = Math.min(...pilots.map((latencies) => latencies.length));
@@ -371,7 +371,7 @@ async function findWarmUp(plan: PointPlan, context: RunContext): Promise<number>
 }
 
 /** Number of operations in the probe run that shows which machines a point uses. */
-const FEW = 100;
+const PROBE_OPERATIONS = 100;
 
 /** Rejects machine settings that have no effect, if the study enables this check. */
 export async function refuseIdle(
@@ -381,7 +381,7 @@ export async function refuseIdle(
 ): Promise<void> {
   await context.idle?.refuse(plan, replications, async (other) => {
     const tried: Replication[] = [];
-    const brief = { ...other, operations: Math.min(FEW, other.operations) };
+    const brief = { ...other, operations: Math.min(PROBE_OPERATIONS, other.operations) };
     await runRound(brief, context, { first: 0, count: 1, warmUp: 0 }, tried);
     return tried[0] ?? null;
   });

@@ -14,7 +14,7 @@ const OPERATIONS = 50;
  * Event limit for a JIT warm-up run. Without it, heartbeats between slow operations could take a long time to
  * simulate.
  */
-const MOST_EVENTS = 20_000;
+const MAX_EVENTS = 20_000;
 
 const rehearsed = new Set<string>();
 
@@ -27,7 +27,7 @@ export function rehearse(task: ReplicationTask, run: (task: ReplicationTask, see
   if (rehearsed.has(protocol)) return;
   rehearsed.add(protocol);
   const operations = Math.min(task.operations, OPERATIONS);
-  const maxEvents = Math.min(task.maxEvents, MOST_EVENTS);
+  const maxEvents = Math.min(task.maxEvents, MAX_EVENTS);
   noting(() => {
     for (const seed of [1, 2]) run({ ...task, operations, warmUp: 0, maxEvents }, seed);
   });

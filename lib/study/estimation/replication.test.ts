@@ -88,7 +88,7 @@ test("a run whose reads may be old is judged by its sessions, and refused where 
     for (const message of judged(mutantNamed("zab", "Z17").protocol))
       assert.match(
         message,
-        /^zab: history must keep the session guarantees, got key [01]: no (read your|monotonic)/,
+        /^zab: history must satisfy the session guarantees, got key [01]: no (read your|monotonic)/,
       );
   } finally {
     (protocolIndex as Map<string, AnyProtocol>).set("zab", zab);

@@ -78,7 +78,7 @@ class LatencyRecorder {
 }
 
 /** Minimum number of values of an observed metric that a trend test needs. */
-const LEAST_FOR_TREND = 40;
+const MIN_VALUES_FOR_TREND = 40;
 /** Number of batches in which the values of an observed metric are summed. */
 const TREND_BATCHES = 256;
 
@@ -89,7 +89,7 @@ class Recorder {
    * Client latencies, or null while they are identical to the commit latencies, as with colocated clients.
    * Recording both slows a run by 5%.
    */
-  private apart: LatencyRecorder | null = null;
+  private client: LatencyRecorder | null = null;
   readonly counts = [0, 0, 0];
   readonly parts = new Float64Array(PARTS.length);
   traced = 0;
@@ -117,7 +117,7 @@ class Recorder {
   get observations(): Pick<Replication, "observed" | "quarters"> {
     if (this.observed.size === 0) return {};
     const metrics = [...this.observed];
-    const long = metrics.filter(([, { all }]) => all.moments.count >= LEAST_FOR_TREND);
+    const long = metrics.filter(([, { all }]) => all.moments.count >= MIN_VALUES_FOR_TREND);
     return {
       observed: Object.fromEntries(metrics.map(([name, { all }]) => [name, all.sample])),
       quarters: Object.fromEntries(long.map(([name, { inOrder }]) => [name, inOrder.parts(4) as number[]])),
@@ -128,9 +128,9 @@ class Recorder {
     this.counts[outcome]++;
     if (outcome !== OK) return;
     this.inOrder.add(client);
-    if (commit !== client) this.apart ??= this.commit.copy();
+    if (commit !== client) this.client ??= this.commit.copy();
     this.commit.add(commit);
-    this.apart?.add(client);
+    this.client?.add(client);
     if (attribution !== null) this.attribute(client, attribution);
   }
 
@@ -140,7 +140,7 @@ class Recorder {
    */
   get latencies(): Replication["latencies"] {
     const commitLatency = this.commit.sample;
-    return { commitLatency, clientLatency: this.apart?.sample ?? commitLatency };
+    return { commitLatency, clientLatency: this.client?.sample ?? commitLatency };
   }
 
   private attribute(client: number, attribution: Attribution): void {
@@ -159,14 +159,17 @@ class Recorder {
  * Checks a run's history as it is recorded. A checker either throws on a violation, which fails the whole
  * point, or counts anomalies.
  */
-interface HistoryJudge extends Pick<SimulateOptions, "sink" | "atEnd" | "history"> {
+interface HistoryChecker extends Pick<SimulateOptions, "sink" | "atEnd" | "history"> {
   /** Returns the checker's counts by name, from which the protocol's metrics are computed. */
   readonly counted?: () => Counts;
 }
 
-const NO_HISTORY: HistoryJudge = { history: "off" };
+const NO_HISTORY: HistoryChecker = { history: "off" };
 
-function historyJudge(protocol: AnyProtocol, { system, workload, warmUp }: ReplicationTask): HistoryJudge {
+function historyChecker(
+  protocol: AnyProtocol,
+  { system, workload, warmUp }: ReplicationTask,
+): HistoryChecker {
   const answers = answersOf(protocol, system.settings);
   if (answers === "eventual" && workload.semantics !== undefined) {
     const calls = new CallStaleness(warmUp);
@@ -221,7 +224,7 @@ function monitorOf(
     return [new TransactionMonitor(level), `be ${level}`] as const;
   }
   if (answersOf(protocol, settings) === "sessions")
-    return [new SessionMonitor(), "keep the session guarantees"] as const;
+    return [new SessionMonitor(), "satisfy the session guarantees"] as const;
   const monitor = semantics === undefined ? new LinearizabilityMonitor() : new CallMonitor();
   return [monitor, "be linearizable"] as const;
 }
@@ -248,10 +251,12 @@ function measuresOf(
 function runReplication(task: ReplicationTask, seed: number): Replication {
   const recorder = new Recorder(task.operations);
   const protocol = protocolOf(task);
-  const asked = hasClients(task.workload);
-  const { counted, ...judge }: HistoryJudge = task.histories ? historyJudge(protocol, task) : NO_HISTORY;
-  const run = simulateOneOfMany(protocol, task.system, asked ? task.workload : null, {
-    ...judge,
+  const withClients = hasClients(task.workload);
+  const { counted, ...checker }: HistoryChecker = task.histories
+    ? historyChecker(protocol, task)
+    : NO_HISTORY;
+  const run = simulateOneOfMany(protocol, task.system, withClients ? task.workload : null, {
+    ...checker,
     seed,
     warmUp: task.warmUp,
     warmUpUntil: task.warmUpUntil ?? 0,
@@ -270,7 +275,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
   return {
     latencies: recorder.latencies,
     // Without clients, throughput is undefined rather than zero.
-    scalars: { ...scalarsOf(task, run), ...(asked ? {} : { throughput: Number.NaN }) },
+    scalars: { ...scalarsOf(task, run), ...(withClients ? {} : { throughput: Number.NaN }) },
     ...recorder.observations,
     ...withCosts(task, run, measuresOf(protocol, run, counted?.())),
     halves: recorder.inOrder.means,
@@ -279,11 +284,11 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     unfinished: run.unfinished,
     postponedTimeouts: run.postponedTimeouts,
     seconds: run.seconds,
-    cut: asked && ok + failed + unknown < task.operations,
+    cut: withClients && ok + failed + unknown < task.operations,
     ok,
     failed,
     unknown,
-    open: asked ? openAtEnd(task, run, ok + failed + unknown) : 0,
+    open: withClients ? openAtEnd(task, run, ok + failed + unknown) : 0,
     parts: task.attribution && traced > 0 ? Array.from(recorder.parts, (sum) => sum / traced) : null,
     untraced: run.untraced,
     partsError: recorder.partsError,

@@ -20,7 +20,7 @@ import { columnUnit, digits, headed, plusMinus, TextTable, withTable } from "../
 import { spanText } from "../span-text.ts";
 import type { DesignDifference, SimulatedDesign } from "./designs.ts";
 
-interface Facts {
+interface ComparisonData {
   readonly designs: readonly SimulatedDesign[];
   readonly differences: readonly DesignDifference[];
   readonly protocols: readonly string[];
@@ -44,7 +44,7 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
   readonly warnings: readonly Warning[];
   private readonly protocols: readonly string[];
 
-  constructor({ designs, differences, protocols, level, seed }: Facts) {
+  constructor({ designs, differences, protocols, level, seed }: ComparisonData) {
     super();
     this.designs = designs;
     this.differences = differences;
@@ -105,23 +105,26 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
 
   private sentenceOf({ design, than, measure, difference }: DesignDifference): string {
     if (difference === null) {
-      const odd = this.designs.find(({ design: name, reason }) => [design, than].includes(name) && reason);
-      if (odd === undefined) return `${design} and ${than} cannot be compared: ${measure} was not measured.`;
-      const other = odd.design === design ? than : design;
-      return `${odd.design} has no steady state (${odd.reason}), so that it cannot be compared with ${other}.`;
+      const unsteady = this.designs.find(
+        ({ design: name, reason }) => [design, than].includes(name) && reason,
+      );
+      if (unsteady === undefined)
+        return `${design} and ${than} cannot be compared: ${measure} was not measured.`;
+      const other = unsteady.design === design ? than : design;
+      return `${unsteady.design} cannot be compared with ${other}, because it has no steady state (${unsteady.reason}).`;
     }
     const reference = readMeasure("compareDesigns", measure);
     const { dimension } = measureInfo(reference.measure, this.protocols);
     const title = measureTitle(reference.measure, this.protocols);
-    const what = reference.statistic === "mean" ? `mean ${title}` : `${reference.statistic} of ${title}`;
-    const sure = `(${what}, ${digits(100 * this.level)} %)`;
+    const statistic = reference.statistic === "mean" ? `mean ${title}` : `${reference.statistic} of ${title}`;
+    const qualifier = `(${statistic}, ${digits(100 * this.level)}% confidence)`;
     const { low, high } = difference;
     const [less, more] = dimension === "time" ? ["faster", "slower"] : ["lower", "higher"];
-    if (low === 0 && high === 0) return `${than} and ${design} do not differ ${sure}.`;
+    if (low === 0 && high === 0) return `${than} and ${design} do not differ ${qualifier}.`;
     if (low <= 0 && high >= 0)
-      return `No clear difference: ${design} is between ${spanText(-low, -low, dimension)} ${less} and ${spanText(high, high, dimension)} ${more} than ${than} ${sure}.`;
+      return `No clear difference: ${design} is between ${spanText(-low, -low, dimension)} ${less} and ${spanText(high, high, dimension)} ${more} than ${than} ${qualifier}.`;
     const [from, to] = low > 0 ? [low, high] : [-high, -low];
-    return `${design} is ${spanText(from, to, dimension)} ${low > 0 ? more : less} than ${than} ${sure}.`;
+    return `${design} is ${spanText(from, to, dimension)} ${low > 0 ? more : less} than ${than} ${qualifier}.`;
   }
 
   /**
@@ -154,10 +157,10 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     });
     const columns = [
       { heading: "design", align: "left" },
-      { heading: "measure", align: "left" },
+      { heading: "metric", align: "left" },
       { heading: "value" },
       ...(isLossy ? [{ heading: "requests lost" }] : []),
-      { heading: headed(`less ${this.designs[0].design}`, { unit: "", factor: 1 }) },
+      { heading: headed(`difference from ${this.designs[0].design}`, { unit: "", factor: 1 }) },
       { heading: "relative" },
     ] as const;
     return new TextTable(columns, cells, [this.toJSON()], notesOf(this));

@@ -26,7 +26,7 @@ test("the difference of two queues is that of their formulas", async () => {
   }
   assert.match(
     found.headline,
-    /^fast is 6\.\d+( to 6\.\d+)? ms faster than slow \(mean client latency, 95 %\)\.$/,
+    /^fast is 6\.\d+( to 6\.\d+)? ms faster than slow \(mean client latency, 95% confidence\)\.$/,
   );
 });
 
@@ -53,10 +53,10 @@ test("balancing policies need less than a fifth of the runs that separate ones w
 test("what cannot be told apart, and what has no steady state, is said", async () => {
   const load = { ...QUIET, workload: workload.poisson(90) };
   const same = await compareDesigns({ A: queue(0.005), B: queue(0.005) }, load);
-  assert.equal(same.headline, "A and B do not differ (mean client latency, 95 %).");
+  assert.equal(same.headline, "A and B do not differ (mean client latency, 95% confidence).");
   const odd = await compareDesigns({ A: queue(0.005), B: queue(0.02) }, load);
   assert.equal(odd.differences[0].difference, null);
-  assert.match(odd.headline, /^B has no steady state \(.*\), so that it cannot be compared with A\.$/);
+  assert.match(odd.headline, /^B cannot be compared with A, because it has no steady state \(.*\)\.$/);
 });
 
 test("bad questions are refused before anything is simulated", async () => {
@@ -64,9 +64,13 @@ test("bad questions are refused before anything is simulated", async () => {
   const refused = (systems: object, options: object, message: RegExp): Promise<void> =>
     assert.rejects(() => compareDesigns(systems as never, options as never), { message });
   const two = { A: queue(0.01), B: queue(0.008) };
-  await refused({ A: queue(0.01) }, load, /needs two designs such as \{ A: raft\(…\), B: zab\(…\) \}/);
+  await refused(
+    { A: queue(0.01) },
+    load,
+    /needs at least two designs, such as \{ A: raft\(…\), B: zab\(…\) \}/,
+  );
   await refused({ A: queue(0.01), B: 3 }, load, /B must be a system, got 3/);
-  await refused(two, QUIET, /workload must be given/);
+  await refused(two, QUIET, /workload is required/);
   await refused(two, { ...load, measure: "clientLatncy" }, /did you mean clientLatency/);
   await refused(two, { ...load, sead: 1 }, /unknown option "sead"/);
   await refused(two, { ...load, measure: "staleShare" }, /staleShare/);

@@ -12,7 +12,7 @@ import { countRequests, lostShare } from "../requests.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { DesignComparison } from "./design-answer.ts";
 import { differenceOf } from "./differences.ts";
-import { enoughFor, type PairedPoint, type Pursued } from "./paired-run.ts";
+import { type PairedPoint, type PrecisionTarget, targetHalfWidthOf } from "./paired-run.ts";
 import { type DifferenceOptions, readDifference, Session } from "./session.ts";
 
 /** Options of `compareDesigns`. */
@@ -75,7 +75,7 @@ export async function compareDesigns(
   const { workload } = options;
   if (workload === null || typeof workload !== "object")
     throw new UsageError(
-      `${WHERE}: workload must be given, such as workload.poisson(100), got ${show(workload)}`,
+      `${WHERE}: workload is required, for example workload.poisson(100), got ${show(workload)}`,
     );
   const from = {
     systemAt: ({ design }: { readonly design?: unknown }) => systems[String(design)],
@@ -84,11 +84,13 @@ export async function compareDesigns(
   const { references, settings } = difference;
   const points = names.map((design) => ({ design }));
   const session = await Session.open(WHERE, from, points, difference, options);
-  const look = (designs: readonly PairedPoint[]): Pursued[] =>
+  const targetsOf = (designs: readonly PairedPoint[]): PrecisionTarget[] =>
     differencesFrom(designs, references, settings.level).flatMap(({ difference: found, size }) =>
-      found === null ? [] : [{ difference: found, enough: enoughFor(settings.precision, found.mean, size) }],
+      found === null
+        ? []
+        : [{ difference: found, targetHalfWidth: targetHalfWidthOf(settings.precision, found.mean, size) }],
     );
-  const found = await session.together(points, look).finally(() => session.close());
+  const found = await session.together(points, targetsOf).finally(() => session.close());
   const differences = differencesFrom(found, references, settings.level);
   const result = new DesignComparison({
     designs: found.map((point, i) => simulated(names[i], point, references, difference.level)),
@@ -110,11 +112,11 @@ function readNames(systems: Readonly<Record<string, SystemSpec>>): string[] {
   const names = systems === null || typeof systems !== "object" ? [] : Object.keys(systems);
   if (names.length < 2)
     throw new UsageError(
-      `${WHERE} needs two designs such as { A: raft(…), B: zab(…) }, got ${show(systems)}`,
+      `${WHERE} needs at least two designs, such as { A: raft(…), B: zab(…) }, got ${show(systems)}`,
     );
-  const odd = names.find((name) => typeof systems[name]?.protocol !== "string");
-  if (odd !== undefined)
-    throw new DomainError(`${WHERE}: ${odd} must be a system, got ${show(systems[odd])}`);
+  const invalid = names.find((name) => typeof systems[name]?.protocol !== "string");
+  if (invalid !== undefined)
+    throw new DomainError(`${WHERE}: ${invalid} must be a system, got ${show(systems[invalid])}`);
   return names;
 }
 

@@ -18,7 +18,7 @@ import {
 } from "../estimation/measures.ts";
 import type { Replication } from "../estimation/task.ts";
 import { openIn, requestsIn } from "../requests.ts";
-import { withoutLuck } from "./known-luck.ts";
+import { adjustDifferences } from "./known-luck.ts";
 import type { PairedPoint } from "./paired-run.ts";
 
 const isLatency = (name: string): name is LatencyName => (LATENCY_NAMES as string[]).includes(name);
@@ -65,31 +65,31 @@ export function differenceOf(
   const [before, after] = [a, b].map(({ replications }) => valuesOf(replications, reference));
   if (![...before, ...after].every(Number.isFinite)) return undefined;
   const paired = pairedDifference(after, before, level);
-  if (isConstant(before) && isConstant(after)) return apart(a, b, reference, paired);
+  if (isConstant(before) && isConstant(after)) return unpairedBounds(a, b, reference, paired);
   const differences = after.map((value, i) => value - before[i]);
   if (differences.every((value) => value === 0)) return paired;
-  const interval = withKnownLuck(a, b, reference, differences, paired);
+  const interval = withControlVariates(a, b, reference, differences, paired);
   // Histograms resolve values to about 0.1%.
   const isQuantile = quantileOfLabel(reference.statistic) !== undefined;
   const rounding = isQuantile ? LatencyHistogram.relativeError : ROUNDING;
-  const reach = rounding * (Math.abs(before[0]) + Math.abs(after[0]));
-  return widened(interval, interval.low - reach, interval.high + reach);
+  const margin = rounding * (Math.abs(before[0]) + Math.abs(after[0]));
+  return widened(interval, interval.low - margin, interval.high + margin);
 }
 
 /**
  * Applies control variates to a paired difference if they remove enough variance. The adjusted interval is
  * widened if the batch means imply a wider one.
  */
-function withKnownLuck(
+function withControlVariates(
   a: PairedPoint,
   b: PairedPoint,
   reference: MeasureReference,
   differences: readonly number[],
   paired: PairedInterval,
 ): PairedInterval {
-  const better = withoutLuck(a, b, reference, differences);
-  if (better === null) return paired;
-  const { values, parts } = better;
+  const adjusted = adjustDifferences(a, b, reference, differences);
+  if (adjusted === null) return paired;
+  const { values, parts } = adjusted;
   const { level } = paired;
   const interval = replicationInterval(values, level);
   const left = 1 - paired.varianceReduction;
@@ -105,7 +105,7 @@ function withKnownLuck(
  * Bounds a difference by the two separate confidence intervals. Used if neither side varies, as when no run
  * saw a rare event, because the paired interval would then have zero width.
  */
-function apart(
+function unpairedBounds(
   a: PairedPoint,
   b: PairedPoint,
   reference: MeasureReference,

@@ -12,13 +12,13 @@ import {
   luckOf,
   owedBy,
 } from "../../statistics/control-variate.ts";
-import { GAIN } from "../estimation/control-variates.ts";
+import { MIN_EXPLAINED_VARIANCE } from "../estimation/control-variates.ts";
 import { partsOf } from "../estimation/estimates.ts";
 import type { MeasureReference } from "../estimation/measures.ts";
 import type { PairedPoint } from "./paired-run.ts";
 
 /** Paired differences after adjustment by control variates. */
-export interface WithoutLuck {
+export interface AdjustedDifferences {
   /** One adjusted difference per run. */
   readonly values: readonly number[];
   /** Adjusted differences of each run's batch means. Null for a quantile. */
@@ -26,22 +26,22 @@ export interface WithoutLuck {
 }
 
 /** Minimum number of runs for estimating the regression coefficients of a quantile. */
-const LEAST_FOR_QUANTILE = 13;
+const MIN_RUNS_FOR_QUANTILE = 13;
 
 /**
  * Adjusts paired differences with control variates.
  * @param differences for each run, the metric at `b` minus the metric at `a`
  * @returns null if the controls are unavailable or explain too little variance
  */
-export function withoutLuck(
+export function adjustDifferences(
   a: PairedPoint,
   b: PairedPoint,
   { measure, statistic }: MeasureReference,
   differences: readonly number[],
-): WithoutLuck | null {
+): AdjustedDifferences | null {
   const [before, after] = [partsAt(a, measure), partsAt(b, measure)];
   if (before === null || after === null) return null;
-  if (statistic !== "mean") return ofQuantile(before, after, differences);
+  if (statistic !== "mean") return adjustQuantile(before, after, differences);
   const parts = after.map(({ values, controls }, i) => ({
     values: Array.from(values, (value, part) => value - before[i].values[part]),
     controls: controls.map((control, part) => [
@@ -50,7 +50,7 @@ export function withoutLuck(
     ]),
   }));
   const line = controlLine(parts);
-  if (line.unexplained >= 1 - GAIN) return null;
+  if (line.unexplained >= 1 - MIN_EXPLAINED_VARIANCE) return null;
   return {
     values: controlledValues(differences, parts),
     parts: parts.map(({ values, controls }) => values.map((value, i) => value - owedBy(line, controls[i]))),
@@ -73,20 +73,20 @@ function partsAt({ control, replications }: PairedPoint, measure: string): Contr
  * Adjusts the differences of a quantile. The controls are the adjustments to the two means, since the same
  * noise shifts both means and quantiles.
  */
-function ofQuantile(
+function adjustQuantile(
   before: readonly ControlledParts[],
   after: readonly ControlledParts[],
   differences: readonly number[],
-): WithoutLuck | null {
-  if (differences.length < LEAST_FOR_QUANTILE) return null;
-  const [owedBefore, owedAfter] = [before, after].map((parts) => {
+): AdjustedDifferences | null {
+  if (differences.length < MIN_RUNS_FOR_QUANTILE) return null;
+  const [adjustmentsBefore, adjustmentsAfter] = [before, after].map((parts) => {
     const line = controlLine(parts);
     return parts.map((one) => owedBy(line, luckOf(one)));
   });
   const single = differences.map((value, i) => ({
     values: [value],
-    controls: [[owedBefore[i], owedAfter[i]]],
+    controls: [[adjustmentsBefore[i], adjustmentsAfter[i]]],
   }));
-  if (controlLine(single).unexplained >= 1 - GAIN) return null;
+  if (controlLine(single).unexplained >= 1 - MIN_EXPLAINED_VARIANCE) return null;
   return { values: controlledValues(differences, single), parts: null };
 }

@@ -10,7 +10,7 @@ import type { Interval } from "../../statistics/interval.ts";
 import { precisionPlan } from "../../statistics/sequential.ts";
 import { type Diagnosis, diagnose, UNDIAGNOSED } from "../diagnosis/diagnose.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { ControlVariates, isHeard } from "../estimation/control-variates.ts";
+import { ControlVariates, supportsControlVariates } from "../estimation/control-variates.ts";
 import {
   LENGTHEN,
   LONGER_RUNS,
@@ -33,13 +33,13 @@ export interface PairedPoint {
 }
 
 /** A difference and its target half-width. */
-export interface Pursued {
+export interface PrecisionTarget {
   readonly difference: Interval;
-  readonly enough: number;
+  readonly targetHalfWidth: number;
 }
 
 /** Returns the current estimates of the requested differences, each with its target half-width. */
-export type Look = (points: readonly PairedPoint[]) => readonly Pursued[];
+export type PrecisionTargets = (points: readonly PairedPoint[]) => readonly PrecisionTarget[];
 
 /**
  * Smallest drift within a run that matters, relative to the mean. Equals the default precision of a study.
@@ -49,21 +49,21 @@ const DRIFT = 0.05;
  * Factor that turns the requested precision into a floor relative to the metric itself. Without a floor, a
  * difference near zero would never be precise enough.
  */
-const OF_MEASURE = 0.1;
+const METRIC_FLOOR_FACTOR = 0.1;
 
 /**
  * Returns the target half-width: about `precision` times the difference, but at least a tenth of `precision`
  * times the metric.
  */
-export const enoughFor = (precision: number, difference: number, measure: number): number =>
-  precision * Math.max(Math.abs(difference) / (1 + precision), OF_MEASURE * Math.abs(measure)) ||
+export const targetHalfWidthOf = (precision: number, difference: number, measure: number): number =>
+  precision * Math.max(Math.abs(difference) / (1 + precision), METRIC_FLOOR_FACTOR * Math.abs(measure)) ||
   Number.MIN_VALUE;
 
 /** Simulates all points until every difference is precise enough or the limit on runs is reached. */
 export async function runPaired(
   plans: readonly PointPlan[],
   context: RunContext,
-  look: Look,
+  targetsOf: PrecisionTargets,
 ): Promise<readonly PairedPoint[]> {
   const longest = (of: (plan: PointPlan) => number): number => Math.max(...plans.map(of));
   const operations = longest((plan) => plan.operations);
@@ -73,7 +73,7 @@ export async function runPaired(
     const lengths = { operations: operations * factor, warmUp: warmUp * factor };
     const canLengthen = context.settings.operations === null && longer < LONGER_RUNS;
     const alike = plans.map((plan) => ({ ...plan, ...lengths }));
-    const points = await runAtLength(alike, context, look, { factor, canLengthen });
+    const points = await runAtLength(alike, context, targetsOf, { factor, canLengthen });
     if (points !== null) return points;
   }
 }
@@ -85,7 +85,7 @@ export async function runPaired(
 async function runAtLength(
   plans: readonly PointPlan[],
   context: RunContext,
-  look: Look,
+  targetsOf: PrecisionTargets,
   { factor, canLengthen }: { readonly factor: number; readonly canLengthen: boolean },
 ): Promise<readonly PairedPoint[] | null> {
   const { level, minReplications, maxReplications } = context.settings;
@@ -101,7 +101,7 @@ async function runAtLength(
     (plan): PairedPoint => ({
       plan,
       replications: [],
-      control: isHeard(plan) ? new ControlVariates(plan, plan.warmUp ?? 0, seedOf) : null,
+      control: supportsControlVariates(plan) ? new ControlVariates(plan, plan.warmUp ?? 0, seedOf) : null,
       diagnosis: UNDIAGNOSED,
     }),
   );
@@ -109,7 +109,7 @@ async function runAtLength(
     const open = points.filter(({ diagnosis: { state } }) => hasMeans(state) || state === "unsettled");
     await Promise.all(open.map((point) => extend(point, next, context, canLengthen)));
     if (canLengthen && points.some(({ diagnosis: { state } }) => state === "unsettled")) return null;
-    const intervals = look(points).map(({ difference: { halfWidth, n }, enough }) => {
+    const intervals = targetsOf(points).map(({ difference: { halfWidth, n }, targetHalfWidth: enough }) => {
       const width = halfWidth / enough;
       return { mean: 0, low: -width, high: width, halfWidth: width, level, n };
     });
@@ -135,5 +135,5 @@ async function extend(
   point.diagnosis = diagnose({ ...runs, precision: DRIFT }, limit);
   const { state } = point.diagnosis;
   if (isFirst && state !== "limit" && state !== "no answers") await refuseIdle(plan, context, replications);
-  if (hasMeans(state)) point.control?.hear(replications);
+  if (hasMeans(state)) point.control?.update(replications);
 }

@@ -20,7 +20,7 @@ import { type PointPlan, planPoints, refuseStrangeMoments } from "../plan.ts";
 import type { PointShape } from "../points.ts";
 import { ProgressMeter, progressListener } from "../progress.ts";
 import { stopSignal } from "../stop-signal.ts";
-import { type Look, type PairedPoint, runPaired } from "./paired-run.ts";
+import { type PairedPoint, type PrecisionTargets, runPaired } from "./paired-run.ts";
 
 /** Options for estimating differences between simulated points. */
 export interface DifferenceOptions extends JobOptions {
@@ -59,7 +59,7 @@ export interface PairedSystems {
  * Minimum number of runs before the first precision check. With fewer, differences that agree by chance could
  * stop the sampling too early.
  */
-const LEAST = 10;
+const MIN_RUNS = 10;
 
 /** Validated `DifferenceOptions`. */
 export interface Difference {
@@ -92,7 +92,7 @@ export function readDifference(
     ...(workers === undefined ? {} : { workers }),
     ...(operations === undefined ? {} : { operations }),
   };
-  const plain = readRunOptions({ ...stated, minReplications: LEAST, commonRandomNumbers: true });
+  const plain = readRunOptions({ ...stated, minReplications: MIN_RUNS, commonRandomNumbers: true });
   const references = plain.measures ?? [];
   // Record histories only if a metric may need them, because checking them takes as long as the simulation.
   const histories = references.some(({ measure: name }) => !/Latency$|throughput/.test(name));
@@ -158,9 +158,9 @@ export class Session {
   }
 
   /** Simulates points with common random numbers until their differences are precise enough. */
-  async together(points: readonly PointShape[], look: Look): Promise<readonly PairedPoint[]> {
+  async together(points: readonly PointShape[], look: PrecisionTargets): Promise<readonly PairedPoint[]> {
     const plans = plansOf(this.from, points, this.difference);
-    return this.watched(plans, this.difference.settings.minReplications, (context) =>
+    return this.withProgress(plans, this.difference.settings.minReplications, (context) =>
       runPaired(plans, context, look),
     );
   }
@@ -176,7 +176,7 @@ export class Session {
       this.difference,
     );
     const found = plans.map((): Replication[] => []);
-    await this.watched(plans, count, async (context) => {
+    await this.withProgress(plans, count, async (context) => {
       let next = 0;
       const run = async (at: number): Promise<void> => {
         const own = { ...context, settings: { ...context.settings, seed: points[at].seed } };
@@ -192,7 +192,7 @@ export class Session {
     return found;
   }
 
-  private async watched<T>(
+  private async withProgress<T>(
     plans: readonly PointPlan[],
     count: number,
     run: (context: RunContext) => Promise<T>,

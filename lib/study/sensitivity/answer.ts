@@ -19,7 +19,7 @@ import type { ParameterEffect, RangeEnd } from "./effects.ts";
 import type { Corner, Corners } from "./interactions.ts";
 import type { UncertainParameter } from "./ranges.ts";
 
-interface Facts {
+interface SensitivityData {
   readonly parameters: readonly UncertainParameter[];
   readonly centre: PointShape;
   readonly effects: readonly ParameterEffect[];
@@ -55,7 +55,7 @@ export interface TornadoOptions extends FigureWords {
 const WHERE = "study: sensitivity";
 
 /** Relative amount by which the joint effect must exceed the sum of the individual effects to be reported. */
-const NOTABLE = 0.1;
+const NOTABLE_INTERACTION = 0.1;
 
 /** Returns the sort key of an effect. A range end with no steady state ranks above any finite swing. */
 const sizeOf = ({ swing }: ParameterEffect): number => swing?.mean ?? Number.POSITIVE_INFINITY;
@@ -84,9 +84,9 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
   readonly warnings: readonly Warning[];
   /** The main finding in one sentence. */
   readonly headline: string;
-  private readonly facts: Facts;
+  private readonly facts: SensitivityData;
 
-  constructor(facts: Facts) {
+  constructor(facts: SensitivityData) {
     super();
     const measures = facts.centres.map(([measure]) => measure);
     this.facts = facts;
@@ -115,21 +115,22 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
   private headlineOf(measure: string): string {
     const [[, centre]] = this.facts.centres;
     const [first, second] = this.effectsOn(measure);
-    const name = spoken(first.parameter);
-    const odd = [first.from, first.to].find(({ reason }) => reason !== null);
-    const why = odd?.reason ?? "nothing was measured";
-    if (centre === null) return `There is no steady state to begin with: ${why}.`;
+    const name = toWords(first.parameter);
+    const unsteady = [first.from, first.to].find(({ reason }) => reason !== null);
+    const why = unsteady?.reason ?? "nothing was measured";
+    if (centre === null) return `There is no steady state even at the base values: ${why}.`;
     if (first.swing === null) {
-      const end = odd === undefined ? "the ends of its range" : this.valueText(first.parameter, odd.at);
-      return `Measure the ${name} first: at ${end} there is no steady state: ${why}.`;
+      const end =
+        unsteady === undefined ? "the ends of its range" : this.valueText(first.parameter, unsteady.at);
+      return `Measure the ${name} first, because at ${end} there is no steady state: ${why}.`;
     }
     if (this.shares !== null) return this.shareText(this.shares, measure);
-    if (second === undefined) return `Over its range, the ${name} moves ${this.movedText(first)}.`;
-    if (first.swing.low <= 0) return `None of them clearly moves ${this.shown(measure)}.`;
+    if (second === undefined) return `Over its range, the ${name} changes ${this.swingText(first)}.`;
+    if (first.swing.low <= 0) return `No parameter has a significant effect on ${this.shown(measure)}.`;
     const isClear = second.swing !== null && first.swing.low > second.swing.high;
     return isClear
-      ? `If you can measure only one thing better, measure the ${name}: over its range it moves ${this.movedText(first)}.`
-      : `The ${name} and the ${spoken(second.parameter)} matter about equally: over its range, each moves ${this.movedText(first)}.`;
+      ? `The ${name} matters most: over its range, it changes ${this.swingText(first)}.`
+      : `The ${name} and the ${toWords(second.parameter)} matter about equally. Over its range, the ${name} changes ${this.swingText(first)}.`;
   }
 
   /**
@@ -137,19 +138,19 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
    * parameter exactly.
    */
   private shareText([first, second]: readonly ParameterShare[], measure: string): string {
-    const name = spoken(first.parameter);
+    const name = toWords(first.parameter);
     const { low, high } = first.firstOrder;
     const [from, to] = [Math.max(0, low), Math.min(1, high)].map((share) => Math.round(100 * share));
-    const part = `${from === to ? from : `${from} to ${to}`} % of the variance of ${this.shown(measure)}`;
+    const part = `${from === to ? from : `${from} to ${to}`}% of the variance of ${this.shown(measure)}`;
     return low > second.firstOrder.high
-      ? `If you can measure only one thing better, measure the ${name}: it alone is responsible for ${part}.`
-      : `The ${name} and the ${spoken(second.parameter)} matter about equally: each alone is responsible for ${part}.`;
+      ? `The ${name} matters most: it alone explains ${part}.`
+      : `The ${name} and the ${toWords(second.parameter)} matter about equally. The ${name} alone explains ${part}.`;
   }
 
   /** Formats a swing, such as `clientLatency.p99 by 42 to 48 ms`. */
-  private movedText({ measure, swing }: ParameterEffect): string {
+  private swingText({ measure, swing }: ParameterEffect): string {
     const { dimension } = measureInfo(readMeasure(WHERE, measure).measure, [this.facts.protocol]);
-    const by = swing === null ? "without limit" : `by ${spanText(swing.low, swing.high, dimension)}`;
+    const by = swing === null ? "without bound" : `by ${spanText(swing.low, swing.high, dimension)}`;
     return `${this.shown(measure)} ${by}`;
   }
 
@@ -183,10 +184,10 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     const columns = [
       { heading: "parameter", align: "left" },
       { heading: "range", align: "left" },
-      { heading: "measure", align: "left" },
+      { heading: "metric", align: "left" },
       { heading: "at the low end" },
       { heading: "at the high end" },
-      { heading: "moves by" },
+      { heading: "swing" },
     ] as const;
     return new TextTable(columns, cells, this.effects, this.notes());
   }
@@ -198,7 +199,9 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
       ...warningSentences(this.warnings),
       ...this.assumptions,
       ...this.togetherText(measure),
-      ...(typeof shares === "string" ? [`No shares of the variance: ${shares}.`] : this.sharesText(measure)),
+      ...(typeof shares === "string"
+        ? [`Sobol' indices are unavailable: ${shares}.`]
+        : this.sharesText(measure)),
       this.source(),
     ];
   }
@@ -213,10 +216,10 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
       const { dimension } = measureInfo(readMeasure(WHERE, measure).measure, [this.facts.protocol]);
       return `${value === null ? `no steady state (${reason ?? "nothing was measured"})` : spanText(value.low, value.high, dimension)} at ${ends}`;
     };
-    const all = `All together, ${this.shown(measure)}: ${text(lowest)}; ${text(highest)}.`;
-    return this.shares === null && this.actTogether(measure, lowest, highest)
+    const all = `With all parameters at their extremes, ${this.shown(measure)} ranges from ${text(lowest)} to ${text(highest)}.`;
+    return this.shares === null && this.interact(measure, lowest, highest)
       ? [
-          `${all} That is more than their single effects add up to: interactions would say what acts together.`,
+          `${all} That exceeds the sum of the individual effects. Set interactions to true to see which parameters interact.`,
         ]
       : [all];
   }
@@ -225,28 +228,30 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
    * Returns true if varying all parameters at once moves a metric clearly more than the sum of their
    * individual swings.
    */
-  private actTogether(measure: string, lowest: Corner, highest: Corner): boolean {
+  private interact(measure: string, lowest: Corner, highest: Corner): boolean {
     if (lowest.value === null || highest.value === null) return false;
     const single = this.effectsOn(measure).reduce((sum, { swing }) => sum + (swing?.high ?? 0), 0);
-    return highest.value.low - lowest.value.high > (1 + NOTABLE) * single;
+    return highest.value.low - lowest.value.high > (1 + NOTABLE_INTERACTION) * single;
   }
 
   private sharesText(measure: string): string[] {
     if (this.shares === null) return [];
-    const percent = ({ mean }: Interval): string => `${digits(100 * Math.max(0, mean), 2)} %`;
+    const percent = ({ mean }: Interval): string => `${digits(100 * Math.max(0, mean), 2)}%`;
     const each = this.shares.map(
       ({ parameter, firstOrder, total }) => `${parameter} ${percent(firstOrder)} (${percent(total)})`,
     );
     return [
-      `Share of the variance of ${this.shown(measure)}, alone and together with others: ${each.join(", ")}.`,
+      `First-order (and total) Sobol' indices of ${this.shown(measure)}, as fractions of its variance: ${each.join(", ")}.`,
     ];
   }
 
   private source(): string {
     const at = Object.entries(this.at).map(([name, value]) => `${name} = ${this.valueText(name, value)}`);
     const by =
-      this.models.length === 0 ? "simulated on the same random numbers" : `by ${this.models.join(", ")}`;
-    return `One parameter at a time, the others at ${at.join(", ")}; ${by}.`;
+      this.models.length === 0
+        ? "simulated with common random numbers"
+        : `computed with ${this.models.join(", ")}`;
+    return `Parameters were varied one at a time around ${at.join(", ")}; ${by}.`;
   }
 
   private valueText(name: string, value: PointValue): string {
@@ -269,7 +274,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     const name = reference.statistic === "mean" ? title : `${reference.statistic} of ${title}`;
     const centre = found[1]?.mean ?? 0;
     return tornadoFigure({
-      title: `What moves the ${name} most`,
+      title: `Sensitivity of the ${name} to each parameter`,
       note: this.source(),
       warning: warningMessages(this.warnings, 1),
       ...words,
@@ -320,7 +325,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
   }
 }
 
-function sharesIn({ parameters, shares }: Facts): ParameterShare[] | null {
+function sharesIn({ parameters, shares }: SensitivityData): ParameterShare[] | null {
   if (shares === null || typeof shares === "string") return null;
   return parameters
     .map(({ name: parameter }, i) => ({ parameter, ...shares[i] }))
@@ -328,4 +333,4 @@ function sharesIn({ parameters, shares }: Facts): ParameterShare[] | null {
 }
 
 /** Splits a camelCase name into words, so that `serviceTime` becomes `service time`. */
-const spoken = (name: string): string => name.replace(/([a-z\d])([A-Z])/g, "$1 $2").toLowerCase();
+const toWords = (name: string): string => name.replace(/([a-z\d])([A-Z])/g, "$1 $2").toLowerCase();

@@ -11,24 +11,24 @@ import { thrownAt } from "../own-function.ts";
 import type { Difference, PairedSystems } from "../paired/session.ts";
 import type { PointShape } from "../points.ts";
 import { formulasFor } from "../sizing/formula.ts";
-import type { Outcomes, Respondent } from "./respondent.ts";
+import type { Evaluator, Outcomes } from "./respondent.ts";
 
 /**
  * Evaluates one metric with a model. `valueAt` returns the value, or a string that says why there is none.
  */
-interface FormulaReader {
+interface ModelReader {
   readonly model: string;
   readonly valueAt: (point: PointShape) => number | string;
 }
 
 /** Returns an evaluator that uses, for each metric, the first model that predicts it. */
-export function byFormula(
+export function modelEvaluator(
   where: string,
   from: PairedSystems & { readonly compared: readonly CompareSpec[] },
   centre: PointShape,
   { settings, references }: Difference,
-): Respondent {
-  const readers = references.map((reference) => formulaOf(where, from, centre, reference));
+): Evaluator {
+  const readers = references.map((reference) => findModel(where, from, centre, reference));
   return {
     models: [...new Set(readers.map(({ model }) => model))],
     largestSample: SAMPLE_SIZES - 1,
@@ -47,19 +47,19 @@ export function byFormula(
  * built-in ones.
  * @throws UsageError if there is no such model
  */
-function formulaOf(
+function findModel(
   where: string,
   from: PairedSystems & { readonly compared: readonly CompareSpec[] },
   centre: PointShape,
   reference: MeasureReference,
-): FormulaReader {
+): ModelReader {
   const { protocol } = from.systemAt(centre);
-  const isBesideServer = from.workloadAt(centre).clients.every(({ at }) => at === "leader");
+  const clientsColocated = from.workloadAt(centre).clients.every(({ at }) => at === "leader");
   const wanted = { reference, dimension: "one", isUpper: true, limit: 0 } as const;
-  const [reader] = formulasFor(from.compared, protocol, [wanted], isBesideServer);
+  const [reader] = formulasFor(from.compared, protocol, [wanted], clientsColocated);
   if (reader === undefined || !reader.isExact)
     throw new UsageError(
-      `${where}: no formula gives ${referenceText(reference)} of ${protocol}: simulate it, or name a formula with compareWith`,
+      `${where}: no model predicts ${referenceText(reference)} for ${protocol}. Simulate it, or supply a model with compareWith`,
     );
   const { spec, outputs } = reader;
   const { model } = spec;
@@ -78,7 +78,7 @@ function formulaOf(
   };
 }
 
-function outcomesFrom({ valueAt }: FormulaReader, points: readonly PointShape[], level: number): Outcomes {
+function outcomesFrom({ valueAt }: ModelReader, points: readonly PointShape[], level: number): Outcomes {
   const values = points.map(valueAt);
   const exact = (mean: number): Interval => ({ mean, low: mean, high: mean, halfWidth: 0, level, n: 1 });
   return {

@@ -6,15 +6,15 @@ import type { MeasureReference } from "../estimation/measures.ts";
 import { differenceOf, valueIn } from "../paired/differences.ts";
 import type { PairedPoint } from "../paired/paired-run.ts";
 import type { Difference, Session } from "../paired/session.ts";
-import type { Outcomes, Respondent } from "./respondent.ts";
+import type { Evaluator, Outcomes } from "./respondent.ts";
 
 /**
  * Number of runs per sampled point. Two runs allow sampling noise to be separated from a parameter's effect.
  */
-const EACH = 2;
+const RUNS_PER_POINT = 2;
 
 /** Returns an evaluator that simulates points in the given session. */
-export function bySimulation(session: Session, { settings, references }: Difference): Respondent {
+export function simulationEvaluator(session: Session, { settings, references }: Difference): Evaluator {
   const outcomesOf = (points: readonly PairedPoint[]): Outcomes[] =>
     references.map((reference) => outcomesFrom(points, reference, settings.level));
   return {
@@ -28,7 +28,7 @@ export function bySimulation(session: Session, { settings, references }: Differe
         const seed = replicationSeed(settings.seed, `sample ${group}`, 0);
         return points.map((point) => ({ point, seed }));
       });
-      const found = (await session.apart(asked, EACH)).map((replications) =>
+      const found = (await session.apart(asked, RUNS_PER_POINT)).map((replications) =>
         replications.map((replication) => valueIn(replication, references[0])),
       );
       if (!found.flat().every(Number.isFinite)) return "some runs had nothing to measure";

@@ -44,7 +44,7 @@ export function pointsOf({ parameters, centre }: UncertainPoint): PointShape[] {
   ];
 }
 
-const CENTRE = 0;
+const BASE_POINT = 0;
 
 /** Collects the warnings of the points that `pointsOf` lists, labeled by point. */
 export function warningsOf(parameters: readonly UncertainParameter[], outcomes: Outcomes): Warning[] {
@@ -68,7 +68,7 @@ export function effectsOf(
   const endOf = (point: number, at: number): RangeEnd => ({
     at,
     value: outcomes.value(point),
-    change: outcomes.change(CENTRE, point),
+    change: outcomes.change(BASE_POINT, point),
     reason: outcomes.reason(point),
   });
   return parameters.map(({ name: parameter, from, to }, i) => {
@@ -84,17 +84,17 @@ export function effectsOf(
  */
 export function swingOf(outcomes: Outcomes, [from, to]: readonly [number, number]): Interval | null {
   const whole = outcomes.change(from, to);
-  const [before, after] = [outcomes.change(from, CENTRE), outcomes.change(CENTRE, to)];
+  const [before, after] = [outcomes.change(from, BASE_POINT), outcomes.change(BASE_POINT, to)];
   if (whole === null) return null;
-  const isTurn = before !== null && after !== null && isClear(before) && isClear(after);
+  const isTurn = before !== null && after !== null && isSignificant(before) && isSignificant(after);
   const turned = isTurn && before.mean * after.mean < 0 ? [before, after] : [];
   const [largest] = [whole, ...turned].sort((a, b) => Math.abs(b.mean) - Math.abs(a.mean));
-  return largest.mean < 0 ? mirrored(largest) : largest;
+  return largest.mean < 0 ? negated(largest) : largest;
 }
 
-const isClear = ({ low, high }: Interval): boolean => low > 0 || high < 0;
+const isSignificant = ({ low, high }: Interval): boolean => low > 0 || high < 0;
 
-const mirrored = (interval: Interval): Interval => ({
+const negated = (interval: Interval): Interval => ({
   ...interval,
   mean: -interval.mean,
   low: -interval.high,

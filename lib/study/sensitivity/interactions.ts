@@ -2,11 +2,11 @@
 import { randomStreams } from "../../core/random.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { samplePairs, type VarianceShare, varianceShares } from "../../statistics/variance-shares.ts";
-import { enoughFor } from "../paired/paired-run.ts";
+import { targetHalfWidthOf } from "../paired/paired-run.ts";
 import type { PointShape } from "../points.ts";
 import type { ParameterEffect } from "./effects.ts";
 import type { UncertainParameter, UncertainPoint } from "./ranges.ts";
-import type { Respondent } from "./respondent.ts";
+import type { Evaluator } from "./respondent.ts";
 
 /** A metric's value with every parameter at an end of its range. */
 export interface Corner {
@@ -31,7 +31,7 @@ export interface Corners {
  * that raises it.
  */
 export async function cornersOf(
-  respondent: Respondent,
+  evaluator: Evaluator,
   { centre }: UncertainPoint,
   effects: readonly ParameterEffect[],
   precision: number,
@@ -46,10 +46,12 @@ export async function cornersOf(
     ...centre,
     ...Object.fromEntries(effects.map((effect) => [effect.parameter, end(effect)])),
   }));
-  const [outcomes] = await respondent.outcomes(points, (found) =>
+  const [outcomes] = await evaluator.outcomes(points, (found) =>
     [0, 1].flatMap((point) => {
       const value = found.value(point);
-      return value === null ? [] : [{ difference: value, enough: enoughFor(precision, value.mean, 0) }];
+      return value === null
+        ? []
+        : [{ difference: value, targetHalfWidth: targetHalfWidthOf(precision, value.mean, 0) }];
     }),
   );
   const [lowest, highest] = points.map((at, point) => ({
@@ -61,18 +63,20 @@ export async function cornersOf(
 }
 
 /** Target half-width of a Sobol' index. */
-const ENOUGH = 0.02;
+const TARGET_HALF_WIDTH = 0.02;
 /** Looser target half-width, used if there are no interactions and one parameter clearly dominates. */
-const ENOUGH_APART = 0.1;
+const ADDITIVE_HALF_WIDTH = 0.1;
 
-function isEnough(shares: readonly VarianceShare[]): boolean {
+function isPreciseEnough(shares: readonly VarianceShare[]): boolean {
   const widest = Math.max(
     ...shares.flatMap(({ firstOrder, total }) => [firstOrder.halfWidth, total.halfWidth]),
   );
-  if (widest <= ENOUGH) return true;
+  if (widest <= TARGET_HALF_WIDTH) return true;
   const [first, second] = shares.map(({ firstOrder }) => firstOrder).sort((a, b) => b.mean - a.mean);
-  const isApart = shares.every(({ firstOrder, total }) => total.mean - firstOrder.mean <= ENOUGH);
-  return widest <= ENOUGH_APART && isApart && first.low > second.high;
+  const isAdditive = shares.every(
+    ({ firstOrder, total }) => total.mean - firstOrder.mean <= TARGET_HALF_WIDTH,
+  );
+  return widest <= ADDITIVE_HALF_WIDTH && isAdditive && first.low > second.high;
 }
 
 /**
@@ -80,7 +84,7 @@ function isEnough(shares: readonly VarianceShare[]): boolean {
  * @returns the indices of each parameter, or a string that says why they are unavailable
  */
 export async function sharesOf(
-  respondent: Respondent,
+  evaluator: Evaluator,
   { parameters, centre }: UncertainPoint,
   seed: number,
   level: number,
@@ -91,7 +95,7 @@ export async function sharesOf(
       pairs.map(({ a, b }) => [a, b, ...a.map((_, i) => a.map((x, j) => (j === i ? b[j] : x)))]),
     );
     const groups = parts.flat().map((points) => points.map((inputs) => pointAt(parameters, centre, inputs)));
-    const values = await respondent.values(groups);
+    const values = await evaluator.values(groups);
     if (typeof values === "string") return values;
     let next = 0;
     const outputs = parts.map((pairs) =>
@@ -101,14 +105,14 @@ export async function sharesOf(
       }),
     );
     const shares = varianceShares(outputs, level);
-    if (shares === null) return "the measure does not vary";
-    if (isEnough(shares) || size >= respondent.largestSample) return shares;
+    if (shares === null) return "the metric does not vary";
+    if (isPreciseEnough(shares) || size >= evaluator.largestSample) return shares;
   }
 }
 
 /** Returns the parameters in `some` that do not affect the first metric at any sampled point. */
-export async function unreadBy(
-  respondent: Respondent,
+export async function unusedParameters(
+  evaluator: Evaluator,
   { parameters, centre }: UncertainPoint,
   some: readonly UncertainParameter[],
 ): Promise<readonly UncertainParameter[]> {
@@ -118,7 +122,7 @@ export async function unreadBy(
     const groups = pairs.map(({ a, b }) =>
       [a, a.map((x, i) => (i === at ? b[i] : x))].map((inputs) => pointAt(parameters, centre, inputs)),
     );
-    const values = await respondent.values(groups);
+    const values = await evaluator.values(groups);
     return typeof values === "string" || values.some(([before, after]) => before[0] !== after[0]);
   };
   const read = await Promise.all(some.map(isRead));

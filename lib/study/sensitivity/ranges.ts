@@ -82,11 +82,13 @@ function endsOf(
   const [from, to] = range.map((end) => quantityOf(of, end, dimension));
   if (typeof from !== "number" || typeof to !== "number")
     throw new UsageError(
-      `${of} must be two numbers, got ${show(range)}; compareDesigns compares what has no numbers`,
+      `${of} must be two numbers, got ${show(range)}. Use compareDesigns for non-numeric alternatives`,
     );
   if (!(from < to)) throw new DomainError(`${of} must go from low to high, got ${show(from)} to ${show(to)}`);
   if (typeof value === "number" && !(from <= value && value <= to))
-    throw new DomainError(`${of} must be from ${show(from)} to ${show(to)} in at, got ${show(value)}`);
+    throw new DomainError(
+      `${of} must have its base value (option at) between ${show(from)} and ${show(to)}, got ${show(value)}`,
+    );
   return { from, to };
 }
 
@@ -100,16 +102,20 @@ function around(
   const distance = AROUND.exec(text)?.[1];
   if (distance === undefined)
     throw new UsageError(`${of} must be a range such as [800, 1200] or "±20 %", got ${show(text)}`);
-  if (typeof value === "string") throw new DomainError(`${of} must be a number in at, got ${show(value)}`);
+  if (typeof value === "string")
+    throw new DomainError(`${of} must have a number as its base value (option at), got ${show(value)}`);
   if (typeof value !== "number")
     throw new UsageError(
-      `${of} is ${show(text)} of an unknown value: state it as { at: { ${name}: … } }, or give both ends, such as [800, 1200]`,
+      `${of} has the range ${show(text)} but no base value. Set one with { at: { ${name}: … } }, or give both ends, such as [800, 1200]`,
     );
   const share = PERCENT.exec(distance)?.[1];
-  const reach =
+  const radius =
     share === undefined ? parseQuantity(of, distance, dimension) : (Math.abs(value) * Number(share)) / 100;
-  if (!(reach > 0)) throw new DomainError(`${of} must vary, got ${show(text)} of ${show(value)}`);
-  return { from: value - reach, to: value + reach };
+  if (!(radius > 0))
+    throw new DomainError(
+      `${of} must have a range of nonzero width, got ${show(text)} around ${show(value)}`,
+    );
+  return { from: value - radius, to: value + radius };
 }
 
 /** Converts a quantity to SI units. Values that are not quantities are returned unchanged. */
@@ -154,6 +160,6 @@ function wholeIfNeeded(
   if (from < to) return { ...given, from, to, isWhole };
   if (isAround) return { ...given, from: middle - 1, to: middle + 1, isWhole };
   throw new DomainError(
-    `${where}: ${name} must have two whole numbers in its range, got ${show(given.from)} to ${show(given.to)}`,
+    `${where}: ${name} must have at least two integers in its range, got ${show(given.from)} to ${show(given.to)}`,
   );
 }

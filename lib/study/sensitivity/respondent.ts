@@ -1,7 +1,7 @@
 /** The interface through which a sensitivity analysis evaluates metrics, by simulation or with a model. */
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import type { Pursued } from "../paired/paired-run.ts";
+import type { PrecisionTarget } from "../paired/paired-run.ts";
 import type { PointShape } from "../points.ts";
 
 /** The values of one metric at several points, addressed by index. */
@@ -16,7 +16,7 @@ export interface Outcomes {
   warnings?(point: number): readonly Warning[];
 }
 
-export interface Respondent {
+export interface Evaluator {
   /** IDs of the models used. Empty for a simulation. */
   readonly models: readonly string[];
   /** Largest `size` argument that may be passed to `samplePairs`. Size 0 is the smallest sample. */
@@ -27,7 +27,7 @@ export interface Respondent {
    */
   outcomes(
     points: readonly PointShape[],
-    pursue: (outcomes: Outcomes) => readonly Pursued[],
+    pursue: (outcomes: Outcomes) => readonly PrecisionTarget[],
   ): Promise<readonly Outcomes[]>;
   /**
    * Evaluates the first metric at groups of points, with one value per run. Points within a group use common

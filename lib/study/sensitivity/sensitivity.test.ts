@@ -43,7 +43,7 @@ test("a queue's time moves as its formula says, simulated and calculated", async
       assert.ok(swing !== null && swing.low - slack <= exact && exact <= swing.high + slack);
       assert.ok(swing.halfWidth < 0.1 * truth.serviceTime);
     }
-    assert.match(found.headline, /^If you can measure only one thing better, measure the service time: /);
+    assert.match(found.headline, /^The service time matters most: /);
     assert.deepEqual(found.models, simulate ? [] : ["mm1"]);
   }
 });
@@ -93,12 +93,12 @@ test("Sobol' indices of a formula whose parameters act together", async () => {
     assert.ok(Math.abs(firstOrder.mean - alone) < 0.02, `${parameter}: ${firstOrder.mean}, not ${alone}`);
     assert.ok(Math.abs(total.mean - together) < 0.02, `${parameter}: ${total.mean}, not ${together}`);
   }
-  assert.match(found.headline, /measure the y: it alone is responsible for 44( to 45)? % of the variance/);
+  assert.match(found.headline, /The y matters most: it alone explains 44( to 45)?% of the variance/);
 });
 
 test("an end without a steady state matters most", async () => {
   const found = await queue.sensitivity({ serviceTime: "±10 %", rate: [20, 110] }, { ...QUIET, at: AT });
-  assert.match(found.headline, /^Measure the rate first: at 110 1\/s there is no steady state: /);
+  assert.match(found.headline, /^Measure the rate first, because at 110 1\/s there is no steady state: /);
   assert.equal(found.effects[0].swing, null);
   assert.ok((found.effects[1].swing?.low ?? 0) > 0);
 });
@@ -120,10 +120,12 @@ test("ranges: whole numbers where a system needs them, and one sentence for what
   });
   await refused(
     { rate: "±20 %" },
-    /rate is "±20 %" of an unknown value: state it as \{ at: \{ rate: … \} \}/,
+    /rate has the range "±20 %" but no base value\. Set one with \{ at: \{ rate: … \} \}/,
   );
   await refused({ rate: [60, 40] }, /rate must go from low to high, got 60 to 40/);
-  await refused({ rate: [60, 70] }, /rate must be from 60 to 70 in at, got 50/, { at: AT });
+  await refused({ rate: [60, 70] }, /rate must have its base value \(option at\) between 60 and 70, got 50/, {
+    at: AT,
+  });
   await refused({ rte: [1, 2] }, /rte must have an effect/, { at: AT });
   await refused({ serviceTime: ["9", "11"] }, /serviceTime needs a unit/, { at: AT });
 });

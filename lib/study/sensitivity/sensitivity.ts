@@ -9,7 +9,7 @@ import type { Dimension } from "../../core/units.ts";
 import { MOST_INPUTS } from "../../statistics/variance-shares.ts";
 import type { CompareSpec } from "../estimation/comparison.ts";
 import { referenceText } from "../estimation/measures.ts";
-import { enoughFor, type Pursued } from "../paired/paired-run.ts";
+import { type PrecisionTarget, targetHalfWidthOf } from "../paired/paired-run.ts";
 import {
   type Difference,
   type DifferenceOptions,
@@ -21,12 +21,12 @@ import { refuseIdleParameters } from "../plan.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { SensitivityAnswer } from "./answer.ts";
-import { byFormula } from "./by-formula.ts";
-import { bySimulation } from "./by-simulation.ts";
+import { modelEvaluator } from "./by-formula.ts";
+import { simulationEvaluator } from "./by-simulation.ts";
 import { effectsOf, pointsOf, swingOf, warningsOf } from "./effects.ts";
-import { cornersOf, sharesOf, unreadBy } from "./interactions.ts";
+import { cornersOf, sharesOf, unusedParameters } from "./interactions.ts";
 import { readRanges, type UncertainParameter, type UncertainPoint, type UncertainRange } from "./ranges.ts";
-import type { Outcomes, Respondent } from "./respondent.ts";
+import type { Evaluator, Outcomes } from "./respondent.ts";
 
 /** Options of a sensitivity analysis. */
 export interface SensitivityOptions extends DifferenceOptions {
@@ -56,7 +56,7 @@ export interface SensitivitySource extends PairedSystems {
 const WHERE = "study: sensitivity";
 const KEYS = ["at", "simulate", "interactions"];
 /** Maximum number of parameters for simulated Sobol' indices. More would take hours. */
-const MOST_SIMULATED = 6;
+const MAX_SIMULATED_PARAMETERS = 6;
 
 /** Varies each parameter over its range and reports the effects on the requested metrics. */
 export async function findSensitivity(
@@ -71,41 +71,43 @@ export async function findSensitivity(
   for (const [name, value] of Object.entries({ simulate, interactions }))
     if (typeof value !== "boolean")
       throw new DomainError(`${WHERE}: ${name} must be true or false, got ${show(value)}`);
-  const accepts = (point: PointShape): boolean => canBe(from, point);
+  const accepts = (point: PointShape): boolean => isValidPoint(from, point);
   const uncertain = readRanges(WHERE, ranges, at, (name) => from.unitOf(name), accepts);
   const { parameters, centre } = uncertain;
   if (parameters.length > MOST_INPUTS)
     throw new DomainError(
       `${WHERE}: at most ${MOST_INPUTS} parameters can be varied, got ${parameters.length}`,
     );
-  if (simulate && interactions && parameters.length > MOST_SIMULATED)
+  if (simulate && interactions && parameters.length > MAX_SIMULATED_PARAMETERS)
     throw new DomainError(
-      `${WHERE}: interactions can be simulated for at most ${MOST_SIMULATED} parameters, got ${parameters.length}`,
+      `${WHERE}: interactions can be simulated for at most ${MAX_SIMULATED_PARAMETERS} parameters, got ${parameters.length}`,
     );
-  const respondent = await respondentOf(from, uncertain, difference, options);
+  const evaluator = await evaluatorOf(from, uncertain, difference, options);
   try {
     const points = pointsOf(uncertain);
-    const outcomes = await respondent.outcomes(points, (found) =>
+    const outcomes = await evaluator.outcomes(points, (found) =>
       swingsOf(found, parameters.length, settings.precision),
     );
-    if (!simulate) await refuseUnread(from, uncertain, outcomes, respondent);
+    if (!simulate) await refuseUnused(from, uncertain, outcomes, evaluator);
     const effects = references.flatMap((reference, i) =>
       effectsOf(parameters, referenceText(reference), outcomes[i]),
     );
-    const isAlone = parameters.length === 1 || outcomes[0].value(0) === null;
-    const corners = isAlone
+    const skipCorners = parameters.length === 1 || outcomes[0].value(0) === null;
+    const corners = skipCorners
       ? null
-      : await cornersOf(respondent, uncertain, effects.slice(0, parameters.length), settings.precision);
-    const isAsked = interactions && corners !== null;
+      : await cornersOf(evaluator, uncertain, effects.slice(0, parameters.length), settings.precision);
+    const wantsIndices = interactions && corners !== null;
     const overload = corners?.highest.reason ?? corners?.lowest.reason ?? null;
     const result = new SensitivityAnswer({
       ...uncertain,
       effects,
       corners,
       warnings: warningsOf(parameters, outcomes[0]),
-      shares: isAsked ? (overload ?? (await sharesOf(respondent, uncertain, settings.seed, level))) : null,
+      shares: wantsIndices
+        ? (overload ?? (await sharesOf(evaluator, uncertain, settings.seed, level)))
+        : null,
       centres: references.map((reference, i) => [referenceText(reference), outcomes[i].value(0)] as const),
-      models: respondent.models,
+      models: evaluator.models,
       protocol: from.systemAt(centre).protocol,
       level,
       seed: settings.seed,
@@ -113,23 +115,26 @@ export async function findSensitivity(
     const cases = [{ system: from.systemAt(centre), workload: from.workloadAt(centre) }];
     return withOrigin(result, { name: "sensitivity", facts: factsSince(started, options), cases });
   } finally {
-    await respondent.close();
+    await evaluator.close();
   }
 }
 
-async function respondentOf(
+async function evaluatorOf(
   from: SensitivitySource,
   uncertain: UncertainPoint,
   difference: Difference,
   options: SensitivityOptions,
-): Promise<Respondent> {
-  if (options.simulate === false) return byFormula(WHERE, from, uncertain.centre, difference);
+): Promise<Evaluator> {
+  if (options.simulate === false) return modelEvaluator(WHERE, from, uncertain.centre, difference);
   refuseIdle(from, uncertain);
-  return bySimulation(await Session.open(WHERE, from, pointsOf(uncertain), difference, options), difference);
+  return simulationEvaluator(
+    await Session.open(WHERE, from, pointsOf(uncertain), difference, options),
+    difference,
+  );
 }
 
 /** Returns true if a valid system and workload can be built at a point. */
-function canBe(from: PairedSystems, point: PointShape): boolean {
+function isValidPoint(from: PairedSystems, point: PointShape): boolean {
   try {
     from.systemAt(point);
     from.workloadAt(point);
@@ -143,13 +148,13 @@ function canBe(from: PairedSystems, point: PointShape): boolean {
  * Returns each parameter's swing with its target half-width. All targets are relative to the largest swing,
  * since small swings need no more absolute precision.
  */
-function swingsOf(outcomes: Outcomes, parameters: number, precision: number): Pursued[] {
+function swingsOf(outcomes: Outcomes, parameters: number, precision: number): PrecisionTarget[] {
   const swings = Array.from({ length: parameters }, (_, i) =>
     swingOf(outcomes, [1 + 2 * i, 2 + 2 * i]),
   ).filter((swing): swing is NonNullable<typeof swing> => swing !== null);
   const largest = Math.max(0, ...swings.map(({ mean }) => mean));
-  const enough = enoughFor(precision, largest, outcomes.value(0)?.mean ?? 0);
-  return swings.map((difference) => ({ difference, enough }));
+  const targetHalfWidth = targetHalfWidthOf(precision, largest, outcomes.value(0)?.mean ?? 0);
+  return swings.map((difference) => ({ difference, targetHalfWidth }));
 }
 
 /**
@@ -167,17 +172,17 @@ function refuseIdle(from: SensitivitySource, uncertain: UncertainPoint): void {
  * Variant of `refuseIdle` for models, which may ignore a system's settings or take inputs of their own.
  * Rejects a parameter only if it affects neither the model's result, the system, nor the workload.
  */
-async function refuseUnread(
+async function refuseUnused(
   from: SensitivitySource,
   uncertain: UncertainPoint,
   outcomes: readonly Outcomes[],
-  respondent: Respondent,
+  evaluator: Evaluator,
 ): Promise<void> {
   const { parameters } = uncertain;
-  const isStill = (_: UncertainParameter, i: number): boolean =>
+  const hasNoEffect = (_: UncertainParameter, i: number): boolean =>
     outcomes.every((one) => one.change(1 + 2 * i, 2 + 2 * i)?.mean === 0);
-  const still = parameters.filter(isStill);
-  if (still.length === 0) return;
-  const unread = await unreadBy(respondent, uncertain, still);
+  const candidates = parameters.filter(hasNoEffect);
+  if (candidates.length === 0) return;
+  const unread = await unusedParameters(evaluator, uncertain, candidates);
   if (unread.length > 0) refuseIdle(from, { ...uncertain, parameters: unread });
 }
