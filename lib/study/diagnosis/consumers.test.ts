@@ -1,4 +1,7 @@
-/** The time until a record is consumed, and work that is lost or never done after the client's reply. */
+/**
+ * Tests the diagnosis of consumer lag, and of work that is lost or left undone after the client gets its
+ * reply.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -14,7 +17,7 @@ import { study } from "../study.ts";
 const QUIET = { seed: 1, workers: 1, progress: false } as const;
 const network = networks.lan({ nodes: 5, rtt: "0.1 ms" });
 
-test("a record is consumed when its own work ends, however many records a poll has", () => {
+test("consumer lag does not depend on the number of records per poll", () => {
   const lag = (pollRecords: number): number => {
     const system = log({ network, work: "50 ms", pollRecords });
     const load = workload.poisson(18, { clients: "node 3" });
@@ -37,7 +40,7 @@ test("a log without a live consumer is unstable", async () => {
   );
 });
 
-test("a day warns of queued messages that were lost", async () => {
+test("a simulated day warns of queued messages that were lost", async () => {
   const graph = {
     web: { workers: 8, steps: [{ work: "1 ms" }, { queue: "mail" }] },
     mail: { workers: 1, queue: 2, steps: [{ work: "10 s" }] },

@@ -1,4 +1,7 @@
-/** Servers that are given all that they can do: no steady state, and no interval. Rates are worked out by hand, 1 % below is carried. */
+/**
+ * Tests that overload is proven at exactly 100% utilization but not at 99%. The saturating rates were
+ * calculated by hand.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
@@ -37,16 +40,16 @@ const serviceTime = "10 ms";
 const FULL: Record<string, readonly [SystemSpec, rate: number, WorkloadOptions?]> = {
   "nine servers behind a balancer": [balancer({ ...lan(10), serviceTime, serviceScv: 4 }), 900],
   "three dispatchers": [balancer({ ...lan(12), dispatchers: 3, serviceTime }), 900],
-  "requests that need three answers": [balancer({ ...lan(10), fanOut: 3, serviceTime }), 300],
-  "a slow half that random choice treats as the fast one": [
+  "a fan-out of three": [balancer({ ...lan(10), fanOut: 3, serviceTime }), 300],
+  "random routing over fast and slow servers": [
     balancer({ ...lan(5), policy: "random", fastServers: 2, fastSpeed: 3, serviceTime }),
     400,
   ],
-  "the same with a policy that sees it": [
+  "load-aware routing over fast and slow servers": [
     balancer({ ...lan(5), fastServers: 2, fastSpeed: 3, serviceTime }),
     800,
   ],
-  "one key for all, and affinity": [balancer({ ...lan(5), policy: "hash-affinity", serviceTime }), 100],
+  "hash affinity with a single key": [balancer({ ...lan(5), policy: "hash-affinity", serviceTime }), 100],
   "a balancer's CPU, which handles four messages per request": [
     balancer({ ...lan(200), cpu: cpu({ receive: "5 us", send: "5 us" }), serviceTime: "1 ms" }),
     50_000,
@@ -86,30 +89,31 @@ const FULL: Record<string, readonly [SystemSpec, rate: number, WorkloadOptions?]
     { keys: 100 },
   ],
   "a station of two servers": [station({ ...lan(1), servers: 2, serviceTime }), 200],
-  "quick reads": [station({ ...lan(1), serviceTime, readTime: "5 ms" }), 400 / 3, { reads: 0.5 }],
-  "two stations that pass on every second request": [station({ ...lan(2), serviceTime, onward: 0.5 }), 75],
-  "clients at both of them": [station({ ...lan(2), serviceTime, onward: 0.5 }), 100, half],
-  "a processor": [station({ ...lan(1), cpu: cpu({ receive: exponential("10 ms") }) }), 100],
-  "a leader's processor": [
-    raft({ ...lan(3), cpu: cpu({ request: exponential("8 ms"), reply: "2 ms" }) }),
-    100,
+  "a station with faster reads": [
+    station({ ...lan(1), serviceTime, readTime: "5 ms" }),
+    400 / 3,
+    { reads: 0.5 },
   ],
+  "two stations that forward half of their requests": [station({ ...lan(2), serviceTime, onward: 0.5 }), 75],
+  "two linked stations with clients at both": [station({ ...lan(2), serviceTime, onward: 0.5 }), 100, half],
+  "a CPU": [station({ ...lan(1), cpu: cpu({ receive: exponential("10 ms") }) }), 100],
+  "a leader's CPU": [raft({ ...lan(3), cpu: cpu({ request: exponential("8 ms"), reply: "2 ms" }) }), 100],
   "a sharded store": [shardedStore({ ...lan(5), serviceTime }), 400, { keys: 8 }],
   "the head of a chain": [chain({ ...lan(4), updateTime: "10 ms" }), 100],
   "a resource that one node may use at a time": [mutex(lan(3)), 100, half],
   "a lock for each of two keys": [lockService(lan(6)), 200, { ...half, keys: 2 }],
   "a node that holds one lock at a time": [redlock(lan(6)), 100, { keys: 10 }],
-  "its tail": [chain({ ...lan(4), queryTime: "10 ms" }), 200, { reads: 0.5 }],
+  "the tail of a chain": [chain({ ...lan(4), queryTime: "10 ms" }), 200, { reads: 0.5 }],
 };
 
 for (const [name, [system, rate, load]] of Object.entries(FULL))
-  test(`${name}: 100 % busy at ${rate.toPrecision(3)} requests a second`, () => {
+  test(`${name}: saturates at ${rate.toPrecision(3)} requests per second`, () => {
     const at = (factor: number): string | undefined =>
       provenOverload(system, workload.poisson(factor * rate, load))?.utilization.toFixed(6);
     assert.deepEqual([at(0.99), at(1), at(1.5)], [undefined, "1.000000", "1.500000"]);
   });
 
-test("queues that are bounded, even requests and closed loads do not grow without end", () => {
+test("bounded queues, D/D/1 at 100%, closed loops, and reads spread by CRAQ are not proven overloads", () => {
   const never = (system: SystemSpec, load = workload.poisson(5000)): void =>
     assert.equal(provenOverload(system, load), null);
   never(station({ ...lan(1), places: 5, serviceTime }));
@@ -120,7 +124,7 @@ test("queues that are bounded, even requests and closed loads do not grow withou
   never(craq({ ...lan(4), queryTime: "10 ms" }), workload.poisson(250, { reads: 1 }));
 });
 
-test("a study reports it, and no latency", async () => {
+test("a study reports a proven overload and gives no latency", async () => {
   const result = await study({
     system: balancer({ ...lan(10), serviceTime, serviceScv: 4 }),
     workload: workload.poisson(900),
@@ -140,9 +144,9 @@ test("a study reports it, and no latency", async () => {
   assert.equal(measures.clientLatency, null);
 });
 
-test("a thousand times more than can be served is known without a run", async () => {
+test("a load of 1000 times the capacity is reported as unstable without a run", async () => {
   const system = raft({ ...lan(3), cpu: cpu({ receive: "5 us", send: "5 us" }) });
-  // 5 us to take a request in and 5 us to answer it: 100,000 a second.
+  // Receiving a request and sending its reply take 5 us each, so the capacity is 100,000/s.
   assert.equal(floodOf(system, workload.poisson(99.9e6)), null);
   assert.equal(floodOf(system, workload.poisson(100.1e6))?.resource, "CPU of node 0");
   const { rows } = await study({ system, workload: workload.poisson(1e9) }).run({

@@ -1,4 +1,6 @@
-/** The diagnosis of systems whose capacity is known by hand, and the places where its warnings appear. */
+/**
+ * Tests the diagnosis on systems with hand-calculated capacities, and checks that results show its warnings.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";

@@ -20,7 +20,7 @@ import { study } from "../study.ts";
 
 type Settings = Readonly<Record<string, number | string>>;
 
-/** What a protocol needs beyond its defaults. */
+/** Per-protocol adjustments to the default configuration. */
 interface Needs {
   /** Valid numbers of nodes. Defaults to 3 to 9. */
   readonly nodes?: readonly number[];
@@ -28,7 +28,7 @@ interface Needs {
   readonly load?: Omit<WorkloadOptions, "payload">;
   /** Present if the protocol does one thing at a time. Holds settings that keep its timers from firing. */
   readonly serial?: Settings;
-  /** Users of the closed loop, if that alone determines the capacity. */
+  /** Number of closed-loop clients, if a closed loop alone determines the capacity. */
   readonly users?: number;
   /** True if the protocol writes nothing with these settings. */
   readonly diskless?: true;
@@ -38,7 +38,7 @@ interface Needs {
   readonly cpuBound?: true;
   /** True if a request causes no messages at all. Studies then reject payloads and bandwidths. */
   readonly local?: true;
-  /** Most seconds that a link may need for one payload. */
+  /** Maximum time to transfer one payload over a link, in seconds. */
   readonly longestTransfer?: number;
 }
 
@@ -83,7 +83,8 @@ const NEEDS: Readonly<Record<string, Needs>> = {
   "job-scheduler": { serial: {} },
   // A GPU looks fully busy with one request, so only a closed loop finds its capacity.
   "llm-serving": { nodes: [2, 3], serial: {}, users: 300 },
-  // An application's call timeouts are its own and never adapt, so this graph has none. Its 32 workers wait for their calls.
+  // Application call timeouts never adapt to large payloads, so this graph has none. Its 32 workers block on
+  // their calls.
   services: { nodes: [4], settings: { services: JSON.stringify(SERVICES) }, serial: {}, diskless: true },
   mutex: { serial: {} },
   "lock-service": { load: { keys: 1 }, serial: {} },
@@ -110,8 +111,8 @@ export interface Configuration {
 
 /**
  * Draws a configuration with a payload of 50 kB to 5 MB and a round trip of 0.5 to 300 ms.
- *
- * @param longestTransfer most seconds that a link may need for one payload. Slow links make long, expensive runs.
+ * @param longestTransfer maximum time to transfer one payload over a link, in seconds. Slow links make runs
+ *   expensive.
  */
 export function drawConfiguration(protocol: string, seed: number, longestTransfer = 1): Configuration {
   const random = new RandomStream(1, 2, 3, 4);
@@ -228,8 +229,9 @@ export function capacityOf(configuration: Configuration): Capacity {
 }
 
 /**
- * Studies a configuration under Poisson arrivals at a fraction of its capacity. Clients have no timeout. Like a study
- * without a stated length, it repeats unsettled runs with 4 and then 16 times as many requests.
+ * Runs a study of a configuration under Poisson arrivals at a fraction of its capacity. Clients have no
+ * timeout. Like a study with the default run length, it repeats unsettled runs with 4 and then 16 times as
+ * many requests.
  */
 export async function studyAt(
   configuration: Configuration,

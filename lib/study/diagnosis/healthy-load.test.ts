@@ -1,4 +1,7 @@
-/** No protocol collapses under its own timers. Campaigns try random configurations of every protocol. */
+/**
+ * Tests that no protocol collapses because its own timers fire too early. The long-running tests try random
+ * configurations of every protocol.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";

@@ -24,7 +24,7 @@ function withFault(one: FaultSpec): Promise<StudyRow> {
   return rowOf(system, workload.poisson(200));
 }
 
-test("a server that slows down for good is unstable at 125% load, and steady at 70%", async () => {
+test("a permanently slowed server is unstable at 125% load and steady at 70%", async () => {
   const slow = await withFault(fault.slowNode({ node: 1, factor: 2.5, at: "5 s" }));
   assert.deepEqual([slow.state, slow.bottleneck?.resource], ["unstable", "worker pool of node 1 (server)"]);
   const mild = await withFault(fault.slowNode({ node: 1, factor: 1.4, at: "5 s" }));
@@ -53,8 +53,8 @@ test("the bottleneck is the pool or the service that blocks the workers", async 
   assert.equal(await bottleneck(8, 4), "worker pool of node 2 (db)");
 });
 
-test("an overload beside idle resources names no bottleneck", async () => {
-  // A fetch brings 10 records per round trip of 100 ms.
+test("an overload with only idle resources reports no bottleneck", async () => {
+  // A fetch returns 10 records per 100 ms round trip.
   const system = log({
     network: networks.lan({ nodes: 5, rtt: "100 ms" }),
     acks: "leader",

@@ -24,8 +24,9 @@ const isReported = ({ warnings }: StudyRow): boolean =>
   warnings.some(({ kind }) => kind === "overload" || kind === "losses");
 
 /**
- * Checks a load without the diagnosis, in a run that is 8 times as long as the study's. At 120% of the real capacity,
- * the last quarter's latency would be more than twice the second quarter's.
+ * Checks, independently of the diagnosis, whether a load is sustained over a run 8 times as long as the
+ * study's. At 120% of the real capacity, the last quarter's latency would be more than twice the second
+ * quarter's.
  */
 function isSustained(configuration: Configuration, rate: number, { operations: short }: StudyRow): boolean {
   const operations = 8 * short;
@@ -58,14 +59,15 @@ for (const protocol of SERVING)
       const configuration = drawConfiguration(protocol, seed);
       const capacity = capacityOf(configuration);
       const where = JSON.stringify({ ...configuration, capacity });
-      // The estimate may be too low, from noise or because batching raises the capacity. The load then rises by 20%.
+      // The capacity estimate may be too low because of noise or batching. If so, raise the load by 20%.
       for (let fraction = 1.2; ; fraction *= 1.2) {
         const row = await studyAt(configuration, capacity, fraction);
         if (isReported(row)) break;
         const at = `${row.state} at ${fraction.toPrecision(3)} of the estimate`;
         t.diagnostic(`seed ${seed}: ${at}`);
         assert.ok(fraction < 20, `${at}: ${where}`);
-        // An unsettled result claims nothing. It is allowed only near the real capacity, so the next load must report.
+        // An unsettled result is acceptable only near the real capacity, so a 20% higher load must be
+        // reported.
         if (row.state === "unsettled") {
           assert.ok(
             isReported(await studyAt(configuration, capacity, 1.2 * fraction)),

@@ -1,4 +1,7 @@
-/** Faults that recur more slowly than a default run lasts, and messages that are lost after the client's reply. */
+/**
+ * Tests faults whose period exceeds the default run length, and messages that are lost after the client gets
+ * its reply.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
@@ -62,7 +65,7 @@ thorough("sizing waits for the backlog of a crash to drain", async () => {
   assert.deepEqual(answer, { consumers: 4 });
 });
 
-test("messages that a full queue rejects are counted and warned of", async () => {
+test("messages rejected by a full queue are counted and cause a warning", async () => {
   const graph = {
     web: { workers: 8, steps: [{ work: "1 ms" }, { queue: "mailer" }] },
     mailer: { workers: 1, queue: 2, steps: [{ work: "10 ms" }] },

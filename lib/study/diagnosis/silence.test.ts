@@ -1,4 +1,4 @@
-/** Systems that serve nobody: told as such, with the reason, and not as an error of something else. */
+/** Tests that a completely unavailable system is reported as such, with the likely cause. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -24,7 +24,7 @@ const cases = {
   },
 };
 
-test("a system that serves nobody has no answers, and says why", async () => {
+test("a system that serves no requests gets the state 'no answers' and a reason", async () => {
   for (const [why, settings] of Object.entries(cases)) {
     const system = buildSystem(protocolNamed("raft"), { network, ...settings } as never);
     const run = { seed: 1, operations: 100, workers: 1, progress: false, quantiles: [0.5] } as const;

@@ -1,6 +1,7 @@
 /**
- * How often intervals hold the truth where a study begins with short replications: 92 to 98 % of 400 seeds. The truth of a queue
- * is Pollaczek and Khinchine's; of Raft between distant places the mean over a million operations.
+ * Checks the coverage of confidence intervals when a study starts with short runs. It must be 92% to 98% over
+ * 400 seeds. The true mean comes from the Pollaczek–Khinchine formula for the queue, and from a million
+ * simulated operations for wide-area Raft.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -30,7 +31,7 @@ async function assertCovers(system: SystemSpec, rate: number, truth: number): Pr
 }
 
 for (const load of [0.1, 0.2, 0.3, 0.5])
-  test(`M/D/1 at ${100 * load} % load`, () =>
+  test(`short runs give valid confidence intervals for M/D/1 at ${100 * load}% load`, () =>
     assertCovers(
       station({ network: network.lan({ nodes: 1, rtt: 0 }), cpu: cpu({ receive: ms(1) }) }),
       1000 * load,
@@ -38,7 +39,7 @@ for (const load of [0.1, 0.2, 0.3, 0.5])
     ));
 
 for (const rate of [400, 4000])
-  test(`Raft between distant places, ${rate} operations a second`, async () => {
+  test(`short runs give valid confidence intervals for wide-area Raft at ${rate} operations per second`, async () => {
     const system = raft({
       network: network.lan({ nodes: 3, rtt: ms(80), jitter: 0.02 }),
       cpu: cpu({ receive: us(20), send: us(5) }),

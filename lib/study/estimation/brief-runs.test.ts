@@ -1,4 +1,6 @@
-/** Short first replications: their intervals hold the truth, and whatever they cannot tell is told by long ones. */
+/**
+ * Tests short initial runs: the coverage of their confidence intervals, and the fallback to full-length runs.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
@@ -13,7 +15,7 @@ import { study } from "../study.ts";
 
 after(closeWorkers);
 
-/** M/D/1 of 1 ms. */
+/** An M/D/1 queue with a service time of 1 ms. */
 const queue = study({
   system: station({ network: network.lan({ nodes: 1, rtt: 0 }), cpu: cpu({ receive: ms(1) }) }),
   workload: (p: { readonly load: number }) => workload.poisson(1000 * p.load),
@@ -21,7 +23,7 @@ const queue = study({
 const BRIEF: Omit<RunOptions, "seed"> = { minOperations: 500, histories: false, workers: 1, progress: false };
 
 thorough(
-  "at light load short replications do, and their intervals cover Pollaczek and Khinchine's mean",
+  "short runs suffice at light load, and their confidence intervals cover the Pollaczek–Khinchine mean",
   async () => {
     const loads = [0.1, 0.3];
     const [SEEDS, covered] = [60, loads.map(() => 0)];
@@ -34,12 +36,12 @@ thorough(
         assert.ok(precisionReached && (operations === 500 || point.load > 0.1));
       }
     }
-    // 95 % of 60 are 57; fewer than 52 have a chance of 1 in 100.
+    // At 95% coverage, 57 of 60 are expected, and fewer than 52 has a probability of about 1%.
     for (const count of covered) assert.ok(count >= 52, `${covered} of ${SEEDS}`);
   },
 );
 
-test("what is loaded, unstable or asked for a quantile is told by replications of full length, as without", async () => {
+test("heavy load, overload, and quantiles fall back to full-length runs with unchanged results", async () => {
   const sweep = queue.sweep({ load: [0.8, 0.95, 1.3] });
   const [plain, brief] = [
     await sweep.run({ ...BRIEF, minOperations: 5000, seed: 3 }),
@@ -54,7 +56,7 @@ test("what is loaded, unstable or asked for a quantile is told by replications o
   assert.equal(p99.rows[0].operations, 5000);
 });
 
-test("a first length beyond the full one is refused", async () => {
+test("rejects a minOperations greater than the full run length", async () => {
   await assert.rejects(queue.sweep({ load: [0.1] }).run({ ...BRIEF, seed: 1, operations: 400 }), {
     message: "study: minOperations must be an integer >= 100 and <= 400, got 500",
   });

@@ -1,6 +1,7 @@
 /**
- * How often intervals that control variates have narrowed hold the truth: 200 seeds each, 92 to 98 % of them. The truth of
- * four servers is Erlang's; of Raft, for which there is no exact formula, the mean over all these studies.
+ * Checks the coverage of confidence intervals with control variates. It must be 92% to 98% over 200 seeds.
+ * The true mean comes from the Erlang C formula for four servers. Raft has no exact model, so it uses the
+ * mean over all seeds.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -43,7 +44,7 @@ function assertCovers(intervals: readonly Interval[], truth: number): void {
 }
 
 for (const load of [0.9, 0.95])
-  test(`four servers at ${100 * load} % load`, async () => {
+  test(`control variates give valid confidence intervals for M/M/4 at ${100 * load}% load`, async () => {
     const serviceTime = ms(10);
     const system = station({ network: network.lan({ nodes: 1, rtt: 0 }), servers: 4, serviceTime });
     const arrivalRate = (4 * load) / serviceTime;
@@ -52,7 +53,7 @@ for (const load of [0.9, 0.95])
   });
 
 for (const load of [0.9, 0.95])
-  test(`Raft at ${100 * load} % load`, async () => {
+  test(`control variates give valid confidence intervals for Raft at ${100 * load}% load`, async () => {
     const system = raft({
       network: network.lan({ nodes: 5, rtt: ms(1), jitter: 0.05 }),
       cpu: cpu({ receive: us(20), send: us(5) }),

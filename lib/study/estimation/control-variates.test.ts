@@ -1,4 +1,7 @@
-/** Control variates: what they gain where queues are long, that they change nothing elsewhere, and that they are told. */
+/**
+ * Tests that control variates reduce variance when queues are long, change nothing otherwise, and are
+ * reported in the results.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { cpu } from "../../core/machines.ts";
@@ -33,7 +36,7 @@ const servers = study({
   workload: (p: { readonly load: number }) => workload.poisson(400 * p.load),
 });
 
-test("four servers at 90 % load need a tenth of the replications, and their mean is Erlang's", async () => {
+test("control variates cut the runs for M/M/4 at 90% load tenfold and cover the Erlang C mean", async () => {
   const loaded = servers.sweep({ load: [0.9] });
   const plain = (await loaded.run(RUN)).rows[0];
   const result = await loaded.run({ ...RUN, controlVariate: true });
@@ -42,11 +45,11 @@ test("four servers at 90 % load need a tenth of the replications, and their mean
   const { low, high, n } = row.measures.clientLatency ?? { low: 0, high: 0, n: 0 };
   assert.ok(low < responseTime && responseTime < high, `${low} to ${high}, not ${responseTime}`);
   assert.ok(10 * row.replications < plain.replications, `${row.replications} of ${plain.replications}`);
-  // Five would be narrow enough already, as five that agree by chance are.
+  // Five runs would meet the precision, but they could agree by chance, so the full pilot is required.
   assert.equal(row.replications, PILOT_RUNS);
   assert.equal(n, row.replications);
   assert.match(String(result.table()), /1 of 1 points are adjusted by control variates/);
-  // What was measured stays in the row, and is wider.
+  // The row keeps the unadjusted estimate, whose confidence interval is wider.
   const measured = row.unadjusted?.clientLatency ?? assert.fail("not adjusted");
   assert.ok(measured.high - measured.low > 5 * (high - low));
   const raw = columnsOf(result as unknown as StudyResult).find(
@@ -57,7 +60,7 @@ test("four servers at 90 % load need a tenth of the replications, and their mean
   assert.equal(JSON.stringify(threads.rows), JSON.stringify(result.rows));
 });
 
-test("where links decide, or arrivals come evenly, the rows are those without controls", async () => {
+test("control variates change nothing if network delay dominates or arrivals are deterministic", async () => {
   const idle = study({
     system: raft({
       network: network.lan({ nodes: 3, rtt: ms(1), jitter: 2 }),
@@ -76,7 +79,7 @@ test("where links decide, or arrivals come evenly, the rows are those without co
   }
 });
 
-test("a balancer's queue is heard through its dispatcher", async () => {
+test("control variates apply to servers behind a load balancer", async () => {
   const { rows } = await study({
     system: balancer({
       network: network.lan({ nodes: 5, rtt: 0 }),
@@ -90,7 +93,7 @@ test("a balancer's queue is heard through its dispatcher", async () => {
   assert.ok(3 * halfWidth < clientLatency.halfWidth, `${halfWidth} of ${clientLatency.halfWidth}`);
 });
 
-test("requests split at random are heard at each server, and their mean is that of M/M/1", async () => {
+test("with random routing, per-server reference queues give the exact M/M/1 mean", async () => {
   const { rows } = await study({
     system: balancer({ network: network.lan({ nodes: 5, rtt: 0 }), policy: "random", serviceTime: ms(10) }),
     workload: workload.poisson(380),
@@ -100,7 +103,7 @@ test("requests split at random are heard at each server, and their mean is that 
   assert.ok(rows[0].replications < 20 && low <= responseTime && responseTime <= high && halfWidth < 1e-6);
 });
 
-test("what a replication shares with its controls is taken out whole, and a control that tells nothing changes nothing", () => {
+test("a perfect control removes all variance, and a constant control changes nothing", () => {
   const parts = (luck: readonly number[], idle: number) => ({
     values: luck.map((x) => 10 + 3 * x),
     controls: luck.map((x) => [x, idle]),

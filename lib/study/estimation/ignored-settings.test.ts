@@ -29,7 +29,7 @@ test("a comparison lists the changed settings that its model never reads", async
   assert.match(String(result.table()), /ignores fastServers, fastSpeed/);
 });
 
-test("sizing lists them beside the model's estimate", async () => {
+test("sizing lists the ignored settings with the model's estimate", async () => {
   const { formula } = await study({
     system: ({ servers }) => balancer({ network: network(servers), ...FAST }),
     workload: workload.poisson(100),
@@ -37,7 +37,7 @@ test("sizing lists them beside the model's estimate", async () => {
   assert.deepEqual(formula?.ignores, ["fastServers", "fastSpeed"]);
 });
 
-test("faults count as ignored, and a setting that a model reads only while it is evaluated does not", () => {
+test("faults count as ignored, but a setting that a model reads during evaluation does not", () => {
   const faults = [fault.slowNode({ node: 1, factor: 2, at: 0 })];
   const system = balancer({ network: network(3), policy: "random", faults });
   const plan = { point: {}, system, workload: workload.poisson(100) };

@@ -325,7 +325,9 @@ export function quantileOfLabel(label: string): number | undefined {
  */
 export function readMeasure(where: string, text: unknown): MeasureReference {
   if (typeof text !== "string")
-    throw new DomainError(`${where}: metric must be a string such as "commitLatency.p99", got ${show(text)}`);
+    throw new DomainError(
+      `${where}: measure must be a string such as "commitLatency.p99", got ${show(text)}`,
+    );
   const dot = text.indexOf(".");
   const written = dot < 0 ? text : text.slice(0, dot);
   const names = measureNames();
@@ -337,7 +339,7 @@ export function readMeasure(where: string, text: unknown): MeasureReference {
     // Listing all protocol-specific metrics would fill a page, so list only the closest match.
     const meant = nearest(measure, names);
     const own = meant !== undefined && !GENERAL_NAMES.includes(meant) ? [meant] : [];
-    throw unknownName(where, "measure", measure, [...GENERAL_NAMES, ...own]);
+    throw unknownName(where, "metric", measure, [...GENERAL_NAMES, ...own]);
   }
   if (statistic === "mean") return { measure, statistic };
   if (!hasQuantiles(measure) && moment?.never !== false)

@@ -1,4 +1,4 @@
-/** What a replication keeps of a run is what the run told, number for number. */
+/** Tests that a run's summary matches the simulation exactly, and that its history is checked. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -29,7 +29,7 @@ const PLAIN = {
   maxSeconds: null,
 } as const;
 
-test("commit and client latencies are kept apart from the first operation in which they differ", () => {
+test("commit and client latencies are recorded separately once they first differ", () => {
   const system = multiPaxos({ network: networks.lan({ nodes: 3, rtt: ms(2), jitter: 0.3 }) });
   const beside = workload.poisson(200, { clients: ["leader"] });
   const mixed = workload.poisson(200, {
@@ -65,7 +65,7 @@ test("commit and client latencies are kept apart from the first operation in whi
   assert.ok(differing[1] > 0 && differing[1] < 50 && differing[2] === 1000, `${differing}`);
 });
 
-test("a run whose reads may be old is judged by its sessions, and refused where one has read what it must not", () => {
+test("a run that allows stale reads is checked for session guarantees and fails on a violation", () => {
   const zab = protocolNamed("zab");
   const judged = (protocol: AnyProtocol): string[] => {
     (protocolIndex as Map<string, AnyProtocol>).set("zab", protocol);
@@ -75,7 +75,7 @@ test("a run whose reads may be old is judged by its sessions, and refused where 
       reads: "local",
       faults: [fault.crash({ node: "each", mttf: 2, mttr: 0.3 })],
     });
-    // Its clients go to another server when theirs is down.
+    // Clients fail over to another server when theirs is down.
     const load = workload.poisson(100, { keys: 2, reads: 0.6, clients: ["node 1"], retry: 0.1, timeout: 3 });
     return [0, 1, 2, 3].map((seed) => {
       const task: ReplicationTask = { ...PLAIN, system, workload: load, seeds: [seed], operations: 3000 };
@@ -88,21 +88,21 @@ test("a run whose reads may be old is judged by its sessions, and refused where 
     for (const message of judged(mutantNamed("zab", "Z17").protocol))
       assert.match(
         message,
-        /^zab: history must satisfy the session guarantees, got key [01]: no (read your|monotonic)/,
+        /^zab: history must satisfy the session guarantees, got key [01]: (read your|monotonic) \w+ violated/,
       );
   } finally {
     (protocolIndex as Map<string, AnyProtocol>).set("zab", zab);
   }
 });
 
-test("a run whose reads must not be old is judged whole, and refused where one was", () => {
+test("a run that promises linearizability fails on a stale read", () => {
   const raft = protocolNamed("raft");
   const judged = (protocol: AnyProtocol): string[] => {
     (protocolIndex as Map<string, AnyProtocol>).set("raft", protocol);
     const system = buildSystem(protocol, {
       network: networks.lan({ nodes: 3, rtt: ms(10) }),
       reads: "readIndex",
-      // Cut off from the others the old leader goes on answering its own clients, who are beside it.
+      // The isolated former leader keeps serving its colocated clients.
       faults: [fault.isolation({ node: 0, at: 1, lasts: 2 })],
     });
     const load = workload.poisson(200, {

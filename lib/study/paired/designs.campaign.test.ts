@@ -7,7 +7,7 @@ import { mmc } from "../../models/queueing/mmc.ts";
 import { balancer, station } from "../../protocols/builders.ts";
 import { compareDesigns } from "./designs.ts";
 
-test("intervals of differences cover those of the formulas", async () => {
+test("confidence intervals of differences cover the exact M/M/c and M/M/1 values", async () => {
   const [servers, serviceTime, arrivalRate] = [4, 0.01, 300];
   const designs = {
     "one queue": station({ network: networks.lan({ nodes: 1, rtt: 0 }), servers, serviceTime }),
@@ -41,6 +41,6 @@ test("intervals of differences cover those of the formulas", async () => {
       reductions[measure] += difference.varianceReduction / seeds;
     }
   console.log(covered, reductions);
-  // 95 % of 200 less three standard deviations.
+  // The bound is three standard deviations below 95% of 200.
   for (const [measure, count] of Object.entries(covered)) assert.ok(count >= 180, `${measure}: ${count}`);
 });

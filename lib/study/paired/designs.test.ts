@@ -11,13 +11,13 @@ const QUIET = { seed: 1, workers: 1, progress: false, operations: 2000 } as cons
 const queue = (serviceTime: number): SystemSpec =>
   station({ network: networks.lan({ nodes: 1, rtt: 0 }), serviceTime });
 
-test("the difference of two queues is that of their formulas", async () => {
+test("the difference between two M/M/1 queues matches the exact mean and p99", async () => {
   const rate = 50;
   const found = await compareDesigns(
     { slow: queue(0.01), fast: queue(0.008) },
     { ...QUIET, workload: workload.poisson(rate), measure: ["clientLatency", "clientLatency.p99"] },
   );
-  // M/M/1: exponential with mean 1/(µ − λ).
+  // The M/M/1 response time is exponential with mean 1/(µ − λ).
   const truth = 1 / (1 / 0.008 - rate) - 1 / (1 / 0.01 - rate);
   for (const [i, times] of [1, Math.log(100)].entries()) {
     const { difference } = found.differences[i];
@@ -30,8 +30,8 @@ test("the difference of two queues is that of their formulas", async () => {
   );
 });
 
-test("the difference has the sign of the second design less the first, also where no luck is known", async () => {
-  // One client that never thinks: as many operations a second as services of the mean length.
+test("the difference is the second design minus the first, also without control variates", async () => {
+  // With one client and no think time, throughput is 1 / mean service time.
   const always = { ...QUIET, workload: workload.closed(1), measure: "throughput" };
   const { differences } = await compareDesigns({ slow: queue(0.01), fast: queue(0.008) }, always);
   const { difference } = differences[0];
@@ -39,18 +39,18 @@ test("the difference has the sign of the second design less the first, also wher
   assert.ok(difference.halfWidth < 5);
 });
 
-test("balancing policies need less than a fifth of the runs that separate ones would", async () => {
+test("comparing balancing policies needs less than a fifth of the runs of independent sampling", async () => {
   const network = networks.lan({ nodes: 6, rtt: 0 });
   const policies = ["d-choices", "least-connections", "random"] as const;
   const designs = policies.map((policy) => [policy, balancer({ network, policy })]);
   const load = { ...QUIET, workload: workload.poisson(4000) };
   const found = await compareDesigns(Object.fromEntries(designs), load);
-  // Runs grow with the variance: pairs have this share of it left.
+  // The number of runs needed is proportional to the variance.
   for (const { difference, design } of found.differences)
     assert.ok((difference?.varianceReduction ?? 0) > 0.8, `${design}: ${difference?.varianceReduction}`);
 });
 
-test("what cannot be told apart, and what has no steady state, is said", async () => {
+test("the headline reports identical designs and a design with no steady state", async () => {
   const load = { ...QUIET, workload: workload.poisson(90) };
   const same = await compareDesigns({ A: queue(0.005), B: queue(0.005) }, load);
   assert.equal(same.headline, "A and B do not differ (mean client latency, 95% confidence).");
@@ -59,7 +59,7 @@ test("what cannot be told apart, and what has no steady state, is said", async (
   assert.match(odd.headline, /^B cannot be compared with A, because it has no steady state \(.*\)\.$/);
 });
 
-test("bad questions are refused before anything is simulated", async () => {
+test("rejects invalid designs and options before simulating", async () => {
   const load = { ...QUIET, workload: workload.poisson(50) };
   const refused = (systems: object, options: object, message: RegExp): Promise<void> =>
     assert.rejects(() => compareDesigns(systems as never, options as never), { message });

@@ -109,8 +109,8 @@ async function runAtLength(
     const open = points.filter(({ diagnosis: { state } }) => hasMeans(state) || state === "unsettled");
     await Promise.all(open.map((point) => extend(point, next, context, canLengthen)));
     if (canLengthen && points.some(({ diagnosis: { state } }) => state === "unsettled")) return null;
-    const intervals = targetsOf(points).map(({ difference: { halfWidth, n }, targetHalfWidth: enough }) => {
-      const width = halfWidth / enough;
+    const intervals = targetsOf(points).map(({ difference: { halfWidth, n }, targetHalfWidth }) => {
+      const width = halfWidth / targetHalfWidth;
       return { mean: 0, low: -width, high: width, halfWidth: width, level, n };
     });
     if (intervals.length === 0) return points;

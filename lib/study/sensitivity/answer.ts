@@ -267,7 +267,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     const measures = this.facts.centres.map(([measure]) => measure);
     const measure = y ?? measures[0];
     const found = this.facts.centres.find(([name]) => name === measure);
-    if (found === undefined) throw unknownName(where, "measure", measure, measures);
+    if (found === undefined) throw unknownName(where, "metric", measure, measures);
     const reference = readMeasure(where, measure);
     const { dimension } = measureInfo(reference.measure, [this.facts.protocol]);
     const title = measureTitle(reference.measure, [this.facts.protocol]);

@@ -22,10 +22,10 @@ const queue = study({
   inputs: ({ rate, serviceTime }) => ({ arrivalRate: rate, serviceTime }),
 });
 
-/** Mean time in an M/M/1 queue. */
+/** Returns the mean response time of an M/M/1 queue. */
 const time = (rate: number, serviceTime: number): number => 1 / (1 / serviceTime - rate);
 
-test("a queue's time moves as its formula says, simulated and calculated", async () => {
+test("simulated and modeled swings match the M/M/1 formula", async () => {
   const truth = {
     serviceTime: time(50, 0.011) - time(50, 0.009),
     rate: time(55, 0.01) - time(45, 0.01),
@@ -48,8 +48,8 @@ test("a queue's time moves as its formula says, simulated and calculated", async
   }
 });
 
-test("the swing is positive where a measure falls as its parameter grows", async () => {
-  // One client that never thinks: 1 / 9 ms less 1 / 11 ms.
+test("the swing is positive even if the metric falls as the parameter grows", async () => {
+  // With one client and no think time, throughput falls from 1/(9 ms) to 1/(11 ms).
   const truth = 1 / 0.009 - 1 / 0.011;
   const busy = study({ system: ({ serviceTime }) => queueOf(serviceTime), workload: workload.closed(1) });
   const found = await busy.sensitivity(
@@ -63,12 +63,14 @@ test("the swing is positive where a measure falls as its parameter grows", async
 
 test("for small ranges the swing is the derivative times the range", async () => {
   const found = await queue.sensitivity({ rate: "±0.1 %" }, { ...QUIET, at: AT, simulate: false });
-  const derivative = time(50, 0.01) ** 2; // of 1/(µ − λ) by λ
+  const derivative = time(50, 0.01) ** 2; // Derivative of 1/(µ − λ) with respect to λ.
   const swing = found.effects[0].swing?.mean ?? 0;
   assert.ok(Math.abs(swing / (derivative * 0.1) - 1) < 1e-5, `${swing}`);
 });
 
-/** T. Ishigami & T. Homma, ISUMA 1990, a = 7, b = 0.1, in place of a formula. */
+/**
+ * The Ishigami function with a = 7 and b = 0.1, wrapped as a model (T. Ishigami and T. Homma, ISUMA 1990).
+ */
 const ishigami = {
   id: "ishigami",
   title: "Ishigami's function",
@@ -79,7 +81,7 @@ const ishigami = {
   }),
 } as const;
 
-test("Sobol' indices of a formula whose parameters act together", async () => {
+test("Sobol' indices match the known values of the Ishigami function", async () => {
   const { PI } = Math;
   const found = await study({ system: queue.systemAt(AT), workload: queue.workloadAt(AT) })
     .compareWith(ishigami as never, { tolerance: 0.1, inputs: (point) => point })
@@ -96,14 +98,14 @@ test("Sobol' indices of a formula whose parameters act together", async () => {
   assert.match(found.headline, /The y matters most: it alone explains 44( to 45)?% of the variance/);
 });
 
-test("an end without a steady state matters most", async () => {
+test("a parameter with no steady state at one end of its range ranks first", async () => {
   const found = await queue.sensitivity({ serviceTime: "±10 %", rate: [20, 110] }, { ...QUIET, at: AT });
   assert.match(found.headline, /^Measure the rate first, because at 110 1\/s there is no steady state: /);
   assert.equal(found.effects[0].swing, null);
   assert.ok((found.effects[1].swing?.low ?? 0) > 0);
 });
 
-test("ranges: whole numbers where a system needs them, and one sentence for what is ambiguous", async () => {
+test("ranges are rounded to integers where required, and invalid ranges are rejected", async () => {
   const pool = study({
     system: ({ servers }) =>
       station({ network: networks.lan({ nodes: 1, rtt: 0 }), servers, serviceTime: 0.01 }),

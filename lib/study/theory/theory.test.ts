@@ -1,4 +1,6 @@
-/** Formulas beside simulations, in brief: the campaigns `*-theory` and `random-systems` try them on many systems. */
+/**
+ * Quick comparisons of models with simulations. The long-running `*-theory` tests cover many more systems.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
@@ -16,12 +18,12 @@ import { study } from "../study.ts";
 
 after(closeWorkers);
 
-test("a model says whose systems it reads: it reads those, and refuses others with the reason", () => {
+test("each model accepts the protocols that it declares, and rejects others with a reason", () => {
   const net = network.lan({ nodes: 5, rtt: ms(1) });
   const machine = { network: net, cpu: cpu({ receive: us(10) }) } as never;
   const systems = [...protocolIndex.values()].map((one) => systemBuilder(one));
   const load = workload.poisson(1);
-  // What a model's assumptions ask for beyond the defaults.
+  // Non-default settings and workloads that some models require.
   const asked: Readonly<Record<string, readonly [settings: object, load: WorkloadSpec]>> = {
     quorumStaleness: [{ replicas: 3 }, workload.poisson(1, { clients: "node 4" })],
     chainThroughput: [{ queryTime: "1 ms", updateTime: "1 ms" }, load],
@@ -39,7 +41,7 @@ test("a model says whose systems it reads: it reads those, and refuses others wi
       try {
         system = build({ ...(machine as object), ...asked[id]?.[0] } as never);
       } catch {
-        continue; // of those that must be told more, no model reads any
+        continue; // No model covers a protocol that needs more settings.
       }
       if (reads.includes(system.protocol))
         assert.ok(model.evaluate(fromSystem?.(system, asked[id]?.[1] ?? load) ?? {}).stable, id);
@@ -50,7 +52,7 @@ test("a model says whose systems it reads: it reads those, and refuses others wi
         });
     }
   }
-  // Every protocol that replicates a log has one.
+  // Every log replication protocol has a model.
   for (const name of [
     "raft",
     "multi-paxos",
@@ -67,7 +69,10 @@ test("a model says whose systems it reads: it reads those, and refuses others wi
     );
 });
 
-/** A system of each kind: one leader's log, one that any server takes requests for, one without a leader. */
+/**
+ * Shared by three kinds of protocol: single-leader, single-leader with requests at any server, and
+ * leaderless.
+ */
 const system = {
   network: network.lan({ nodes: 5, rtt: ms(10), jitter: 0.1 }),
   cpu: cpu({ receive: us(50), send: us(10) }),
@@ -80,7 +85,7 @@ const kinds = [
 ] as const;
 
 for (const [name, of] of kinds)
-  test(`${name} within 5 % of the simulation`, async () => {
+  test(`${name} is within 5% of the simulation`, async () => {
     const load = workload.poisson(500, { keys: 1_000_000, clients: ["node 0"] });
     const result = await study({ title: name, system: of, workload: load })
       .compareWith(modelNamed(name), { tolerance: 0.05, map: { commitLatency: "commitLatency" } })

@@ -1,4 +1,7 @@
-/** What an autoscaler and a controller take for load: all work that servers do, whether the client still waits for it or not. */
+/**
+ * Tests that the autoscaler and the controller count all server work as load, even if the client has stopped
+ * waiting for it.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -9,7 +12,7 @@ import { balanced } from "./balancing.fixture.ts";
 
 const protocol = protocolNamed("balancer");
 
-test("a storm of retries is load: two minutes after a stop of 4 s every request is served again", () => {
+test("the autoscaler counts a retry storm as load, and service recovers within two minutes of a 4 s pause", () => {
   const [serviceTime, at, length] = [0.1, 60, 300];
   const rate = (0.6 * 5) / serviceTime;
   for (const [policy, scaleDelay] of [
@@ -37,13 +40,14 @@ test("a storm of retries is load: two minutes after a stop of 4 s every request 
       const rows = history.filter(({ invoked }) => invoked >= from && invoked < to);
       return rows.filter(({ outcome }) => outcome === "ok").length / rows.length;
     };
-    assert.ok(answered(at + 4, at + 19) < 0.5, "the stop starts a storm");
+    assert.ok(answered(at + 4, at + 19) < 0.5, "the pause starts a retry storm");
     assert.ok(answered(at + 120, length - 10) > 0.99, `${policy}: ${answered(at + 120, length - 10)}`);
   }
 });
 
-test("a request that takes longer than the interval is load all the while", () => {
-  // 10 requests at a time, 60 s each: 20 servers at half load. Hardly one ends in an interval of 5 s.
+test("a request that outlasts the scaling interval counts as load for its whole duration", () => {
+  // With 10 concurrent requests of 60 s each, a 50% target needs 20 servers. Few requests complete in any 5 s
+  // interval.
   const system = balanced(40, {
     policy: "least-connections",
     serviceTime: 60,
@@ -54,12 +58,12 @@ test("a request that takes longer than the interval is load all the while", () =
   });
   const run = simulateRun(protocol, system, workload.poisson(10 / 60), { seed: 3, operations: 1000 });
   const servers = Number(run.outcome.serverSeconds) / run.seconds;
-  // Some fewer than 20: a server that is removed finishes what it has, and is no longer measured.
+  // The mean can be below 20, because a removed server drains its requests without being measured.
   assert.ok(servers > 15 && servers < 24, `${servers} servers in use, for 20 at half load`);
 });
 
-test("the controller knows how slow a server is that its clients give up on", () => {
-  // Server 0 takes ten times as long, and its attempts are given up after 3 services of the others.
+test("the controller detects a slow server even if all requests to it time out", () => {
+  // The first server is ten times slower, so its attempts hit the timeout of 3 normal service times.
   const system = balanced(2, {
     policy: "controller",
     controlInterval: 10,
@@ -73,6 +77,6 @@ test("the controller knows how slow a server is that its clients give up on", ()
     operations: 5000,
   });
   const { attempts, gaveUp } = run.outcome;
-  // One request in a hundred goes to a server that is not worth its price, so that it stays measured.
+  // The controller still sends 1% of requests to the slow server to keep measuring it.
   assert.ok(Number(gaveUp) / Number(attempts) < 0.1, `${gaveUp} of ${attempts} given up`);
 });

@@ -1,4 +1,4 @@
-/** What real servers have: several workers, any law of service, and a balancer that checks their health. */
+/** Tests servers with multiple workers, general service-time distributions, and health checks. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mixture } from "../../../core/distributions.ts";
@@ -10,7 +10,7 @@ import { balancer } from "../../../protocols/builders.ts";
 import { verdict } from "../../../statistics/verdict.ts";
 import { balanced, measure, quantile } from "./balancing.fixture.ts";
 
-test("servers with four workers, chosen at random, are M/M/4 each", () => {
+test("with random routing, each four-worker server is an M/M/4 queue", () => {
   const system = balanced(4, { policy: "random", workers: 4 });
   const { time, times, runs } = measure(system, 12, { operations: 12_000, replications: 6 });
   const truth = models.mmc({ arrivalRate: 3, serviceTime: 1, servers: 4 });
@@ -21,7 +21,7 @@ test("servers with four workers, chosen at random, are M/M/4 each", () => {
   assert.ok(Math.abs(busy - 0.75) < 0.03, `${busy}`);
 });
 
-test("a service law of 95 % short and 5 % long requests is M/G/1 at each server", () => {
+test("with 95% short and 5% long requests, each server is an M/G/1 queue", () => {
   const service = mixture([
     { weight: 0.95, of: 0.5 },
     { weight: 0.05, of: 10.5 },
@@ -41,11 +41,11 @@ test("a service law of 95 % short and 5 % long requests is M/G/1 at each server"
   );
 });
 
-test("a law of service leaves no room for another spread, and must have a mean", () => {
+test("a service-time distribution excludes serviceScv and must have a finite mean", () => {
   const given = { network: network.lan({ nodes: 3, rtt: 0 }) };
   assert.throws(
     () => balancer({ ...given, serviceTime: "exponential(mean=1 ms)", serviceScv: 4 }),
-    /^DomainError: balancer: serviceScv must have a mean serviceTime to have an effect, got 4$/,
+    /^DomainError: balancer: serviceScv must be used with a serviceTime given as a mean to have an effect, got 4$/,
   );
   assert.throws(
     () => balancer({ ...given, serviceTime: "pareto(minimum=1 ms, shape=1)" }),
@@ -53,7 +53,7 @@ test("a law of service leaves no room for another spread, and must have a mean",
   );
 });
 
-test("silent servers are found after 5 to 6 check intervals; until then their share of the requests fails", () => {
+test("health checks detect a crashed server after 5 to 6 intervals, and its requests fail until then", () => {
   const load = workload.deterministic(100, { timeout: 3 });
   const failedAfter = (at: number): { readonly failed: number; readonly left: number } => {
     const system = balancer({
@@ -69,8 +69,8 @@ test("silent servers are found after 5 to 6 check intervals; until then their sh
   };
   for (const phase of [0.1, 0.5, 0.9]) {
     const { left } = failedAfter(5 + phase);
-    // HAProxy took 5.0 to 5.8 s with checks a second apart: the rest of an interval and five whole ones.
+    // HAProxy took 5.0 to 5.8 s with 1 s checks: the rest of the current interval plus five full ones.
     assert.ok(Math.abs(left - (6 - phase)) < 0.25, `${phase}: ${left} s`);
   }
-  assert.ok(failedAfter(0).left < 1.2, "its first check decides alone");
+  assert.ok(failedAfter(0).left < 1.2, "a server that fails its first check is removed at once");
 });

@@ -1,4 +1,7 @@
-/** What surrounds a policy: old information, copies, retries, bounds, failures, scaling; against formulas where they exist. */
+/**
+ * Tests the mechanisms around a balancing policy, against models where they exist: stale load reports,
+ * hedging, retries, queue limits, failures, and autoscaling.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../../cases.fixture.ts";
@@ -20,7 +23,7 @@ import { balanced, measure, quantile } from "./balancing.fixture.ts";
 const protocol = protocolNamed("balancer");
 
 thorough(
-  "old information: fresh beats random, ten services old the least loaded is a herd, two choices are not",
+  "least-loaded beats random with fresh reports but herds with stale ones, and two choices herd less",
   () => {
     const length = { operations: 10_000, replications: 3 };
     const time = (given: Parameters<typeof balanced>[1]): number =>
@@ -29,14 +32,14 @@ thorough(
     const leastLoaded = (reportInterval: number, countOwn = false): number =>
       time({ policy: "least-loaded", reportInterval, countOwn });
     assert.ok(leastLoaded(0.1) < random / 2);
-    assert.ok(leastLoaded(10) > random, "a herd is worse than chance (Mitzenmacher 2000, §3)");
+    assert.ok(leastLoaded(10) > random, "herding is worse than random routing (Mitzenmacher 2000, §3)");
     const two = time({ policy: "d-choices", information: "reported", reportInterval: 10 });
     assert.ok(two < leastLoaded(10), "two choices herd less");
-    assert.ok(leastLoaded(10, true) < random, "who counts what it has sent itself does not herd");
+    assert.ok(leastLoaded(10, true) < random, "counting the dispatcher's own requests prevents herding");
   },
 );
 
-test("hedged requests against M/M/1 servers that serve the hedges too", () => {
+test("hedged requests match the model of M/M/1 servers that also serve the hedges", () => {
   const hedge = { arrivalRate: 0.3, serviceTime: 1, hedgeDelay: 3 };
   const truth = models.hedgedQueue(hedge);
   const system = balanced(100, { policy: "random", hedgeDelay: 3 });
@@ -44,13 +47,13 @@ test("hedged requests against M/M/1 servers that serve the hedges too", () => {
   assert.equal(verdict(time, truth.responseTime, 0.03), "agrees", `${time.mean} ${truth.responseTime}`);
   const p99 = quantile(times, 0.99);
   assert.ok(Math.abs(p99 / truth.responseTimeQuantile - 1) < 0.05, `${p99} ${truth.responseTimeQuantile}`);
-  assert.ok(p99 < truth.plainResponseTimeQuantile * 0.85, "that is what it buys");
+  assert.ok(p99 < truth.plainResponseTimeQuantile * 0.85, "hedging lowers the p99");
   assert.ok(Math.abs(sum("hedges") / sum("requests") - truth.extraRequests) < 0.01);
   const busy = runs[0].utilisation.cpu.reduce((total, share) => total + share, 0) / 100;
   assert.ok(Math.abs(busy - truth.utilisation) < 0.015, `${busy} ${truth.utilisation}`);
 });
 
-test("calling the slower copy off saves work; tied requests cut the tail for half as much again", () => {
+test("canceling the slower copy saves work, and tied requests cut the tail for under 50% more work", () => {
   const length = { operations: 10_000, replications: 3 };
   const run = (given: Parameters<typeof balanced>[1]) => {
     const { times, runs } = measure(balanced(50, { policy: "random", ...given }), 25, length);
@@ -60,19 +63,23 @@ test("calling the slower copy off saves work; tied requests cut the tail for hal
   const plain = run({});
   const [hedged, calledOff] = [run({ hedgeDelay: 2 }), run({ hedgeDelay: 2, cancel: true })];
   const tied = run({ tied: true });
-  assert.ok(calledOff.work < hedged.work - 0.02 && calledOff.p99 < hedged.p99, "called off");
+  assert.ok(
+    calledOff.work < hedged.work - 0.02 && calledOff.p99 < hedged.p99,
+    "cancellation lowers both work and p99",
+  );
   assert.ok(tied.p99 < 0.8 * plain.p99, `${tied.p99} ${plain.p99}`);
-  // Two that begin at the same instant both run: at half load a quarter of the pairs find both idle.
+  // Both copies run if they start at the same instant. At 50% load, a quarter of the pairs find both servers
+  // idle.
   assert.ok(tied.work < 2 * plain.work * 0.75, `${tied.work} ${plain.work}`);
 });
 
 thorough(
-  "fan-out to all of two servers is fork-join, exactly; to more as its formula; to ten idle ones the mean of ten maxima",
+  "fan-out matches the fork-join model, and on ten idle servers the mean maximum of ten service times",
   () => {
     const joined = measure(balanced(2, { policy: "random", fanOut: 2 }), 0.6, { operations: 20_000 });
     const truth = models.forkJoin({ arrivalRate: 0.6, serviceTime: 1, servers: 2 }).responseTime;
     assert.equal(verdict(joined.time, truth, 0.06), "agrees", `${joined.time.mean} ${truth}`);
-    // Nelson and Tantawi's fit to simulations, which states an error below 5 %.
+    // The Nelson–Tantawi approximation has a stated error below 5%.
     for (const servers of few([4, 10])) {
       const loaded = { operations: 20_000, replications: 4 };
       const { time } = measure(balanced(servers, { policy: "random", fanOut: servers }), 0.6, loaded);
@@ -84,7 +91,7 @@ thorough(
   },
 );
 
-test("a bounded queue and a bounded dispatcher are M/M/1/K; what is refused is counted", () => {
+test("a queue limit and an in-flight limit both give M/M/1/K, and rejections are counted", () => {
   const truth = models.mm1k({ arrivalRate: 0.9, serviceTime: 1, capacity: 5 });
   for (const bound of [{ queueLimit: 5 }, { inFlightLimit: 5 }]) {
     const { time, runs, sum } = measure(balanced(1, { policy: "random", ...bound }), 0.9, {
@@ -100,7 +107,7 @@ test("a bounded queue and a bounded dispatcher are M/M/1/K; what is refused is c
 
 const RETRIES = { policy: "random", tryTimeout: 6, retries: 3 } as const;
 
-test("retries in a quiet system: as many as the formula says", () => {
+test("retry amplification at light load matches the model", () => {
   const truth = models.retryAmplification({ arrivalRate: 0.4, serviceTime: 1, timeout: 6, retries: 3 });
   const { sum } = measure(balanced(100, RETRIES), 40, { operations: 20_000, replications: 4 });
   const amplification = sum("attempts") / sum("requests");
@@ -110,7 +117,10 @@ test("retries in a quiet system: as many as the formula says", () => {
   );
 });
 
-/** Share of requests answered, and attempts a request, long after all servers stood still for ten services. */
+/**
+ * Returns the fraction of successful requests and the attempts per request, long after all servers were 30
+ * times slower for 60 s.
+ */
 function afterStop(retryBudget: number): { readonly answered: number; readonly attempts: number } {
   const stop = Array.from({ length: 10 }, (_, i) =>
     fault.slowNode({ node: i + 1, factor: 30, at: 100, lasts: 60 }),
@@ -119,7 +129,7 @@ function afterStop(retryBudget: number): { readonly answered: number; readonly a
   let [ok, late] = [0, 0];
   const run = simulateRun(protocol, system, workload.poisson(5), {
     seed: 4,
-    warmUp: 2500, // 340 s after the stop has ended
+    warmUp: 2500, // Ends 340 s after the slowdown.
     operations: 2500,
     history: "off",
     completion: (_commit, _client, _read, outcome) => (outcome === 0 ? ok++ : late++),
@@ -128,16 +138,19 @@ function afterStop(retryBudget: number): { readonly answered: number; readonly a
   return { answered: ok / (ok + late), attempts: attempts / requests };
 }
 
-test("a retry storm outlives its cause; a budget of a tenth ends it", () => {
+test("a retry storm outlasts its trigger, and a 10% retry budget ends it", () => {
   const load = { arrivalRate: 0.5, serviceTime: 1, timeout: 6, retries: 3 };
-  assert.ok(models.retryAmplification(load).stormUtilisation > 1, "a storm once begun feeds itself");
-  assert.ok(models.retryAmplification(load).success > 0.95, "and yet from an empty start all is well");
+  assert.ok(models.retryAmplification(load).stormUtilisation > 1, "a retry storm sustains itself");
+  assert.ok(models.retryAmplification(load).success > 0.95, "the system is healthy if it starts empty");
   const [storm, calm] = [afterStop(1e9), afterStop(0.1)];
   assert.ok(storm.answered < 0.5 && storm.attempts > 2, `without a budget ${JSON.stringify(storm)}`);
   assert.ok(calm.answered > 0.9 && calm.attempts < 1.2, `with one ${JSON.stringify(calm)}`);
 });
 
-/** Seconds after a stop of all servers, 100 services long, that best part requests not in time from those in time. */
+/**
+ * Returns the recovery time in seconds after all servers pause for 100 s. Recovery is the instant that best
+ * separates late requests from timely ones.
+ */
 function recoveryAfter(given: Parameters<typeof balanced>[1], rate: number, seed: number): number {
   const stop = Array.from({ length: 20 }, (_, i) => fault.pause({ node: i + 1, at: 100, lasts: 100 }));
   const even = { policy: "round-robin", serviceScv: 0, tryTimeout: 10, ...given } as const;
@@ -155,7 +168,7 @@ function recoveryAfter(given: Parameters<typeof balanced>[1], rate: number, seed
   return when - 200;
 }
 
-thorough("where work is spread evenly, the time to recover from a stop is the fluid's: within 10 %", () => {
+thorough("with evenly spread work, the recovery time after a pause is within 10% of the fluid model", () => {
   const fluid = { arrivalRate: 0.5, serviceTime: 1, timeout: 10, stop: 100 };
   for (const [given, asked] of [
     [{}, { retries: 0 }],
@@ -168,11 +181,15 @@ thorough("where work is spread evenly, the time to recover from a stop is the fl
     const truth = models.retryRecovery({ ...fluid, ...asked }).recoveryTime;
     assert.equal(verdict(replicationInterval(times), truth, 0.1), "agrees", `${times} around ${truth}`);
   }
-  // Every retry made is twice what the servers can do: at the end of the run nobody has been answered in time yet.
+  // Without a budget, retries offer twice the servers' capacity, so the system has not recovered by the end
+  // of the run.
   assert.ok(recoveryAfter({ retries: 3 }, 10, 1) > 290);
 });
 
-/** Times until an answer of requests that come one by one to a server that stands still for 15 services; services are constant. */
+/**
+ * Returns the latencies of isolated requests that arrive as the server pauses for 15 s. The service time is a
+ * constant 1 s.
+ */
 function behindPause(given: Parameters<typeof balanced>[1], seed = 1): number[] {
   const stop = fault.pause({ node: 1, at: 1000, lasts: 15, every: 1000 });
   const retrying = { policy: "random", serviceScv: 0, tryTimeout: 5, retries: 5, ...given } as const;
@@ -186,14 +203,17 @@ function behindPause(given: Parameters<typeof balanced>[1], seed = 1): number[] 
   return times.filter((time) => time > 1);
 }
 
-test("pauses before retries, by hand: doubled each time; drawn evenly from nothing to all of them with jitter", () => {
-  // At once: attempts at 0, 5, 10 and 15; the server, awake at 15, has three to serve before the last one.
+test("retry backoff doubles each time, and jitter draws it uniformly from zero to the full value", () => {
+  // Without backoff, attempts start at 0, 5, 10, and 15 s. The server resumes at 15 s and serves three
+  // attempts before the last.
   for (const time of behindPause({})) assert.ok(Math.abs(time - 19) < 1e-9, `${time}`);
-  // Given up at 5, paused until 7, given up at 12, paused until 16: then one of the first two is still served.
+  // The first attempt times out at 5 s and backs off until 7 s. The second times out at 12 s and backs off
+  // until 16 s. The third then waits for the second to be served.
   const paused = behindPause({ backoff: 2, backoffJitter: false });
   assert.ok(paused.length > 30);
   for (const time of paused) assert.ok(Math.abs(time - 18) < 1e-9, `${time}`);
-  // One retry, at 5 + 40·u: before 12 it is given up too, until 16 it is answered at 17, from then on after a service.
+  // The single retry starts at 5 + 40·u seconds. Before 12 s, it also times out. From 12 to 16 s, it
+  // completes at 17 s. After that, it takes one service time.
   const drawn = Array.from({ length: 25 }, (_, seed) =>
     behindPause({ backoff: 40, retries: 1 }, seed),
   ).flat();
@@ -202,13 +222,13 @@ test("pauses before retries, by hand: doubled each time; drawn evenly from nothi
   const share = late.length / drawn.length;
   assert.ok(
     Math.abs(share - 29 / 33) < 0.04,
-    `${share} of those answered, who all paused for more than 7 of 40`,
+    `${share} of the successful requests completed after 17 s, expected 29/33`,
   );
   const mean = late.reduce((sum, time) => sum + time, 0) / late.length;
   assert.ok(Math.abs(mean - (17 + 46) / 2) < 1.5, `${mean}`);
 });
 
-test("a heap of pauses gives back what a stable sort does", () => {
+test("the backoff heap returns items in the order of a stable sort", () => {
   const random = randomStreams(5).stream("pauses");
   for (let round = 0; round < 200; round++) {
     const items = Array.from({ length: random.integer(60) }, (_, i) => ({ i, at: random.integer(10) }));
@@ -223,7 +243,7 @@ test("a heap of pauses gives back what a stable sort does", () => {
   }
 });
 
-test("a server that crashes is ejected, its requests are asked elsewhere, and it comes back slowly", () => {
+test("a crashed server is ejected, its requests are retried elsewhere, and it returns with a slow start", () => {
   const crash = fault.crash({ node: 1, at: 100, lasts: 100 });
   const settings = {
     policy: "round-robin",
@@ -239,16 +259,16 @@ test("a server that crashes is ejected, its requests are asked elsewhere, and it
       operations,
       history: "off",
     });
-    assert.equal(run.operations.unknown + run.operations.failed, 0, "every request was answered");
+    assert.equal(run.operations.unknown + run.operations.failed, 0, "every request got a reply");
     return { ...run.outcome, share: run.utilisation.cpu[1] } as Record<string, number>;
   };
   const quick = served(0, 600);
-  assert.ok(quick.ejected >= 2 && quick.ejected <= 6, `${quick.ejected} ejections in 100 s of 20 s each`);
-  assert.ok(quick.retries < 40, `${quick.retries} retries: few requests meet the dead server`);
-  assert.ok(served(80, 600).share < quick.share, "with a slow start it has done less by then");
+  assert.ok(quick.ejected >= 2 && quick.ejected <= 6, `${quick.ejected} ejections of 20 s each in 100 s`);
+  assert.ok(quick.retries < 40, `${quick.retries} retries, but few requests should reach the crashed server`);
+  assert.ok(served(80, 600).share < quick.share, "slow start sends less work to the restarted server");
 });
 
-test("a cold server takes longer: in the first minute and not after", () => {
+test("a cold server is slower only during its first minute", () => {
   const at = (coldFactor: number, operations: number): number => {
     const settings = coldFactor > 1 ? { coldTime: 60, coldFactor } : {};
     const system = balanced(2, { policy: "random", serviceScv: 0, ...settings });
@@ -268,7 +288,7 @@ test("a cold server takes longer: in the first minute and not after", () => {
   assert.equal(at(3, 50).toFixed(6), "1.000000");
 });
 
-test("an autoscaler settles where its target says, a delay after the load came", () => {
+test("an autoscaler settles at its target utilization, and a scaling delay raises latency", () => {
   const scaled = (scaleDelay: number): { readonly servers: number; readonly time: number } => {
     const settings = { scaleInterval: 50, scaleTarget: 0.6, scaleDelay, scaleFrom: 2 } as const;
     const system = balanced(40, { policy: "least-connections", ...settings });
@@ -277,11 +297,14 @@ test("an autoscaler settles where its target says, a delay after the load came",
     return { servers: Number(runs[0].outcome.serverSeconds) / seconds, time: time.mean };
   };
   const { servers, time } = scaled(0);
-  assert.ok(servers > 17 && servers < 22, `${servers} servers: 12 services a second at 0.6 are 20`);
-  assert.ok(scaled(400).time > time * 2, "a delay is paid for in waiting");
+  assert.ok(
+    servers > 17 && servers < 22,
+    `${servers} servers, but 12 requests per second at 60% utilization need 20`,
+  );
+  assert.ok(scaled(400).time > time * 2, "a scaling delay raises latency");
 });
 
-test("network between dispatcher and server: a round trip on top, and shortest queue sees the past", () => {
+test("network delay adds a round trip and makes shortest-queue act on stale queue lengths", () => {
   const at = (policy: "random" | "shortest-queue", rtt: number): number => {
     const system = balancer({ network: network.lan({ nodes: 11, rtt }), serviceTime: 1, policy });
     return measure(system, 8, { operations: 10_000, replications: 3 }).time.mean;
@@ -289,7 +312,7 @@ test("network between dispatcher and server: a round trip on top, and shortest q
   assert.ok(Math.abs(at("random", 0.5) - at("random", 0) - 0.5) < 1e-3);
   const far = balancer({ network: network.lan({ nodes: 11, rtt: 50 }), serviceTime: 1, policy: "random" });
   const { failed } = measure(far, 8, { operations: 2000, replications: 2 }).runs[0].operations;
-  assert.equal(failed, 0, "no server's start is taken for a crash");
+  assert.equal(failed, 0, "a server's startup is not mistaken for a crash");
   assert.ok(at("shortest-queue", 0.5) - 0.5 > at("shortest-queue", 0) * 1.05);
 });
 
@@ -307,7 +330,7 @@ test("the same seed gives the same run", () => {
   assert.deepEqual(run(), run());
 });
 
-test("attempts and requests add up in 2,000 walks, messages lost and repeated, nodes crashing", () => {
+test("attempt and request counts stay consistent in 2,500 random walks with loss, duplication, and crashes", () => {
   const given = [
     { policy: "least-connections", tryTimeout: 1, retries: 2, ejectAfter: 1, slowStart: 1 },
     { policy: "d-choices", hedgeDelay: 1, cancel: true, queueLimit: 2, retries: 1 },
@@ -325,35 +348,38 @@ test("attempts and requests add up in 2,000 walks, messages lost and repeated, n
       assert.equal(violation, null, `${JSON.stringify(settings)} seed ${seed}: ${JSON.stringify(violation)}`);
       if (walker.world.seen.has("somethingAnswered")) answered++;
     }
-    assert.ok(answered > 200, `${answered} walks with an answer`);
+    assert.ok(answered > 200, `${answered} walks with a reply`);
   }
 });
 
-test("settings that cannot be, or could not move the result, are refused", () => {
+test("rejects settings that are invalid or have no effect", () => {
   const refused = (settings: Parameters<typeof balanced>[1], message: RegExp): void => {
     assert.throws(() => balanced(3, settings), message);
   };
   refused({ policy: "nearest" as "random" }, /balancer: unknown policy "nearest"/);
   refused({ servers: 5 }, /nodes must be 6, dispatchers 1 and servers 5, got 4/);
   refused({ choices: 4 }, /choices must be <= servers 3 without replacement, got 4/);
-  refused({ policy: "random", choices: 3 }, /choices must have policy d-choices to have an effect, got 3/);
+  refused(
+    { policy: "random", choices: 3 },
+    /choices must be used with policy d-choices to have an effect, got 3/,
+  );
   refused(
     { policy: "random", retries: 2 },
-    /retries must have tryTimeout or queueLimit to have an effect, got 2/,
+    /retries must be used with tryTimeout or queueLimit to have an effect, got 2/,
   );
   refused({ policy: "least-loaded" }, /least-loaded: reportInterval must be > 0 s/);
   refused(
     { policy: "least-connections", information: "reported" },
     /information must be own for least-connections, got reported/,
   );
-  refused({ policy: "random", backoff: 1 }, /backoff must have retries to have an effect, got 1/);
+  refused({ policy: "random", backoff: 1 }, /backoff must be used with retries to have an effect, got 1/);
   refused(
     { policy: "random", tryTimeout: 1, retries: 1, backoffJitter: false },
-    /backoffJitter must have a backoff to have an effect, got false/,
+    /backoffJitter must be used with a backoff to have an effect, got false/,
   );
   refused({ policy: "static-split" }, /static-split: plannedRate must be > 0 \/s, got 0/);
   refused(
     { policy: "random", fastServers: 1 },
-    /fastServers must have a fastSpeed other than 1 to have an effect, got 1/,
+    /fastServers must be used with a fastSpeed other than 1 to have an effect, got 1/,
   );
 });

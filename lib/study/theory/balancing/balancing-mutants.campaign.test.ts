@@ -1,4 +1,4 @@
-/** Known mistakes of balancers, and that the comparisons and invariants see each of them. */
+/** Tests that model comparisons and invariants catch each load balancer mutant. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { models } from "../../../models/index.ts";
@@ -15,7 +15,7 @@ function run(protocol: AnyProtocol, servers: number, settings: Settings, rate: n
   return measure(balanced(servers, settings), rate, { operations: 10_000, replications: 4, protocol });
 }
 
-/** True when the check passes; what a run throws counts as failing it. */
+/** Returns true if the check passes. An exception counts as a failure. */
 function passes(check: () => boolean): boolean {
   try {
     return check();
@@ -24,7 +24,7 @@ function passes(check: () => boolean): boolean {
   }
 }
 
-/** For each mutant a check that the correct protocol passes. */
+/** For each mutant, a check that the correct protocol passes and the mutant fails. */
 const checks: Readonly<Record<string, (protocol: AnyProtocol) => boolean>> = {
   L1(protocol) {
     const settings = { policy: "least-loaded", reportInterval: 10, countOwn: true } as const;
@@ -32,7 +32,7 @@ const checks: Readonly<Record<string, (protocol: AnyProtocol) => boolean>> = {
     return run(protocol, 10, settings, 9).time.high < random;
   },
   L2(protocol) {
-    // A load at which every retry made is more than the servers can do.
+    // At this load, retries without a budget would overload the servers.
     const settings = { policy: "random", tryTimeout: 3, retries: 5, retryBudget: 0.1 } as const;
     const { sum } = run(protocol, 10, settings, 6);
     return sum("attempts") / sum("requests") < 1.15 && sum("answered") / sum("requests") > 0.6;
@@ -53,5 +53,5 @@ const checks: Readonly<Record<string, (protocol: AnyProtocol) => boolean>> = {
 for (const { id, name, protocol } of balancerMutants)
   test(`${id} ${name} is caught`, () => {
     assert.ok(checks[id](correct), "the correct protocol passes");
-    assert.ok(!passes(() => checks[id](protocol)), "the mutant does not");
+    assert.ok(!passes(() => checks[id](protocol)), "the mutant fails");
   });

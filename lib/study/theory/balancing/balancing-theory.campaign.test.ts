@@ -1,4 +1,7 @@
-/** Balancing policies on the engine against the formulas of each, and against one another on the same random numbers. */
+/**
+ * Compares simulated balancing policies with their queueing models, and with each other using common random
+ * numbers.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { workload } from "../../../core/workloads.ts";
@@ -29,7 +32,10 @@ function agrees(
   assert.equal(verdict(time, truth, tolerance), "agrees", told);
 }
 
-/** Operations of a replication and the tolerance, by load: at 0.9 a queue forgets forty times as slowly as at 0.5. */
+/**
+ * Utilization, operations per run, and tolerance. A queue's relaxation time is about forty times longer at
+ * 0.9 than at 0.5.
+ */
 const LOADS = [
   [0.5, 8_000, 0.05],
   [0.7, 15_000, 0.06],
@@ -38,7 +44,7 @@ const LOADS = [
 const SIZES = [2, 10] as const;
 
 for (const servers of SIZES) {
-  test(`random is M/M/1 and round robin E_${servers}/M/1 at ${servers} servers`, () => {
+  test(`with ${servers} servers, random routing is M/M/1 and round robin is E_${servers}/M/1`, () => {
     for (const [rho, operations, tolerance] of LOADS) {
       const load = { arrivalRate: rho, serviceTime: 1 };
       const random = models.mm1(load).responseTime;
@@ -52,7 +58,7 @@ for (const servers of SIZES) {
   });
 }
 
-test("two servers: shortest queue and both samplings of d choices against the Markov chain", () => {
+test("with two servers, shortest-queue and d-choices with or without replacement match the Markov chain", () => {
   for (const [rho, most, tolerance] of LOADS) {
     const length = { operations: Math.max(8000, most / 4), replications: 10 };
     const shortest = exactTime(2, rho, 2, true, 30);
@@ -64,14 +70,14 @@ test("two servers: shortest queue and both samplings of d choices against the Ma
   }
 });
 
-test("three servers: d = 2 and 3 against the Markov chain", () => {
+test("with three servers, two and three choices match the Markov chain", () => {
   for (const choices of [2, 3]) {
     const truth = exactTime(3, 0.7, choices, true, 14);
     agrees(3, { policy: "d-choices", choices }, 2.1, truth, 0.04, { operations: 10_000, replications: 12 });
   }
 });
 
-test("ten servers: two choices by the supermarket's finite-n correction, shortest queue within its bounds", () => {
+test("with ten servers, two choices match the finite-n supermarket model, and shortest-queue is within its bounds", () => {
   for (const [rho, operations, tolerance] of LOADS) {
     const load = { arrivalRate: 10 * rho, serviceTime: 1, servers: 10 };
     const length = { operations: operations / 2, replications: 6 };
@@ -83,8 +89,9 @@ test("ten servers: two choices by the supermarket's finite-n correction, shortes
   }
 });
 
-test("join-idle-queue of many dispatchers: the formula of Lu et al. is low, as it neglects reports grown stale", () => {
-  // A server that got a job by chance is still listed as idle elsewhere: at half load a tenth of the reports.
+test("join-idle-queue with many dispatchers is within 12% of the model of Lu et al., which ignores stale reports", () => {
+  // A server that gets a randomly routed job stays listed as idle elsewhere. At 50% load, a tenth of the
+  // reports are stale.
   for (const rho of [0.5, 0.7, 0.9]) {
     const load = { arrivalRate: 200 * rho, serviceTime: 1, servers: 200, dispatchers: 20 };
     const clients = Array.from({ length: 20 }, (_, i) => `node ${i}`);
@@ -98,7 +105,7 @@ test("join-idle-queue of many dispatchers: the formula of Lu et al. is low, as i
   }
 });
 
-test("unequal servers: the fixed split of the formula, and a controller that knows no speed comes close to it", () => {
+test("with unequal servers, a static split matches its model, and the controller approaches it without knowing the speeds", () => {
   const fast = { fastServers: 2, fastSpeed: 4 };
   const rates = [4, 4, 1, 1, 1, 1];
   const arrivalRate = 0.6 * 12;
@@ -113,11 +120,11 @@ test("unequal servers: the fixed split of the formula, and a controller that kno
     `${time.mean} against ${responseTime}`,
   );
   const blind = measure(balanced(6, { policy: "random", ...fast }), 0.3 * 12, { operations: 5000 });
-  assert.ok(blind.time.low > 1, "equal shares leave the slow servers nearly full");
+  assert.ok(blind.time.low > 1, "an equal split nearly saturates the slow servers");
 });
 
-test("mean waits on the same random numbers: shortest queue <= two choices <= round robin <= random", () => {
-  // Of two servers the first two are one policy but for their ties.
+test("with common random numbers, mean latency ranks shortest-queue <= two choices <= round robin <= random", () => {
+  // With two servers, the first two policies differ only in how they break ties.
   const policies = ["shortest-queue", "d-choices", "round-robin", "random"] as const;
   for (const servers of SIZES)
     for (const [rho] of LOADS) {
@@ -133,17 +140,17 @@ test("mean waits on the same random numbers: shortest queue <= two choices <= ro
     }
 });
 
-test("every policy meets the same arrivals and the same services", () => {
+test("every policy sees the same arrivals and service times", () => {
   const work = (policy: "random" | "shortest-queue" | "idle-queue"): number => {
     const { runs } = measure(balanced(4, { policy }), 1.2, { operations: 3000, replications: 2 });
     return runs[0].utilisation.cpu.reduce((sum, share) => sum + share, 0) * runs[0].seconds;
   };
-  // The last services are cut where the run ends: as many as there are servers, of some seconds each.
+  // The end of the run truncates up to one service per server, each a few seconds long.
   assert.ok(Math.abs(work("random") - work("shortest-queue")) < 30);
   assert.ok(Math.abs(work("random") - work("idle-queue")) < 30);
 });
 
-test("a study over policies compares each with its theory, and says where there is none", async () => {
+test("a sweep over policies compares each with its model, and gives no verdict if there is none", async () => {
   const result = await study({
     system: (p: { readonly policy: string; readonly rho: number }) =>
       balancer({
@@ -160,7 +167,7 @@ test("a study over policies compares each with its theory, and says where there 
   assert.deepEqual(verdicts, ["agrees", "agrees", "agrees", "agrees", null, null]);
 });
 
-test("a closed loop that is called open is caught", async () => {
+test("a closed-loop workload modeled as open-loop is reported as differing", async () => {
   const run = async (users: number | null) => {
     const result = await study({
       system: () => balanced(4, { policy: "random" }),
@@ -169,7 +176,7 @@ test("a closed loop that is called open is caught", async () => {
       .sweep({ run: [1] })
       .compareWith(balancerTheory, {
         tolerance: 0.1,
-        // What the load is taken for, whatever it is.
+        // Give the model Poisson arrivals regardless of the actual workload.
         inputs: (_p, system) => balancerTheory.fromSystem(system, workload.poisson(3.2)),
       })
       .run({ seed: 5, precision: 0.05, progress: false });

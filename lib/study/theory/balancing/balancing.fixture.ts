@@ -1,4 +1,4 @@
-/** Balancers run for tests: replications on named seeds, and what they give. */
+/** Helpers that simulate load balancers with fixed seeds and summarize the runs. */
 import type { SystemSpec, WorkloadSpec } from "../../../core/system.ts";
 import { workload } from "../../../core/workloads.ts";
 import { network } from "../../../input/rtt-matrix.ts";
@@ -10,7 +10,10 @@ import { type Interval, replicationInterval } from "../../../statistics/interval
 
 type Settings = Omit<Parameters<typeof balancer>[0], "network">;
 
-/** Services of 1 s on a network that takes no time: times are in services. */
+/**
+ * Builds a balancer with a mean service time of 1 s and no network delay, so that times are multiples of the
+ * service time.
+ */
 export function balanced(servers: number, settings: Settings): SystemSpec {
   const nodes = servers + Number(settings.dispatchers ?? 1);
   return balancer({ network: network.lan({ nodes, rtt: 0 }), serviceTime: 1, ...settings });
@@ -18,7 +21,7 @@ export function balanced(servers: number, settings: Settings): SystemSpec {
 
 export interface Measured {
   readonly time: Interval;
-  /** Times in system of all replications, in order. */
+  /** Response times from all runs, in order. */
   readonly times: readonly number[];
   readonly runs: readonly RunResult[];
   readonly sum: (count: string) => number;
@@ -60,7 +63,7 @@ export function measure(system: SystemSpec, rate: number, length: Length): Measu
   return { time: replicationInterval(means), times, runs, sum };
 }
 
-/** Value below which a share of the numbers lies. */
+/** Returns the empirical p-quantile. */
 export function quantile(values: readonly number[], p: number): number {
   const sorted = Float64Array.from(values).sort((a, b) => a - b);
   return sorted[Math.ceil(p * sorted.length) - 1];

@@ -1,4 +1,4 @@
-/** Kubernetes' autoscaler on even loads, where every decision can be calculated by hand. */
+/** Tests the Kubernetes autoscaler on regular loads, for which every decision can be calculated by hand. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { WorkloadSpec } from "../../../core/system.ts";
@@ -10,7 +10,7 @@ import { balanced } from "./balancing.fixture.ts";
 type Given = Parameters<typeof balanced>[1];
 const EVEN = { policy: "round-robin", serviceScv: 0, autoscaler: "kubernetes", scaleTarget: 0.5 } as const;
 
-/** Mean number of servers and what the autoscaler did; services take 1 s. */
+/** Returns the mean number of servers and the autoscaler's metrics. The default service time is 1 s. */
 function scaled(
   servers: number,
   settings: Given,
@@ -22,7 +22,7 @@ function scaled(
   return { ...run.own, servers: run.own.machineTime / run.seconds };
 }
 
-test("63 servers stay 63 where 64 are wanted, unless the tolerance is smaller than the difference", () => {
+test("the autoscaler stays at 63 servers instead of 64, unless its tolerance is below the difference", () => {
   const load = workload.deterministic(64 * 0.5);
   const usual = scaled(80, { scaleFrom: 63 }, load, 8000);
   assert.ok(Math.abs(usual.servers - 63) < 0.3, `${usual.servers}`);
@@ -31,7 +31,7 @@ test("63 servers stay 63 where 64 are wanted, unless the tolerance is smaller th
   assert.ok(exact.servers > 63.4 && exact.servers < 64.1, `${exact.servers}`);
 });
 
-test("load that nearly doubles is served after metric age, decision and start: 60 + up to 15 + 210 s", () => {
+test("scaling up after a load step takes the metric age (60 s), a decision (up to 15 s), and startup (210 s)", () => {
   const load = workload.schedule([
     { at: 0, rate: 100 },
     { at: 300, rate: 100 },
@@ -39,12 +39,12 @@ test("load that nearly doubles is served after metric age, decision and start: 6
   ]);
   const given = { scaleFrom: 10, scaleDelay: 210, serviceTime: 0.05 };
   const { timeAboveTarget, scalingReversals } = scaled(40, given, load, 110_000);
-  // Its own measurement covers whole intervals of 15 s.
+  // The autoscaler measures whole intervals of 15 s.
   assert.ok(timeAboveTarget >= 270 && timeAboveTarget <= 300, `${timeAboveTarget} s`);
   assert.equal(scalingReversals, 0);
 });
 
-test("servers are removed 5 minutes after the load has fallen, and not before", () => {
+test("a 5-minute stabilization window delays scaling down", () => {
   const load = workload.deterministic(5);
   const used = (scaleWindow: number) => scaled(20, { scaleFrom: 20, scaleWindow }, load, 5000);
   const [late, soon] = [used(300), used(0)];

@@ -1,8 +1,8 @@
 /**
- * Availability simulated beside its formulas.
+ * Compares simulated availability with the Markov model.
  *
- * Stated beforehand: where a node is down a hundredth of its time and a failover is short beside a repair, the formulas
- * lie inside the simulation's 99 % intervals, which are narrower than ± 20 %.
+ * The criterion was fixed in advance. If each node is down 1% of the time and failover is much faster than
+ * repair, the model lies inside the 99% confidence intervals, which are narrower than ±20%.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -22,7 +22,7 @@ const group = (nodes: number, checkQuorum = false) => ({
   checkQuorum,
 });
 
-/** Mean time without service per crash of the leader, simulated on its own. */
+/** Returns the mean downtime per leader crash, from a separate simulation of elections. */
 const failoverOf = (nodes: number): number =>
   elections({ system: raft(group(nodes)), elections: 1000, seed: 5 }).unavailability.mean().mean;
 
@@ -41,12 +41,12 @@ const within = (what: string, { low, high, mean }: Interval, truth: number): voi
   assert.ok(high - low < 0.4 * mean, `${what}: ${low} … ${high} is too wide`);
 };
 
-test("nodes down a hundredth of their time: unavailability and failovers as the Markov chain says, 3 and 5 nodes", () => {
+test("with nodes down 1% of the time, unavailability and failover rate match the Markov model for 3 and 5 nodes", () => {
   for (const nodes of [3, 5]) {
     const [mttf, mttr] = [400, 4];
     const result = crashing(nodes, mttf, mttr, false, nodes === 3 ? 40_000 : 16_000);
     const model = models.clusterAvailability({ nodes, mttf, mttr, failover: failoverOf(nodes) });
-    within(`${nodes} nodes, without service`, result.unavailability(0.99), model.unavailability);
+    within(`${nodes} nodes, unavailability`, result.unavailability(0.99), model.unavailability);
     within(`${nodes} nodes, failovers`, result.failoverRate(0.99), model.failoverRate);
   }
 });
@@ -54,13 +54,15 @@ test("nodes down a hundredth of their time: unavailability and failovers as the 
 const [MTTF, MTTR] = [20, 3];
 const staying = crashing(3, MTTF, MTTR);
 
-test("where quorums are lost as often as leaders, the chain misses both ways, and says why", () => {
+test("with frequent quorum loss, the model overestimates failover downtime without CheckQuorum and underestimates it with it", () => {
   const model = models.clusterAvailability({ nodes: 3, mttf: MTTF, mttr: MTTR, failover: failoverOf(3) });
-  // The chain has no leader without a quorum and elects another; Raft's stays, and serves when one comes back.
+  // The model elects a new leader after every loss of quorum. Raft's leader stays in office and resumes when
+  // a node returns.
   const stays = staying.failoverUnavailability(0.99);
   assert.ok(stays.high < model.failoverUnavailability, `${stays.high} for ${model.failoverUnavailability}`);
-  // With check-quorum it steps down, and who comes back votes for nobody for the shortest timeout (it may have heard a
-  // leader just before it stopped): a longer failover than after a leader's crash.
+  // With CheckQuorum, the leader steps down. A restarted node also withholds its vote for the minimum
+  // election timeout, because it may have heard from a leader just before it crashed. Failover is therefore
+  // slower than after a leader crash.
   const steps = crashing(3, MTTF, MTTR, true).failoverUnavailability(0.99);
   assert.ok(steps.low > model.failoverUnavailability, `${steps.low} for ${model.failoverUnavailability}`);
 });

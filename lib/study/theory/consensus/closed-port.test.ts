@@ -1,4 +1,7 @@
-/** A put is answered when its quorum is complete; the other copies leave meanwhile, and the next put waits for them. */
+/**
+ * Tests a closed loop on a slow link. A write commits once it has a quorum, but the remaining copies still
+ * occupy the link and delay the next write.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../../core/networks.ts";
@@ -8,7 +11,7 @@ import { raft } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 
-test("one client at a port of 50 Mbit/s, 100 kB to four followers of whom two decide: 15.3 puts a second, not 11.9", () => {
+test("one client that writes 100 kB to four followers over 50 Mbit/s gets 15.3 writes per second, not 11.7", () => {
   const [payload, rtt] = [102_400, 0.02];
   const network = networks.lan({ nodes: 5, rtt, egress: "50 Mbit/s" });
   const load = workload.closed(1, { payload });
@@ -24,7 +27,7 @@ test("one client at a port of 50 Mbit/s, 100 kB to four followers of whom two de
   assert.ok(Math.abs(loop.throughput / run.throughput - 1) < 0.01, `${loop.throughput}`);
   const wholly = models.closedLoop({ clients: 1, serviceTime: 4 * copy, thinkTime: rtt });
   assert.ok(Math.abs(wholly.throughput - 11.7) < 0.1, `${wholly.throughput}`);
-  // Over a long link the client comes back after the port has done.
+  // With a long round trip, the link is idle again before the next write arrives.
   const far = models.closedLoop({ clients: 1, serviceTime: 4 * copy, afterAnswer: 2 * copy, thinkTime: 0.2 });
   assert.ok(Math.abs(far.throughput - 1 / (0.2 + 2 * copy)) < 1e-9);
   assert.ok(Math.abs(far.responseTime - 2 * copy) < 1e-12);

@@ -1,13 +1,14 @@
 /**
- * Elections simulated beside their formulas.
+ * Compares simulated Raft elections with the model.
  *
- * Stated beforehand: ranges of at least ten request delays (the candidate's write and a link), as Ongaro (2014, ch. 9)
- * recommends, and one below; then the formula lies inside the simulation's interval, of which all that are asked for
- * hold together with probability 0.99, for election time, unavailability and split votes.
+ * The criterion was fixed in advance. Timeout ranges span at least ten request delays (the candidate's disk
+ * write plus one link), as Ongaro (2014, ch. 9) recommends, except for one narrower range. The model must lie
+ * inside the simultaneous 99% confidence intervals of election time, unavailability, and split votes.
  *
- * With several times as many elections the formula comes out slow, about 1 % where links take long. One assumption breaks:
- * after a split vote it starts all timers a mean latency after the first timeout (Ongaro 2014, ch. 9), but a candidate's
- * own timer starts when it stands. That this explains all of it is shown below, by a count that does both.
+ * With several times as many elections, the model turns out about 1% too high on slow links. After a split
+ * vote, it restarts all timers one mean latency after the first timeout (Ongaro 2014, ch. 9), but a real
+ * candidate restarts its timer when it starts the election. A Monte Carlo test of both variants below shows
+ * that this explains the whole gap.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -26,7 +27,7 @@ interface Regime {
   readonly name: string;
   readonly oneWay: ReturnType<typeof uniform>;
   readonly fsync: number | null;
-  /** Shortest and longest timeout, in milliseconds. */
+  /** Minimum and maximum election timeouts, in milliseconds. */
   readonly ranges: readonly (readonly [number, number])[];
 }
 
@@ -73,7 +74,7 @@ const LEVEL = simultaneousLevel(0.99, ASKED.length * SIZES.length * REGIMES.leng
 
 for (const regime of REGIMES) {
   for (const nodes of SIZES) {
-    test(`election time and unavailability as by formula: ${regime.name}, ${nodes} nodes, five ranges`, () => {
+    test(`election time and unavailability match the model: ${regime.name}, ${nodes} nodes, five timeout ranges`, () => {
       for (const range of regime.ranges) {
         const result = elections({ system: group(regime, nodes, range), elections: 1000, seed: 9 });
         for (const { measure, simulated, predicted, inside } of compareElections(result, { level: LEVEL })) {
@@ -83,7 +84,8 @@ for (const regime of REGIMES) {
             inside,
             `${range.join("-")} ms ${measure}: ${predicted}, simulated ${mean}: ${low} … ${high}`,
           );
-          // So narrow that a formula without the heartbeat's phase (a quarter off) or without its votes would be seen.
+          // The interval must be narrow enough to expose a model that omits the heartbeat phase (25% error)
+          // or the votes.
           const width = (high - low) / mean;
           assert.ok(
             measure === "firstSplit" || width < 0.2,
@@ -96,8 +98,9 @@ for (const regime of REGIMES) {
 }
 
 /**
- * Mean election of three servers of which two are left, by counting: either wins unless the other has stood when its request
- * arrives. Their timers start anew when they stand, or, as the formula has it, when the first request arrives.
+ * Estimates by Monte Carlo the mean election time when two of three servers survive. A candidate wins unless
+ * the other has also become a candidate before its request arrives. With `whenStanding`, each timer restarts
+ * when its node starts an election. Otherwise, both restart when the first request arrives, as in the model.
  */
 function countedMean(min: number, max: number, whenStanding: boolean): { mean: number; error: number } {
   const random = new RandomStream(1, 2, 3, 4);
@@ -126,7 +129,7 @@ function countedMean(min: number, max: number, whenStanding: boolean): { mean: n
   return { mean, error: Math.sqrt((squares / count - mean * mean) / count) };
 }
 
-test("the formula is slow by what starting all timers together costs, and by nothing else", () => {
+test("the model's overestimate is fully explained by its restarting all timers together", () => {
   for (const [min, max, least, most] of [
     [0.3, 0.6, 0.01, 0.02],
     [0.5, 1, 0.003, 0.008],
@@ -134,24 +137,28 @@ test("the formula is slow by what starting all timers together costs, and by not
     const inputs = electionInputs(group(REGIMES[1], 3, [1e3 * min, 1e3 * max]));
     const formula = models.electionTime(inputs).electionTime;
     const [together, apart] = [countedMean(min, max, false), countedMean(min, max, true)];
-    assert.ok(Math.abs(formula - together.mean) < 4 * together.error, `${formula}, counted ${together.mean}`);
+    assert.ok(
+      Math.abs(formula - together.mean) < 4 * together.error,
+      `${formula}, Monte Carlo ${together.mean}`,
+    );
     const slow = formula / apart.mean - 1;
-    assert.ok(slow > least && slow < most, `slow by ${slow}`);
+    assert.ok(slow > least && slow < most, `too high by ${slow}`);
   }
 });
 
-test("where the range is four latencies, the formula is too slow: candidates' timers do not wait for requests", () => {
+test("with a timeout range of only four latencies, the model overestimates the election time", () => {
   const wan = { ...REGIMES[1], oneWay: uniform(0.03, 0.04) };
   const result = elections({ system: group(wan, 3, [300, 450]), elections: 4000, seed: 9 });
   const [time] = compareElections(result, { level: 0.99 });
-  // The formula starts all timers one latency after the first timeout. With two servers a split vote means that both
-  // stand, and either's timer starts when it stands: at most one latency earlier, and p/(1 − p) times an election.
+  // The model restarts all timers one latency after the first timeout. In a split vote between two servers,
+  // both are candidates and restart their own timers up to one latency earlier. This happens p/(1 − p) times
+  // per election.
   const { splitVote, expectedTerms } = models.electionTime(electionInputs(result.system));
   assert.ok(splitVote > 0.35 && !time.inside && time.error < 0, `${time.error}`);
   const { mean } = countedMean(0.3, 0.45, true);
   assert.ok(time.simulated.low < mean && mean < time.simulated.high, `${mean}`);
   assert.ok(
     time.predicted - time.simulated.high < (expectedTerms - 1) * 0.035,
-    "by more than the reason explains",
+    "the gap is larger than the timer restarts explain",
   );
 });

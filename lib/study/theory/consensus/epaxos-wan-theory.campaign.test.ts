@@ -1,4 +1,7 @@
-/** EPaxos between regions where commands interfere: the formula of pairs of commands against messages. */
+/**
+ * Compares simulated wide-area EPaxos under conflicts with the model, which considers pairs of interfering
+ * commands.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { popularity } from "../../../core/key-popularity.ts";
@@ -14,7 +17,10 @@ import { drawRegions, oneOf } from "./random-regions.fixture.ts";
 
 after(closeWorkers);
 
-/** Random regions; keys alike, of which one is hot, or by Zipf's law, the hottest asked for 0.1 to 0.8 times a longest round trip. */
+/**
+ * Draws random regions and a uniform, hot-key, or Zipf key distribution. The hottest key gets 0.1 to 0.8
+ * requests per longest round trip.
+ */
 function drawConflicts(random: RandomStream) {
   const { network, clients, longestRtt } = drawRegions(random, 3, 5, 5, 7);
   const keys = oneOf(
@@ -32,7 +38,7 @@ function drawConflicts(random: RandomStream) {
   };
 }
 
-test("10 random maps, keys and shares of reads: latency within 3 %, half of them within 1 %, the fast path within 1 %", async () => {
+test("on 10 random maps, latency is within 3% (median 1%) and the fast-path fraction is within 1%", async () => {
   const random = new RandomStream(1, 2, 3, 4);
   const errors: number[] = [];
   let slow = 0;
@@ -59,10 +65,10 @@ test("10 random maps, keys and shares of reads: latency within 3 %, half of them
   }
   errors.sort((a, b) => a - b);
   assert.ok(errors[5] < 0.01, `median error ${errors[5]}`);
-  assert.ok(slow > 0.01, `at most ${slow} of the commands were slow: that tells nothing`);
+  assert.ok(slow > 0.01, `at most ${slow} of the commands took the slow path, too few to test the model`);
 });
 
-/** Five regions in a line, whose commands interfere so often in the longest round trip. */
+/** Compares the model with five regions in a line, at 0.6 to 4 commands per key per longest round trip. */
 async function amongChains(fastVotes: "first" | "named") {
   const places = [0, 0.02, 0.05, 0.08, 0.11];
   const rtt = places.map((x) => places.map((y) => 2 * Math.abs(x - y)));
@@ -82,7 +88,7 @@ async function amongChains(fastVotes: "first" | "named") {
   return result.rows.map(({ comparisons: [{ verdict, error }] }) => ({ verdict, error: Number(error) }));
 }
 
-test("third commands make it later, and longer chains, which the formula leaves out: with named replicas within 2 % up to 2 of a key a round trip, 4 % at 4", async () => {
+test("with named fast quorums, the model is within 2% up to 2 commands per key per round trip, and about 4% too high at 4", async () => {
   const said = await amongChains("named");
   assert.deepEqual(
     said.map(({ verdict }) => verdict),
@@ -92,7 +98,7 @@ test("third commands make it later, and longer chains, which the formula leaves 
   assert.ok(said[3].error > -0.06 && said[3].error < -0.02, JSON.stringify(said));
 });
 
-test("where whoever answers first decides, chains count sooner: the formula misses its 2 % at 2 of a key, by 7 % at 4", async () => {
+test("with first-reply fast quorums, dependency chains matter sooner: the model misses 2% at 2 commands per key, and by about 7% at 4", async () => {
   const said = await amongChains("first");
   assert.deepEqual(
     said.map(({ verdict }) => verdict),
@@ -102,9 +108,10 @@ test("where whoever answers first decides, chains count sooner: the formula miss
   assert.ok(said[3].error > -0.09 && said[3].error < said[2].error, JSON.stringify(said));
 });
 
-test("what others do on other keys is nothing to a command: the same latency with a hundred times the keys and commands", async () => {
+test("commands on other keys do not affect latency: the model still agrees with 100 times the keys and commands", async () => {
   const random = new RandomStream(1, 2, 3, 4);
-  random.restart(109); // two of five ask, and hear of one another late, each by its nearest earlier
+  // Two of the five regions propose, and each reaches its nearest peers well before the other.
+  random.restart(109);
   const { network, clients, longestRtt } = drawRegions(random, 3, 5, 5, 7);
   const result = await study({
     system: epaxos({ network }),

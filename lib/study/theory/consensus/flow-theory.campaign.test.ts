@@ -1,4 +1,4 @@
-/** Models by message flows on systems drawn at random: tolerance stated before the run. */
+/** Compares message-flow models with simulations of random systems. Tolerances were fixed in advance. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
@@ -23,7 +23,10 @@ after(closeWorkers);
 
 type Group = { readonly network: SystemSpec["network"] };
 
-/** A group at random distances with random machines, and a load; `one` draws what is of the protocol alone. */
+/**
+ * Returns a generator of clusters with random distances, machines, and loads. `build` and `places` draw the
+ * protocol-specific settings and client locations.
+ */
 function drawOf(
   build: (group: Group, nodes: number, one: Choose) => SystemSpec,
   places: (nodes: number, one: Choose) => readonly string[],
@@ -56,7 +59,7 @@ const everywhere = (nodes: number): string[] => Array.from({ length: nodes }, (_
 const BUSIEST = ["busiestCpu", "busiestEgress", "busiestIngress"];
 
 const zabs = drawOf(zab, (nodes, one) => one(["node 0"], everywhere(nodes)), ["stream"], 0);
-test("3 random systems up to 60 % load: Zab's model within 5 %, and mostly within 1 %", () =>
+test("the Zab model is within 5% (median 1%) on 3 random systems at up to 60% load", () =>
   assertAgreesAtRandom("zabCommitLatency", 3, 0.6, BUSIEST, zabs));
 
 const pigs = drawOf(
@@ -65,19 +68,19 @@ const pigs = drawOf(
   ["stream", "datagram"],
   0.5,
 );
-test("4 random systems up to 60 % load: PigPaxos' model within 5 %, and mostly within 1 %", () =>
+test("the PigPaxos model is within 5% (median 1%) on 4 random systems at up to 60% load", () =>
   assertAgreesAtRandom("pigPaxosCommitLatency", 4, 0.6, BUSIEST, pigs));
 
 const alone = (_nodes: number, one: Choose): readonly string[] => [one("node 0", "node 1")];
 const inTurn = drawOf(mencius, alone, ["stream", "datagram"], 0.5);
-test("3 random systems up to 60 % load: Mencius' model within 5 %, and mostly within 3 %", () =>
+test("the Mencius model is within 5% (median 3%) on 3 random systems at up to 60% load", () =>
   assertAgreesAtRandom("menciusCommitLatency", 3, 0.6, BUSIEST, inTurn, 0.03));
 
 const fast = drawOf(fastPaxos, alone, ["stream", "datagram"], 0.5);
-test("3 random systems up to 60 % load: Fast Paxos' model within 5 %, and mostly within 3 %", () =>
+test("the Fast Paxos model is within 5% (median 3%) on 3 random systems at up to 60% load", () =>
   assertAgreesAtRandom("fastPaxosCommitLatency", 3, 0.6, BUSIEST, fast, 0.03));
 
-/** One system whose model must be within a tolerance, and what it is off by without the part in question. */
+/** Asserts that a model predicts one system's commit latency within a tolerance. */
 async function assertWithin(
   name: string,
   tolerance: number,
@@ -91,7 +94,7 @@ async function assertWithin(
   assert.equal(verdict, "agrees", `${name}: error ${error}`);
 }
 
-test("relays at different distances lose the order of operations: without that 18 % too low", () =>
+test("the model includes reordering by relays at different distances (18% too low without it)", () =>
   assertWithin(
     "pigPaxosCommitLatency",
     0.03,
@@ -99,7 +102,7 @@ test("relays at different distances lose the order of operations: without that 1
     workload.poisson(500),
   ));
 
-test("what a link held back goes on together: taken one by one it would be 3 % too low", () =>
+test("the model includes bursts released by head-of-line blocking (3% too low without them)", () =>
   assertWithin(
     "zabCommitLatency",
     0.015,
@@ -111,7 +114,7 @@ test("what a link held back goes on together: taken one by one it would be 3 % t
     workload.poisson(200),
   ));
 
-test("several cores take in what one write lets go side by side: by one core it would be 36 % too high", () =>
+test("the model lets several cores process the burst released by an fsync (36% too high with one core)", () =>
   assertWithin(
     "zabCommitLatency",
     0.05,

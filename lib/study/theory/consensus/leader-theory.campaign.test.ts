@@ -1,6 +1,6 @@
 /**
- * The leader's model against the engine where its terms are hard to get right: disks that write in step or let votes go in
- * bursts, links that keep order or none, arrivals on and off. Tolerances are stated before the runs.
+ * Compares the leader model with simulations in its hardest cases: synchronized disks, bursts of votes,
+ * ordered and unordered links, and on-off arrivals. Tolerances were fixed in advance.
  */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -17,14 +17,14 @@ import { study } from "../../study.ts";
 
 after(closeWorkers);
 
-/** Every compared measure of every point agrees. */
+/** Asserts that every compared metric agrees at every point. */
 function assertAgrees({ rows }: { readonly rows: readonly StudyRow<object>[] }): void {
   for (const { point, comparisons } of rows)
     for (const { measure, verdict, error } of comparisons)
       assert.equal(verdict, "agrees", `${JSON.stringify(point)} ${measure}: error ${error}`);
 }
 
-test("disks in step: mean and p99 of the commit latency within 5 %", async () => {
+test("with constant fsync times, the mean and p99 commit latency are within 5%", async () => {
   const result = await study({
     title: "constant fsync",
     system: ({ nodes }: { readonly nodes: number; readonly rate: number }) =>
@@ -40,8 +40,8 @@ test("disks in step: mean and p99 of the commit latency within 5 %", async () =>
   assertAgrees(result);
 });
 
-test("disks on links where messages overtake: nobody overtakes at a disk, so that only jitter makes answers wait", async () => {
-  // Unequal links, disks of any spread: where waits were those of independent delays, the mean was a quarter too high.
+test("disks preserve order on unordered links, so only jitter causes resequencing delay", async () => {
+  // Treating disk delays as independent would make the mean 25% too high.
   const disks = {
     lognormal: disk.fsync({ p50: ms(1), p99: ms(5) }),
     exponential: disk.fsync(exponential(0.002)),
@@ -69,8 +69,9 @@ test("disks on links where messages overtake: nobody overtakes at a disk, so tha
   assertAgrees(result);
 });
 
-test("votes leave a disk in bursts, and wait for one another at the leader's processor", async () => {
-  // Twelve votes of one write, 50 us each: with votes taken to come one by one the mean was 13 % too low.
+test("votes released by one fsync queue at the leader's CPU", async () => {
+  // One fsync can release twelve votes of 50 us each. Treating them as separate arrivals would make the mean
+  // 13% too low.
   const disks = { exponential: disk.fsync(exponential(0.002)), constant: disk.fsync(ms(2)) };
   const result = await study({
     title: "bursts of votes",
@@ -99,8 +100,8 @@ test("votes leave a disk in bursts, and wait for one another at the leader's pro
   assertAgrees(result);
 });
 
-test("links that keep order under heavy jitter: what was held back behind one message goes on together with it", async () => {
-  // With messages taken to enter the way back one by one the mean was up to 4 % too low.
+test("on ordered links with heavy jitter, messages blocked behind a slow one continue as a burst", async () => {
+  // Treating the replies as separate arrivals would make the mean up to 4% too low.
   const disks = { none: {}, exponential: { disk: disk.fsync(exponential(0.002)) } };
   const result = await study({
     title: "order under jitter",
@@ -120,8 +121,8 @@ test("links that keep order under heavy jitter: what was held back behind one me
   assertAgrees(result);
 });
 
-test("bursts: nobody waits longer than if the burst went on for ever", async () => {
-  // By two moments of the gaps alone G/G/1 is four, eight and forty times too high here.
+test("with on-off arrivals, the wait is capped by that of a permanent burst", async () => {
+  // A two-moment G/G/1 approximation would be 4, 8, and 40 times too high here.
   const result = await study({
     title: "bursts",
     system: ({
@@ -148,7 +149,7 @@ test("bursts: nobody waits longer than if the burst went on for ever", async () 
     assert.ok(comparisons[0].notRepresented.includes("overload in bursts"));
 });
 
-test("Flexible Paxos: commits wait for the votes of phase 2, of few nodes or of nearly all", async () => {
+test("the model matches Flexible Paxos with small and large phase 2 quorums", async () => {
   const result = await study({
     title: "quorums of phase 2",
     system: ({ quorum, order }: { readonly quorum: number; readonly order: "stream" | "datagram" }) =>
@@ -165,7 +166,7 @@ test("Flexible Paxos: commits wait for the votes of phase 2, of few nodes or of 
   assertAgrees(result);
 });
 
-test("nodes that do not vote: Raft's hear nothing, those of Multi-Paxos learn, which the model does not know", async () => {
+test("the model covers Raft's idle non-members but rejects Multi-Paxos learners", async () => {
   const system = { network: network.lan({ nodes: 7, rtt: ms(10), jitter: 0.4 }), members: 3 };
   const load = () => workload.poisson(500);
   const result = await study({
@@ -179,6 +180,6 @@ test("nodes that do not vote: Raft's hear nothing, those of Multi-Paxos learn, w
     study({ system: () => multiPaxos(system), workload: load })
       .compareWith(models.leaderCommitLatency, { tolerance: 0.05 })
       .run({ seed: 1, progress: false }),
-    /leaderCommitLatency: members must be all 7 nodes, got 3 \(those that only learn are not in the model\)/,
+    /leaderCommitLatency: members must be all 7 nodes, got 3 \(the model does not cover non-voting learners\)/,
   );
 });

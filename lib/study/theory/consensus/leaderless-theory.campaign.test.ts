@@ -1,4 +1,7 @@
-/** EPaxos beside what formulas say of its fast path: from the matrix alone, and with all that it waits for. */
+/**
+ * Compares the simulated EPaxos fast path with two models: one that uses only the RTT matrix, and one that
+ * includes queueing.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { distributionFrom, exponential } from "../../../core/distributions.ts";
@@ -16,7 +19,7 @@ import { assertAgreesAtRandom, type Draw, drawPorts, drawProcessor } from "./ran
 
 after(closeWorkers);
 
-/** So many that none is asked for twice while an operation lasts. */
+/** Enough keys that concurrent operations practically never conflict. */
 const KEYS = 1_000_000;
 const everywhere = (nodes: number): string[] => Array.from({ length: nodes }, (_, i) => `node ${i}`);
 
@@ -38,15 +41,15 @@ test("five and seven replicas commit with the nearest 2 and 4 others, as wanComm
         { seed: 1, operations: 12, completion: (commit) => commits.push(commit) },
       );
       const { leaderlessLatency } = models.wanCommit({ roundTrips, client, leader: 0 });
-      // Who is near it learns from its first commands.
+      // Skip the first commands, from which a replica learns its nearest peers.
       for (const commit of commits.slice(6))
         assert.ok(Math.abs(commit - leaderlessLatency) < 1e-6, `${site}: ${commit} and ${leaderlessLatency}`);
     }
   }
 });
 
-test("what one write lets go comes in bursts: disks and processors within 5 %, however many lead", async () => {
-  // Without the bursts the mean is 5.6 % too low where one replica leads 5000 a second.
+test("with bursts released by fsyncs, the model is within 5% for one or three command leaders", async () => {
+  // Ignoring the bursts would make the mean 5.6% too low when one replica leads 5000 commands per second.
   const disks = { exponential: disk.fsync(exponential(0.002)), constant: disk.fsync(ms(1)) };
   const result = await study({
     title: "disks of EPaxos",
@@ -71,7 +74,7 @@ test("what one write lets go comes in bursts: disks and processors within 5 %, h
     assert.equal(comparisons[0].verdict, "agrees", `${JSON.stringify(point)}: error ${comparisons[0].error}`);
 });
 
-/** A group at random distances with random machines, and a load that its busiest processor can take. */
+/** Draws a cluster with random distances, machines, and load. */
 const draw: Draw = (one, random) => {
   const furthest = one(0.002, 0.02, 0.1);
   const nodes = one(3, 4, 5, 7);
@@ -95,7 +98,7 @@ const draw: Draw = (one, random) => {
   };
 };
 
-test("3 random systems up to 60 % load: the leaderless model within 5 %, and mostly within 1 %", () =>
+test("the leaderless model is within 5% (median 1%) on 3 random systems at up to 60% load", () =>
   assertAgreesAtRandom(
     "leaderlessCommitLatency",
     3,
@@ -104,10 +107,10 @@ test("3 random systems up to 60 % load: the leaderless model within 5 %, and mos
     draw,
   ));
 
-test("rows: messages let go together wait for one another where they are taken in more slowly than sent", async () => {
-  // Taken to come one by one the mean is 9 % too low.
+test("messages in a burst queue at a receiver that is slower than the sender", async () => {
+  // Treating the messages as separate arrivals would make the mean 9% too low.
   const result = await study({
-    title: "rows of messages",
+    title: "bursts of messages",
     system: () =>
       epaxos({
         network: network.star({ rtts: [ms(25), ms(15)] }),
@@ -122,10 +125,10 @@ test("rows: messages let go together wait for one another where they are taken i
   assert.equal(verdict, "agrees", `error ${error}`);
 });
 
-test("links that keep order: copies, commits and answers wait behind the slower ones of their link", async () => {
-  // With jitter alone it would be 112 ms.
+test("the model includes head-of-line blocking on ordered links", async () => {
+  // Jitter alone, without blocking, would give 112 ms.
   const result = await study({
-    title: "links that keep order",
+    title: "ordered links",
     system: () => epaxos({ network: network.lan({ nodes: 5, rtt: ms(100), jitter: 0.3 }) }),
     workload: () => workload.poisson(200, { keys: KEYS, clients: ["node 0"] }),
   })
@@ -138,10 +141,10 @@ test("links that keep order: copies, commits and answers wait behind the slower 
   assert.equal(verdict, "agrees", `error ${error}`);
 });
 
-test("values cross the port once for each peer: a commit names its command", async () => {
-  // Two copies take 16 ms: with a third and fourth in the commit this port could not carry the load.
+test("a payload is sent once per peer, because a commit only refers to its command", async () => {
+  // Two copies take 16 ms. If the commit carried two more, the link could not sustain the load.
   const result = await study({
-    title: "values on a narrow port",
+    title: "payloads on a slow link",
     system: () => epaxos({ network: network.lan({ nodes: 3, rtt: ms(20), bandwidth: Mbps(100) }) }),
     workload: () => workload.poisson(40, { keys: KEYS, payload: 1e5, clients: ["node 0"] }),
   })

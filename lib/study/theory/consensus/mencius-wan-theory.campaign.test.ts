@@ -1,4 +1,4 @@
-/** Mencius between regions with several proposers: the formula of delayed commits against messages. */
+/** Compares simulated wide-area Mencius with several proposers against the delayed-commit model. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { RandomStream } from "../../../core/random.ts";
@@ -11,7 +11,7 @@ import { drawRegions } from "./random-regions.fixture.ts";
 
 after(closeWorkers);
 
-/** Random regions, of which some propose 2 to 600 times a second. */
+/** Draws random regions, some of which propose at a total rate of 2 to 600 per second. */
 function drawProposers(random: RandomStream) {
   const { network, clients } = drawRegions(random, 3, 4, 5, 7);
   return {
@@ -20,7 +20,7 @@ function drawProposers(random: RandomStream) {
   };
 }
 
-test("8 random maps, some or all regions proposing: delayed commits within 8 %, and half of them within 2.5 %", async () => {
+test("the delayed-commit model is within 8% (median 2.5%) on 8 random maps", async () => {
   const random = new RandomStream(1, 2, 3, 4);
   const errors: number[] = [];
   for (let seed = 12; seed < 20; seed++) {

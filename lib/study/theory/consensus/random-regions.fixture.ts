@@ -1,13 +1,13 @@
-/** Regions at random places with random clients, for holding formulas against messages. */
+/** Generates random regions and clients for comparing wide-area models with simulations. */
 import { networks } from "../../../core/networks.ts";
 import type { RandomStream } from "../../../core/random.ts";
 
-/** One of some values. */
+/** Picks one of the values at random. */
 export const oneOf = <T>(random: RandomStream, ...of: T[]): T => of[random.integer(of.length)];
 
 /**
- * Nodes at random places of a map 120 ms by 80 ms, one a region, of which clients ask two, three or all, evenly or not.
- *
+ * Places one node per region at random on a 120 ms by 80 ms map. Two, three, or all regions have clients,
+ * with equal or random weights.
  * @param sizes numbers of nodes to draw from
  */
 export function drawRegions(random: RandomStream, ...sizes: number[]) {

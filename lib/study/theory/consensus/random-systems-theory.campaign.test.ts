@@ -1,4 +1,7 @@
-/** The leader's model on systems drawn at random, of all kinds it says it covers: tolerance stated before the run. */
+/**
+ * Compares the leader model with simulations of random systems of every kind that it claims to cover. The
+ * tolerance was fixed in advance.
+ */
 import { after, test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
 import { disk } from "../../../core/machines.ts";
@@ -11,7 +14,7 @@ import { assertAgreesAtRandom, type Draw, drawPorts, drawProcessor } from "./ran
 
 after(closeWorkers);
 
-/** A group at random distances with random machines, and a load. */
+/** Draws a cluster with random distances, machines, and load. */
 const draw: Draw = (one, random) => {
   const furthest = one(0.002, 0.02, 0.1);
   const rtts = Array.from({ length: one(2, 3, 4, 6) }, () => furthest * (0.3 + random.uniform()));
@@ -34,5 +37,5 @@ const draw: Draw = (one, random) => {
   return { system: protocol(group), load };
 };
 
-test("16 random systems up to 80 % load: the leader's model within 5 %, and mostly within 1 %", () =>
+test("the leader model is within 5% (median 1%) on 16 random systems at up to 80% load", () =>
   assertAgreesAtRandom("leaderCommitLatency", 16, 0.8, ["leaderUtilisation"], draw));

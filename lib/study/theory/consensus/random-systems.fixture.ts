@@ -1,4 +1,4 @@
-/** A model held against the engine on systems drawn at random. */
+/** Helpers that compare a model with simulations of random systems. */
 import assert from "node:assert/strict";
 import { exponential } from "../../../core/distributions.ts";
 import { cpu } from "../../../core/machines.ts";
@@ -8,14 +8,14 @@ import { us } from "../../../core/units.ts";
 import { modelNamed } from "../../../models/index.ts";
 import { study } from "../../study.ts";
 
-/** One of some things, each as likely. */
+/** Picks one of its arguments uniformly at random. */
 export type Choose = <T>(...of: T[]) => T;
 
-/** Ports: of unlimited bandwidth, of 1 Gbit/s out, of 1 Gbit/s both ways. */
+/** Draws link bandwidths: unlimited, 1 Gbit/s for egress only, or 1 Gbit/s in both directions. */
 export const drawPorts = (one: Choose): Partial<Record<"egress" | "bandwidth", number>> =>
   one({}, { egress: 1e9 }, { bandwidth: 1e9 });
 
-/** Processors that cost nothing, a constant time, or one that varies taking in or putting out. */
+/** Draws CPU costs: none, constant, or exponential for either receiving or sending. */
 export const drawProcessor = (one: Choose, cores = 1): { readonly cpu?: SystemSpec["cpu"] } =>
   one(
     {},
@@ -24,17 +24,17 @@ export const drawProcessor = (one: Choose, cores = 1): { readonly cpu?: SystemSp
     { cpu: cpu({ receive: us(20), send: exponential(20e-6), cores }) },
   );
 
-/** A system and its load, by draws. */
+/** Draws a random system and its workload. */
 export type Draw = (
   one: Choose,
   random: RandomStream,
 ) => { readonly system: SystemSpec; readonly load: WorkloadSpec };
 
 /**
- * The mean commit latency of so many random systems agrees within 5 %, and that of half of them within `half`.
- *
- * @param name of the model
- * @param busiest what of the model's outputs must be at most `limit` for a system to be tried
+ * Asserts that a model predicts the mean commit latency of random systems within 5%, with a median error
+ * below `half`.
+ * @param name the model's name
+ * @param busiest the model's utilization outputs. A system is skipped if any of them exceeds `limit`.
  */
 export async function assertAgreesAtRandom(
   name: string,

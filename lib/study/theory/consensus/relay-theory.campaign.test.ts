@@ -1,4 +1,4 @@
-/** PigPaxos simulated beside the model of relays: the same numbers from two independent sides. */
+/** Compares simulated PigPaxos with the relay model. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lognormal } from "../../../core/distributions.ts";
@@ -11,10 +11,10 @@ import { pigPaxos } from "../../../protocols/builders.ts";
 import { study } from "../../study.ts";
 
 const jitter = 0.3;
-/** Two one-way delays of this spread make a round trip of half the variance; the sum of two is nearly lognormal again. */
+/** The sum of two one-way delays is nearly lognormal, with half their squared coefficient of variation. */
 const roundTrip = lognormal({ mean: ms(10), scv: jitter ** 2 / 2 });
 
-test("latency by relays: two hops, the slowest of a group, and as many groups as make a majority", async () => {
+test("relay latency matches the model of two hops, the slowest node per group, and a majority of votes", async () => {
   const result = await study({
     system: (p) =>
       pigPaxos({
@@ -37,7 +37,7 @@ test("latency by relays: two hops, the slowest of a group, and as many groups as
   }
 });
 
-test("the busiest processor is the leader's, as often as the model counts messages", async () => {
+test("peak CPU utilization matches the model's message count at the leader", async () => {
   const messageTime = us(20);
   const result = await study({
     system: (p) =>

@@ -1,4 +1,7 @@
-/** Clocks kept by servers beside their formula: over drift, poll interval, jitter and unequal ways. */
+/**
+ * Compares simulated clock synchronization with its model across drift, polling interval, jitter, and path
+ * asymmetry.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
@@ -14,13 +17,13 @@ import { study } from "../../study.ts";
 
 after(closeWorkers);
 
-/** Stated before the run: exchanges are the only randomness, and a poll is a look at one of many moments. */
+/** Fixed in advance. The only noise comes from the time exchanges and from when the clocks are sampled. */
 const TOLERANCE = 0.02;
 const drifting = (drift: number) => fault.clock({ node: "each", role: "client", at: 0, drift });
 const options = { seed: 1, operations: 400, precision: 0.01, workers: 1, progress: false } as const;
 const load = workload.poisson(1);
 
-test(`uncertainty within ${100 * TOLERANCE} % for each method, poll interval and jitter; never wrong`, async () => {
+test(`clock uncertainty is within ${100 * TOLERANCE}% of the model and always contains the true time`, async () => {
   const result = await study({
     title: "clocks",
     system: (p: { method: "cristian" | "ntp" | "truetime"; pollInterval: number; jitter: number }) =>
@@ -43,13 +46,13 @@ test(`uncertainty within ${100 * TOLERANCE} % for each method, poll interval and
   }
 });
 
-test(`error of the clocks within ${100 * TOLERANCE} % for each drift and difference of the ways`, async () => {
+test(`clock error is within ${100 * TOLERANCE}% of the model for each drift and path asymmetry`, async () => {
   const result = await study({
     title: "errors",
     system: (p: { drift: number; longer: number }) =>
       clockSync({
         network: network.lan({ nodes: 4, rtt: ms(2) }),
-        // The way to the server is longer.
+        // The path to the server is slower than the path back.
         faults: [drifting(p.drift), fault.delay({ links: [1, 2, 3].map((n) => [n, 0]), extra: p.longer })],
       }),
     workload: load,
@@ -61,7 +64,7 @@ test(`error of the clocks within ${100 * TOLERANCE} % for each drift and differe
     assert.equal(comparisons[0].verdict, "agrees", `${JSON.stringify(point)}: error ${comparisons[0].error}`);
 });
 
-test(`latency of a commit that waits within ${100 * TOLERANCE} %, whatever its log takes`, async () => {
+test(`commit-wait latency is within ${100 * TOLERANCE}% of the model for short and long fsync times`, async () => {
   const result = await study({
     title: "commit wait",
     system: (p: { fsync: number; wait: boolean; pollInterval: number }) =>
@@ -71,7 +74,7 @@ test(`latency of a commit that waits within ${100 * TOLERANCE} %, whatever its l
         wait: p.wait,
         pollInterval: p.pollInterval,
       }),
-    // Seldom, so that no write waits for another.
+    // The rate is low enough that writes do not queue.
     workload: workload.poisson(0.5, { clients: "leader" }),
   })
     .sweep({ fsync: few([ms(7), ms(1)]), wait: [true, false], pollInterval: few([5, 30]) })

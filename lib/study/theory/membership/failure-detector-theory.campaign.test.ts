@@ -1,4 +1,4 @@
-/** The quality of detectors by simulation and formula, over loss, jitter and timeout. */
+/** Compares simulated failure detector quality with the model across loss, jitter, and timeout. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
@@ -21,7 +21,7 @@ const UNTIL = {
 } as const;
 
 for (const detector of Object.keys(TOLERANCE) as Detector[])
-  test(`${detector}: mistakes, their length and accuracy within ${100 * TOLERANCE[detector]} %`, () =>
+  test(`${detector}: mistake rate, mistake duration, and accuracy are within ${100 * TOLERANCE[detector]}% of the model`, () =>
     assertAgrees(
       detector,
       { loss: [0.05, 0.2], jitter: [0.01, 0.15], until: [...UNTIL[detector]] },
@@ -30,7 +30,7 @@ for (const detector of Object.keys(TOLERANCE) as Detector[])
         detector === "phi-accrual" && loss === 0.05 && jitter === 0.01 && until === 4,
     ));
 
-test("φ's miss: trust of 1.93 intervals, just short of the next heartbeat, is too much for a window of 1000 and not of 30,000", () => {
+test("with a phi-accrual timeout of 1.93 heartbeat intervals, the model needs a window of 30,000 samples rather than 1000", () => {
   const delay = "exponential(mean=10 ms)";
   const law = failureDetectorQuality({
     detector: "phi-accrual",

@@ -1,4 +1,7 @@
-/** The quality of detectors by simulation and formula, where mistakes are frequent; the campaign has the whole grid. */
+/**
+ * Compares simulated failure detector quality with the model where mistakes are frequent. The long-running
+ * test covers the whole grid.
+ */
 import { after, test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
 import { closeWorkers } from "../../../runs/threads.ts";
@@ -9,7 +12,7 @@ after(closeWorkers);
 const UNTIL = { "fixed-timeout": 1.3, "nfd-s": 0.3, "nfd-e": 0.3, "phi-accrual": 2 } as const;
 
 for (const detector of few(Object.keys(TOLERANCE) as Detector[]))
-  test(`${detector}: mistakes, their length and accuracy within ${100 * TOLERANCE[detector]} %`, () =>
+  test(`${detector}: mistake rate, mistake duration, and accuracy are within ${100 * TOLERANCE[detector]}% of the model`, () =>
     assertAgrees(
       detector,
       { loss: [0.05, 0.3], jitter: [0.15], until: [UNTIL[detector]] },

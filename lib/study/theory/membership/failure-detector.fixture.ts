@@ -1,4 +1,7 @@
-/** Detectors in the simulation beside the formula, over loss, jitter and the time until which a heartbeat buys trust. */
+/**
+ * Compares simulated failure detectors with the model over a grid of loss, jitter, and each detector's
+ * timeout setting.
+ */
 import assert from "node:assert/strict";
 import { exponential } from "../../../core/distributions.ts";
 import { fault } from "../../../core/faults.ts";
@@ -8,7 +11,10 @@ import { failureDetector } from "../../../protocols/builders.ts";
 import type { RunOptions } from "../../options.ts";
 import { study } from "../../study.ts";
 
-/** Stated before the first run. φ's estimate of a deviation on a thousand intervals is the rougher the more are lost. */
+/**
+ * Tolerances fixed in advance. Phi-accrual gets more, because it estimates a deviation from 1000 intervals,
+ * and losses make that estimate noisy.
+ */
 export const TOLERANCE = {
   "fixed-timeout": 0.05,
   "nfd-s": 0.05,
@@ -25,7 +31,10 @@ const SETTING = {
 } as const;
 const MEASURES = ["mistakeRate", "mistakeDuration", "queryAccuracy", "messageRate"];
 
-/** Every measure of every point must agree, but at points that are known to be missed: there the reason has a test of its own. */
+/**
+ * Asserts that every metric agrees at every point, except at the known misses that `isMissed` selects. Those
+ * have their own test.
+ */
 export async function assertAgrees(
   detector: Detector,
   grid: { readonly loss: number[]; readonly jitter: number[]; readonly until: number[] },

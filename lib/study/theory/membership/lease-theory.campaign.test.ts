@@ -1,4 +1,7 @@
-/** The formula of leases beside simulated locks: how long nobody has a lock whose holder crashed. */
+/**
+ * Compares the lease model with a simulated lock service: how long a lock is unavailable after its holder
+ * crashes.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -12,12 +15,18 @@ import { RENEWALS_PER_LEASE } from "../../../protocols/locks/lock-service/state.
 import { simulateRun } from "../../../simulation/timed/run.ts";
 
 const [ONE_WAY, PHASES] = [ms(1), 6];
-/** Clients begin after four ways; renewals follow from there. */
+/** Clients start after four one-way delays, and renewals are timed from then. */
 const BEGUN = 4 * ONE_WAY;
-/** Stated before the runs: what the formula leaves out are the ways of a renewal, and of the news that the lock is free. */
+/**
+ * Fixed in advance. It covers the message delays that the model omits: the renewal and the notice that the
+ * lock is free.
+ */
 const TOLERANCE = 10 * ONE_WAY;
 
-/** Time from the holder's crash, `phase` of the way between two of its renewals, until who waits has the lock. */
+/**
+ * Returns the time from the holder's crash until the waiting client gets the lock. `phase` is the crash's
+ * position between two renewals, from 0 to 1.
+ */
 function outage(lease: number, lockDelay: number, phase: number): number {
   const hold = 10 * lease;
   const at = BEGUN + (RENEWALS_PER_LEASE + phase) * (lease / RENEWALS_PER_LEASE);
@@ -29,7 +38,7 @@ function outage(lease: number, lockDelay: number, phase: number): number {
     hold,
     writeDelay: 0,
   });
-  // With this seed the first to ask is at node 4, the second at node 3.
+  // With this seed, the first request comes from node 4 and the second from node 3.
   const load = workload.replay([0, 0.01, 1000], { clients: ["node 4", "node 3"], timeout: 900 });
   const { history } = simulateRun(protocolNamed("lock-service"), system, load, {
     seed: 3,
@@ -38,11 +47,11 @@ function outage(lease: number, lockDelay: number, phase: number): number {
   });
   const [first, next] = [0, 1].map((id) => history.find((row) => row.id === id));
   assert.ok(first && next && Math.abs(first.invoked - BEGUN) < 1e-9 && next.outcome === "ok");
-  // It works, writes to the resource and has the answer.
+  // Subtract the hold time and the round trip of the write to the resource.
   return next.completed - 2 * ONE_WAY - hold - at;
 }
 
-test("after a holder's crash a lock is free when its lease has run out, over lengths of lease and delay", () => {
+test("a crashed holder's lock is freed when the model predicts, for several lease lengths and lock delays", () => {
   for (const lease of [0.5, 2])
     for (const lockDelay of [0, 1, 10]) {
       const times = Array.from({ length: PHASES }, (_, i) => outage(lease, lockDelay, (i + 0.5) / PHASES));

@@ -1,4 +1,7 @@
-/** Rumours from a hundred nodes to a million: the law over the decades, and what a node costs. */
+/**
+ * Compares simulated rumor spreading with its model from 100 to a million nodes, and reports the CPU time per
+ * message.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../../core/networks.ts";
@@ -14,7 +17,7 @@ for (const [nodes, runs] of [
   [100_000, 5],
   [1_000_000, 1],
 ] as const)
-  test(`${nodes} nodes: everybody knows when the law says, within a tenth and chance`, (t) => {
+  test(`with ${nodes} nodes, spreading time and messages are within 10% of the model, plus sampling noise`, (t) => {
     const system = gossip({ network: networks.lan({ nodes, rtt: 1e-3 }) });
     const before = process.cpuUsage();
     let [time, messages, sent] = [0, 0, 0];
@@ -28,9 +31,9 @@ for (const [nodes, runs] of [
     const law = rumourSpread({ nodes });
     const chance = 5 / Math.sqrt(runs);
     const near = (mean: number, by: number): boolean => Math.abs(mean - by) <= 0.1 * by + chance;
-    assert.ok(near(time, law.untilAllKnow), `${time} s, by the law ${law.untilAllKnow}`);
-    assert.ok(near(messages, law.messagesPerNode), `${messages}, by the law ${law.messagesPerNode}`);
+    assert.ok(near(time, law.untilAllKnow), `${time} s, model ${law.untilAllKnow}`);
+    assert.ok(near(messages, law.messagesPerNode), `${messages}, model ${law.messagesPerNode}`);
     t.diagnostic(
-      `${((user + kernel) / sent).toFixed(2)} us a message, ${((user + kernel) / 1e6).toFixed(1)} s of processor time`,
+      `${((user + kernel) / sent).toFixed(2)} us per message, ${((user + kernel) / 1e6).toFixed(1)} s of CPU time`,
     );
   });

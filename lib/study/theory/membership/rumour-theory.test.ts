@@ -1,4 +1,7 @@
-/** Rumours in the simulation and by the formulas, over the decades; tolerances stated before the first run. */
+/**
+ * Compares simulated rumor spreading with its models at several cluster sizes. Tolerances were fixed in
+ * advance.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { thorough } from "../../../cases.fixture.ts";
@@ -18,7 +21,7 @@ after(closeWorkers);
 const lan = (nodes: number) => networks.lan({ nodes, rtt: 1e-4 });
 
 thorough(
-  "even rounds are ahead of the law by some half a round: within 5 % of a thousand nodes, not of a hundred",
+  "periodic rounds beat the model by about half a round, which is within 5% for 1000 nodes but not for 100",
   async () => {
     const result = await study({ system: (p) => gossipOn({ network: lan(p.nodes) }) })
       .sweep({ nodes: [100, 1000] })
@@ -28,17 +31,14 @@ thorough(
       const { low = 0, high = 0 } = measures.untilAllKnow ?? {};
       const law = comparisons[0].prediction ?? 0;
       assert.equal(comparisons[0].verdict === "agrees", point.nodes === 1000, `${point.nodes} nodes`);
-      assert.ok(
-        high < law + 0.1 && low > law - 1,
-        `${point.nodes} nodes: ${low} to ${high}, by the law ${law}`,
-      );
+      assert.ok(high < law + 0.1 && low > law - 1, `${point.nodes} nodes: ${low} to ${high}, model ${law}`);
     }
   },
 );
 
 type Ctx = Parameters<typeof gossip.boot>[0];
 
-/** The same context, but that a round lasts an exponential time. */
+/** Wraps a context so that round lengths are exponentially distributed. */
 const atRandom = (ctx: Ctx): Ctx =>
   ({
     self: ctx.self,
@@ -50,7 +50,7 @@ const atRandom = (ctx: Ctx): Ctx =>
   }) satisfies Partial<Ctx> as unknown as Ctx;
 
 thorough(
-  "what is left of the difference is the evenness of rounds: calls at random moments follow the law",
+  "with exponential round lengths, the simulation matches the model, so periodic rounds explain the gap",
   () => {
     const random = erased({
       ...gossip,
@@ -70,12 +70,12 @@ thorough(
         runs.map((own) => own[name]),
         0.9999,
       );
-      assert.ok(low <= law[name] && law[name] <= high, `${name}: ${low} to ${high}, by the law ${law[name]}`);
+      assert.ok(low <= law[name] && law[name] <= high, `${name}: ${low} to ${high}, model ${law[name]}`);
     }
   },
 );
 
-test("rounds together: push and pull take as many as the formula says", () => {
+test("with synchronized rounds, push and pull take as many rounds as the model predicts", () => {
   for (const [nodes, runs] of [
     [100, 60],
     [4000, 12],

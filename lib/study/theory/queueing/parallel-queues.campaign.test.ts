@@ -1,4 +1,7 @@
-/** Whether a load is carried where requests spread over many servers: each hears a part of them only. */
+/**
+ * Tests the steady-state diagnosis with many parallel queues, each of which sees only a small part of a run's
+ * requests.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { ms } from "../../../core/units.ts";
@@ -11,7 +14,10 @@ import { study } from "../../study.ts";
 
 after(closeWorkers);
 
-/** Servers of 100 requests a second each, behind a dispatcher without network between. */
+/**
+ * Sweeps the load on servers that each handle 100 requests per second, behind a dispatcher with no network
+ * delay.
+ */
 async function rows(servers: number, policy: string, loads: readonly number[]): Promise<readonly StudyRow[]> {
   const result = await study({
     system: balancer({
@@ -27,7 +33,7 @@ async function rows(servers: number, policy: string, loads: readonly number[]): 
   return result.rows;
 }
 
-test("100 servers, requests spread at random: M/M/1 each up to load 0.9, and overload is told from filling", async () => {
+test("100 randomly routed servers match M/M/1 up to 90% load, and warm-up is not mistaken for overload", async () => {
   const [easy, busy, over] = await rows(100, "random", [0.8, 0.9, 1.05]);
   for (const [row, truth] of [
     [easy, 0.05],
@@ -38,10 +44,10 @@ test("100 servers, requests spread at random: M/M/1 each up to load 0.9, and ove
     assert.ok(latency !== null && Math.abs(latency.mean / truth - 1) < 0.08, `${row.key}: ${latency?.mean}`);
   }
   assert.equal(over.state, "unstable");
-  assert.match(over.reason ?? "", /^the servers are 100 % busy/);
+  assert.match(over.reason ?? "", /^demand on the server pool is at least 105% of its capacity/);
 });
 
-test("policies that look at queues are settled sooner, and overload is overload for them too", async () => {
+test("round robin, two choices, and shortest-queue are steady at 90% load and unstable at 105%", async () => {
   for (const [servers, policy] of [
     [2, "round-robin"],
     [10, "d-choices"],

@@ -1,6 +1,6 @@
 /**
- * The engine's own nodes against queueing theory: M/M/1, M/D/1, M/M/c and M/G/1 at ρ = 0.5, 0.8 and 0.9, and the
- * coverage of our intervals over 1,000 experiments run through the engine.
+ * Compares a simulated node with M/M/1, M/D/1, M/M/c, and M/G/1 at ρ = 0.5, 0.8, and 0.9. Also checks the
+ * coverage of confidence intervals over 1,000 experiments.
  */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -54,7 +54,7 @@ const cases = [
 ];
 
 for (const { name, time, cores, model, inputs } of cases) {
-  test(`${name} built from the engine's node agrees with its closed form`, async () => {
+  test(`a node configured as ${name} agrees with the closed form`, async () => {
     const result = await study({
       title: name,
       system: served(time, cores),
@@ -76,7 +76,7 @@ for (const { name, time, cores, model, inputs } of cases) {
   });
 }
 
-test("95 % intervals cover the truth in 92.5–97.5 % of 1,000 experiments; the naive formula in under half", () => {
+test("95% confidence intervals cover the true mean in 92.5% to 97.5% of 1,000 experiments, and naive i.i.d. intervals in under half", () => {
   const rho = 0.7;
   const truth = models.mm1({ arrivalRate: rho / SERVICE, serviceTime: SERVICE }).responseTime;
   const [system, arrivals] = [served(exponential(SERVICE)), load()({ rho })];

@@ -1,6 +1,6 @@
 /**
- * Stations against their formulas: processor sharing, priorities with and without interruption, bounded queues, losses.
- * The formulas' measures are the station's own, so this is also the test that such measures are estimated right.
+ * Compares stations with queueing models: processor sharing, preemptive and non-preemptive priorities,
+ * bounded queues, and loss systems. This also tests the estimation of protocol-specific metrics.
  */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -30,7 +30,7 @@ const run = {
 type Point = { readonly load: number; readonly scv: number };
 type Compared = readonly [model: ComparableModel, options: Pick<CompareOptions<Point>, "map" | "inputs">];
 
-/** Every comparison at every point must agree within 5 %, stated before any run. */
+/** Asserts that every comparison at every point agrees within 5%, a tolerance fixed in advance. */
 async function agrees(
   title: string,
   settings: object,
@@ -56,7 +56,7 @@ async function agrees(
 
 const poisson = (load: number): WorkloadSpec => workload.poisson(load / SERVICE);
 
-test("sharing is M/G/1-PS: the mean response does not know the law of the service", async () => {
+test("processor sharing matches M/G/1-PS, whose mean response time is insensitive to the service distribution", async () => {
   const inputs = (p: Point) => ({ arrivalRate: p.load / SERVICE, serviceTime: SERVICE });
   const map = { commitLatency: "responseTime", busyServers: "utilisation" };
   await agrees("sharing", { discipline: "sharing" }, poisson, { load: [0.8], scv: [0, 4] }, [
@@ -69,7 +69,7 @@ for (const [discipline, model] of [
   ["priority", models.mg1Priority],
   ["preemptive", models.mg1Preemptive],
 ] as const) {
-  test(`${discipline}: reads before writes as in Cobham's formulas, both ranks`, async () => {
+  test(`${discipline}: response times of high-priority reads and low-priority writes match Cobham's formulas`, async () => {
     const inputs = (rank: number) => (p: Point) => ({
       arrivalRates: [p.load / ms(1.5), p.load / ms(1.5)],
       serviceTimes: [ms(0.5), SERVICE],
@@ -88,7 +88,7 @@ for (const [discipline, model] of [
   });
 }
 
-test("no more places than servers is Erlang's loss system, whatever the law of the service", async () => {
+test("a station with no waiting room matches Erlang B for any service distribution", async () => {
   const inputs = (p: Point) => ({ arrivalRate: p.load / SERVICE, serviceTime: SERVICE, servers: 4 });
   const map = { refusedShare: "blocking", busyServers: "inSystem" };
   await agrees("loss", { servers: 4, places: 4 }, poisson, { load: [3], scv: [0, 4] }, [
@@ -97,7 +97,7 @@ test("no more places than servers is Erlang's loss system, whatever the law of t
   ]);
 });
 
-test("a bounded queue is M/M/c/K: who is refused, and how long the others take, past saturation too", async () => {
+test("a bounded queue matches M/M/c/K in blocking probability and latency, at and beyond saturation", async () => {
   const inputs = (p: Point) => ({
     arrivalRate: p.load / SERVICE,
     serviceTime: SERVICE,
@@ -111,7 +111,7 @@ test("a bounded queue is M/M/c/K: who is refused, and how long the others take, 
   ]);
 });
 
-test("many servers are M/G/∞, several are M/M/c", async () => {
+test("1000 servers match M/G/∞, and four servers match M/M/c", async () => {
   const at = (p: Point) => ({ arrivalRate: p.load / SERVICE, serviceTime: SERVICE });
   await agrees("many", { servers: 1000 }, poisson, { load: [3], scv: [1, 4] }, [
     models.mmInf,
@@ -123,15 +123,15 @@ test("many servers are M/G/∞, several are M/M/c", async () => {
   ]);
 });
 
-test("a fixed number of clients who think is the closed network of one station: alone, busy, and full", async () => {
-  const think = ms(10); // 11 clients would keep the station busy if none ever waited
+test("a closed loop with think time matches mean value analysis at low, medium, and saturating load", async () => {
+  const think = ms(10); // Without queueing, 11 clients would saturate the station.
   const inputs = (p: Point) => ({ demands: [SERVICE], thinkTime: think, customers: p.load });
   const map = { commitLatency: "responseTime", throughput: "throughput", busyServers: "utilisation" };
   const clients = (load: number): WorkloadSpec => workload.closed(load, { think: exponential(think) });
   await agrees("closed", {}, clients, { load: [1, 5, 20], scv: [1] }, [models.closedMva, { map, inputs }]);
 });
 
-test("requests that go onward make a Jackson network: half of those served go on around three stations", async () => {
+test("a ring of three stations that forward half of their requests matches a Jackson network", async () => {
   const result = await study({
     title: "network",
     system: station({

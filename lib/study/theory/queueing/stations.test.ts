@@ -1,4 +1,7 @@
-/** Stations: measures of their own beside a formula, and settings that are refused; `stations-theory` tries all kinds. */
+/**
+ * Tests a station's own metrics against a model, and the rejection of invalid settings.
+ * `stations-theory.campaign.test.ts` covers all kinds of station.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { thorough } from "../../../cases.fixture.ts";
@@ -16,44 +19,41 @@ const SERVICE = ms(1);
 const served = (settings: object) =>
   station({ network: network.lan({ nodes: 1, rtt: 0 }), serviceTime: SERVICE, ...settings });
 
-thorough(
-  "a bounded queue is M/M/c/K: who is refused, and how long the others take, past saturation",
-  async () => {
-    const result = await study({
-      title: "bounded",
-      system: served({ servers: 2, places: 6 }),
-      workload: workload.poisson(2 / SERVICE),
+thorough("a saturated bounded queue matches M/M/c/K in blocking probability and latency", async () => {
+  const result = await study({
+    title: "bounded",
+    system: served({ servers: 2, places: 6 }),
+    workload: workload.poisson(2 / SERVICE),
+  })
+    .compareWith(models.mmck, {
+      tolerance: 0.05,
+      map: { refusedShare: "blocking", commitLatency: "responseTime" },
+      inputs: () => ({ arrivalRate: 2 / SERVICE, serviceTime: SERVICE, servers: 2, capacity: 6 }),
     })
-      .compareWith(models.mmck, {
-        tolerance: 0.05,
-        map: { refusedShare: "blocking", commitLatency: "responseTime" },
-        inputs: () => ({ arrivalRate: 2 / SERVICE, serviceTime: SERVICE, servers: 2, capacity: 6 }),
-      })
-      .run({
-        seed: 11,
-        precision: 0.02,
-        operations: 5000,
-        workers: 1,
-        progress: false,
-        measure: ["refusedShare", "commitLatency"],
-      });
-    assert.deepEqual(
-      result.rows[0].comparisons.map(({ measure, verdict }) => [measure, verdict]),
-      [
-        ["refusedShare", "agrees"],
-        ["commitLatency", "agrees"],
-      ],
-    );
-  },
-);
+    .run({
+      seed: 11,
+      precision: 0.02,
+      operations: 5000,
+      workers: 1,
+      progress: false,
+      measure: ["refusedShare", "commitLatency"],
+    });
+  assert.deepEqual(
+    result.rows[0].comparisons.map(({ measure, verdict }) => [measure, verdict]),
+    [
+      ["refusedShare", "agrees"],
+      ["commitLatency", "agrees"],
+    ],
+  );
+});
 
-test("settings that could not move a station's result are refused, with what they need", () => {
+test("a station rejects settings that have no effect and names the missing prerequisite", () => {
   const bare = (settings: object) => () =>
     station({ network: network.lan({ nodes: 1, rtt: 0 }), ...settings });
   assert.throws(bare({ discipline: "sharing" }), {
     name: "DomainError",
-    message: 'station: discipline must have a serviceTime to have an effect, got "sharing"',
+    message: 'station: discipline must be used with a serviceTime to have an effect, got "sharing"',
   });
-  assert.throws(bare({ servers: 3 }), /servers must have a serviceTime to have an effect, got 3/);
+  assert.throws(bare({ servers: 3 }), /servers must be used with a serviceTime to have an effect, got 3/);
   assert.throws(() => served({ servers: 4, places: 3 }), /places must be >= servers 4, got 3/);
 });

@@ -1,4 +1,7 @@
-/** How long replicas need to agree after a partition, and what their comparisons cost: formula and simulation. */
+/**
+ * Compares simulated anti-entropy with its model: the convergence time after a partition, and the repair
+ * traffic.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
@@ -12,7 +15,7 @@ import { protocolNamed } from "../../../protocols/index.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { study } from "../../study.ts";
 
-/** Stated before the run, for all figures here. */
+/** Tolerance for all comparisons in this file, fixed in advance. */
 const TOLERANCE = 0.1;
 const interval = 0.1;
 const sides: Readonly<Record<string, readonly number[][]>> = {
@@ -31,13 +34,13 @@ function storeOf(store: string, nodes: number, more: object = {}) {
   return dynamoStore({ ...given, replicas: nodes, read: 1, write: 1, antiEntropy: interval });
 }
 
-test("the time until replicas agree is that of the Markov chain, with an answer and without", async () => {
+test("convergence time matches the Markov model for push and push-pull exchanges", async () => {
   const { rows } = await study({
     system: ({ parted, store }: { parted: string; store: string }) =>
       storeOf(store, sizeOf(parted), {
         faults: [fault.partition({ groups: sides[parted], at: 1, lasts: 30 })],
       }),
-    // A write every 2 s, the last 1 s before the end: within a side all is known by then.
+    // One write every 2 s. The last is 1 s before the partition heals, so each side has converged by then.
     workload: ({ parted }) => {
       const clients = Array.from({ length: sizeOf(parted) }, (_, node) => `node ${node}`);
       return workload.deterministic(perSecond(0.5), { clients, timeout: 0.9 });
@@ -72,7 +75,7 @@ test("the time until replicas agree is that of the Markov chain, with an answer 
   }
 });
 
-test("comparisons cost a message of all keys from each replica in an interval", () => {
+test("anti-entropy traffic is one message with all keys per replica per interval", () => {
   const [replicas, keys, payload] = [3, 20, 100];
   const load = workload.poisson(200, { reads: 0.5, keys, payload, clients: ["node 0", "node 1", "node 2"] });
   const traffic = (store: string, measure: string): number =>
@@ -83,7 +86,8 @@ test("comparisons cost a message of all keys from each replica in an interval", 
     }).own[measure];
   const formula = (keyBytes: number): number =>
     models.antiEntropyRepair({ replicas, here: 1, interval, keys, keyBytes }).traffic;
-  // A register tells its key, what it has seen of three origins, its tag and its value; a store a key and a version.
+  // A CRDT register sends its key, a three-entry version vector, its tag, and its value. The store sends a
+  // key and a version.
   for (const [measured, predicted] of [
     [traffic("crdt", "gossipTraffic"), formula(8 * (1 + 3 + 4) + payload)],
     [traffic("dynamo-store", "repairTraffic"), formula(16)],

@@ -1,4 +1,4 @@
-/** The replicated log against its formulas; each tolerance was stated before the run. */
+/** Compares the simulated replicated log with its models. Tolerances were fixed in advance. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -14,7 +14,7 @@ import { study } from "../../study.ts";
 
 const log = protocolNamed("log");
 
-test("linger and the farthest in-sync replica make the produce latency, within 5 %", async () => {
+test("produce latency is within 5% of the model of linger and the farthest in-sync replica", async () => {
   const network = networks.star({ rtts: [ms(1), ms(8), ms(2), ms(1)] });
   const { rows } = await study({
     system: ({ acks, linger }: { acks: string; linger: number }) =>
@@ -29,7 +29,7 @@ test("linger and the farthest in-sync replica make the produce latency, within 5
       assert.equal(verdict, "agrees", `${JSON.stringify(point)}: ${measure}: ${error}`);
 });
 
-test("under load, batches also wait for the follower's next fetch and for the window, within 10 %", () => {
+test("waits for the follower's next fetch and the in-flight window are within 10% of the model", () => {
   for (const inFlight of [1, 5, 1000])
     for (const rate of [20, 1000]) {
       const system = buildSystem(log, {
@@ -59,17 +59,17 @@ test("under load, batches also wait for the follower's next fetch and for the wi
     }
 });
 
-test("a consumer that was paused is up to date again when the formula says, within 5 %", () => {
+test("a paused consumer's catch-up is within 5% of the model", () => {
   const given = { arrivalRate: 600, pause: 10, workTime: 0.001 };
   const system = buildSystem(log, {
     network: networks.lan({ nodes: 5, rtt: ms(0.5) }),
     work: given.workTime,
     consumerSession: 100,
-    pollRecords: 20, // those of a poll are done together: small ones come near one by one,
+    pollRecords: 20, // Small polls approximate one record at a time.
     faults: [fault.pause({ node: 4, at: 5, lasts: given.pause })],
   });
   const load = workload.deterministic(given.arrivalRate, { clients: "node 3" });
-  // Each record waits for as long as the backlog is: the areas under both are the same.
+  // By Little's law, the total wait of all records equals the area under the backlog curve.
   let waited = 0;
   const observation = (_name: string, value: number): void => {
     waited += value;

@@ -1,4 +1,7 @@
-/** The formula of primary and backups beside its simulation, in each mode, asked at the primary and elsewhere. */
+/**
+ * Compares simulated primary-backup replication with its model in each mode, with clients at the primary and
+ * at a backup.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
@@ -13,11 +16,11 @@ import { study } from "../../study.ts";
 
 after(closeWorkers);
 
-/** Stated before the run, as for the other models by message flows. */
+/** Fixed in advance, and the same as for the other message-flow models. */
 const TOLERANCE = 0.05;
 const MODES = ["asynchronous", "semi-synchronous", "synchronous"] as const;
 
-test(`latency within ${100 * TOLERANCE} % in every mode`, async () => {
+test(`latency is within ${100 * TOLERANCE}% of the model in every replication mode`, async () => {
   const result = await study({
     title: "primary and backups",
     system: (p: { mode: (typeof MODES)[number]; asked: number }) =>

@@ -1,4 +1,4 @@
-/** A failover by each detector, beside the formula: detect, promote, redirect. */
+/** Compares simulated failover with the model (detect, promote, redirect) for each failure detector. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
@@ -14,15 +14,15 @@ import { study } from "../../study.ts";
 
 after(closeWorkers);
 
-/** Stated before the first run. */
+/** Fixed in advance. */
 const TOLERANCE = 0.1;
 const [interval, oneWay] = [0.1, 0.001];
 
-/** By detector: its settings, and how long after a heartbeat it trusts the primary. */
+/** Each detector's settings, and how long it trusts the primary after a heartbeat. */
 const DETECTORS = {
   "fixed-timeout": { settings: { failoverTimeout: 0.5 }, patience: 0 },
   "nfd-e": { settings: { failoverTimeout: 0.2, margin: 0.4 }, patience: 0.5 },
-  // φ = 1 is 1.2816 deviations above the mean.
+  // φ = 1 corresponds to 1.2816 standard deviations above the mean.
   "phi-accrual": {
     settings: { failoverTimeout: 0.2, threshold: 1, minDeviation: 0.2 },
     patience: 0.1 + 1.2816 * 0.2,
@@ -30,7 +30,7 @@ const DETECTORS = {
 } as const;
 type Name = keyof typeof DETECTORS;
 
-test(`clients are served again when the formula says, within ${100 * TOLERANCE} %, whichever detector decides`, async () => {
+test(`failover time is within ${100 * TOLERANCE}% of the model for each failure detector`, async () => {
   const faults = [fault.crash({ node: 0, mttf: uniform(5, 5 + interval), mttr: "1 h" })];
   const result = await study({
     title: "failover",
@@ -64,6 +64,6 @@ test(`clients are served again when the formula says, within ${100 * TOLERANCE} 
     assert.equal(
       comparisons[0].verdict,
       "agrees",
-      `${point.detector}: ${measures.everyoneServedAfterCrash?.mean}, by the formula ${comparisons[0].prediction}`,
+      `${point.detector}: ${measures.everyoneServedAfterCrash?.mean}, model ${comparisons[0].prediction}`,
     );
 });

@@ -1,4 +1,4 @@
-/** Replicated registers beside their formulas: tolerances stated before the run. */
+/** Compares simulated replicated registers (ABD, chain replication, and CRAQ) with their models. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
@@ -15,7 +15,7 @@ import { study } from "../../study.ts";
 
 after(closeWorkers);
 
-/** Stated before the run, for loads up to half of what the busiest processor can take. */
+/** Fixed in advance, for loads up to 50% utilization of the busiest CPU. */
 const TOLERANCE = 0.03;
 
 const everywhere = (nodes: number): string[] => Array.from({ length: nodes }, (_, i) => `node ${i}`);
@@ -29,7 +29,7 @@ async function assertAgrees(model: unknown, system: SystemSpec, load: WorkloadSp
   assert.equal(verdict, "agrees", `error ${error}`);
 }
 
-test(`ABD: reads and writes within ${100 * TOLERANCE} %, with and without write-back, jitter and disks`, async () => {
+test(`ABD latency is within ${100 * TOLERANCE}% of the model, with and without disks and optional write-back`, async () => {
   const lan = networks.lan({ nodes: 5, rtt: ms(2), jitter: 0.3, order: "datagram" });
   const load = (rate: number, reads: number) =>
     workload.poisson(rate, { reads, keys: 1_000_000, clients: everywhere(5) });
@@ -41,7 +41,7 @@ test(`ABD: reads and writes within ${100 * TOLERANCE} %, with and without write-
   );
 });
 
-test(`chains and CRAQ: updates and queries within ${100 * TOLERANCE} %, at any node`, async () => {
+test(`chain replication and CRAQ latencies are within ${100 * TOLERANCE}% of the models, with clients at any node`, async () => {
   const network = networks.lan({ nodes: 5, rtt: ms(2), jitter: 0.1 });
   const load = (rate: number) =>
     workload.poisson(rate, { reads: 0.5, keys: 1_000_000, clients: everywhere(4) });

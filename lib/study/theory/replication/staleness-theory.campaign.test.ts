@@ -1,4 +1,7 @@
-/** How old reads are: what the judge counts of runs, against their histories read by the definition, the formula, and drawing lots. */
+/**
+ * Checks the staleness monitor against a brute-force count over the history, the analytical model, and Monte
+ * Carlo sampling.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
@@ -16,7 +19,7 @@ import { simulateRun } from "../../../simulation/timed/run.ts";
 
 type Given = Readonly<Record<string, unknown>>;
 
-/** A run's history, and what the judge counted in it. */
+/** Simulates a run and returns its history and the staleness monitor's counts. */
 function judged(name: string, given: Given, load: ReturnType<typeof workload.poisson>, operations: number) {
   const monitor = new StalenessMonitor();
   const protocol = protocolNamed(name);
@@ -29,7 +32,10 @@ function judged(name: string, given: Given, load: ReturnType<typeof workload.poi
   return { history, counted: monitor.result() };
 }
 
-/** Every read against every write of its key that had ended before it; `placed` is the order that the store gives writes. */
+/**
+ * Counts stale reads by brute force, comparing each read with every write of its key that completed before it
+ * began. `placed` gives a write's position in the store's version order.
+ */
 function byDefinition(history: readonly HistoryRow[], placed: (write: HistoryRow) => number) {
   const writes = new Map(history.filter(({ kind }) => kind === "write").map((row) => [row.id, row]));
   const counts = { reads: 0, staleReads: 0, versionsMissed: 0, secondsStale: 0 };
@@ -54,7 +60,10 @@ const jittery = (nodes: number) =>
 const byClock = ({ invoked }: HistoryRow): number => invoked;
 const beside = (...nodes: readonly number[]) => nodes.map((node) => `node ${node}`);
 
-/** Stores that order writes by the clock of the node that was asked; a primary orders them as they come to it. */
+/**
+ * The stores under test, each with its version order. Most order writes by the coordinator's clock, but a
+ * primary orders them by arrival.
+ */
 const STORES: readonly (readonly [string, Given, readonly string[], (write: HistoryRow) => number])[] = [
   ["quorum-store", { network: jittery(4), replicas: 3, read: 1, write: 2 }, beside(3), byClock],
   ["quorum-store", { network: jittery(6), replicas: 5, read: 2, write: 1 }, beside(0, 5), byClock],
@@ -87,7 +96,7 @@ const STORES: readonly (readonly [string, Given, readonly string[], (write: Hist
 ];
 
 for (const [name, given, clients, placed] of STORES)
-  test(`${name}, clients at ${clients}: many writes at the same time hide no stale read`, () => {
+  test(`${name}, clients at ${clients}: the monitor finds every stale read despite concurrent writes`, () => {
     const load = workload.poisson(600, { clients: clients as never, reads: 0.5, keys: 2 });
     const { history, counted } = judged(name, given, load, 3000);
     const expected = byDefinition(history, placed);
@@ -96,7 +105,10 @@ for (const [name, given, clients, placed] of STORES)
     assert.ok(Math.abs(counted.secondsStale / expected.secondsStale - 1) < 1e-9);
   });
 
-/** Messages of a mean of 10 ms drawn one by one: the share of reads that miss a write which had ended. */
+/**
+ * Estimates by Monte Carlo the fraction of reads that miss a completed write. Message delays are independent
+ * and exponential with a mean of 10 ms.
+ */
 function drawnShare(n: number, r: number, w: number, writeRate: number, reads: number): number {
   const random = new RandomStream(1, 2, 3, 4);
   const exponentially = (mean: number): number => -mean * Math.log(1 - random.uniform());
@@ -119,7 +131,8 @@ function drawnShare(n: number, r: number, w: number, writeRate: number, reads: n
     while (begun[next] < time) next++;
     let newest = next;
     while (begun[newest] < until) newest++;
-    // From the newest write back: one that was seen, or one that had ended and was not.
+    // Scan back from the newest write until one was seen (a fresh read) or had completed unseen (a stale
+    // read).
     for (let at = newest - 1; at >= 0; at--) {
       if (first.some((replica) => writes[at].reached[replica] <= asked[replica])) break;
       if (writes[at].ended >= time) continue;
@@ -131,7 +144,7 @@ function drawnShare(n: number, r: number, w: number, writeRate: number, reads: n
 }
 const READ_RATE = 100;
 
-test("the share of stale reads is that of drawn lots at any rate of writes, by the formula and in the simulation", () => {
+test("the model and the simulation match the Monte Carlo fraction of stale reads at several write rates", () => {
   for (const [n, r, w, writeRate] of few([
     [3, 1, 2, 200],
     [3, 1, 1, 800],

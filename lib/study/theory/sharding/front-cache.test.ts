@@ -1,6 +1,6 @@
 /**
- * A front cache: the store on the engine beside the small-cache theorem, Che's approximation and the exact sum of Zipf's law,
- * each tolerance stated before its run.
+ * Compares a simulated front cache with the small-cache theorem, Che's approximation, and the exact Zipf sum.
+ * Tolerances were fixed in advance.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -23,7 +23,7 @@ const KEYS = 1000;
 const ZIPF = popularity.zipf(KEYS);
 const QUICK = { serviceTime: 0 } as const;
 
-/** Share of the reads that the cache answered once it was full: those that took no time. */
+/** Returns the hit rate after the cache has warmed up. Hits are the reads that took no time. */
 function hitShare({ history, outcome }: RunResult): number {
   const isHit = ({ invoked, completed }: HistoryRow): boolean => completed === invoked;
   const reads = history.filter(({ kind }) => kind === "read");
@@ -40,14 +40,14 @@ function hitsOf(frontCache: "lru" | "perfect", frontKeys: number, reads: number)
   );
 }
 
-/** The whole 95 % interval within so much of the prediction. */
+/** Asserts that the whole 95% confidence interval lies within the tolerance of the prediction. */
 function agrees(values: readonly number[], predicted: number, tolerance: number, what: string): void {
   const { low, high } = replicationInterval(values);
   const told = `${what}: ${low} to ${high}, predicted ${predicted} ± ${100 * tolerance} %`;
   assert.ok(low >= predicted * (1 - tolerance) && high <= predicted * (1 + tolerance), told);
 }
 
-test("hits: the perfect cache by the sum of Zipf's law, least recently used by Che: within 2 %", () => {
+test("hit rates are within 2% of the Zipf sum for a perfect cache, and of Che's approximation for LRU", () => {
   for (const [kind, reads] of few([
     ["lru", 0.7],
     ["perfect", 1],
@@ -59,8 +59,9 @@ test("hits: the perfect cache by the sum of Zipf's law, least recently used by C
   }
 });
 
-test("where Che's formula misses: keys that miss again before their first answer, and writes that are long under way", () => {
-  // 500 operations a second, 10 ms a request: two in ten times that the hottest key is asked for, a write of it is under way.
+test("Che's approximation overestimates the hit rate when fills and writes stay in flight for long", () => {
+  // At 500 operations per second and 10 ms per request, 20% of the requests for the hottest key overlap a
+  // write to it.
   const settings = { keySpace: KEYS, frontKeys: 100, serviceTime: 1e-2, serviceScv: 0 };
   const load = workload.poisson(500, { popularity: ZIPF, reads: 0.7 });
   const run = runStore(41, settings, load, { operations: 8000 });
@@ -74,7 +75,7 @@ interface Placed {
   readonly slots: number;
 }
 
-/** The server of every key by the layout alone. */
+/** Returns the owner of each key, computed from the layout without a simulation. */
 function ownersOf(placed: Placed): number[] {
   const network = networks.lan({ nodes: SERVERS + 1, rtt: 0 });
   const { settings } = shardedStore({ network, keySpace: KEYS, ...placed });
@@ -83,7 +84,7 @@ function ownersOf(placed: Placed): number[] {
   return Array.from({ length: KEYS }, (_, key) => map.at(layout.positionOf(key)).owner);
 }
 
-/** How many of some keys the fullest server owns. */
+/** Returns the largest number of the given keys that any one server owns. */
 function mostAt(owners: readonly number[], keys: readonly number[]): number {
   const loads = new Array<number>(SERVERS + 1).fill(0);
   for (const key of keys) loads[owners[key]]++;
@@ -95,23 +96,29 @@ const FRONT = { frontKeys: ENTRIES, frontCache: "perfect" } as const;
 const { worstKeys, worstImbalance } = smallCache({ nodes: SERVERS, entries: ENTRIES });
 const WORST = Math.round(worstKeys);
 
-test("what the fullest server has done is what misses of its keys: counted one by one, under four placements", () => {
+test("the busiest server's load equals the cache misses on its keys, under four placements", () => {
   const load = workload.poisson(1000, { popularity: popularity.uniform(WORST), reads: 1 });
   for (const placement of ["rendezvous", "ring", "jump", "modulo"] as const) {
     const placed = { placement, slots: 5000 };
     const settings = { keySpace: KEYS, ...QUICK, ...placed, ...FRONT };
     const { outcome, history } = runStore(SERVERS + 1, settings, load, { operations: 6000 });
     const missing = history.map(({ key }) => key).filter((key) => key >= ENTRIES);
-    const first = 6000 - Number(outcome.hits) - missing.length; // misses of keys that were not yet in the cache
+    const first = 6000 - Number(outcome.hits) - missing.length; // Cold misses.
     assert.ok(first >= ENTRIES && first <= 1.5 * ENTRIES, `${first} first misses`);
     assert.equal(outcome.served, missing.length + first);
     const most = mostAt(ownersOf(placed), missing);
     const busiest = Number(outcome.busiestServed);
-    assert.ok(busiest >= most && busiest <= most + 15, `${placement}: ${busiest}, of keys outside ${most}`);
+    assert.ok(
+      busiest >= most && busiest <= most + 15,
+      `${placement}: ${busiest} served, ${most} for uncached keys`,
+    );
   }
 });
 
-/** Load of the fullest server over the whole load, hits included, divided by the servers; one number a seed. */
+/**
+ * Returns, for each seed, the busiest server's load divided by the offered load per server. The offered load
+ * includes cache hits.
+ */
 function imbalances(front: Readonly<Record<string, number | string>>, law: PopularitySpec): number[] {
   const load = workload.poisson(1000, { popularity: law, reads: 1 });
   const settings = { placement: "rendezvous", slots: 5000, keySpace: KEYS, ...QUICK, ...front } as const;
@@ -122,9 +129,10 @@ function imbalances(front: Readonly<Record<string, number | string>>, law: Popul
 }
 
 thorough(
-  "a cache of n ln n keys: the fullest server is below the theorem's bound under its worst load and all around it",
+  "with a cache of n ln n keys, the busiest server stays below the theorem's bound at and around the worst-case load",
   () => {
-    // The bound is of the mean over placements (with n → ∞, of nearly all); another number of slots is another placement.
+    // The bound applies to the mean over placements, and to nearly all placements as n → ∞. Each slot count
+    // gives a different placement.
     const placements = Array.from({ length: 60 }, (_, i) =>
       ownersOf({ placement: "rendezvous", slots: 5000 + 50 * i }),
     );
@@ -136,27 +144,27 @@ thorough(
       const { high } = replicationInterval(over(asked));
       assert.ok(high < worstImbalance, `${asked} keys: up to ${high}, bound ${worstImbalance}`);
     }
-    // Near it where it should be; some placements are above it all the same.
+    // The bound is nearly tight at the worst-case load, and some individual placements exceed it.
     const worst = replicationInterval(over(WORST));
     assert.ok(worst.low > 0.85 * worstImbalance && worst.mean > replicationInterval(over(ENTRIES + 20)).mean);
     assert.ok(Math.max(...over(WORST)) > worstImbalance);
-    // Zipf's law is no worse than the worst, with either cache; without one it is far above the bound.
+    // A Zipf load stays below the bound with either cache, and is far above it without one.
     assert.ok(replicationInterval(imbalances(FRONT, ZIPF)).high < worstImbalance);
     assert.ok(replicationInterval(imbalances({ frontKeys: ENTRIES }, ZIPF)).high < worstImbalance);
     assert.ok(replicationInterval(imbalances({}, ZIPF)).low > 1.5 * worstImbalance);
   },
 );
 
-test("a cache far too small: the adversary asks one key more than it holds, and the formula says so", () => {
+test("with a tiny cache, the worst case is one key more than the cache holds, as the model predicts", () => {
   const worst = smallCache({ nodes: SERVERS, entries: 2 });
   const ran = imbalances({ frontKeys: 2, frontCache: "perfect" }, popularity.uniform(3));
-  // By hand n/(c + 1), whatever the placement.
+  // The imbalance is n/(c + 1) for any placement.
   agrees(ran, SERVERS / 3, 0.05, "one key more");
   assert.equal(worst.worstKeys, 3);
   assert.ok(Math.abs(worst.worstImbalance / (SERVERS / 3) - 1) < 0.05, `${worst.worstImbalance}`);
 });
 
-test("a hit costs the front's time and nothing else; all hits saturate the front at one over it", () => {
+test("a hit costs only frontTime, so the cache saturates at 1/frontTime", () => {
   const cost = { keySpace: 10, frontKeys: 10, frontTime: 2e-3, ...QUICK };
   const slow = runStore(3, cost, workload.poisson(1, { keys: 10, reads: 1 }), { operations: 500 });
   const taken = slow.history.slice(-300).map(({ invoked, completed }) => completed - invoked);
@@ -165,7 +173,7 @@ test("a hit costs the front's time and nothing else; all hits saturate the front
   assert.ok(Math.abs((4000 - 30) / full.seconds - 500) < 10, `${4000 / full.seconds} a second`);
 });
 
-test("reads, writes and moves through one cache: the history is linearizable", () => {
+test("the history stays linearizable with a cache and concurrent reads, writes, and moves", () => {
   const settings = { keySpace: 50, frontKeys: 10, planInterval: 0.1, imbalance: 0.05, serviceTime: 1e-3 };
   const load = workload.closed(30, { popularity: popularity.zipf(50), reads: 0.6 });
   const run = runStore(5, settings, load, { operations: 6000 });
@@ -173,7 +181,7 @@ test("reads, writes and moves through one cache: the history is linearizable", (
   assert.equal(linearizable(run.history).verdict, "linearizable");
 });
 
-test("a cache that cannot be is refused, and a store of fewer keys than servers, over which a resize would spread them", () => {
+test("rejects invalid cache settings and a store with fewer keys than servers", () => {
   const refuse = (settings: Readonly<Record<string, number>>, message: string): void => {
     const load = workload.poisson(1);
     assert.throws(() => runStore(4, { keySpace: 8, ...settings }, load, { operations: 1 }), { message });
@@ -181,8 +189,8 @@ test("a cache that cannot be is refused, and a store of fewer keys than servers,
   refuse({ frontKeys: 9 }, "sharded-store: frontKeys must be <= keySpace 8, got 9");
   refuse(
     { frontKeys: 2, routers: 2 },
-    "sharded-store: routers must be 1 with frontKeys, one door for all, got 2",
+    "sharded-store: routers must be 1 with frontKeys, so that every request passes through the same cache, got 2",
   );
   refuse({ keySpace: 2, startServers: 2 }, "sharded-store: keySpace must be >= servers 3, got 2");
-  refuse({ frontTime: 1 }, "sharded-store: frontTime must have frontKeys to have an effect, got 1");
+  refuse({ frontTime: 1 }, "sharded-store: frontTime must be used with frontKeys to have an effect, got 1");
 });

@@ -1,4 +1,4 @@
-/** Sharded stores as the study of re-sharding runs them: one move, one change of size, or a monitor that evens out. */
+/** Helpers that simulate a sharded store with a single move, a resize, or automatic rebalancing. */
 import { fault } from "../../../core/faults.ts";
 import { networks } from "../../../core/networks.ts";
 import type { WorkloadSpec } from "../../../core/system.ts";
@@ -9,7 +9,7 @@ import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
 
 type Given = Omit<Parameters<typeof shardedStore>[0], "network">;
 
-/** A store on a fast LAN; `nodes` counts the router. */
+/** Simulates a store on a fast LAN. `nodes` includes the router. */
 export function runStore(
   nodes: number,
   given: Given,
@@ -32,7 +32,7 @@ export function runStore(
   return simulateRun(protocolNamed("sharded-store"), system, load, { seed, operations, history: "keep" });
 }
 
-/** Answered operations per second between two times. */
+/** Returns the rate of successful operations between two times. */
 export function rateBetween(history: readonly HistoryRow[], from: number, to: number): number {
   let answered = 0;
   for (const { completed, outcome } of history)

@@ -1,6 +1,4 @@
-/**
- * Re-sharding: the store on the engine beside the formulas of `models/sharding`, each tolerance stated before its run.
- */
+/** Compares simulated resharding with the models in `models/sharding`. Tolerances were fixed in advance. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { keySampler, popularity } from "../../../core/key-popularity.ts";
@@ -24,7 +22,7 @@ const KEYS = 1000;
 const LAW = popularity.zipf(KEYS);
 const SERVICE = 1e-3;
 
-/** Share of the operations at each server, from the layout and the law alone. */
+/** Returns each server's fraction of the operations, computed from the layout and the key distribution. */
 function shares(servers: number, placement: "range" | "rendezvous"): number[] {
   const given = { placement, keySpace: KEYS, ...(placement === "range" ? {} : { slots: 100 }) } as const;
   const { settings } = shardedStore({ network: networks.lan({ nodes: servers + 1, rtt: 0 }), ...given });
@@ -39,7 +37,7 @@ function shares(servers: number, placement: "range" | "rendezvous"): number[] {
   return sums;
 }
 
-test("a hot shard saturates at μ over its share of the operations: within 3 %", () => {
+test("a hot shard limits throughput to μ divided by its fraction of the operations, within 3%", () => {
   for (const placement of ["range", "rendezvous"] as const) {
     const load = workload.closed(150, { popularity: LAW, reads: 0.9 });
     const slots = placement === "range" ? {} : { slots: 100 };
@@ -51,23 +49,24 @@ test("a hot shard saturates at μ over its share of the operations: within 3 %",
   }
 });
 
-test("the hot-shard formula is a mean over placements: one placement lies within two deviations of it", () => {
+test("a single placement lies within two standard deviations of the hot-shard model's mean", () => {
   const model = hotShard({ keys: KEYS, nodes: 5, nodeCapacity: 1 / SERVICE });
   const { probability } = keySampler(LAW);
-  // The hottest key's node gets each other key with chance 1/n.
+  // The hottest key's node gets each other key with probability 1/n.
   let squares = 0;
   for (let key = 1; key < KEYS; key++) squares += probability(key) ** 2;
   const deviation = Math.sqrt(squares * (1 / 5) * (4 / 5));
   const largest = Math.max(...shares(5, "rendezvous"));
   assert.ok(Math.abs(largest - 1 / (model.maxThroughput * SERVICE)) < 2 * deviation);
-  // Ranges are no random placement: the hot keys are neighbours, and the formula is far too hopeful.
+  // Range placement keeps the hot keys together, so the model, which assumes random placement, is far too
+  // optimistic.
   assert.ok(1 / SERVICE / Math.max(...shares(5, "range")) < 0.7 * model.maxThroughput);
 });
 
 const VALUE = 10_000;
 const COPY = 2e7;
 
-test("a move takes its bytes over the rate of the copy; writes meanwhile make it longer: within 5 %", () => {
+test("a move's duration and bytes are within 5% of the model, with and without concurrent writes", () => {
   const settings = {
     keySpace: KEYS,
     valueBytes: VALUE,
@@ -75,7 +74,7 @@ test("a move takes its bytes over the rate of the copy; writes meanwhile make it
     copyRate: COPY,
     chunkBytes: 20_000,
   };
-  // Writes of the moved half, so many that a fifth of the copy's rate is written again.
+  // Writes to the moving range dirty data at 0% or 20% of the copy rate.
   for (const share of [0, 0.2]) {
     const writes = (share * COPY) / 8 / VALUE;
     const load = workload.poisson(200, { keys: KEYS, reads: 1 - (4 * writes) / 200 });
@@ -96,7 +95,7 @@ test("a move takes its bytes over the rate of the copy; writes meanwhile make it
   }
 });
 
-test("where the formula misses: writes to few keys are copied again once a round, not once a write", () => {
+test("the model overestimates a move with hot-key writes, which are recopied once per round rather than per write", () => {
   const settings = {
     keySpace: KEYS,
     valueBytes: VALUE,
@@ -113,7 +112,7 @@ test("where the formula misses: writes to few keys are copied again once a round
     copyShare: 1,
     writeBandwidth: 0.4 * COPY,
   });
-  // 100 writes a second of 10 kB are 0.4 of the copy's rate, but nearly all of them are to ten keys.
+  // 100 writes of 10 kB per second are 40% of the copy rate, but nearly all go to ten keys.
   const law = popularity.hot(KEYS, { share: 0.99, hotKeys: 10 });
   const load = workload.poisson(100, { popularity: law });
   const { outcome } = runStore(3, settings, load, { operations: 900, order: ["move", 0, 1] });
@@ -122,12 +121,12 @@ test("where the formula misses: writes to few keys are copied again once a round
   assert.ok(duration > (0.5 * KEYS * VALUE * 8) / COPY);
 });
 
-test("the copy takes its share of a saturated port from the requests, no more: within 5 %", () => {
+test("a copy takes only its configured fraction of a saturated link from the requests, within 5%", () => {
   const bandwidth = 1e8;
   const settings = { keySpace: KEYS, valueBytes: VALUE, serviceTime: 1e-5, copyRate: 0.3 * bandwidth };
-  // A window wide enough that the copy never waits for its own acknowledgements behind the answers in the port.
+  // The window is wide enough that the copy never stalls while its messages queue behind replies on the link.
   const wide = { ...settings, copyWindow: 16 };
-  // Reads of the keys that stay: all that the copy costs them is the port.
+  // Read only keys that do not move, so that the copy affects them only through the link.
   const load = workload.closed(60, { keys: 250, reads: 1, payload: VALUE });
   const run = runStore(3, wide, load, { operations: 5000, bandwidth, order: ["move", 250, 1] });
   const [from, to] = [numberOf(run.outcome.firstPlan), numberOf(run.outcome.lastDone)];
@@ -144,12 +143,12 @@ test("the copy takes its share of a saturated port from the requests, no more: w
   near(before, bandwidth / 8 / (VALUE + 64), 0.02, "before");
   near(kept, model.throughputKept, 0.05, "kept");
   near(rateBetween(run.history, to + 0.05, run.seconds - 0.05), before, 0.02, "after");
-  // Nothing in the formula queues: here the last chunk and the hand-over stand behind sixty answers each.
+  // The model ignores queueing. Here, the last chunk and the handoff each wait behind sixty replies.
   const queue = (60 * (VALUE + 64) * 8) / bandwidth;
   const late = to - from - model.duration;
   assert.ok(late > 0.5 * queue && late < 2.5 * queue, `${late} s late, ${queue} s of queue`);
-  // Where the formula misses: with two chunks under way the copy stands in the port's queue like an answer, and gets less
-  // than its share; "whenever it is needed" does not hold of a FIFO port.
+  // With only two chunks in flight, the copy queues behind replies and gets less than its fraction. The model
+  // assumes that the bandwidth is always available, which is not true of a FIFO link.
   const narrow = runStore(3, settings, load, { operations: 5000, bandwidth, order: ["move", 250, 1] });
   const longer = numberOf(narrow.outcome.lastDone) - numberOf(narrow.outcome.firstPlan);
   assert.ok(longer > 1.3 * model.duration, `${longer} against ${model.duration}`);
@@ -165,12 +164,12 @@ test("modulo moves n/(n + 1) of the data where consistent placements move 1/(n +
   };
   const model = keysMoved({ nodesBefore: 4, nodesAfter: 5 });
   near(moved("modulo"), model.moduloShare, 0.02, "modulo");
-  // 600 slots are a sample: two deviations of a share of 0.2 are 16 % of it.
+  // With only 600 slots, two standard deviations of a fraction of 0.2 are 16% of it.
   near(moved("rendezvous"), model.consistentShare, 0.16, "rendezvous");
   near(moved("jump"), model.consistentShare, 0.16, "jump");
 });
 
-test("the monitor splits and moves what is hot: throughput comes to n·μ less the imbalance it accepts", () => {
+test("rebalancing splits and moves hot ranges until throughput reaches n·μ, less the tolerated imbalance", () => {
   const servers = 4;
   const settings = {
     keySpace: KEYS,
@@ -182,13 +181,14 @@ test("the monitor splits and moves what is hot: throughput comes to n·μ less t
   const load = workload.closed(200, { popularity: LAW, reads: 0.9 });
   const run = runStore(servers + 1, settings, load, { operations: 30_000 });
   assert.ok(numberOf(run.outcome.moves) >= 3);
-  // Loads counted in 0.3 s are noisy, some 6 % a server: on top of the imbalance, and now and then a move more.
+  // Loads measured over 0.3 s have about 6% noise per server. This adds to the imbalance and sometimes causes
+  // an extra move.
   const after = rateBetween(run.history, 0.6 * run.seconds, run.seconds - 0.1);
   const most = servers / SERVICE;
   assert.ok(after > (most / 1.15) * 0.94 && after < 1.02 * most, `${after} /s of ${most} /s`);
 });
 
-test("one key hotter than a server can serve: no move helps, and the monitor leaves it", () => {
+test("rebalancing does not move a single key that overloads its server", () => {
   const law = popularity.hot(KEYS, { share: 0.8 });
   const settings = {
     keySpace: KEYS,
@@ -198,7 +198,7 @@ test("one key hotter than a server can serve: no move helps, and the monitor lea
     valueBytes: 1000,
   };
   const run = runStore(5, settings, workload.closed(100, { popularity: law }), { operations: 8000 });
-  // All else of its range, a quarter of the other keys, is too little to be worth a move.
+  // The rest of its range, a quarter of the other keys, has too little load to be worth moving.
   assert.equal(run.outcome.moves, 0);
   const share = 0.8 + (0.2 * (KEYS / 4 - 1)) / (KEYS - 1);
   near(rateBetween(run.history, 0.3, 0.95 * run.seconds), 1 / SERVICE / share, 0.05, "bound of one key");

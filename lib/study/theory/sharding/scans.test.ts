@@ -1,4 +1,6 @@
-/** Scans through the sharded store: how many pieces they meet, what that costs, and that they stay right while ranges move. */
+/**
+ * Tests scans in the sharded store: their fan-out, their latency, and their correctness while ranges move.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { few, thorough } from "../../../cases.fixture.ts";
@@ -20,45 +22,43 @@ const KEYS = 1200;
 const SERVERS = 6;
 const scans = (longest: number) => popularity.scan(popularity.uniform(KEYS), { longest });
 
-thorough(
-  "pieces that a scan meets, in ranges and in slots of hashes: within 3 % of the formula",
-  async () => {
-    for (const [placement, output] of few([
-      ["modulo", "hashParts"],
-      ["range", "rangeParts"],
-    ] as const)) {
-      const result = await study({
-        title: "scans",
-        system: shardedStore({
-          network: network.lan({ nodes: SERVERS + 1, rtt: ms(1) }),
-          keySpace: KEYS,
-          placement,
-          ...(placement === "range" ? {} : { slots: 60 }),
-        }),
-        workload: (p: { readonly longest: number }) =>
-          workload.poisson(100, { reads: 1, popularity: scans(p.longest) }),
-        units: { longest: "one" },
+thorough("scan fan-out is within 3% of the model for range and hash placement", async () => {
+  for (const [placement, output] of few([
+    ["modulo", "hashParts"],
+    ["range", "rangeParts"],
+  ] as const)) {
+    const result = await study({
+      title: "scans",
+      system: shardedStore({
+        network: network.lan({ nodes: SERVERS + 1, rtt: ms(1) }),
+        keySpace: KEYS,
+        placement,
+        ...(placement === "range" ? {} : { slots: 60 }),
+      }),
+      workload: (p: { readonly longest: number }) =>
+        workload.poisson(100, { reads: 1, popularity: scans(p.longest) }),
+      units: { longest: "one" },
+    })
+      .sweep({ longest: few([100, 10]) })
+      .compareWith(models.scanFanOut, {
+        tolerance: 0.03,
+        map: { partsPerRequest: output },
+        inputs: (p) => ({ keys: KEYS, longest: p.longest, ranges: SERVERS, slots: 60 }),
       })
-        .sweep({ longest: few([100, 10]) })
-        .compareWith(models.scanFanOut, {
-          tolerance: 0.03,
-          map: { partsPerRequest: output },
-          inputs: (p) => ({ keys: KEYS, longest: p.longest, ranges: SERVERS, slots: 60 }),
-        })
-        .run({ seed: 4, progress: false, measure: "partsPerRequest", precision: 0.01, operations: 4000 });
-      for (const row of result.rows)
-        assert.equal(row.comparisons[0].verdict, "agrees", JSON.stringify([row.point, row.comparisons[0]]));
-    }
-  },
-);
+      .run({ seed: 4, progress: false, measure: "partsPerRequest", precision: 0.01, operations: 4000 });
+    for (const row of result.rows)
+      assert.equal(row.comparisons[0].verdict, "agrees", JSON.stringify([row.point, row.comparisons[0]]));
+  }
+});
 
-test("a scan takes as long as its slowest part, and a server as long as its keys need", () => {
+test("a scan takes as long as its slowest part, whose time grows with its number of keys", () => {
   const settings = { keySpace: 100, serviceTime: 1e-3, serviceScv: 0, scanTime: 1e-4 };
   const load = workload.poisson(5, {
     reads: 1,
     popularity: popularity.scan(popularity.uniform(100), { longest: 100 }),
   });
-  // Two servers with 50 keys each, and nobody else about: a round trip, a service, and what further keys take.
+  // With two idle servers of 50 keys each, a scan takes a round trip, one service time, and the scan time of
+  // each further key.
   const run = runStore(3, settings, load, { operations: 300, seed: 1 });
   let checked = 0;
   for (const { key, invoked, completed } of run.history) {
@@ -70,7 +70,7 @@ test("a scan takes as long as its slowest part, and a server as long as its keys
   assert.ok(checked > 30);
 });
 
-test("scans and writes while ranges move, servers crash and messages are lost: linearizable in the first key, all answered", () => {
+test("scans and writes all succeed and are linearizable on the first key, despite moves, crashes, and message loss", () => {
   const faults = [
     fault.crash({ node: 2, at: 2, until: 3 }),
     fault.loss({ probability: 0.02, at: 1, until: 6 }),
@@ -87,7 +87,7 @@ test("scans and writes while ranges move, servers crash and messages are lost: l
   assert.equal(linearizable(run.history).verdict, "linearizable");
 });
 
-test("who reads one key at a time refuses scans, and scans need reads", () => {
+test("a protocol that reads one key at a time rejects scans", () => {
   const load = workload.poisson(10, { reads: 1, popularity: scans(5) });
   const asked = study({
     title: "raft",
@@ -96,6 +96,6 @@ test("who reads one key at a time refuses scans, and scans need reads", () => {
   });
   return assert.rejects(asked.run({ seed: 1, progress: false }), {
     name: "UsageError",
-    message: /popularity must be of single keys, got a scan: the protocol reads one key at a time/,
+    message: /popularity must not be a scan, because the protocol reads only one key at a time/,
   });
 });

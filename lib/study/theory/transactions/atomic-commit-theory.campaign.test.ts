@@ -1,4 +1,4 @@
-/** The formulas of atomic commit beside its simulation: latency, the slowest participant's work in it, and blocking. */
+/** Compares simulated atomic commit with its models of latency and blocking. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
@@ -17,10 +17,13 @@ import { simulateRun } from "../../../simulation/timed/run.ts";
 
 const protocol = protocolNamed("atomic-commit");
 
-/** Stated before the runs: of one coordinator the formula is exact but for waits; acceptors it takes to be slow together. */
+/**
+ * Fixed in advance. With one coordinator, the model is exact except for queueing. With acceptors, it also
+ * assumes that their delays are correlated.
+ */
 const TOLERANCE = { coordinator: 0.03, acceptors: 0.1 };
 
-test("latency of 2 to 50 participants on even and uneven disks", () => {
+test("latency matches the model for 2 to 50 participants, with constant and variable fsync times", () => {
   const load = workload.poisson(2, { clients: "node 0", timeout: 30 });
   for (const variant of COMMIT_VARIANTS)
     for (const [participants, isEven, colocated] of few(
@@ -32,7 +35,7 @@ test("latency of 2 to 50 participants on even and uneven disks", () => {
       ] as const,
       2,
     )) {
-      if (participants === 50 && variant !== "presumed-abort" && variant !== "paxos") continue; // they take long
+      if (participants === 50 && variant !== "presumed-abort" && variant !== "paxos") continue; // Too slow.
       const toleratedFaults = variant.endsWith("paxos") ? 1 : 0;
       const nodes = participants + (colocated ? 0 : 2 * toleratedFaults + 1);
       const system = atomicCommit({
@@ -56,7 +59,7 @@ test("latency of 2 to 50 participants on even and uneven disks", () => {
     }
 });
 
-test("latency of every variant over one to five regions of measured round trips", () => {
+test("latency of every variant matches the model across one to five regions with measured round trips", () => {
   const regions = ["Frankfurt", "London", "Washington DC", "Dallas", "Tokyo"];
   const load = workload.poisson(5, { clients: "node 0", timeout: 30 });
   for (const variant of COMMIT_VARIANTS)
@@ -85,7 +88,7 @@ test("latency of every variant over one to five regions of measured round trips"
     }
 });
 
-test("a coordinator that dies blocks as many as the formula says, for as long, among 2 to 50 participants", () => {
+test("the number and duration of transactions blocked by coordinator crashes match the model for 2 to 50 participants", () => {
   const [oneWay, write, timeToFailure, timeToRepair, arrivalRate] = [ms(5), ms(1), 1, 0.5, 50];
   const uncertaintyWindow = 2 * oneWay + 2 * write;
   const expected = models.commitBlocking({ uncertaintyWindow, timeToFailure, timeToRepair, arrivalRate });
@@ -103,11 +106,12 @@ test("a coordinator that dies blocks as many as the formula says, for as long, a
     });
     const load = workload.poisson(arrivalRate, { clients: "node 0", timeout: 30 });
     const { own } = simulateRun(protocol, system, load, { seed: 1, operations });
-    // Of what is begun while the coordinator is down only the first participant hears, and soon aborts.
+    // A transaction that starts while the coordinator is down reaches only its first participant, which soon
+    // aborts.
     const up = 1 - expected.unavailability;
     const votes = operations * (up * participants + 1 - up);
     const blocked = operations * up * expected.blockedShare;
-    // Those in its window when it dies are blocked together.
+    // All transactions in the uncertainty window of a crash block together, which increases the variance.
     const error = Math.sqrt(blocked * (1 + arrivalRate * uncertaintyWindow));
     const counted = (own.blockedShare * votes) / participants;
     assert.ok(Math.abs(counted - blocked) < 4 * error, `${participants}: ${counted} blocked, not ${blocked}`);

@@ -1,4 +1,7 @@
-/** What a transaction costs: counted in the simulation, given by the formula, and printed in the papers. */
+/**
+ * Checks the message and write costs of a transaction across the simulation, the model, and the published
+ * papers.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { disk } from "../../../core/machines.ts";
@@ -24,7 +27,7 @@ interface Case {
 
 const isPaxos = (variant: CommitVariant): boolean => variant.endsWith("paxos");
 
-/** Every variant among some sizes; acceptors that stand with participants need as many. */
+/** Yields every variant at each size. Colocated acceptors need at least as many participants as acceptors. */
 function* cases(sizes: readonly number[], faults: readonly number[]): Generator<Case> {
   for (const variant of COMMIT_VARIANTS)
     for (const participants of sizes)
@@ -35,18 +38,21 @@ function* cases(sizes: readonly number[], faults: readonly number[]): Generator<
               yield { variant, participants, toleratedFaults, colocated, coordinator };
 }
 
-/** What is counted of transactions that come one after the other from node 0. */
+/** Counts from a run of sequential transactions started at node 0. */
 interface Counted {
-  /** By transaction that was begun: who voted otherwise than yes. */
+  /** Numbers of "no" and read-only votes, by transaction. */
   readonly votes: ReadonlyMap<number, { readonly noVoters: number; readonly readers: number }>;
   readonly messages: number;
   readonly forced: number;
   readonly lazy: number;
-  /** Message delays until the last participant knew of the last transaction but one. */
+  /** Message delays until every participant learned the outcome of the second-to-last transaction. */
   readonly delays: number;
 }
 
-/** The links take a second and the disks next to nothing, so that seconds are message delays. */
+/**
+ * Simulates transactions and counts their costs. Links take 1 s and disks almost no time, so seconds equal
+ * message delays.
+ */
 function count(given: Case, operations: number): Counted {
   const nodes: CommitNode[] = [];
   const votes = new Map<number, { noVoters: number; readers: number }>();
@@ -98,11 +104,11 @@ function count(given: Case, operations: number): Counted {
   return { votes, messages: sent, forced, lazy, delays };
 }
 
-test("the simulation sends, forces and writes exactly what the formula says, in as many delays", () => {
+test("simulated messages, forced and lazy writes, and message delays match the model exactly", () => {
   for (const given of cases([2, 3, 8], [0, 1, 3])) {
     const costs = models.commitCosts({ ...given, colocated: given.colocated ? "yes" : "no" });
     const { messages, forced, lazy, delays } = count(given, 3);
-    // The run ends with the answer to the fourth, which nobody has acknowledged yet.
+    // The run ends at the reply to the fourth transaction, before its acknowledgments.
     const expected = [
       4 * costs.messages + 3 * costs.acknowledgements,
       3 * costs.forcedWrites,
@@ -116,10 +122,10 @@ test("the simulation sends, forces and writes exactly what the formula says, in 
   }
 });
 
-test("aborts and readers cost what the formula says, transaction by transaction", () => {
+test("the costs of aborts and read-only participants match the model for each transaction", () => {
   const operations = 60;
   for (const given of cases([2, 5], [0, 1])) {
-    if (given.colocated && isPaxos(given.variant)) continue; // who votes no may be an acceptor
+    if (given.colocated && isPaxos(given.variant)) continue; // A "no" voter may also be an acceptor.
     const readOnly = given.variant === "three-phase" || isPaxos(given.variant) ? 0 : 0.3;
     const { votes, ...counted } = count({ ...given, noVotes: 0.2, readOnly }, operations);
     const expected = { messages: 0, forced: 0, lazy: 0 };
@@ -127,7 +133,7 @@ test("aborts and readers cost what the formula says, transaction by transaction"
       const cast = votes.get(transaction);
       const isLast = transaction === operations;
       if (cast === undefined) {
-        // Whom the client asks cannot commit: nobody else hears of it.
+        // The node that received the request voted no, so no other node saw the transaction.
         const isForced = given.variant === "two-phase" || given.variant === "presumed-commit";
         if (!isLast) expected[isForced ? "forced" : "lazy"]++;
         continue;
@@ -149,7 +155,7 @@ test("aborts and readers cost what the formula says, transaction by transaction"
 test("Gray and Lamport 2006, Fig. 4: messages, delays and stable writes of N participants and F faults", () => {
   for (const given of cases([2, 3, 4, 5, 6, 7, 8, 9, 10, 50], [0, 1, 2, 7])) {
     const { variant, participants: n, toleratedFaults: f, colocated } = given;
-    if (given.coordinator === "site") continue; // theirs stands apart from the one that begins
+    if (given.coordinator === "site") continue; // The paper's coordinator is not the initiator.
     const costs = models.commitCosts({ ...given, colocated: colocated ? "yes" : "no" });
     const printed: Partial<Record<CommitVariant, readonly [apart: number, together: number]>> = {
       "two-phase": [3 * n - 1, 3 * n - 3],

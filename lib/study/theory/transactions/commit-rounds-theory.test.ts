@@ -1,4 +1,4 @@
-/** The formula of commits by their rounds, compared with Spanner and Percolator as they are simulated. */
+/** Compares the round-counting commit model with simulated Spanner and Percolator. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { disk } from "../../../core/machines.ts";
@@ -10,7 +10,7 @@ import { percolator, spanner } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 
-test("Spanner: a commit over several groups takes what its rounds take, and as many writes", () => {
+test("Spanner's multi-group commit matches the model's latency and number of writes", () => {
   for (const writes of [2, 3, 5]) {
     const system = spanner({
       // A server for each group, the time server, and the client's node.
@@ -38,12 +38,12 @@ test("Spanner: a commit over several groups takes what its rounds take, and as m
     });
     const { commitTime } = long.own;
     assert.ok(Math.abs(commitTime - commitLatency) < 1e-9, `${commitTime} is not ${commitLatency}`);
-    // Leaders also write when they begin.
+    // Take the difference of two runs to exclude the writes that leaders make at startup.
     assert.equal((long.diskWrites - short.diskWrites) / 20, storageWrites);
   }
 });
 
-test("Percolator: one lock after the other, or all at once", () => {
+test("Percolator's commit latency matches the model with sequential and parallel prewrites", () => {
   const [roundTrip, writeTime] = [ms(10), ms(1)];
   for (const prewrites of ["sequential", "parallel"] as const)
     for (const writes of [1, 3, 4]) {
@@ -72,9 +72,9 @@ test("Percolator: one lock after the other, or all at once", () => {
         writeTime,
         clockTime: roundTrip,
       });
-      // Before its commit a transaction gets its start and reads each key.
+      // Before committing, a transaction gets its start timestamp and reads each key.
       const expected = (1 + writes) * roundTrip + commitLatency;
-      // The first one also waits until the server of time stamps has written the range that it gives out.
+      // Skip the first transaction, which also waits for the timestamp oracle to persist its range.
       for (const { invoked, completed } of history.slice(1))
         assert.ok(
           Math.abs(completed - invoked - expected) < 1e-9,

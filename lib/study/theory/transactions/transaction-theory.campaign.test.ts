@@ -1,4 +1,4 @@
-/** Formulas of transactions under contention against the simulated store, message by message. */
+/** Compares models of transactions under contention with message-level simulations. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { disk } from "../../../core/machines.ts";
@@ -17,7 +17,7 @@ const near = (value: number, expected: number, relative: number, what: string): 
 const load = { transactionSize: 6, keys: 900 } as const;
 const arrivalRate = 80;
 
-/** Clients beside a node that keeps no keys: every access is a round trip of 10 ms. */
+/** Simulates clients at a node that stores no keys, so that every access takes a 10 ms round trip. */
 function simulate(concurrency: "locking" | "optimistic") {
   const network = networks.lan({ nodes: 4, oneWay: ms(5) });
   const scheme = concurrency === "locking" ? { deadlocks: "detection" as const } : {};
@@ -29,7 +29,7 @@ function simulate(concurrency: "locking" | "optimistic") {
   return { own, latency: times.reduce((a, b) => a + b, 0) / times.length };
 }
 
-// From the request to prepare at a server: its write, the vote, the coordinator's write, the decision.
+// The commit time covers the participant's write, its vote, the coordinator's write, and the decision.
 const { holdTime, executionTime } = models.lockHoldTime({
   transactionSize: load.transactionSize,
   roundTrip: ms(10),
@@ -37,19 +37,19 @@ const { holdTime, executionTime } = models.lockHoldTime({
 });
 const given = { ...load, arrivalRate, holdTime, executionTime };
 
-test("locking: latency within 2 %, locks that are waited for within 10 % of the simulated store's", () => {
+test("the two-phase locking model is within 2% on latency and 10% on blocking probability", () => {
   const { own, latency } = simulate("locking");
   const formula = models.twoPhaseLocking(given);
   near(formula.commitLatency, latency, 0.02, "latency");
   near(formula.blockingProbability, own.lockWaitShare, 0.1, "waits");
 });
 
-test("optimistic: tries within 5 % of the simulated store's", () => {
+test("the optimistic concurrency model is within 5% on attempts per transaction", () => {
   const { own } = simulate("optimistic");
   near(models.optimisticControl(given).attempts, 1 + own.restarts, 0.05, "tries");
 });
 
-test("the wait for a lock is that of those who got it: the others gave up after the timeout", () => {
+test("the mean lock wait covers only requests that got the lock, not those that timed out", () => {
   const network = networks.lan({ nodes: 2, oneWay: ms(5) });
   const system = transactionStore({
     network,
@@ -59,7 +59,8 @@ test("the wait for a lock is that of those who got it: the others gave up after 
     deadlocks: "lock-timeout",
     lockTimeout: ms(5),
   });
-  // Beside the server a transaction holds the one key for a write of 11 ms. Who comes in the last 5 of them gets it.
+  // A colocated transaction holds the only key for an 11 ms write. Only requests that arrive in the last 5 ms
+  // get the lock.
   const arrivals = workload.poisson(10, { clients: "node 0", reads: 0, keys: 1 });
   const { own } = simulateRun(protocolNamed("transaction-store"), system, arrivals, {
     seed: 1,
@@ -69,7 +70,10 @@ test("the wait for a lock is that of those who got it: the others gave up after 
   near(own.lockWait, 0.0025, 0.1, "wait");
 });
 
-/** All transactions write the same two keys, one at each of two nodes, which tell one another what they have read. */
+/**
+ * Simulates Calvin with all transactions writing the same two keys. The keys are on two nodes, which exchange
+ * their reads.
+ */
 function simulateCalvin(asked: (where: typeof HOT) => WorkloadSpec, operations: number) {
   const system = calvin({ network: networks.lan({ nodes: 2, oneWay: ms(1) }) });
   return simulateRun(protocolNamed("calvin"), system, asked(HOT), { seed: 3, operations, history: "keep" });
@@ -77,19 +81,19 @@ function simulateCalvin(asked: (where: typeof HOT) => WorkloadSpec, operations: 
 const HOT = { clients: ["node 0", "node 1"], reads: 0, keys: 2, transactionSize: 2 } as const;
 const ordered = { agreementTime: ms(1), holdTime: ms(1), hotShare: 1 };
 
-test("deterministic order: latency within 3 % of the simulated one, at half the load that the hottest key bears", () => {
+test("the deterministic ordering model is within 3% on latency at half of the hot key's capacity", () => {
   const { history } = simulateCalvin((where) => workload.poisson(500, where), 40_000);
   const mean = history.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / history.length;
   near(models.deterministicOrder({ arrivalRate: 500, ...ordered }).commitLatency, mean, 0.03, "latency");
 });
 
-test("deterministic order: many clients get as much done as the hottest key bears, within 1 %, and none in vain", () => {
+test("with deterministic ordering, peak throughput is within 1% of the hot key's capacity, with no aborts", () => {
   const { throughput, operations } = simulateCalvin((where) => workload.closed(100, where), 10_000);
   near(models.deterministicOrder({ arrivalRate: 1, ...ordered }).throughputMax, throughput, 0.01, "most");
   assert.equal(operations.failed + operations.unknown, 0);
 });
 
-test("sagas: time, share undone and time half done within 2 % of the simulated ones", () => {
+test("the saga model is within 2% on duration, compensated fraction, and time partially applied", () => {
   const [services, failureShare, roundTrip] = [4, 0.2, ms(2)];
   const [stepTime, compensationTime] = [ms(8), ms(18)];
   const network = networks.lan({ nodes: services + 1, rtt: roundTrip });
@@ -104,6 +108,6 @@ test("sagas: time, share undone and time half done within 2 % of the simulated o
   });
   near(formula.sagaTime, own.sagaTime, 0.02, "time");
   near(1 - formula.commitShare, own.compensatedShare, 0.02, "undone");
-  // From the first step's end on, unless that one fails.
+  // A saga is partially applied from the end of its first step, unless that step fails.
   near(formula.sagaTime - stepTime - roundTrip, own.halfDoneTime, 0.02, "half done");
 });

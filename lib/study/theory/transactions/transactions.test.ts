@@ -1,4 +1,4 @@
-/** Studies of stores of transactions: weaker promises show anomalies, and a store that breaks its own is refused. */
+/** Tests that studies of transactional stores count the anomalies that weak isolation levels allow. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../../core/networks.ts";
@@ -23,7 +23,7 @@ const RUN = {
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 
-test("the share of transactions with an anomaly tells what a weaker isolation costs", async () => {
+test("the anomaly rate is zero under serializability and positive under weaker isolation", async () => {
   const shareOf = async (system: Parameters<typeof study>[0]["system"]): Promise<number> => {
     const { rows } = await study({ system, workload: load }).run(RUN);
     return rows[0].measures.anomalyShare?.mean ?? Number.NaN;

@@ -1,4 +1,4 @@
-/** Two-phase commit's formula beside its simulation: a small grid of sizes and places. */
+/** Compares simulated two-phase commit with its model over a small grid of sizes and placements. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
@@ -15,16 +15,16 @@ import { study } from "../../study.ts";
 
 after(closeWorkers);
 
-/** Stated before the run: at a load under which hardly anything waits the formula is exact but for that. */
+/** Fixed in advance. The model is exact except for queueing, which is negligible at this load. */
 const TOLERANCE = 0.02;
 const load = workload.poisson(2, { clients: "node 0" });
 
-test(`latency within ${100 * TOLERANCE} %, on a LAN and over the Atlantic`, async () => {
+test(`latency is within ${100 * TOLERANCE}% of the model on a LAN and across the Atlantic`, async () => {
   const result = await study({
     title: "two-phase commit",
     system: (p: { participants: number; replicas: number; place: string; coordinator: "site" | "one" }) => {
       const { participants, replicas, place, coordinator } = p;
-      // Every other node stands elsewhere: groups reach over both places.
+      // Every second node is remote, so replica groups span both sites.
       const rtts = Array.from({ length: participants * replicas }, (_, i) =>
         place === "far" && i % 2 === 0 ? ms(80) : ms(2),
       );
@@ -54,8 +54,8 @@ test(`latency within ${100 * TOLERANCE} %, on a LAN and over the Atlantic`, asyn
     assert.equal(comparisons[0].verdict, "agrees", `${JSON.stringify(point)}: error ${comparisons[0].error}`);
 });
 
-test("messages of a transaction, its entries in the logs among them: within 1 %, heartbeats and the last ones", () => {
-  // Of many keys, so that no log is idle: only those send heartbeats.
+test("messages per transaction, including log replication, are within 1% of the model", () => {
+  // Use enough keys to keep every log busy, because idle logs send heartbeats.
   const many = workload.poisson(2000, { clients: "node 0", keys: 30 });
   for (const [log, participants, coordinator] of [
     ["raft", 3, "one"],
