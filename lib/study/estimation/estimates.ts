@@ -48,7 +48,7 @@ export function estimateOf(
 }
 
 /** Returns a run's sample of a latency or other observed metric, or undefined if it has no values. */
-const sampleOf = (replication: Replication, name: string): LatencySample | undefined =>
+export const sampleOf = (replication: Replication, name: string): LatencySample | undefined =>
   replication.latencies[name as LatencyName] ?? replication.observed?.[name];
 
 function quantilesOf(

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
 import type { SystemSpec } from "../../core/system.ts";
 import { workload } from "../../core/workloads.ts";
-import { balancer, station } from "../../protocols/builders.ts";
+import { balancer, log, raft, station } from "../../protocols/builders.ts";
 import { compareDesigns } from "./designs.ts";
 
 const QUIET = { seed: 1, workers: 1, progress: false, operations: 2000 } as const;
@@ -37,6 +38,33 @@ test("the difference is the second design minus the first, also without control 
   const { difference } = differences[0];
   assert.ok(difference !== null && difference.low <= 25 && 25 <= difference.high, `${difference?.mean}`);
   assert.ok(difference.halfWidth < 5);
+});
+
+test("the difference in a quantile of a protocol's metric matches the quantiles of the designs", async () => {
+  const network = networks.lan({ nodes: 5, rtt: "0.1 ms" });
+  const { designs, differences } = await compareDesigns(
+    { A: log({ network, work: "2 ms" }), B: log({ network, work: "6 ms" }) },
+    { ...QUIET, workload: workload.poisson(100, { clients: "node 3" }), measure: "untilConsumed.p99" },
+  );
+  const [a, b] = designs.map(({ measures }) => measures["untilConsumed.p99"].mean);
+  const mean = differences[0].difference?.mean ?? Number.NaN;
+  assert.ok(Math.abs(mean / (b - a) - 1) < 0.02, `${mean}, not ${b - a}`);
+});
+
+test("the fraction of runs that never recover is compared as a fraction, and recovery quantiles are rejected", async () => {
+  const group = (timeout: number): SystemSpec =>
+    raft({
+      network: networks.lan({ nodes: 3, rtt: "1 ms" }),
+      electionTimeoutMin: timeout,
+      electionTimeoutMax: 2 * timeout,
+      faults: [fault.crash({ node: 0, at: 1 })],
+    });
+  const load = workload.poisson(50, { clients: "node 1", retry: 0.1, timeout: 5 });
+  const compare = (measure: string) =>
+    compareDesigns({ A: group(0.15), B: group(0.6) }, { ...QUIET, operations: 100, workload: load, measure });
+  const { differences } = await compare("leaderStandsNeverAfterCrash");
+  assert.equal(differences[0].difference?.mean, 0);
+  await assert.rejects(compare("leaderStandsAfterCrash.p50"), /statistic of \w+ must be mean, .* got p50$/);
 });
 
 test("comparing balancing policies needs less than a fifth of the runs of independent sampling", async () => {

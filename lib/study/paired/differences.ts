@@ -1,12 +1,12 @@
 /** Estimates the difference in a metric between two points simulated with common random numbers. */
-import { timeName } from "../../simulation/moment-names.ts";
+import { readMomentName, timeName } from "../../simulation/moment-names.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { LatencyHistogram } from "../../statistics/histogram.ts";
 import { type PairedInterval, pairedDifference, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
 import { quantileValues } from "../../statistics/quantile-values.ts";
-import { intervalOf } from "../estimation/estimates.ts";
+import { intervalOf, sampleOf } from "../estimation/estimates.ts";
 import {
   LATENCY_NAMES,
   type LatencyName,
@@ -26,24 +26,30 @@ const isLatency = (name: string): name is LatencyName => (LATENCY_NAMES as strin
 /** Returns a metric's value in a single run, or NaN if the run had nothing to measure. */
 export function valueIn(replication: Replication, { measure, statistic }: MeasureReference): number {
   const p = quantileOfLabel(statistic);
-  if (isLatency(measure)) {
-    const { moments, histogram } = replication.latencies[measure];
-    return p === undefined ? moments.mean : BucketCounts.fromJSON(histogram).quantile(p);
+  if (p !== undefined) {
+    const sample = sampleOf(replication, measure);
+    return sample === undefined ? Number.NaN : BucketCounts.fromJSON(sample.histogram).quantile(p);
   }
+  if (isLatency(measure)) return replication.latencies[measure].moments.mean;
   if ((SHARE_NAMES as string[]).includes(measure)) {
     const events = measure === "failedShare" ? replication.failed : replication.unknown + openIn(replication);
     return events / requestsIn(replication);
   }
   if ((SCALAR_NAMES as string[]).includes(measure)) return replication.scalars[measure as ScalarName];
-  return replication.own[measure] ?? replication.own[timeName(measure)] ?? Number.NaN;
+  const value = replication.own[measure] ?? replication.own[timeName(measure)] ?? Number.NaN;
+  // A run that never recovered has an infinite recovery time, and counts as 1 toward the "never" fraction.
+  const isNever = readMomentName(measure)?.never === true && !Number.isNaN(value);
+  return isNever ? Number(value === Number.POSITIVE_INFINITY) : value;
 }
 
 /** Returns one value per run, such that their mean estimates the metric. */
 function valuesOf(replications: readonly Replication[], reference: MeasureReference): number[] {
   const { measure, statistic } = reference;
   const p = quantileOfLabel(statistic);
-  if (!isLatency(measure) || p === undefined) return replications.map((one) => valueIn(one, reference));
-  const counted = replications.map((r) => BucketCounts.fromJSON(r.latencies[measure].histogram));
+  const samples = replications.flatMap((one) => sampleOf(one, measure) ?? []);
+  if (p === undefined || samples.length < replications.length)
+    return replications.map((one) => valueIn(one, reference));
+  const counted = samples.map(({ histogram }) => BucketCounts.fromJSON(histogram));
   return quantileValues(counted, p);
 }
 

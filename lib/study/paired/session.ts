@@ -145,6 +145,7 @@ export class Session {
     const protocols = protocolsOf(plans);
     refuseForeign(where, references, plans);
     refuseStrangeMoments(momentsAmong(references), plans);
+    rejectRecoveryQuantiles(where, references);
     const { warn } = options;
     const [journal, on] = [readJournal(where, options), readOn(where, options)];
     const { codes, portable } = await protocolCodes("study", protocols, { journal, warn });
@@ -219,6 +220,15 @@ export class Session {
       listener.done(`${this.where}: ${plans.length} points`);
     }
   }
+}
+
+/** Rejects quantiles of recovery times. A run has only one such time, so there are no quantiles to pair. */
+function rejectRecoveryQuantiles(where: string, references: readonly MeasureReference[]): void {
+  const found = references.find((one) => one.statistic !== "mean" && momentsAmong([one]).length > 0);
+  if (found !== undefined)
+    throw new DomainError(
+      `${where}: statistic of ${found.measure} must be mean, because a run has only one recovery time, got ${found.statistic}`,
+    );
 }
 
 function plansOf(
