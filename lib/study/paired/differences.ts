@@ -18,7 +18,7 @@ import {
 } from "../estimation/measures.ts";
 import type { Replication } from "../estimation/task.ts";
 import { openIn, requestsIn } from "../requests.ts";
-import { adjustDifferences } from "./known-luck.ts";
+import { adjustDifferences } from "./adjusted-differences.ts";
 import type { PairedPoint } from "./paired-run.ts";
 
 const isLatency = (name: string): name is LatencyName => (LATENCY_NAMES as string[]).includes(name);

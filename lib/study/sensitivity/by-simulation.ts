@@ -6,7 +6,7 @@ import type { MeasureReference } from "../estimation/measures.ts";
 import { differenceOf, valueIn } from "../paired/differences.ts";
 import type { PairedPoint } from "../paired/paired-run.ts";
 import type { Difference, Session } from "../paired/session.ts";
-import type { Evaluator, Outcomes } from "./respondent.ts";
+import type { Evaluator, Outcomes } from "./evaluator.ts";
 
 /**
  * Number of runs per sampled point. Two runs allow sampling noise to be separated from a parameter's effect.

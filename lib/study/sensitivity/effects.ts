@@ -7,8 +7,8 @@ import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { mergeWarnings } from "../diagnosis/warning-text.ts";
 import type { PointShape } from "../points.ts";
+import type { Outcomes } from "./evaluator.ts";
 import type { UncertainParameter, UncertainPoint } from "./ranges.ts";
-import type { Outcomes } from "./respondent.ts";
 
 /** A metric's value with one parameter at an end of its range, in SI units. */
 export interface RangeEnd {

@@ -5,8 +5,8 @@ import { samplePairs, type VarianceShare, varianceShares } from "../../statistic
 import { targetHalfWidthOf } from "../paired/paired-run.ts";
 import type { PointShape } from "../points.ts";
 import type { ParameterEffect } from "./effects.ts";
+import type { Evaluator } from "./evaluator.ts";
 import type { UncertainParameter, UncertainPoint } from "./ranges.ts";
-import type { Evaluator } from "./respondent.ts";
 
 /** A metric's value with every parameter at an end of its range. */
 export interface Corner {

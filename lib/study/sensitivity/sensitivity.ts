@@ -21,12 +21,12 @@ import { refuseIdleParameters } from "../plan.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { SensitivityAnswer } from "./answer.ts";
-import { modelEvaluator } from "./by-formula.ts";
+import { modelEvaluator } from "./by-model.ts";
 import { simulationEvaluator } from "./by-simulation.ts";
 import { effectsOf, pointsOf, swingOf, warningsOf } from "./effects.ts";
+import type { Evaluator, Outcomes } from "./evaluator.ts";
 import { cornersOf, sharesOf, unusedParameters } from "./interactions.ts";
 import { readRanges, type UncertainParameter, type UncertainPoint, type UncertainRange } from "./ranges.ts";
-import type { Evaluator, Outcomes } from "./respondent.ts";
 
 /** Options of a sensitivity analysis. */
 export interface SensitivityOptions extends DifferenceOptions {

@@ -11,7 +11,7 @@ import { thrownAt } from "../own-function.ts";
 import type { Difference, PairedSystems } from "../paired/session.ts";
 import type { PointShape } from "../points.ts";
 import { formulasFor } from "../sizing/formula.ts";
-import type { Evaluator, Outcomes } from "./respondent.ts";
+import type { Evaluator, Outcomes } from "./evaluator.ts";
 
 /**
  * Evaluates one metric with a model. `valueAt` returns the value, or a string that says why there is none.
