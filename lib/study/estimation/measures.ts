@@ -331,7 +331,7 @@ export function readMeasure(where: string, text: unknown): MeasureReference {
   const dot = text.indexOf(".");
   const written = dot < 0 ? text : text.slice(0, dot);
   const names = measureNames();
-  const key = names.includes(written) ? written : storedKey(OWN, written);
+  const key = names.includes(written) ? written : storedKey(PROTOCOL_METRICS, written);
   const measure = written === RESPONSE_TIME.name ? "commitLatency" : key;
   const statistic = dot < 0 ? "mean" : text.slice(dot + 1);
   const moment = readMomentName(measure);
