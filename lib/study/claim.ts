@@ -1,10 +1,10 @@
-/** Claims: what a notebook says it has shown, checked where it says so. */
+/** Assertions that let a notebook check each conclusion where it states it. */
 import { DomainError, show } from "../core/errors.ts";
 
 /**
- * States a claim: prints `holds: …` if the condition is true, and stops the notebook if it is false.
+ * Asserts a conclusion in a notebook. Prints `holds: …` if the condition is true, and throws otherwise.
  *
- * @throws DomainError when `holds` is false, or no truth value at all
+ * @throws DomainError if `holds` is false or is not a boolean, or if `text` is empty
  * @example
  * claim("twice two is four", 2 * 2 === 4); // => undefined
  */

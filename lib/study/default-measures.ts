@@ -1,4 +1,4 @@
-/** What a study measures first where its user does not say. */
+/** Chooses a study's main metrics when the user names none. */
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { roleLatencies } from "../simulation/role-names.ts";
@@ -9,20 +9,26 @@ import { type MeasureReference, momentsOf, ownMeasuresOf, referenceText } from "
 const COMMIT = { measure: "commitLatency", statistic: "mean" } as const;
 const CLIENT = { measure: "clientLatency", statistic: "mean" } as const;
 
-/** Without clients: the first moment of the protocol, or the first of its own measures. */
+/**
+ * Returns the default metric for a study without a workload: the time to the protocol's first recovery
+ * condition, or else its first protocol-specific metric.
+ */
 export function measuresOfUnasked(protocol: string): MeasureReference[] {
   const [first] = [...momentsOf(protocol), ...ownMeasuresOf(protocol)];
   return first === undefined ? [] : [{ measure: first, statistic: "mean" }];
 }
 
-/** The commit latency, unless models are compared and none predicts it: then what the first one predicts. */
+/**
+ * Returns the default metric for a study with a workload. This is the commit latency, unless the compared
+ * models all lack it, in which case it is the first metric that they predict.
+ */
 export function measuresOfAsked(compared: readonly CompareSpec[]): MeasureReference[] {
   const predicted = compared.flatMap((spec) => spec.map.map(({ reference }) => reference));
   const isPredicted = predicted.some((reference) => referenceText(reference) === COMMIT.measure);
   return predicted.length === 0 || isPredicted ? [COMMIT] : [predicted[0]];
 }
 
-/** Whether any client is remote from the node that it asks. */
+/** Returns whether any client sends its requests to a node other than the one it is colocated with. */
 function hasRemoteClients(system: SystemSpec, { clients }: WorkloadSpec): boolean {
   const { entry } = protocolNamed(system.protocol);
   return clients.some(({ at, share }) => {
@@ -31,12 +37,17 @@ function hasRemoteClients(system: SystemSpec, { clients }: WorkloadSpec): boolea
   });
 }
 
-/** Points that are looked at: a parameter that moves clients or leaders has few values. */
+/**
+ * Maximum number of points to check for remote clients. A sample is enough, because parameters that move
+ * clients or leaders have few values.
+ */
 const LOOKED_AT = 100;
 
 /**
- * Where clients are remote, they wait for longer than the commit takes, and that is what users feel: it comes first. Where they have
- * several roles, the latency of each follows.
+ * Extends the default metrics with client-side latencies.
+ *
+ * If clients are remote, they wait longer than the commit takes, so the client latency goes first. If the
+ * workload has several roles, the latency of each role is appended.
  */
 export function clientsFirst(
   asked: readonly MeasureReference[],
@@ -51,7 +62,7 @@ export function clientsFirst(
   return isRemote ? [CLIENT, ...measures] : measures;
 }
 
-/** An unknown place is left to the run, whose error names the point. */
+/** Returns false for an unknown client location. The run reports that error later, along with the point. */
 function isFromAfar({
   system,
   workload,

@@ -1,4 +1,7 @@
-/** Faults that recur forever are part of the steady state, so a run must contain them in their long-run proportion. */
+/**
+ * Sizes runs for recurring faults. Such faults are part of the steady state, so a run must contain them in
+ * their long-run proportion.
+ */
 import { meanOf } from "../core/distributions.ts";
 import type { FaultSpec } from "../core/fault-types.ts";
 import type { SystemSpec } from "../core/system.ts";
@@ -23,9 +26,9 @@ interface Lengths {
   readonly operations: number;
 }
 
-/** The longest default run for recurring faults, in requests. */
+/** Upper limit on the default run length for recurring faults, in requests. */
 const MOST_REQUESTS = 200_000;
-/** With this many periods in a run, an incomplete one hardly matters. */
+/** Number of fault periods in a run above which an incomplete period has a negligible effect. */
 const MANY_PERIODS = 20;
 
 export function faultCycles({ faults = [], network }: SystemSpec): FaultCycle[] {
@@ -46,20 +49,24 @@ function cycleOf(fault: FaultSpec, nodes: number): FaultCycle | null {
   return { name, period: meanOf(when.mttf) + lasts, lasts, first: null, sources, isMemoryless };
 }
 
-/** Seconds that a run must measure to represent a fault. A run starts with every node up, which must not matter. */
+/**
+ * Returns the seconds that a run must measure to represent a recurring fault. Every run starts with all nodes
+ * up, so it must be long enough to make that bias negligible.
+ */
 export const secondsFor = ({ period, lasts, first, sources, isMemoryless }: FaultCycle): number =>
   first !== null ? period : Math.max(10 * lasts, isMemoryless ? (2 * period) / sources : 3 * period);
 
 /**
- * Lengthens runs so that they represent the recurring faults. Scheduled faults get a whole number of periods. Returns
- * the given lengths if that would take too long; the diagnosis then warns.
+ * Lengthens the warm-up and the run so that they represent the recurring faults. For scheduled faults, the
+ * run covers a whole number of periods. If the result would be too long, returns the lengths unchanged, and
+ * the diagnosis warns later.
  *
  * @param rate requests per second
  */
 export function coveringFaults(lengths: Lengths, system: SystemSpec, rate: number): Lengths {
   const cycles = faultCycles(system);
   if (cycles.length === 0) return lengths;
-  // A longer warm-up would swallow faults that happen only once.
+  // Extend the warm-up only if all faults recur. Otherwise, a one-time fault could fall inside it.
   const allRecur = cycles.length === system.faults?.filter((fault) => !isPermanent(fault)).length;
   const start = allRecur ? Math.max(...cycles.map(({ first, lasts }) => first ?? 2 * lasts)) : 0;
   let warmUp = Math.max(lengths.warmUp, rate * start);
@@ -74,8 +81,9 @@ export function coveringFaults(lengths: Lengths, system: SystemSpec, rate: numbe
 }
 
 /**
- * Returns the next time that lies three quarters of the way from the end of a scheduled fault to its next start. Runs
- * are counted in requests, so their ends vary in time and would otherwise cut through the fault or its backlog.
+ * Returns the next time that lies three quarters of the way from the end of a scheduled fault to its next
+ * start. Run lengths are counted in requests, so their boundaries vary in time. Aiming for this quiet time
+ * keeps a boundary out of the fault and its backlog.
  */
 function quietTimeAfter(time: number, { first, period, lasts }: FaultCycle): number {
   const quiet = (first ?? 0) - (period - lasts) / 4;

@@ -1,12 +1,11 @@
-/** What git knows of a folder. */
+/** Runs Git commands, such as the lookup of the commit that a result's provenance records. */
 import { execFileSync } from "node:child_process";
 
-/** Milliseconds that git may take. */
 const PATIENCE = 5000;
 
 /**
- * The environment without the variables that lead git to another repository than the folder's: hooks and `git rebase --exec`
- * set them.
+ * Returns the environment without the variables that would point Git at a different repository. Git hooks and
+ * `git rebase --exec` set such variables.
  */
 function environment(): NodeJS.ProcessEnv {
   const isKept = (name: string): boolean => !name.startsWith("GIT_") || name.startsWith("GIT_CONFIG");
@@ -14,9 +13,9 @@ function environment(): NodeJS.ProcessEnv {
 }
 
 /**
- * Runs a command of git in a folder.
+ * Runs a Git command in a folder.
  *
- * @returns what it prints, without blanks around it; undefined without git, and outside a repository
+ * @returns the trimmed output, or undefined if Git is missing, fails, or times out
  */
 export function askGit(folder: string, ...words: readonly string[]): string | undefined {
   try {

@@ -1,6 +1,6 @@
 /**
- * Machines that change nothing: a disk to which nothing is written, a bandwidth where nothing is sent. A study refuses them, because its
- * user would read a result of them into the numbers.
+ * Detects hardware settings that have no effect, such as a disk that is never written or a bandwidth limit on
+ * an unused link. A study rejects them, because the user would wrongly assume that the results reflect them.
  */
 import { DomainError } from "../core/errors.ts";
 import { formatQuantity } from "../core/units.ts";
@@ -8,10 +8,13 @@ import type { Replication } from "./estimation/task.ts";
 import { pointText } from "./own-function.ts";
 import type { PointPlan } from "./plan.ts";
 
-/** What may have no effect. */
+/** A setting that may turn out to have no effect. */
 export type IdlePart = keyof Replication["used"] | "payload";
 
-/** The refusal of one. A caller that has chosen it by default may leave it out, with all others that were idle, and try again. */
+/**
+ * The error for settings that have no effect. A caller that supplied them as defaults can remove all of
+ * `parts` and retry.
+ */
 export class IdleError extends DomainError {
   readonly part: IdlePart;
   readonly parts: readonly IdlePart[];
@@ -23,21 +26,28 @@ export class IdleError extends DomainError {
   }
 }
 
-/** Points at which a machine is tried that was idle at another one. */
+/** Maximum number of other points to probe when a resource is unused at one point. */
 const TRIED = 8;
 
-/** Refuses what is idle at all points of a study: one of them may have a single node, or reads that are served without a message. */
+/**
+ * Rejects a resource only if it is unused at every probed point of a study. A single point may leave it
+ * unused for good reason, such as having one node or serving all reads locally.
+ */
 export class IdleMachines {
   private readonly plans: readonly PointPlan[];
   private readonly usedAt = new Map<IdlePart, Promise<boolean>>();
 
-  /** @param allowed parts that may be idle, because the user did not state them */
+  /** @param allowed resources that may be unused, because they are defaults that the user did not set */
   constructor(plans: readonly PointPlan[], allowed: readonly IdlePart[] = []) {
     this.plans = plans;
     for (const part of allowed) this.usedAt.set(part, Promise.resolve(true));
   }
 
-  /** @param tryOut a short run of another point; null when it ended early */
+  /**
+   * Throws an IdleError if the point has a resource that neither its runs nor the probed points use.
+   *
+   * @param probe simulates a short run of another point, and returns null if the run ended early
+   */
   async refuse(
     plan: PointPlan,
     replications: readonly Replication[],

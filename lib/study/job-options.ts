@@ -1,40 +1,44 @@
-/** How runs are done that take long: what studies, elections, availabilities and queues are told alike. */
+/**
+ * Execution options that all long-running simulations share: studies, elections, availability, and queues.
+ */
 import { DomainError, show } from "../core/errors.ts";
 import { checkNumber } from "../core/parameters.ts";
 import { processors } from "../runs/builtin.ts";
 import { readPlace, THREADS } from "../runs/place-name.ts";
 
-/** Told as runs finish. */
+/** A progress report, delivered as runs finish. */
 export interface JobProgress {
-  /** Runs finished, and how many there will be as far as one can tell. */
+  /** Number of finished runs. `total` is the current estimate of the final number. */
   readonly done: number;
   readonly total: number;
-  /** Wall time left, in seconds, as far as one can tell; null before the first run. */
+  /** Estimated remaining wall-clock time in seconds, or null before the first run finishes. */
   readonly secondsLeft: number | null;
 }
 
-/** Where runs are done, and who hears of them. No number depends on it. */
+/** Options that control where runs execute and how progress is reported. They do not affect the results. */
 export interface JobOptions {
-  /** Threads that simulate; default: all cores. */
+  /** Number of simulation threads. Defaults to all cores. */
   readonly workers?: number | "all";
-  /** `threads` of this machine, the default, or the address of a Redis from which `npx protolab worker` takes them. */
+  /**
+   * The backend: `threads` (default) for this machine, or the URL of a Redis server from which `npx protolab
+   * worker` processes fetch runs.
+   */
   readonly on?: string;
   /**
-   * A file to which every run is written as soon as it is finished, and from which it is read when the same is asked
-   * again: what was killed goes on. Default: none.
+   * Path of a file that records each run as it finishes. Repeating an interrupted call with the same journal
+   * resumes it. Defaults to no journal.
    */
   readonly journal?: string;
-  /** Where a line goes that a user should know; default: standard error. */
+  /** Receives warnings. Defaults to printing them to standard error. */
   readonly warn?: (line: string) => void;
-  /** Called as runs finish, in place of the progress line. */
+  /** Called as runs finish. Replaces the progress line. */
   readonly onProgress?: (report: JobProgress) => void;
-  /** false: no progress line. */
+  /** Set to false to hide the progress line. */
   readonly progress?: boolean;
-  /** Stops the runs; the promise rejects with its reason. */
+  /** Cancels the runs. The promise then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
 }
 
-/** Their names. */
 export const JOB_KEYS: readonly (keyof JobOptions)[] = [
   "workers",
   "on",
@@ -45,7 +49,7 @@ export const JOB_KEYS: readonly (keyof JobOptions)[] = [
   "signal",
 ];
 
-/** Refuses listeners that are none. */
+/** Validates the types of the callbacks and the abort signal. */
 export function checkListeners(
   where: string,
   given: { readonly onProgress?: unknown; readonly warn?: unknown; readonly signal?: unknown },
@@ -58,7 +62,7 @@ export function checkListeners(
     throw new DomainError(`${where}: signal must be an AbortSignal, got ${show(signal)}`);
 }
 
-/** The number of threads, or null where it is not stated. */
+/** Validates `workers` and returns the number of threads, or null if it is not set. */
 export function readWorkers(where: string, given: JobOptions["workers"]): number | null {
   if (given === undefined) return null;
   if (given === "all") return processors();
@@ -68,11 +72,11 @@ export function readWorkers(where: string, given: JobOptions["workers"]): number
   return checkNumber(where, "workers", given, rule);
 }
 
-/** Where runs are done. */
+/** Validates `on` and returns the backend. Defaults to local threads. */
 export const readOn = (where: string, { on = THREADS }: Pick<JobOptions, "on">): string =>
   readPlace(where, on);
 
-/** The journal's path, or null. */
+/** Validates `journal` and returns its path, or null if it is not set. */
 export function readJournal(where: string, { journal }: Pick<JobOptions, "journal">): string | null {
   if (journal === undefined) return null;
   if (typeof journal !== "string" || journal === "")

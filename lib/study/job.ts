@@ -1,4 +1,4 @@
-/** Many runs of one thing on all cores: what elections, availabilities and queues have in common. */
+/** Runs one task with many seeds in parallel. The election, availability, and queue runners build on this. */
 import { UsageError } from "../core/errors.ts";
 import type { SystemSpec } from "../core/system.ts";
 import { placed } from "../protocols/handler-error.ts";
@@ -11,7 +11,7 @@ import { type JobOptions, readJournal, readOn, readWorkers } from "./job-options
 import { runCounter } from "./progress.ts";
 import { stopSignal } from "./stop-signal.ts";
 
-/** How runs came about: for the provenance of what is made of them. */
+/** Metadata about a job, for the provenance of its result. */
 export interface JobFacts {
   readonly seed: number;
   readonly workers: number;
@@ -19,26 +19,27 @@ export interface JobFacts {
   readonly ended: Date;
 }
 
-/** Of runs that this thread has done itself. */
+/** Returns the metadata of a job that ran on the current thread and ends now. */
 export const hereSince = (started: Date): Omit<JobFacts, "seed"> => ({
   workers: 1,
   started,
   ended: new Date(),
 });
 
-/** What each run gave, in the order of the seeds. */
+/** The value of each run, in seed order, with the job's metadata. */
 export interface JobRuns<Value> extends Pick<JobFacts, "workers" | "started" | "ended"> {
   readonly values: readonly Value[];
 }
 
-/** Runs of a task's seeds; `system` names the protocol, of which a worker may need the code. */
+/** A task, optionally with the simulated system and the source code of a user-defined protocol. */
 type Given = Task & { readonly system?: SystemSpec; readonly code?: string };
 
 /**
- * Runs all seeds of a task where the options say.
+ * Runs a task once per seed, on the backend that the options select.
  *
- * @param variant the name of a protocol given by value, which no other thread can have; null where its name tells it
- * @throws the first error of any run, by its number; the signal's reason when it aborts
+ * @param variant the protocol's name if it was passed as an object, which cannot be sent to other threads;
+ *   null if workers can look it up by name
+ * @throws the error of the lowest-numbered run that failed, or the signal's reason if the job is aborted
  */
 export async function runJob<G extends Given, Value>(
   work: Work<G, Value>,

@@ -1,12 +1,19 @@
-/** What a knee comes to in a line: `rate [1/s]: about 269, certainly between 214 and 336; model 269`. */
+/**
+ * Summarizes a capacity result in one line, such as `rate [1/s]: about 269, certainly between 214 and 336;
+ * model 269`.
+ */
 import type { Dimension } from "../core/units.ts";
 import type { KneeRow, ModelledKnee } from "./results/knee.ts";
 import { columnUnit, digits, headed } from "./results/result-table.ts";
 
-/** A knee before it is put into words. */
+/** A capacity result without its summary line. */
 export type FoundKnee = Omit<KneeRow, "text">;
 
-/** @param isWhole whether the parameter has whole values only, as a number of servers */
+/**
+ * Formats the simulated and predicted capacity as one line.
+ *
+ * @param isWhole whether the parameter takes only integers, as a number of servers does
+ */
 export function kneeText(knee: FoundKnee, dimension: Dimension, isWhole: boolean): string {
   const { simulated, modelled, parameter } = knee;
   const values = [simulated.meets, simulated.misses, simulated.value, ...modelled.map(({ value }) => value)];
@@ -29,12 +36,12 @@ function simulatedText(
 ): string {
   const { meets, misses, value } = simulated;
   const more = side === "from" ? " or more" : "";
-  // The values next to each other: there is nothing in between to estimate.
+  // Adjacent integers leave nothing to interpolate.
   const isExact = isWhole && meets !== null && misses !== null && Math.abs(meets - misses) === 1;
   if (isExact) return `${number(meets)}${more}`;
   const about = value === null ? "" : `about ${number(value)}${more}, certainly `;
   if (meets !== null && misses !== null) {
-    // Of whole numbers the one that misses is not among those that may be right.
+    // For integers, exclude the value that is known to miss the target from the range.
     const next = isWhole ? misses + (side === "from" ? 1 : -1) : misses;
     const [low, high] = [meets, next].sort((a, b) => a - b);
     return `${about}between ${number(low)} and ${number(high)}`;

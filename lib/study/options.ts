@@ -1,4 +1,4 @@
-/** How a study is run: every option checked, defaults filled in. */
+/** Validates the options of `Study.run` and fills in their defaults. */
 import {
   DomainError,
   refuseMisplaced,
@@ -16,105 +16,131 @@ import { checkListeners, readWorkers } from "./job-options.ts";
 import { MAX_POINTS } from "./points.ts";
 import type { ProgressReport } from "./progress.ts";
 
-/** How the warm-up is cut: so many operations, or as many as MSER-5 finds in pilots of each point. */
+/**
+ * The warm-up rule: discard a fixed number of operations, or let MSER-5 choose the number from pilot runs of
+ * each point.
+ */
 export type WarmUp = { readonly rule: "fixed"; readonly operations: number } | { readonly rule: "mser-5" };
 
-/** What `run` takes. Only the seed has no default. */
+/** Options of `Study.run`. Only `seed` is required. */
 export interface RunOptions {
-  /** Whole number from 0 to 2^53 − 1; the same seed gives the same bytes. */
+  /** Random seed, an integer from 0 to 2^53 − 1. The same seed gives byte-identical results. */
   readonly seed: number;
   /**
-   * Largest relative half-width of the intervals of `measure`; default 0.05. A verdict of `agrees` needs the whole
-   * interval inside the tolerance: with half of the tolerance as precision, few points stay undecided.
+   * Target half-width of the confidence intervals of `measure`, relative to the estimate. Defaults to 0.05.
+   * The verdict `agrees` requires the whole interval to lie within the tolerance, so use half the tolerance
+   * to avoid most `undecided` verdicts.
    */
   readonly precision?: number;
-  /** Level of the intervals; default 0.95. */
+  /** Confidence level of the intervals. Defaults to 0.95. */
   readonly level?: number;
-  /** Independent runs of each point before its precision is checked, at least 5; default 5. */
+  /**
+   * Number of independent runs of each point before its precision is first checked. The default and minimum
+   * is 5.
+   */
   readonly minRuns?: number;
-  /** Largest number of runs of a point, whatever its precision; default 200, fewer if runs are longer. */
+  /**
+   * Maximum number of runs per point, even if the precision is not reached. Defaults to 200. If a point's
+   * runs are lengthened, the limit shrinks by the same factor.
+   */
   readonly maxRuns?: number;
-  /** The same as `minRuns`. */
+  /** Alias of `minRuns`. */
   readonly minReplications?: number;
-  /** The same as `maxRuns`. */
+  /** Alias of `maxRuns`. */
   readonly maxReplications?: number;
   /**
-   * Operations measured per run. Defaults to 5000, or more to cover five of the longest round trips and service times,
-   * twenty rounds of a closed load, twenty bursts, an autoscaler's reaction, or many servers. If that proves too short,
-   * a point gets 4 or 16 times as many. With fewer than 10, each run is a single event without a warm-up.
+   * Number of operations to measure per run. Defaults to 5000, or more if needed to cover five times the
+   * longest round trip plus service time, 20 operations per closed-loop client, 20 bursts, a cache expiry
+   * cycle, recurring faults, or an autoscaler's reaction time. If the default proves too short, a point is
+   * rerun with 4 or 16 times as many. Below 10, each run counts as a one-time event and has no warm-up.
    */
   readonly operations?: number;
   /**
-   * Starts with short runs of this many operations. A point ends if they give the means as precisely as asked; otherwise it
-   * restarts with runs of full length. This saves most where latencies vary little. Quantiles become less precise, and need a
-   * minimum: 500 for p99. Default: none.
+   * Tries short runs of this many operations first. If they estimate the means to half of `precision`, the
+   * point is done. Otherwise, it restarts with full-length runs. This saves the most time when latency varies
+   * little. Quantiles become less precise and need enough operations, such as 500 for p99. Off by default.
    */
   readonly minOperations?: number;
   /**
-   * The start of each run, which is not measured. Defaults to 1000 operations, or more to cover three of the longest
-   * round trips and service times, four rounds of a closed load, five bursts, the filling of caches, or an autoscaler's
-   * reaction. It grows with `operations`.
+   * The initial part of each run, which is excluded from measurement. Defaults to 1000 operations, or more if
+   * needed to cover three times the longest round trip plus service time, four operations per closed-loop
+   * client, five bursts, filling the caches, or an autoscaler's reaction time. If a point's runs are
+   * lengthened, the default grows by the same factor.
    */
   readonly warmUp?: WarmUp;
   /**
-   * Number of threads; 1 runs in this thread. Default: all cores, or 1 if the study takes less than about half a second.
+   * Number of threads. With 1, the study runs on the calling thread. Defaults to all cores, or to 1 if the
+   * study would take less than about half a second.
    */
   readonly workers?: number | "all";
   /**
-   * Where to simulate: `threads` of this machine (default), or on all machines that run `npx protolab worker` with the same
-   * Redis: `redis://:PASSWORD@HOST:PORT`, `rediss://` for TLS. The bytes are the same.
+   * The backend: `threads` (default) for this machine, or a Redis URL such as `redis://:PASSWORD@HOST:PORT`
+   * (`rediss://` for TLS) to use every machine that runs `npx protolab worker` with that URL. Results are
+   * identical on every backend.
    */
   readonly on?: string;
-  /** Follows every operation and reports where its time was spent (slower); default false. */
+  /**
+   * Traces every operation and breaks its latency down into components, which slows the simulation. Defaults
+   * to false.
+   */
   readonly attribution?: boolean;
   /**
-   * false: the answers to clients are neither recorded nor checked, and every table and figure says so. Invariants and claims
-   * are still checked. Default true.
+   * Whether to record client histories and check them for consistency. Defaults to true. If false, every
+   * table and chart says so. Invariants and claims are checked either way.
    */
   readonly histories?: boolean;
   /**
-   * Saves every run to this file as soon as it is finished. If the study was killed, start it again: it continues where it
-   * stopped and ends with the same bytes. Default: none.
+   * Path of a file that records each run as it finishes. If the study is interrupted, run it again with the
+   * same journal to resume it and get identical results. Defaults to no journal.
    */
   readonly journal?: string;
-  /** `"3/8"`: simulates only part 3 of 8 of the points; journals merge the parts. Default: all points. */
+  /**
+   * Simulates only a subset of the points: `"3/8"` selects part 3 of 8. The parts are merged through their
+   * journals. Defaults to all points.
+   */
   readonly part?: `${number}/${number}`;
-  /** Receives warnings about the journal and the workers; default: standard error. */
+  /** Receives warnings about the journal and the workers. Defaults to printing them to standard error. */
   readonly warn?: (line: string) => void;
-  /** Quantiles of latencies; default 0.5, 0.9 and 0.99. */
+  /** Latency quantiles to estimate. Defaults to 0.5, 0.9, and 0.99. */
   readonly quantiles?: readonly number[];
-  /** Called as runs finish, instead of the progress line. */
+  /** Called as runs finish. Replaces the progress line. */
   readonly onProgress?: (report: ProgressReport) => void;
-  /** false: no progress line. */
+  /** Set to false to hide the progress line. */
   readonly progress?: boolean;
-  /** Stops the study. You get the finished points, as a result with `complete: false`. */
+  /** Cancels the study. The result then contains the finished points and has `complete: false`. */
   readonly signal?: AbortSignal;
-  /** Limit on the events of one run; default 10^8. */
+  /** Maximum number of simulation events per run. Defaults to 10^8. */
   readonly maxEvents?: number;
   /**
-   * Without a workload: simulated time after which an event that has not happened counts as "never". Protocols without such
-   * events run for this long. Default: ten minutes after the last fault.
+   * Simulated time limit of a run without a workload. A recovery condition that is not reached by then counts
+   * as "never". Protocols without such conditions run for exactly this long. Defaults to ten minutes after
+   * the last fault.
    */
   readonly horizon?: TimeInput;
   /**
-   * The measure that `precision` applies to; tables and charts show it first: `commitLatency`, `clientLatency.p99`, or several.
-   * Times from a fault on are measures, too: `leaderElectedAfterCrash`, `everyoneServedAfterPartitionEnd`. Default: `commitLatency`;
-   * if clients are remote from the node that they ask, first `clientLatency`.
+   * The metric or metrics that `precision` applies to, such as `commitLatency` or `clientLatency.p99`. Tables
+   * and charts show them first. Recovery times are metrics too, such as `leaderElectedAfterCrash` or
+   * `everyoneServedAfterPartitionEnd`. Defaults to `commitLatency`, preceded by `clientLatency` if clients
+   * are remote from the node that serves them.
    */
   readonly measure?: string | readonly string[];
-  /** Uses the same random numbers at every point, to compare designs pair by pair; default false. */
+  /**
+   * Uses the same random numbers at every point, which allows paired comparisons of designs. Defaults to
+   * false.
+   */
   readonly commonRandomNumbers?: boolean;
   /**
-   * true: removes the noise of arrivals, service and disk writes, whose means are known, from mean latencies, at points where
-   * that saves operations. Tables say so, and rows keep the plain means. For Poisson loads without faults. Default false: the
-   * numbers stay the same as in earlier versions.
+   * Uses control variates to remove the sampling noise of arrivals, service times, and disk writes from mean
+   * latencies, at points where that saves operations. Applies to Poisson workloads without faults. Tables
+   * note the adjustment, and rows also keep the unadjusted means. Defaults to false, so that seeded results
+   * match earlier versions.
    */
   readonly controlVariate?: boolean;
-  /** Largest grid, before filters; default 10^6. */
+  /** Maximum number of points in the grid, before filtering. Defaults to 10^6. */
   readonly maxPoints?: number;
 }
 
-/** Options as a run uses them. */
+/** The validated options of a study, with defaults filled in. */
 export interface RunSettings {
   readonly seed: number;
   readonly precision: number;
@@ -122,21 +148,21 @@ export interface RunSettings {
   readonly minReplications: number;
   readonly maxReplications: number;
   readonly operations: number | null;
-  /** Absent: replications have their full length from the beginning. */
+  /** If absent, all runs have full length. */
   readonly minOperations?: number;
   readonly warmUp: WarmUp | null;
-  /** null: decided by the size of the study. */
+  /** Null if the size of the study determines the number of threads. */
   readonly workers: number | null;
   readonly attribution: boolean;
   readonly histories: boolean;
   readonly quantiles: readonly number[];
   readonly maxEvents: number;
-  /** Seconds; absent: by the faults of each system. */
+  /** Time limit in seconds. If absent, it is derived from each system's faults. */
   readonly horizon?: number;
-  /** null: the study's own. */
+  /** Null to use the study's default metrics. */
   readonly measures: readonly MeasureReference[] | null;
   readonly commonRandomNumbers: boolean;
-  /** Absent: no. */
+  /** Absent if control variates are off. */
   readonly controlVariate?: true;
   readonly maxPoints: number;
 }
@@ -172,9 +198,9 @@ const KEYS: readonly (keyof RunOptions)[] = [
 ];
 const WHERE = "study";
 const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
-/** Values that must lie beyond a quantile in every replication, as `sectionedQuantile` asks. */
+/** Minimum number of samples beyond a quantile in each run, as `sectionedQuantile` requires. */
 const LEAST_BEYOND = 5;
-/** Operations of one replication; pilots, which tell the warm-up, keep their latencies in order, eight bytes each. */
+/** Maximum number of operations per run. Pilot runs store every latency, at eight bytes each. */
 export const MOST_OPERATIONS = 1e8;
 
 function number(name: string, value: unknown, rule: Omit<NumberParameter, "dimension" | "meaning">): number {
@@ -188,7 +214,7 @@ function flag(name: string, value: unknown, otherwise = false): boolean {
   return value;
 }
 
-/** Checks the options of a run and fills in defaults. */
+/** Validates the options of `Study.run` and fills in their defaults. */
 export function readRunOptions(given: RunOptions): RunSettings {
   if (given === null || typeof given !== "object")
     throw new UsageError(`${WHERE}: run needs options with a seed, got ${show(given)}`);
@@ -226,7 +252,10 @@ export function readRunOptions(given: RunOptions): RunSettings {
   };
 }
 
-/** How many runs a point gets. Errors use the names that were given. */
+/**
+ * Validates the minimum and maximum number of runs per point. Errors use the option names that the caller
+ * used.
+ */
 function readRuns(given: RunOptions): Pick<RunSettings, "minReplications" | "maxReplications"> {
   const least = oneName(given, "minRuns", "minReplications");
   const most = oneName(given, "maxRuns", "maxReplications");
@@ -238,14 +267,17 @@ function readRuns(given: RunOptions): Pick<RunSettings, "minReplications" | "max
   return { minReplications, maxReplications };
 }
 
-/** The name under which an option with two names was given. */
+/** Returns whichever of an option's two names the caller used. Throws if both were used. */
 function oneName<K extends keyof RunOptions>(given: RunOptions, usual: K, other: K): K {
   if (given[other] === undefined) return usual;
   if (given[usual] === undefined) return other;
   throw new UsageError(`${WHERE}: ${usual} must be given without ${other}, its other name, got both`);
 }
 
-/** Runs of fewer operations are events by themselves, such as one job under one fault, and no part of a steady state. */
+/**
+ * Minimum number of operations in a steady-state run. A shorter run is treated as a one-time event, such as a
+ * single job that hits a single fault.
+ */
 export const LEAST_STEADY = 10;
 
 const usualWarmUp = (operations: number | null): WarmUp | null =>
@@ -304,9 +336,9 @@ function readMeasures(given: RunOptions): MeasureReference[] {
 }
 
 /**
- * The quantiles to compute: those asked for, and those that a measure or a comparison refers to.
+ * Returns the quantiles to estimate: the requested ones, plus any that a metric or a model comparison needs.
  *
- * @throws DomainError when a reference is to a quantile for which a replication is too short
+ * @throws DomainError if runs are too short to estimate one of the additional quantiles
  */
 export function quantilesWith(settings: RunSettings, references: readonly MeasureReference[]): number[] {
   const labels = new Map(settings.quantiles.map((p) => [quantileLabel(p), p]));
@@ -324,7 +356,10 @@ export function quantilesWith(settings: RunSettings, references: readonly Measur
   return [...new Set([...settings.quantiles, ...extra])].sort((a, b) => a - b);
 }
 
-/** Combines a scenario's options with those of a call. Stating a number of runs or a precision replaces the default number. */
+/**
+ * Merges a scenario's default options with the caller's. If the caller sets a number of runs or a precision,
+ * the scenario's numbers of runs are dropped.
+ */
 export function overriding(defaults: Partial<RunOptions>, stated: RunOptions): RunOptions {
   const { minReplications: _, maxReplications: __, ...others } = defaults;
   const setsRuns = Object.keys(stated ?? {}).some((name) => /^(?:m(?:in|ax)R|precision$)/.test(name));

@@ -1,17 +1,22 @@
-/** The functions of a point that a user writes into a study: what they refuse, throw or forget is told with the point. */
+/**
+ * Calls the user's per-point functions (`system`, `workload`, and filters), and adds the point to any error.
+ */
 import { DataError, DomainError, show, UsageError } from "../core/errors.ts";
 import { refuseStrayLoad, refuseStraySystem } from "../core/spec-fields.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/system.ts";
 import type { PointShape } from "./points.ts";
 
-/** ` (point {"nodes":3})`; nothing where nothing is swept. */
+/** Returns an error suffix such as ` (point {"nodes":3})`, or an empty string if no parameter is swept. */
 export function pointText(point: PointShape): string {
   return Object.keys(point).length === 0 ? "" : ` (point ${canonicalJson(point)})`;
 }
 
 const HOUSE = [UsageError, DataError, DomainError];
 
-/** What a user's function threw at a point, in the user's words: a refusal as it is, anything else as what it is. */
+/**
+ * Wraps an error that a user's function threw, and adds the point to its message. Protolab's own errors keep
+ * their class. Any other error becomes a DomainError.
+ */
 export function thrownAt(what: string, point: PointShape, error: unknown): Error {
   const Kind = HOUSE.find((kind) => error instanceof kind);
   if (Kind !== undefined) return new Kind(`${(error as Error).message}${pointText(point)}`, { cause: error });
@@ -22,7 +27,7 @@ export function thrownAt(what: string, point: PointShape, error: unknown): Error
   });
 }
 
-/** What a user's function gives at a point; `what` is its name in the study: `system`. */
+/** Calls a user's function for a point. `what` names the function in errors, such as `system`. */
 export function askedAt<Given>(what: string, point: PointShape, ask: () => Given): Given {
   try {
     return ask();
@@ -31,7 +36,10 @@ export function askedAt<Given>(what: string, point: PointShape, ask: () => Given
   }
 }
 
-/** Refuses what is no description of a system or a load: nothing, a promise, a part of one. */
+/**
+ * Validates that a value is a system or workload. Catches mistakes such as returning undefined, a promise, or
+ * only a network.
+ */
 export function requireSpec<Spec extends object>(
   what: "system" | "workload",
   given: Spec,

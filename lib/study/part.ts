@@ -1,19 +1,19 @@
-/** Parts of a study, for machines that share nothing but files: each runs some of the points. */
+/** Splits a study's points into parts, so that machines that share only files can each simulate one part. */
 import { DomainError, show } from "../core/errors.ts";
 import { replicationSeed } from "../runs/seeds.ts";
 import type { RunOptions } from "./options.ts";
 import { costOf, type PointPlan } from "./plan.ts";
 
-/** A part by its number, from 1, and how many there are. */
+/** Identifies part `number` out of `of` parts. Numbering starts at 1. */
 export interface Part {
   readonly number: number;
   readonly of: number;
 }
 
-/** Parts that a study may have: what a job array of a batch system may hold by far. */
+/** Maximum number of parts. It is far above the usual job array limits of batch schedulers. */
 const MOST_PARTS = 100_000;
 
-/** Reads `3/8`. */
+/** Parses a part such as `3/8`. */
 export function readPart(where: string, given: unknown): Part {
   const [, number, of] = (typeof given === "string" && /^(\d{1,6})\/(\d{1,6})$/.exec(given)) || [];
   const part = { number: Number(number), of: Number(of) };
@@ -23,13 +23,13 @@ export function readPart(where: string, given: unknown): Part {
   );
 }
 
-/** The part that a run is asked for, or null for all points. */
+/** Returns the part that the options select, or null to simulate all points. */
 export const partOf = ({ part }: Pick<RunOptions, "part">): Part | null =>
   part === undefined ? null : readPart("study", part);
 
 /**
- * The points of every part. They are dealt out like cards: the longest first, and those of one length in an order of
- * chance, so that no part gets all of the highest loads. The same points give the same parts everywhere.
+ * Assigns points to parts round-robin, most expensive first. Ties are broken pseudorandomly, so that no part
+ * gets all the highest loads. The assignment is the same on every machine.
  */
 export function dealt(plans: readonly PointPlan[], parts: number): PointPlan[][] {
   const cards = plans.map((plan) => ({ plan, cost: costOf(plan), chance: replicationSeed(0, plan.key, 0) }));

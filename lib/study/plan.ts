@@ -1,6 +1,6 @@
 /**
- * The plan of a run: every point with its system, its load and the length of its replications; and the refusal of
- * parameters that cannot have an effect.
+ * Plans a study: builds each point's system and workload, chooses its run length, and rejects parameters that
+ * have no effect.
  */
 import { meanOf } from "../core/distributions.ts";
 import { DomainError, show, UsageError } from "../core/errors.ts";
@@ -20,29 +20,35 @@ import { pointText } from "./own-function.ts";
 import { type PointShape, type PointValue, pointKey, valuesOfParameter } from "./points.ts";
 import { isPermanent } from "./requests.ts";
 
-/** One point, ready to run. */
+/** A point of the sweep, ready to simulate. */
 export interface PointPlan {
   readonly index: number;
   readonly point: PointShape;
   readonly key: string;
-  /** Made anew each time: those of a million points would fill the memory. */
+  /** Rebuilt on every access, because storing the systems of a million points would exhaust memory. */
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
   readonly protocol: string;
   readonly nodes: number;
-  /** Moments after a fault that are measured here. */
+  /** Names of the recovery times that are measured at this point. */
   readonly moments: readonly string[];
-  /** Without clients: virtual seconds after which one that has not come counts as never come; null where there is none. */
+  /**
+   * Time limit of a run without clients, in simulated seconds, or null for no limit. A recovery condition
+   * that is not reached by then counts as "never".
+   */
   readonly horizon: number | null;
-  /** Operations measured in each replication; without clients as many as there are nodes, for what depends on its length. */
+  /**
+   * Number of operations to measure per run. Without clients, this is the number of nodes, which serves as a
+   * proxy for the run's cost.
+   */
   readonly operations: number;
-  /** Operations issued before; null until pilots have told. */
+  /** Number of warm-up operations, or null if pilot runs will determine it. */
   readonly warmUp: number | null;
-  /** Virtual seconds before which nothing is measured, however many operations were issued. */
+  /** Simulated time in seconds before which nothing is measured, even if the warm-up operations are done. */
   readonly warmUpUntil?: number;
 }
 
-/** How a study makes a system and a load from a point. */
+/** Builds the system and the workload for a point. */
 export interface PointBuilder {
   system(point: PointShape): SystemSpec;
   workload(point: PointShape): WorkloadSpec;
@@ -50,12 +56,18 @@ export interface PointBuilder {
 
 export const LEAST_OPERATIONS = 5000;
 const LEAST_WARM_UP = 1000;
-/** Of several queues side by side each is to have forgotten that it was empty; where that takes longer, runs are lengthened. */
+/**
+ * Warm-up operations per parallel queue, so that each queue can leave its empty initial state. If this is not
+ * enough, the runs are lengthened later.
+ */
 const WARM_UP_A_QUEUE = 50;
-/** The longest default warm-up for an autoscaler, in requests. */
+/** Upper limit on the default warm-up for an autoscaler, in requests. */
 const MOST_FOR_SCALING = 200_000;
 
-/** Plans all points, one step each; every system and load is built and checked here, before anything runs. */
+/**
+ * Builds and validates the system and workload of every point before any simulation starts. Yields once per
+ * point, so that the caller can stay responsive.
+ */
 export function* planPoints(
   points: readonly PointShape[],
   builder: PointBuilder,
@@ -102,7 +114,10 @@ export function* planPoints(
   return plans;
 }
 
-/** Only the first request of each client takes part in a decision. Later ones return at once, and would dilute the mean. */
+/**
+ * Rejects workloads with more than one request per client for single-decree protocols. Later requests would
+ * return immediately and dilute the mean.
+ */
 function rejectLaterRequests(
   protocol: string,
   { operations }: RunSettings,
@@ -114,7 +129,7 @@ function rejectLaterRequests(
     );
 }
 
-/** A replication longer than this would never end, nor would its length be a number to count to. */
+/** Rejects runs that are too long to ever finish. */
 function refuseEndless(
   operations: number,
   system: SystemSpec,
@@ -131,7 +146,7 @@ function refuseEndless(
   );
 }
 
-/** Why a moment after a fault cannot be measured somewhere; null where it can. */
+/** Returns the error that explains why a recovery time cannot be measured for a system, or null if it can. */
 function momentRefusal(moment: string, system: SystemSpec, workload: WorkloadSpec): Error | null {
   try {
     checkMoment("study", moment, protocolNamed(system.protocol), system, hasClients(workload));
@@ -141,7 +156,11 @@ function momentRefusal(moment: string, system: SystemSpec, workload: WorkloadSpe
   }
 }
 
-/** Refuses a moment that can be measured at no point. @throws UsageError with what is missing at the first */
+/**
+ * Checks that each requested recovery time can be measured for at least one point.
+ *
+ * @throws UsageError with the reason that applies to the first point
+ */
 export function refuseStrangeMoments(asked: readonly string[], plans: readonly PointPlan[]): void {
   for (const moment of asked) {
     if (plans.length === 0 || plans.some(({ moments }) => moments.includes(moment))) continue;
@@ -149,7 +168,9 @@ export function refuseStrangeMoments(asked: readonly string[], plans: readonly P
   }
 }
 
-/** Without clients a run lasts until its moments have come, or as long as is stated: there must be one or the other. */
+/**
+ * Rejects a run that has no clients and no horizon, unless the protocol has a recovery condition to end it.
+ */
 function refuseEndlessWait(
   protocol: string,
   asked: readonly string[],
@@ -163,7 +184,10 @@ function refuseEndlessWait(
   );
 }
 
-/** Without clients there are no operations to count; with them their number says how long a run is. */
+/**
+ * Rejects run-length options that do not apply: `horizon` with a workload, or `operations` and `warmUp`
+ * without one.
+ */
 function refuseIdleLengths({ operations, warmUp, horizon }: RunSettings, workload: WorkloadSpec): void {
   const asked = hasClients(workload);
   const idle = Object.entries(asked ? { horizon } : { operations, warmUp }).find(
@@ -175,10 +199,10 @@ function refuseIdleLengths({ operations, warmUp, horizon }: RunSettings, workloa
     );
 }
 
-/** Seconds that a moment is waited for after the last fault that has a time. */
+/** Default time to wait for a recovery condition after the last fault, in seconds. */
 const PATIENCE = 600;
 
-/** Virtual seconds after which a run without clients ends though some moment has not come; null: it goes on. */
+/** Returns the time limit of a run without clients, in simulated seconds, or null for no limit. */
 export function horizonOf(
   { faults = [] }: SystemSpec,
   moments: readonly string[],
@@ -196,14 +220,14 @@ function warmUpOf(rule: WarmUp | null, fallback: number): number | null {
   return rule.rule === "fixed" ? rule.operations : null;
 }
 
-/** The rule of the warm-up in words, for tables and reports. */
+/** Describes a warm-up rule for result files and reports. */
 export function warmUpText(rule: WarmUp | null): string {
   if (rule === null)
     return `fixed: ${LEAST_WARM_UP} operations, or those of 3 longest round trips, 4 closed rounds or 5 bursts if more; up to 16 times as many where runs prove too short`;
   return rule.rule === "fixed" ? `fixed: ${rule.operations} operations` : "MSER-5 on 5 pilots of each point";
 }
 
-/** The rule that `warmUpText` has put into words; null for the usual one. */
+/** Parses the output of `warmUpText`. Returns null for the default rule. */
 export function readWarmUpText(text: string): WarmUp | null {
   const [, operations] = /^fixed: (\d+) operations$/.exec(text) ?? [];
   if (operations !== undefined) return { rule: "fixed", operations: Number(operations) };
@@ -211,8 +235,10 @@ export function readWarmUpText(text: string): WarmUp | null {
 }
 
 /**
- * How long a replication is unless stated. Long enough that the empty start is forgotten: answers come back only
- * after a round trip, so at 20,000/s over 200 ms the first 4,000 operations meet a system without replies.
+ * Returns the default warm-up and run length, in operations.
+ *
+ * The warm-up must outlast the empty initial state. For example, at 20,000 requests per second and a round
+ * trip of 200 ms, the first 4,000 requests arrive before any reply.
  */
 export function defaultLengths(
   system: SystemSpec,
@@ -222,7 +248,7 @@ export function defaultLengths(
   const { arrivals } = workload;
   let [warmUp, operations] = [LEAST_WARM_UP, LEAST_OPERATIONS];
   if (!hasClients(workload)) return { warmUp: 0, operations: system.network.placement.length };
-  // What was recorded, or a day, is what is asked: all of it, and once.
+  // Measure a recorded trace or a load schedule exactly once, in full.
   if (arrivals.process === "replay") return { warmUp: 0, operations: arrivals.instants.length };
   if (arrivals.process === "schedule")
     return { warmUp: 0, operations: Math.ceil(new LoadSchedule(arrivals).whole) };
@@ -240,7 +266,8 @@ export function defaultLengths(
     operations = Math.max(operations, 5 * inFlight, 20 * burst, 20 * users);
   }
   const { caches, autoscaler } = startUpOf(system, workload);
-  // A longer warm-up would swallow scheduled faults. The diagnosis warns if the autoscaler needs too long.
+  // Extend the warm-up for an autoscaler only if no fault could fall inside it. If the autoscaler needs more
+  // time than it gets, the diagnosis warns.
   const scaling = (system.faults ?? []).every(isPermanent) && autoscaler <= MOST_FOR_SCALING ? autoscaler : 0;
   warmUp = Math.max(warmUp, caches.warmUp, scaling);
   operations = Math.max(operations, caches.cycle, scaling);
@@ -251,11 +278,14 @@ export function defaultLengths(
   return { warmUp: Math.ceil(warmUp), operations: Math.ceil(operations) };
 }
 
-/** Requests that a system needs to leave its initial state. */
+/** Number of requests that a system needs to leave its initial state. */
 interface StartUp {
-  /** To fill the caches, and for one cycle in which their entries expire. */
+  /** Requests to fill the caches (`warmUp`), and requests in one expiry cycle of their entries (`cycle`). */
   readonly caches: { readonly warmUp: number; readonly cycle: number };
-  /** For the autoscaler to follow the load. It is 0 for a closed load, whose rate is not known. */
+  /**
+   * Requests until the autoscaler has adapted to the load. Zero for a closed-loop workload, whose rate is
+   * unknown.
+   */
   readonly autoscaler: number;
 }
 
@@ -274,9 +304,12 @@ export function startUpOf(
 }
 
 /**
- * Virtual seconds that a replication may take: twice as long as its operations take to arrive, and five longest
- * round trips and service times. What has not ended by then waits in a queue that grows: under overload a run would otherwise go on,
- * with ever more arrivals, until the last measured operation has been served. A closed load cannot overload.
+ * Returns the time limit of a run in simulated seconds, or null for closed-loop workloads and one-time
+ * events.
+ *
+ * The limit is twice the time that the operations take to arrive, plus five times the longest round trip and
+ * service time. An operation that is unfinished by then is stuck in a growing queue. Without the limit, an
+ * overloaded run would keep generating arrivals until the last measured operation was served.
  */
 export function longestRun(
   { system, workload, operations }: Pick<PointPlan, "system" | "workload" | "operations">,
@@ -286,7 +319,7 @@ export function longestRun(
   if (arrivals.process === "closed" || operations < LEAST_STEADY) return null;
   const count = warmUp + operations;
   const most = count + 6 * Math.sqrt(count) + 10;
-  // At night fewer come than the mean says.
+  // A schedule's rate can be far below its mean, such as at night, so use the schedule itself.
   const arrivalTime =
     arrivals.process === "schedule" ? new LoadSchedule(arrivals).timeOf(most) : most / arrivals.rate;
   const bursts = arrivals.process === "on-off" ? 10 * (arrivals.onMean + arrivals.offMean) : 0;
@@ -295,7 +328,10 @@ export function longestRun(
   return 2 * arrivalTime + bursts + backlogOf(system, workload, count) + slowest;
 }
 
-/** Seconds in which a record's requests are worked off after the last arrival, with much to spare; 0 for other loads. */
+/**
+ * Returns a generous bound on the seconds needed to drain a replayed trace after its last arrival. Returns 0
+ * for other workloads.
+ */
 function backlogOf(
   { settings, cpu, disk, network }: SystemSpec,
   { arrivals }: WorkloadSpec,
@@ -308,19 +344,19 @@ function backlogOf(
 }
 
 /**
- * Queues side by side, each of which hears a part of the operations only: servers behind a balancer, those of a sharded
- * store. What a queue needs many operations for, so many queues need as many times over.
+ * Returns the number of parallel queues, such as the servers behind a load balancer or in a sharded store.
+ * Each queue receives only a fraction of the operations, so runs must be longer by this factor.
  */
 export function queuesOf({ settings, network }: SystemSpec): number {
   return Math.max(1, Math.min(Number(settings.servers ?? 1), network.placement.length - 1));
 }
 
-/** Work of one replication, for running long points first: operations times nodes. */
+/** Estimates the cost of one run as operations times nodes. The scheduler starts expensive points first. */
 export function costOf(plan: PointPlan): number {
   return (plan.operations + (plan.warmUp ?? plan.operations)) * plan.nodes;
 }
 
-/** A payload that nothing is charged for cannot matter. */
+/** Rejects a payload size if no resource or price depends on it. */
 function refuseIdlePayload({ network, cpu, disk, prices }: SystemSpec, { payload }: WorkloadSpec): void {
   const mean = meanOf(payload);
   const charged =
@@ -336,12 +372,15 @@ function refuseIdlePayload({ network, cpu, disk, prices }: SystemSpec, { payload
   );
 }
 
-/** How many values and how many points of a parameter are tried. */
+/**
+ * Maximum number of points, and of values per parameter, to sample when checking that a parameter has an
+ * effect.
+ */
 const TRIED = 24;
 
 /**
- * Refuses a swept parameter that changes neither the system nor the load: at no point, put in the place of its own
- * value, does any other value of the parameter give anything else.
+ * Rejects a swept parameter if changing its value alters neither the system nor the workload at any sampled
+ * point.
  */
 export function refuseIdleParameters(points: readonly PointShape[], builder: PointBuilder): void {
   for (const name of Object.keys(points[0])) {
@@ -370,12 +409,16 @@ function hasEffect(
   return false;
 }
 
-/** Everything a point stands for, as text; a combination that is refused differs from any that is not. */
+/**
+ * Serializes a point's system and workload for comparison. An invalid point yields its error message, so it
+ * differs from every valid point.
+ */
 function described(point: PointShape, builder: PointBuilder): string {
   try {
     return canonicalJson([builder.system(point), builder.workload(point)]);
   } catch (error) {
-    if (!(error instanceof DomainError || error instanceof UsageError)) throw error; // a slip in the user's own function
+    // A bug in the user's function.
+    if (!(error instanceof DomainError || error instanceof UsageError)) throw error;
     return `refused: ${show(error.message)}`;
   }
 }

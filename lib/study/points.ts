@@ -1,8 +1,8 @@
 /**
- * The points of a sweep: a grid of axes, axes that go together, and what a filter leaves.
+ * Expands a sweep into points: a grid of independent and zipped axes, reduced by filters.
  *
- * A point is plain data. Its canonical text is its key: results are named by it and its random numbers derive from
- * it, so a point's numbers do not change when other points come or go.
+ * A point is plain data, and its canonical JSON is its key. Results are identified by this key and seeds are
+ * derived from it, so adding or removing other points does not change a point's results.
  */
 
 import { DomainError, show, UsageError } from "../core/errors.ts";
@@ -10,27 +10,27 @@ import { canonicalJson } from "../core/system.ts";
 import { type Dimension, parseQuantity } from "../core/units.ts";
 import { askedAt } from "./own-function.ts";
 
-/** What may be swept: quantities as SI numbers, words and switches. */
+/** The value of a swept parameter: a number in SI units, a string, or a boolean. */
 export type PointValue = number | string | boolean;
-/** The values of one point, by parameter. */
+/** A point of a sweep, as a value for each parameter. */
 export type PointShape = Readonly<Record<string, PointValue>>;
-/** Points whose parameters are all numbers: what a study has unless its functions say otherwise. */
+/** The default type of a point, in which every parameter is a number. */
 export type NumericPoint = Readonly<Record<string, number>>;
-/** Values to take for each parameter. */
+/** The values to sweep for each parameter. */
 export type Axes<P> = { readonly [K in keyof P]?: readonly P[K][] };
 
-/** A factor of the grid: one axis, or several that go together, value by value. */
+/** One dimension of the grid: a single parameter, or several zipped parameters that vary together. */
 export interface GridFactor {
   readonly names: readonly string[];
-  /** One list a name, all of one length. */
+  /** The values of each parameter in `names`. All lists have the same length. */
   readonly values: readonly (readonly PointValue[])[];
 }
 
-/** More points than this are refused: see `maxPoints`. */
+/** Default of the `maxPoints` option. */
 export const MAX_POINTS = 1_000_000;
 
 const NAME = /^[A-Za-z][\w-]*$/;
-/** Names that columns of a result have. */
+/** Names that are reserved for result columns. */
 const TAKEN = ["point", "state", "reason", "replications", "operations", "ok", "failed", "unknown", "warmUp"];
 
 function checkAxes(verb: "sweep" | "zip", axes: unknown): void {
@@ -40,7 +40,7 @@ function checkAxes(verb: "sweep" | "zip", axes: unknown): void {
     );
 }
 
-/** Reads the axes of one `sweep` call: each is a factor of its own. */
+/** Validates the axes of a `sweep` call and returns one factor per parameter. */
 export function gridFactors(axes: Readonly<Record<string, unknown>>): GridFactor[] {
   checkAxes("sweep", axes);
   return Object.entries(axes).map(([name, values]) => ({
@@ -49,7 +49,7 @@ export function gridFactors(axes: Readonly<Record<string, unknown>>): GridFactor
   }));
 }
 
-/** Reads the axes of one `zip` call: together they are one factor. */
+/** Validates the axes of a `zip` call and combines them into one factor. */
 export function zipFactor(axes: Readonly<Record<string, unknown>>): GridFactor {
   checkAxes("zip", axes);
   const names = Object.keys(axes);
@@ -72,7 +72,7 @@ function axis(verb: "sweep" | "zip", name: string, given: unknown): readonly Poi
   if (!Array.isArray(given))
     throw new DomainError(`study: ${verb} ${name} must be a list of values, got ${show(given)}`);
   if (given.length === 0) throw new DomainError(`study: ${verb} ${name} must hold at least 1 value, got []`);
-  // Of more than may be swept by default the points are compared, one by one.
+  // Skip the duplicate check for huge lists. `expandPoints` still detects duplicate points.
   const isMany = given.length > MAX_POINTS;
   const seen = new Set<unknown>();
   for (const value of given) {
@@ -81,7 +81,7 @@ function axis(verb: "sweep" | "zip", name: string, given: unknown): readonly Poi
       throw new DomainError(
         `study: ${verb} ${name} must hold finite numbers, texts or switches, got ${show(value)}`,
       );
-    // Values that go together may repeat one by one; the points are checked as wholes.
+    // A zipped parameter may repeat a value, as long as the resulting points differ.
     if (isMany) continue;
     if (verb === "sweep" && seen.has(value))
       throw new DomainError(`study: ${verb} ${name} must hold each value once, got ${show(value)} twice`);
@@ -90,15 +90,17 @@ function axis(verb: "sweep" | "zip", name: string, given: unknown): readonly Poi
   return isMany ? given : [...(given as PointValue[])];
 }
 
-/** Number of points of the whole grid, before any filter. */
+/** Returns the number of points in the grid, before filtering. */
 export function gridSize(factors: readonly GridFactor[]): number {
   return factors.reduce((product, factor) => product * factor.values[0].length, 1);
 }
 
 /**
- * All points, one step each: the first factor varies slowest. Without a factor, the one empty point.
+ * Returns all points that pass the filters, with the first factor varying slowest. With no factors, the
+ * result is a single empty point. Yields once per point, so that the caller can stay responsive.
  *
- * @throws DomainError when a parameter is named twice, a filter leaves nothing, or two points are equal
+ * @throws UsageError if a parameter is swept twice
+ * @throws DomainError if no point passes the filters, or if two points are equal
  */
 export function* expandPoints(
   factors: readonly GridFactor[],
@@ -123,7 +125,7 @@ export function* expandPoints(
   return kept;
 }
 
-/** One point of a grid, by its number. */
+/** Returns the point at index `i` of the grid. */
 function pointAt(factors: readonly GridFactor[], i: number, size: number): PointShape {
   const point: Record<string, PointValue> = {};
   let rest = i;
@@ -137,17 +139,20 @@ function pointAt(factors: readonly GridFactor[], i: number, size: number): Point
   return point;
 }
 
-/** The canonical text of a point: parameters in alphabetical order. */
+/** Returns a point's key: its JSON with the parameters in alphabetical order. */
 export function pointKey(point: PointShape): string {
   return canonicalJson(point);
 }
 
-/** The distinct values of a parameter over some points, in order of appearance. */
+/** Returns the distinct values of a parameter, in order of first appearance. */
 export function valuesOfParameter(points: readonly PointShape[], name: string): PointValue[] {
   return [...new Set(points.map((point) => point[name]))];
 }
 
-/** Turns texts into SI numbers or booleans, in each list that consists only of such texts. */
+/**
+ * Parses strings such as "10 ms" and "true" into SI numbers and booleans. A list is left unchanged if any of
+ * its strings cannot be parsed.
+ */
 export function withQuantities(
   axes: Readonly<Record<string, unknown>>,
   unitOf: (name: string) => Dimension,
@@ -170,7 +175,10 @@ export function withQuantities(
   );
 }
 
-/** Replaces or adds single axes. Of a zipped factor, it keeps the entries that have one of the new values. */
+/**
+ * Replaces or adds axes. If a parameter is zipped, keeps only the entries of its factor that have one of the
+ * new values.
+ */
 export function replaceAxes(factors: readonly GridFactor[], axes: readonly GridFactor[]): GridFactor[] {
   const result = [...factors];
   for (const axis of axes) {

@@ -1,23 +1,25 @@
-/** The link between a study and the scenario that it was made from. */
+/** Connects a study to the scenario that it was created from. */
 import type { CompareSpec } from "./estimation/comparison.ts";
 import type { IdlePart } from "./idle-machines.ts";
 import type { RunOptions } from "./options.ts";
 import type { GridFactor, PointShape, PointValue } from "./points.ts";
 import type { Source } from "./results/origin.ts";
 
-/** One call of a method of `Study`, as data. */
+/** A call to one of the methods of `Study`, described as data. */
 export interface StudyQuestion {
   readonly method: "run" | "size" | "sensitivity" | "difference" | "day";
-  /** The method's ranges or designs. */
+  /** The ranges or designs that were passed to the method. */
   readonly subject?: Readonly<Record<string, unknown>>;
   readonly options: object;
   /** The swept parameters. */
   readonly factors?: readonly GridFactor[];
-  /** A method that was given a function or a model, which cannot be printed: "filter". */
+  /**
+   * Name of a method, such as "filter", whose argument was a function or a model and so cannot be printed.
+   */
   readonly unprintable?: string | undefined;
 }
 
-/** Defaults that a scenario brings to its study. The study's own options and models replace them. */
+/** Defaults that a scenario supplies to its study. The study's own options and models override them. */
 export interface StudyPresets {
   /** Parameters that are swept before any others. */
   readonly axes: Readonly<Record<string, readonly PointValue[]>>;
@@ -30,11 +32,14 @@ export interface StudyPresets {
   ): {
     readonly run: Partial<RunOptions>;
     readonly compared: readonly CompareSpec[];
-    /** Parts of the machines that the user did not state, and that are therefore not rejected if they are idle. */
+    /** Hardware settings that are scenario defaults. They are not rejected if they have no effect. */
     readonly machines: readonly IdlePart[];
   };
-  /** Returns the default options of any method but `run`. `point` is one of the points that it will simulate. */
+  /**
+   * Returns the default options for any method other than `run`. `point` is one of the points to be
+   * simulated.
+   */
   optionsFor(question: StudyQuestion, point: PointShape): object;
-  /** Returns the command and the program that repeat a question. */
+  /** Returns the shell command and the script that reproduce a call. */
   source(question: StudyQuestion): Source;
 }

@@ -1,32 +1,36 @@
-/** Prices by name, from the dated tables in `data/prices` or a file of one's own. */
+/** Looks up cloud prices in the dated tables in `data/prices`, or in a user's own file. */
 import { DomainError, show, UsageError, unknownName } from "../core/errors.ts";
 import type { PriceSpec } from "../core/prices.ts";
 import type { SystemSpec } from "../core/system.ts";
 import { sheetIn } from "../input/json-sheet.ts";
 import { openText } from "../input/text-source.ts";
 
-/** A machine that can be rented. */
+/** A machine type from a price table. */
 export interface RentedMachine {
-  /** `aws/c7g.large@eu-central-1`. */
+  /** Name in the form `aws/c7g.large@eu-central-1`. */
   readonly name: string;
   readonly vcpu: number;
   readonly memoryGiB: number;
-  /** US dollars an hour, on demand. */
+  /** On-demand price in US dollars per hour. */
   readonly perHour: number;
-  /** Month of the price: `2025-04`. */
+  /** Month in which the price applied, such as `2025-04`. */
   readonly date: string;
 }
 
-/** What is priced. */
+/** Options of `withPrices`: the prices of machines, traffic, and requests. */
 export interface PriceOptions {
-  /** A machine of the table (`aws/c7g.large@eu-central-1`), one of your own (`prices.csv#ours`), or US dollars an hour. */
+  /**
+   * A machine from the built-in table (`aws/c7g.large@eu-central-1`), a machine from your own file
+   * (`prices.csv#ours`), or a price in US dollars per hour.
+   */
   readonly machine: string | number;
   /**
-   * Traffic between sites: US dollars per 10^9 bytes, or the region of each site (`{ Frankfurt: "aws/eu-central-1" }`).
-   * Sites in the same region are billed as availability zones. Default: free.
+   * Price of traffic between sites: US dollars per 10^9 bytes, or the cloud region of each site, such as `{
+   * Frankfurt: "aws/eu-central-1" }`. Sites in the same region are billed as availability zones. By default,
+   * traffic is free.
    */
   readonly traffic?: number | Readonly<Record<string, string>>;
-  /** US dollars a million requests; default 0. */
+  /** US dollars per million requests. Defaults to 0. */
   readonly requests?: number;
 }
 
@@ -55,8 +59,10 @@ function numberIn(path: string, row: Row, column: string): number {
 }
 
 /**
- * The machines of a price table: the shipped ones, or those of a file with the columns `machine` and `usd_h`, and
- * `cloud`, `region`, `vcpu`, `memory_gib`, `date` where they are known.
+ * Lists the machines in the built-in price table, or in a CSV file of your own.
+ *
+ * A file needs the columns `machine` and `usd_h`. The columns `cloud`, `region`, `vcpu`, `memory_gib`, and
+ * `date` are optional.
  *
  * @example rentedMachines().find(({ name }) => name === "aws/c7g.large@us-east-1")?.perHour; // => 0.0725
  */
@@ -71,9 +77,10 @@ export function rentedMachines(path: string = MACHINES): RentedMachine[] {
 }
 
 /**
- * One machine by its name: `aws/c7g.large@eu-central-1`, or `prices.csv#ours` of a file of your own.
+ * Looks up a machine by name, such as `aws/c7g.large@eu-central-1`, or `prices.csv#ours` for a file of your
+ * own.
  *
- * @throws UsageError for an unknown machine, with the nearest name
+ * @throws UsageError if the machine is unknown; the message suggests the closest name
  * @example rentedMachine("aws/c7g.large@us-east-1").vcpu; // => 2
  */
 export function rentedMachine(name: string): RentedMachine {
@@ -82,7 +89,7 @@ export function rentedMachine(name: string): RentedMachine {
   const wanted = own ?? name;
   const found = all.find((machine) => machine.name === wanted);
   if (found !== undefined) return found;
-  // The machine may be there in other regions: those are what is meant.
+  // If the machine type exists in other regions, suggest those.
   const model = wanted.split("@")[0];
   const elsewhere = all
     .filter((machine) => machine.name.startsWith(`${model}@`))
@@ -101,7 +108,10 @@ interface TrafficRate {
   readonly unit: keyof typeof UNIT_BYTES;
 }
 
-/** Returns a function that gives the rate from one site to another. Two sites in one region are two zones. */
+/**
+ * Returns a function that looks up the traffic price between two sites. Two sites in the same region count as
+ * different availability zones.
+ */
 function regionRates(
   regionOf: Readonly<Record<string, string>>,
   sites: readonly string[],
@@ -150,11 +160,14 @@ function trafficPrices(
 }
 
 /**
- * The same system with prices: studies then measure `monthlyCost` and `costPerMillion` like any other measure.
+ * Returns a copy of a system with prices, so that studies also report the metrics `monthlyCost` and
+ * `costPerMillion`.
  *
- * Clients, load balancers, and routers are not billed. An autoscaled fleet is billed by its machine time.
+ * Clients, load balancers, and routers are not billed. An autoscaled fleet is billed for the machine time it
+ * uses.
  *
- * @throws UsageError for unknown machines and regions, DomainError for prices below 0
+ * @throws UsageError for an unknown machine or region
+ * @throws DomainError for a negative price
  * @example
  * withPrices(raft({ network: network.lan({ nodes: 3, rtt: ms(1) }) }), { machine: 0.1 }).prices?.machineHour; // => 0.1
  */

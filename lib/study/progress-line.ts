@@ -1,27 +1,30 @@
-/** A line that replaces itself: on the terminal, or wherever a notebook shows it. */
+/** A progress line that updates in place, in a terminal or a notebook. */
 
-/** What a notebook or a terminal offers. */
+/** A line of progress text that updates in place. */
 export interface ProgressLine {
-  /** Shows a new text, at most ten times a second. */
+  /** Replaces the text. Updates are throttled to ten per second. */
   update(text: string): void;
-  /** Shows the last text, and leaves it. */
+  /** Shows the final text, which stays on screen. */
   done(text: string): void;
 }
 
-/** Milliseconds between two texts. */
+/** Minimum time between updates, in milliseconds. */
 const UPDATE_EVERY = 100;
 
 let makeLine: () => ProgressLine = () => lineBy(onTerminal);
 
-/** Sets where progress lines go: a notebook's display in place of the terminal. */
+/** Redirects progress lines from the terminal to another display, such as a notebook's. */
 export function useProgressLines(make: () => ProgressLine): void {
   makeLine = make;
 }
 
-/** A new line, where progress lines go. */
+/** Creates a progress line on the current display. */
 export const progressLine = (): ProgressLine => makeLine();
 
-/** A line by what shows a text; `last` says whether it stays. */
+/**
+ * Creates a throttled progress line that renders through `show`. Its `last` argument is true for the final
+ * text.
+ */
 export function lineBy(show: (text: string, last: boolean) => void): ProgressLine {
   let shown = Number.NEGATIVE_INFINITY;
   return {
@@ -35,11 +38,11 @@ export function lineBy(show: (text: string, last: boolean) => void): ProgressLin
   };
 }
 
-/** One line of standard error; nothing where that is a pipe or a log. */
+/** Renders a progress line on standard error. Does nothing unless standard error is a terminal. */
 export function onTerminal(text: string, last: boolean): void {
   const stderr = globalThis.process?.stderr;
   if (!stderr?.isTTY) return;
   const width = Math.max(1, (stderr.columns ?? 80) - 1);
-  // Carriage return, the text cut to the line, then erase what the longer text before it left.
+  // Return to the start of the line, write the truncated text, and erase the rest of the previous text.
   stderr.write(`\r${text.slice(0, width)}\x1b[K${last ? "\n" : ""}`);
 }

@@ -1,16 +1,16 @@
-/** How far a study is: what a caller may follow, and the line that is shown unless it does. */
+/** Tracks a study's progress, and reports it to a callback or a progress line. */
 
 import { type MeasureReference, statisticTitle } from "./estimation/measures.ts";
 import type { JobOptions, JobProgress } from "./job-options.ts";
 import type { PointPlan } from "./plan.ts";
 import { progressLine } from "./progress-line.ts";
 
-/** Told as batches of replications finish. */
+/** The progress of a study, reported whenever a batch of runs finishes. */
 export interface ProgressReport extends JobProgress {
   readonly points: { readonly done: number; readonly total: number };
-  /** Operations simulated per second of wall time. */
+  /** Operations simulated per second of wall-clock time. */
   readonly rate: number;
-  /** The point last looked at, and its widest interval relative to its mean. */
+  /** The most recently checked point, with the relative half-width of its widest confidence interval. */
   readonly current: { readonly point: string; readonly measure: string; readonly precision: number } | null;
 }
 
@@ -21,7 +21,10 @@ function duration(seconds: number): string {
   return `${(seconds / 3600).toFixed(1)} h`;
 }
 
-/** A report as one line: `study: 12 of 36 points, 410,000 operations/s, 9 s left; {"rate":100}: commit latency ± 7.1 %`. */
+/**
+ * Formats a report, such as `study: 12 of 36 points, 410,000 operations/s, 9 s left; {"rate":100}: commit
+ * latency ± 7.1 %`.
+ */
 export function progressText(report: ProgressReport, name: string): string {
   const { points, rate, secondsLeft, current } = report;
   const left = secondsLeft === null ? "" : `, ${duration(secondsLeft)} left`;
@@ -33,15 +36,18 @@ export function progressText(report: ProgressReport, name: string): string {
   return `${name}: ${points.done} of ${points.total} points, ${perSecond} operations/s${left}${at}`;
 }
 
-/** Operations of a replication. */
+/** Returns the number of operations per run, including the warm-up. */
 const lengthOf = (plan: PointPlan): number => plan.operations + (plan.warmUp ?? 0);
 
-/** Keeps count while a study runs. */
+/** Counts finished work and estimates the remaining time of a study. */
 export class ProgressMeter {
   private readonly started = performance.now();
   private readonly expected = new Map<number, number>();
   private readonly points: number;
-  /** Sums over the points that were looked at: replications that they need, operations of those; and operations of one of all others. */
+  /**
+   * Expected number of runs, summed over the points whose precision has been checked. `knownWork` is the same
+   * sum in operations. `restWork` is the operations in one run of every other point.
+   */
   private known = 0;
   private knownWork = 0;
   private restWork: number;
@@ -83,7 +89,7 @@ export class ProgressMeter {
     this.expected.set(plan.index, replications);
   }
 
-  /** Points not looked at yet are taken to need as many replications as those that were, on average. */
+  /** Assumes that each unchecked point needs as many runs as the average checked point. */
   report(): ProgressReport {
     const count = this.expected.size;
     const mean = count === 0 ? this.least : this.known / count;
@@ -102,7 +108,7 @@ export class ProgressMeter {
   }
 }
 
-/** A progress line for a study, or nothing where the caller wants none. */
+/** Returns the receiver of progress reports: the caller's callback, a progress line, or a no-op. */
 export function progressListener(
   name: string,
   options: { readonly onProgress?: (report: ProgressReport) => void; readonly progress?: boolean },
@@ -114,7 +120,10 @@ export function progressListener(
   return { update: (report) => line.update(progressText(report, name)), done: (text) => line.done(text) };
 }
 
-/** Counts runs for whoever follows them: the caller, or a line `elections: 400 of 1000, 3 s left`. */
+/**
+ * Reports finished runs to the caller's callback, or to a progress line such as `elections: 400 of 1000, 3 s
+ * left`.
+ */
 export function runCounter(
   name: string,
   total: number,

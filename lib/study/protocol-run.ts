@@ -1,4 +1,4 @@
-/** The protocol that a task names or brings along, and what its own code throws, as an outcome. */
+/** Resolves a task's protocol, and turns exceptions from user-defined protocols into error outcomes. */
 import type { SystemSpec } from "../core/system.ts";
 import { thrownByHandler } from "../protocols/handler-error.ts";
 import { protocolIndex, protocolNamed } from "../protocols/index.ts";
@@ -7,20 +7,23 @@ import { ownProtocol } from "../protocols/registry.ts";
 import { type Outcome, outcomeOf, type Task } from "../runs/task.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 
-/** Runs of a system. */
+/** A task that simulates a system. */
 export interface SystemTask extends Task {
   readonly system: SystemSpec;
-  /** Defines the system's protocol, where it is a user's own. */
+  /** Source code of the system's protocol, if it is user-defined. */
   readonly code?: string;
 }
 
-/** The protocol of a task: a shipped one, or what the task's own code defines. */
+/** Returns a task's protocol, which is either built in or defined by the task's code. */
 export function protocolOf({ code, system }: Pick<SystemTask, "code" | "system">): AnyProtocol {
   if (code === undefined) return protocolNamed(system.protocol);
   return loadProtocols(code).get(system.protocol)?.protocol ?? protocolNamed(system.protocol);
 }
 
-/** Runs something of a task to its outcome. What a user's own protocol throws is one; of a shipped one it is a defect. */
+/**
+ * Calls `run` and returns its outcome. An unexpected exception from a user-defined protocol becomes an error
+ * outcome. From a built-in protocol, it indicates a bug in Protolab and is rethrown.
+ */
 export function outcomeOfTask<Value>(task: SystemTask, run: () => Value): Outcome<Value> {
   try {
     return outcomeOf(run);

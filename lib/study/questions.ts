@@ -1,4 +1,7 @@
-/** Connects the methods of `Study` other than `run` to their runners, and applies a scenario's defaults to them. */
+/**
+ * Dispatches the `size`, `sensitivity`, `difference`, and `day` methods of `Study`, and applies a scenario's
+ * defaults to them.
+ */
 import { show, UsageError } from "../core/errors.ts";
 import { canonicalJson } from "../core/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
@@ -106,7 +109,7 @@ export class Questions {
     return withSource(await run(options as Options), presets.source({ ...question, unprintable }));
   }
 
-  /** Returns the study's systems for ranges whose texts have shown their units. */
+  /** Returns a view of the study that uses the units parsed from range strings such as "10 ms:1 s". */
   private sourceWith(units: Subject<Dimension>): SizingSource {
     const { study } = this;
     return {
@@ -117,7 +120,10 @@ export class Questions {
     };
   }
 
-  /** A scenario must get the unit as well, because a product reads a plain number in the unit of its manual. */
+  /**
+   * Appends units to a scenario's values. Without a unit, a product would interpret a number in the unit that
+   * its own documentation uses, which may not be SI.
+   */
   private withUnits(point: PointShape, units: Subject<Dimension>): PointShape {
     if (this.presets === undefined) return point;
     return mapValues(point, (value, name) =>

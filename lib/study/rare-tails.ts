@@ -1,9 +1,10 @@
 /**
- * How long a point must be watched until the rare events have happened that its latency depends on: slow services and disk writes,
- * large values, faults at random times.
+ * Estimates how many operations a point needs in order to sample the rare events that affect its latency:
+ * slow requests, slow disk writes, large payloads, and random faults.
  *
- * Their distributions are known before the run. A few replications in which no such thing has happened agree with one another,
- * and a rule that stops where an interval is narrow would take them for precise.
+ * A few runs that miss all such events agree closely with each other, so a stopping rule based on the
+ * confidence interval alone would stop too early. The distributions are known in advance, so the required
+ * length can be computed.
  */
 import {
   type Distribution,
@@ -24,49 +25,56 @@ import type { Replication } from "./estimation/task.ts";
 import { type PointPlan, queuesOf } from "./plan.ts";
 import { isPermanent } from "./requests.ts";
 
-/** How often the tail must be expected. */
+/** Number of times that a relevant tail event must be expected to occur. */
 const SEEN = 10;
-/** Probabilities of tails that are looked at: ten a decade, down to what no run would meet. */
+/** Resolution of the grid of tail probabilities. The grid ends at `RAREST`, which no run would reach. */
 const STEPS_PER_DECADE = 10;
 const RAREST = 1e-9;
-/** Of the operations beyond a quantile: how many a rare event may add unseen. */
+/** Fraction of the operations beyond a quantile that may come from events too rare to be sampled. */
 const QUANTILE_SLACK = 0.25;
-/** Probability from which on an event belongs to every replication, whose spread then shows it. */
+/**
+ * If a fault occurs in a run with at least this probability, the variance between runs already reflects it.
+ */
 const IN_EVERY_RUN = 0.9;
 
-/** Something that may delay an operation. */
+/** A source of delay for operations. */
 export interface Delay {
-  /** Of its length in seconds. */
+  /** Distribution of the delay, in seconds. */
   readonly law: DistributionSpec;
-  /** That an operation meets it. */
+  /** Probability that an operation incurs the delay. */
   readonly chance: number;
-  /** Operations a second that come meanwhile and wait behind it, 0 where none does; and how many can wait at most. */
+  /**
+   * Rate of operations that queue up behind a delayed one, per second, or 0 if none do. The next field limits
+   * their number.
+   */
   readonly arriving: number;
   readonly most: number;
-  /** Whether the delay is what the operation pays; a fault may be survived at less. */
+  /** Whether an operation incurs the full delay. False for faults, which a system may partly mask. */
   readonly isExact: boolean;
 }
 
-/** What the point is asked: a mean latency, or a quantile. */
+/** The latency statistic to estimate: a mean or a quantile. */
 export interface Question {
-  /** The mean, or the value of the quantile, as measured so far, in seconds. */
+  /** The current estimate of the statistic, in seconds. */
   readonly value: number;
-  /** Absent: the mean. */
+  /** Absent for the mean. */
   readonly quantile?: number;
   /** Relative precision of a mean. */
   readonly precision: number;
   readonly level: number;
 }
 
-/** Values of the laws last looked at, from the rarest tail to the whole law: a sweep asks for the same ones at every point. */
+/**
+ * Cache of discretized distributions, rarest slice first. A sweep uses the same distributions at every point.
+ */
 const known = new Map<string, readonly Tail[]>();
 const MOST_KNOWN = 1000;
 
-/** The values between two probabilities of being exceeded. */
+/** A slice of a distribution between two exceedance probabilities. */
 interface Tail {
   readonly value: number;
   readonly share: number;
-  /** Of this value and all above: one that is drawn again and again belongs to the tail with all its chance. */
+  /** Probability of this value or a larger one. For a point mass, this includes the whole mass. */
   readonly probability: number;
 }
 
@@ -90,21 +98,26 @@ function tailsOf(spec: DistributionSpec): readonly Tail[] {
   return tails;
 }
 
-/** What a delay of `x` seconds adds: to the sum of all latencies, or to the number of operations beyond the quantile. */
+/**
+ * Returns how much a delay of `x` seconds adds to the sum of all latencies (for a mean) or to the number of
+ * operations beyond the quantile.
+ */
 function costOf(x: number, { arriving, most }: Delay, { value, quantile }: Question): number {
   if (quantile === undefined) return x + (Math.min(arriving * x, most) * x) / 2;
   return x > value ? 1 + Math.min(arriving * (x - value), most) : 0;
 }
 
 /**
- * Operations after which the rarest tail that matters to the question is expected to have come ten times; 0 where none is rare.
- * A mean also needs as many as its precision takes: by chance the tail has come too seldom where an interval is narrow, and a rule
- * that stops there finds those runs.
+ * Returns the number of operations after which the rarest relevant tail of a delay is expected to have
+ * occurred ten times, or 0 if no rare tail is relevant.
+ *
+ * For a mean, the result is also at least the sample size that the precision requires. Otherwise, the
+ * stopping rule would favor samples with too few tail events, because their confidence intervals are narrow.
  */
 export function operationsToSee(delay: Delay, question: Question): number {
   const { law, chance, arriving, isExact } = delay;
   const { quantile, value, precision, level } = question;
-  // A tail of probability p adds no more than √p standard deviations.
+  // A tail of probability p shifts the mean by at most √p standard deviations.
   const isEven = arriving === 0 && chance === 1 && quantile === undefined;
   if (isEven && distributionFrom(law).variance <= (precision * value) ** 2) return 0;
   const tails = tailsOf(law);
@@ -127,7 +140,9 @@ export function operationsToSee(delay: Delay, question: Question): number {
   return Math.max(SEEN / rarest, forPrecision);
 }
 
-/** Services, disk writes and transfers of a system, and delays of its network. */
+/**
+ * Lists a system's sources of delay: service times, CPU times, disk writes, propagation, and transmission.
+ */
 function* delaysOf(
   system: SystemSpec,
   { arrivals, reads, payload }: WorkloadSpec,
@@ -152,7 +167,7 @@ function* delaysOf(
   if (perByte > 0) yield { ...exact, law: scaled(payload, perByte).spec };
 }
 
-/** What faults may cost an operation: those at random times, and messages that are lost or held back now and then. */
+/** Lists the delays that faults cause: random outages, and messages that are occasionally lost or delayed. */
 function* delaysByFaults(
   { system, workload, operations }: Pick<PointPlan, "system" | "workload" | "operations">,
   rate: number,
@@ -177,7 +192,10 @@ function* delaysByFaults(
   }
 }
 
-/** How long a fault of single messages may hold an operation back. */
+/**
+ * Returns the delay that a per-message fault adds to an operation, with its probability. Returns null for
+ * other faults, and for message loss if clients neither retry nor time out.
+ */
 function heldBack(fault: FaultSpec, patience: number | null): Pick<Delay, "law" | "chance"> | null {
   if (fault.fault === "reordering") return { law: fault.extra, chance: fault.probability };
   if (fault.fault === "delay") return { law: fault.extra, chance: 1 };
@@ -185,7 +203,10 @@ function heldBack(fault: FaultSpec, patience: number | null): Pick<Delay, "law" 
   return { law: deterministic(patience).spec, chance: fault.probability };
 }
 
-/** What a measure asks of the latency; null where it is none, or not known yet. */
+/**
+ * Returns the statistic to estimate for a metric, or null if the metric is not a latency or has no estimate
+ * yet.
+ */
 function questionOf(
   replications: readonly Replication[],
   reference: MeasureReference,
@@ -201,10 +222,11 @@ function questionOf(
 }
 
 /**
- * Operations after which everything rare that matters to the measures is expected to have come ten times.
+ * Returns the number of operations after which every rare event that affects the metrics is expected to have
+ * occurred ten times.
  *
- * @param replications some of the point's, for how long its latencies are
- * @param precision of the means, relative
+ * @param replications the point's runs so far, which give the magnitude of its latencies
+ * @param precision the relative precision of the means
  */
 export function operationsForTails(
   plan: Pick<PointPlan, "system" | "workload" | "operations">,

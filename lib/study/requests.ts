@@ -1,4 +1,7 @@
-/** What became of the requests that a point measured: a latency is of the answered ones alone, so their share belongs next to it. */
+/**
+ * Counts the outcomes of measured requests. Latencies cover only successful requests, so results report the
+ * lost fraction next to them.
+ */
 import type { FaultSpec } from "../core/fault-types.ts";
 import type { SystemSpec } from "../core/system.ts";
 import { findProtocol } from "../protocols/index.ts";
@@ -6,30 +9,30 @@ import type { MeasureReference } from "./estimation/measures.ts";
 import { quantileOfLabel } from "./estimation/measures.ts";
 import type { Replication } from "./estimation/task.ts";
 
-/** How the measured requests of one run ended. */
+/** The request outcomes of one run. */
 export type EndedRequests = Pick<Replication, "ok" | "failed" | "unknown" | "open">;
 
-/** Measured requests of all replications. `requests` is the sum of the other three. */
+/** The request outcomes of all runs of a point. `requests` is the sum of the other three fields. */
 export interface RequestCounts {
   readonly requests: number;
-  /** Answered: the latencies are theirs. */
+  /** Requests that succeeded. Latencies cover only these. */
   readonly answers: number;
-  /** Turned away, or aborted: nothing was done. */
+  /** Requests that were rejected or aborted, and so had no effect. */
   readonly refused: number;
-  /** Given up by their clients, or still open when the run ended. */
+  /** Requests that timed out or were still pending when the run ended. */
   readonly unanswered: number;
 }
 
-/** Share of requests without an answer from which on a latency no longer describes what clients see. */
+/** Fraction of unserved requests above which a latency no longer reflects the clients' experience. */
 const RELEVANT = 0.01;
 
-/** Requests of one replication that had not ended with it. */
+/** Returns the number of requests that were still pending when a run ended. */
 export const openIn = ({ open = 0 }: EndedRequests): number => open;
 
-/** Requests that one replication measured. */
+/** Returns the number of requests that a run measured. */
 export const requestsIn = (r: EndedRequests): number => r.ok + r.failed + r.unknown + openIn(r);
 
-/** Adds up what became of the requests. */
+/** Sums the request outcomes of several runs. */
 export function countRequests(runs: readonly EndedRequests[]): RequestCounts {
   const sum = (of: (r: EndedRequests) => number): number => runs.reduce((all, r) => all + of(r), 0);
   return {
@@ -40,24 +43,26 @@ export function countRequests(runs: readonly EndedRequests[]): RequestCounts {
   };
 }
 
-/** Fraction of the requests that were rejected or got no reply. */
+/** Returns the fraction of requests that were rejected or got no reply. */
 export const lostShare = ({ requests, answers }: RequestCounts): number =>
   requests === 0 ? 0 : (requests - answers) / requests;
 
-/** Whether a fault is in force from some time on until the end of the run. */
+/** Returns whether a fault, once started, lasts until the end of the run. */
 export const neverEnds = ({ when }: FaultSpec): boolean =>
   when.times === "scheduled" && when.lasts === null && when.until === null;
 
-/** Whether a fault is in force during the whole run. */
+/** Returns whether a fault is active for the whole run. */
 export const isPermanent = (fault: FaultSpec): boolean =>
   neverEnds(fault) && fault.when.times === "scheduled" && fault.when.at === 0;
 
-/** Faults that take nodes away from the others. */
+/** Faults that make nodes unreachable. */
 const SEPARATING: readonly string[] = ["crash", "partition", "cut", "isolation"];
 
 /**
- * Share of the requests that the system failed to serve. A refusal counts where the protocol refuses nothing in good health, or
- * where nodes are away for good; else an abort or a taken lock is an answer as good as any.
+ * Returns the fraction of requests that the system failed to serve.
+ *
+ * Rejections count only if the protocol never rejects requests when healthy, or if some nodes are permanently
+ * unreachable. Otherwise, a rejection such as an abort or a busy lock is a normal reply.
  */
 export function unservedShare(
   { requests, refused, unanswered }: RequestCounts,
@@ -80,16 +85,22 @@ export function sharesText({ requests, refused, unanswered }: RequestCounts): st
   ].join(" and ");
 }
 
-/** Describes lost requests. */
+/** Returns the warning about requests that were rejected or got no reply. */
 export const lossMessage = (counts: RequestCounts): string =>
   `${sharesText(counts).replace("%", "% of the requests")}${LOSS_ENDING}`;
 
 const LOSS_ENDING = ", so latencies describe only the successful requests";
 
-/** Whether a message comes from `lossMessage`. A text that states the lost fraction itself can skip it. */
+/**
+ * Returns whether a message came from `lossMessage`. Reports that already state the lost fraction use this to
+ * skip the warning.
+ */
 export const isRequestLoss = (message: string): boolean => message.endsWith(LOSS_ENDING);
 
-/** Whether too many requests were not served for a mean, or for a quantile: the slowest 1 % are not known if 1 % never ended. */
+/**
+ * Returns whether too many requests went unserved for a statistic to be meaningful. The limit is 1%, or less
+ * for high quantiles: p99.9 is unknown if more than 0.1% of requests never finished.
+ */
 export function isIncomplete(unserved: number, { statistic }: Pick<MeasureReference, "statistic">): boolean {
   const p = quantileOfLabel(statistic);
   return unserved > (p === undefined ? RELEVANT : Math.min(RELEVANT, 1 - p));

@@ -1,4 +1,4 @@
-/** Turns measured usage into a bill. Studies, sizing, and days all bill through `billOf`. */
+/** Computes costs from measured usage. Studies, sizing, and day simulations all use `billOf`. */
 import { HOURS_A_MONTH, type PriceSpec } from "../core/prices.ts";
 import type { NodeId, SystemSpec } from "../core/system.ts";
 import type { Warning } from "../core/warning.ts";
@@ -9,17 +9,17 @@ import type { COSTS } from "./estimation/measures.ts";
 export const SECONDS_PER_MONTH = HOURS_A_MONTH * 3600;
 const UNBILLED_ROLES: readonly (string | undefined)[] = ["client", "dispatcher", "router"];
 
-/** What a system used during some period. */
+/** A system's resource usage during a period. */
 export interface Usage {
   readonly seconds: number;
   /** Mean size of an autoscaled fleet. If it is undefined or NaN, every billable machine is billed. */
   readonly serversInUse: number | undefined;
-  /** Bytes from site to site, row by row. */
+  /** Bytes sent between each pair of sites, as a matrix in row-major order. */
   readonly carried: ArrayLike<number>;
   readonly requests: number;
 }
 
-/** US dollars for the period of a `Usage`. */
+/** The cost of a `Usage`, in US dollars. */
 export interface Bill {
   readonly machines: number;
   readonly total: number;
@@ -32,18 +32,18 @@ function unbilledNodes({ protocol, settings, network }: SystemSpec): NodeId[] {
   );
 }
 
-/** Number of billable machines. With an autoscaler, this is the largest possible fleet. */
+/** Returns the number of billable machines. With an autoscaler, this is the maximum fleet size. */
 export const pricedMachines = (system: SystemSpec): number =>
   system.network.placement.length - unbilledNodes(system).length;
 
 export const isAutoscaled = ({ protocol, settings }: SystemSpec): boolean =>
   (protocolNamed(protocol).adapts?.seconds(settings) ?? 0) > 0;
 
-/** US dollars per month for all billable machines, or null for a system without prices. */
+/** Returns the monthly cost of all billable machines in US dollars, or null for a system without prices. */
 export const machineCost = (system: SystemSpec): number | null =>
   system.prices === undefined ? null : pricedMachines(system) * system.prices.machineHour * HOURS_A_MONTH;
 
-/** Bills the usage of a system. A system without prices costs nothing. */
+/** Computes the cost of a system's usage. A system without prices costs nothing. */
 export function billOf(system: SystemSpec, { seconds, serversInUse, carried, requests }: Usage): Bill {
   const { machineHour = 0, perByte = [], request = 0 } = system.prices ?? {};
   const fleet =
@@ -53,7 +53,7 @@ export function billOf(system: SystemSpec, { seconds, serversInUse, carried, req
   return { machines, total: machines + traffic + request * requests };
 }
 
-/** Extrapolates a run to a month. Returns no metrics for a system without prices. */
+/** Extrapolates the cost of a run to a month. Returns no metrics for a system without prices. */
 export function costsOf(
   system: SystemSpec,
   run: Pick<RunResult, "seconds" | "throughput" | "carried" | "operations" | "own">,
@@ -79,7 +79,7 @@ function trafficText({ trafficRates: rates = [] }: PriceSpec): string {
 }
 
 /**
- * Says in one sentence what was billed and what was not. Returns null for a system without prices.
+ * Returns a sentence that lists the billed and unbilled items, or null for a system without prices.
  *
  * @param serversInUse the measured mean size of an autoscaled fleet
  */

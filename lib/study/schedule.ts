@@ -1,4 +1,7 @@
-/** Runs all points of a plan on an executor, long ones first, and stops them all when one fails or a signal says so. */
+/**
+ * Runs a study's points on an executor, most expensive first. Stops all of them if one throws or the study is
+ * canceled.
+ */
 
 import { letManyListen } from "../runs/builtin.ts";
 import type { ProtocolCode } from "../runs/code/protocol-code.ts";
@@ -16,41 +19,48 @@ import { ProgressMeter, progressListener } from "./progress.ts";
 import { makeRow, type StudyRow } from "./results/row.ts";
 import { stopSignal } from "./stop-signal.ts";
 
-/** What to run and how. */
+/** The inputs of `runPlans`. */
 export interface Schedule {
   readonly name: string;
   readonly settings: RunSettings;
   readonly measures: readonly MeasureReference[];
   readonly compared: readonly CompareSpec[];
-  /** One list a plan, one prediction a model. */
+  /** Predictions, indexed by point and then by model. */
   readonly predictions: readonly (readonly Prediction[])[];
-  /** Parts of the machines that may be idle. */
+  /** Hardware settings that are defaults, and so are allowed to have no effect. */
   readonly defaultMachines?: readonly IdlePart[];
   readonly executor: Executor;
-  /** Code of the protocols that are users' own, by name. */
+  /** Source code of user-defined protocols, by name. */
   readonly codes: ReadonlyMap<string, ProtocolCode>;
   readonly work: Work<ReplicationTask, Replication | Pilot>;
   readonly options: Pick<RunOptions, "signal" | "onProgress" | "progress">;
 }
 
-/** Rows of finished points in the order of the plan, and whether that is all of them. */
+/** The rows of the finished points, in sweep order, and whether all points finished. */
 export interface Scheduled {
   readonly rows: readonly StudyRow[];
   readonly complete: boolean;
-  /** Why the first point is missing whose workers were lost. */
+  /** The first worker failure that caused a point to be dropped, if any. */
   readonly lost: WorkerError | undefined;
 }
 
-/** Points that may lose their workers, for want of memory say, before none is tried any more. */
+/**
+ * After this many points are lost to worker failures, such as running out of memory, no new points are
+ * started.
+ */
 const MOST_LOST = 3;
 
-/** Points under way for each worker: enough that nobody waits for the end of a round. */
+/**
+ * Concurrent points per worker. Several are needed to keep workers busy while a point waits for its batch of
+ * runs.
+ */
 const POINTS_A_WORKER = 3;
 
 /**
- * Runs plans to rows. A point whose workers are lost does not take the others with it.
+ * Simulates the points and returns their rows. A worker failure drops only the affected point. Cancellation
+ * returns the finished rows.
  *
- * @throws the first other error of any point; an abort is no error
+ * @throws the first error of any other kind
  */
 export async function runPlans(plans: readonly PointPlan[], schedule: Schedule): Promise<Scheduled> {
   const signal = stopSignal(schedule.options.signal);

@@ -1,12 +1,15 @@
-/** What stops a study that was given no signal: in a notebook, the Stop of the cell that began it. */
+/**
+ * The default abort signal for studies that are given none. In a notebook, it is the Stop button of the
+ * running cell.
+ */
 let ambient: () => AbortSignal | undefined = () => undefined;
 
-/** Sets where studies without a signal of their own get one. */
+/** Sets the provider of the default abort signal. */
 export function useStopSignal(signal: () => AbortSignal | undefined): void {
   ambient = signal;
 }
 
-/** The signal given, else that of the surroundings. */
+/** Returns the given signal, or else the default one. */
 export function stopSignal(given: AbortSignal | undefined): AbortSignal | undefined {
   return given ?? ambient();
 }

@@ -1,12 +1,12 @@
-/** A study file with all that it imports as one file, which runs the same wherever Protolab is installed. */
+/** Bundles a study file and its local imports into one file that runs wherever Protolab is installed. */
 import { dirname } from "node:path";
 import { DataError } from "../core/errors.ts";
 import { leaveLibraryOut, loadEsbuild } from "../runs/code/esbuild.ts";
 
 /**
- * The text of that file, plain JavaScript. Packages stay imports, as this one does.
+ * Returns the bundle as JavaScript source. Imports of packages, including Protolab, stay external.
  *
- * @throws DataError for a file that is no TypeScript, or imports one that is not there
+ * @throws DataError if the file has a syntax error or imports a missing file
  */
 export async function copyOfStudy(file: string): Promise<string> {
   const build = loadEsbuild().build({

@@ -1,4 +1,6 @@
-/** Sweep files: a TypeScript module that exports a study, and perhaps how to run it. */
+/**
+ * Loads study files: TypeScript or JavaScript modules that export a study and, optionally, its run options.
+ */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { register } from "node:module";
 import { extname, resolve } from "node:path";
@@ -9,11 +11,14 @@ import type { RunOptions } from "./options.ts";
 import type { PointShape } from "./points.ts";
 import type { Study } from "./study.ts";
 
-/** What a sweep file holds. */
+/** The exports of a study file. */
 export interface StudyFile {
   readonly path: string;
   readonly study: Study<PointShape>;
-  /** Its `run` export: options for `study.run`; a command line may add the seed. */
+  /**
+   * The file's `run` export, which holds options for `Study.run`. The seed may come from the command line
+   * instead.
+   */
   readonly run: Partial<RunOptions>;
 }
 
@@ -25,10 +30,14 @@ export function isStudy(value: unknown): value is Study<PointShape> {
 }
 
 /**
- * How a user's file is found and read wherever it stands. Without a package.json of `"type": "module"` above it, a `.ts`
- * file, or a `.js` file that imports, would be taken for CommonJS, which cannot import this package; and without a
- * node_modules above it the name "protolab" would lead nowhere: it is this package then. A file named `.cts` stays what it
- * says. Where the command runs as one file, the library in it is the one that such a file gets (`running`).
+ * Module resolution hooks that let a user's file load from any folder.
+ *
+ * - Without a package.json that sets `"type": "module"`, a `.ts` or `.js` file would load as CommonJS, which
+ *   cannot import Protolab. The hooks load it as an ES module. `.cts` files are left alone.
+ * - Without a node_modules folder, the name "protolab" would not resolve. The hooks resolve it to this
+ *   package.
+ * - If the CLI runs as a single-file bundle, the hooks give the user's file the library in that bundle
+ *   (`running`).
  */
 const HOOKS = `
   import { readFileSync } from "node:fs";
@@ -54,12 +63,16 @@ async function readAnywhere(): Promise<void> {
   hooked = true;
   const door = pathToFileURL(modulePath("lib/index")).href;
   const running = await runningLibrary();
-  // Whoever runs the sources has a loader of TypeScript already; all others need one for the user's file.
+  // When Protolab runs from source, a TypeScript loader is already registered. Otherwise, the user's file
+  // needs one.
   if (door.endsWith(".js") || running !== undefined) (await import("tsx/esm/api")).register();
   register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, { data: { door, running } });
 }
 
-/** A module that gives the library of this very process, where all of it is one file (`runs/program.cjs`). */
+/**
+ * Returns the URL of a module that re-exports this process's library, if it runs as the single-file bundle
+ * `runs/program.cjs`. Returns undefined otherwise.
+ */
 async function runningLibrary(): Promise<string | undefined> {
   const key = "protolab.library";
   const load = (globalThis as Record<symbol, unknown>)[Symbol.for(key)] as
@@ -71,12 +84,15 @@ async function runningLibrary(): Promise<string | undefined> {
   return `data:text/javascript,${encodeURIComponent(text)}`;
 }
 
-/** `export` at the beginning of a line, as formatters put it; what comments say does not count. */
+/** Matches an ES or CommonJS export at the start of a line. */
 const EXPORT = /^[ \t]*(?:export\b|(?:module\.)?exports\b)/m;
 
 const CODE = [".ts", ".mts", ".cts", ".tsx", ".js", ".mjs", ".cjs", ""];
 
-/** Refuses a file that exports nothing before a line of it has run: it may hold a study of an hour. */
+/**
+ * Rejects a file that has no exports, without executing it. Such a file may be a script that runs a study for
+ * an hour.
+ */
 function refuseWithoutExport(path: string, file: string): void {
   if (!CODE.includes(extname(file).toLowerCase()))
     throw new UsageError(`${path}: must be a study in TypeScript or JavaScript, got a ${extname(file)} file`);
@@ -89,11 +105,11 @@ function refuseWithoutExport(path: string, file: string): void {
 }
 
 /**
- * Loads a module of a user's, which may stand in any folder.
+ * Imports a user's module from any folder.
  *
- * @param check looks at the file before a line of it has run
- * @param copied gives the path of a copy to load in its place
- * @throws DataError when it is not there or does not load
+ * @param check validates the file before it is executed
+ * @param copied returns the path of a copy to import instead of the file
+ * @throws DataError if the file is missing or fails to load
  */
 export async function loadUserModule(
   path: string,
@@ -115,12 +131,15 @@ export async function loadUserModule(
 }
 
 /**
- * Loads a sweep file: a module with a study under the name `study`, or with a single study under any name, and
- * perhaps `export const run = { seed: 7, precision: 0.02 }`. It may stand in any folder.
+ * Loads a study from a TypeScript or JavaScript file in any folder.
  *
- * @param copied gives the path of a copy to load in its place
- * @throws DataError when the file is not there or does not load; UsageError when it exports no study: before anything of
- * it runs, where it exports nothing at all
+ * The file must export exactly one study, or one named `study`. It may also export run options, such as
+ * `export const run = { seed: 7, precision: 0.02 }`. A file with no exports is rejected without being
+ * executed.
+ *
+ * @param copied returns the path of a copy to import instead of the file
+ * @throws DataError if the file is missing or fails to load
+ * @throws UsageError if the file exports no study
  */
 export async function loadStudyFile(
   path: string,

@@ -1,10 +1,10 @@
-/** Estimates how much work a study is before it runs. */
+/** Estimates the cost of a study before it runs. */
 import { DomainError } from "../core/errors.ts";
 import type { RunSettings } from "./options.ts";
 import type { PointPlan } from "./plan.ts";
 import { type GridFactor, gridSize } from "./points.ts";
 
-/** Operations a second that one thread simulates, roughly: for estimates before anything is known. */
+/** Rough number of operations that one thread simulates per second. */
 export const ROUGH_SPEED = 300_000;
 
 export function refuseLargeGrid(factors: readonly GridFactor[], settings: RunSettings): void {
@@ -17,10 +17,13 @@ export function refuseLargeGrid(factors: readonly GridFactor[], settings: RunSet
   );
 }
 
-/** Operations of one thread from which its code is compiled for long runs. */
+/** Operations per thread above which workers compile the simulator for long runs. */
 export const LONG_STUDY = 3e6;
 
-/** Operations that a study simulates in any case. */
+/**
+ * Returns the number of operations that a study simulates if every point needs only the minimum number of
+ * runs.
+ */
 export function leastOperations(plans: readonly PointPlan[], { minReplications }: RunSettings): number {
   return plans.reduce((sum, plan) => sum + (plan.operations + (plan.warmUp ?? 0)) * minReplications, 0);
 }

@@ -1,7 +1,8 @@
 /**
- * A study: a system, a load, a sweep, the models to compare, and then a run.
+ * Defines and runs studies. A study combines a system, a workload, a parameter sweep, and the models to
+ * compare.
  *
- * A study is a value: `sweep`, `zip`, `filter` and `compareWith` give a new one and leave the old as it was.
+ * Studies are immutable: `sweep`, `zip`, `filter`, and `compareWith` each return a new study.
  */
 
 import { DomainError, refuseMisplaced, refuseUnknown, show, UsageError } from "../core/errors.ts";
@@ -68,32 +69,34 @@ import type { Range } from "./sizing/candidates.ts";
 import type { SizingOptions } from "./sizing/smallest.ts";
 import { LONG_STUDY, leastOperations, ROUGH_SPEED, refuseLargeGrid } from "./study-size.ts";
 
-/** What is studied. `P` is the type of a point: numbers by name unless the functions say otherwise. */
+/**
+ * The system and workload of a study. `P` is the type of a point, whose parameters are numbers by default.
+ */
 export interface StudyDefinition<P extends PointShape> {
-  /** The system, or how to make it from a point. */
+  /** The system, or a function that builds it from a point. */
   readonly system: SystemSpec | ((point: P) => SystemSpec);
   /**
-   * The load, or how to make it from a point. Without one nobody asks, and each replication lasts until the moments that the
-   * protocol measures have come: until everybody knows, say.
+   * The workload, or a function that builds it from a point. Without a workload, there are no clients, and
+   * each run lasts until its recovery conditions are reached, such as all nodes having detected a failure.
    */
   readonly workload?: WorkloadSpec | ((point: P) => WorkloadSpec);
-  /** Short name for files and progress; default `study`. */
+  /** Short name for files and the progress line. Defaults to `study`. */
   readonly name?: string;
-  /** The question in words, for titles. */
+  /** Title for charts and reports. Defaults to the name. */
   readonly title?: string;
-  /** Units of swept parameters whose names do not tell: `{ wait: "time" }`. */
+  /** Dimensions of swept parameters that cannot be inferred from their names, such as `{ wait: "time" }`. */
   readonly units?: Readonly<Record<string, Dimension>>;
-  /** Defaults that come with the description. `scenario` sets them. */
+  /** Default options, models, and axes. `scenario` sets this field. */
   readonly presets?: StudyPresets;
 }
 
-/** Runs replications, some at a time. */
+/** A custom backend that runs up to `workers` tasks at a time. */
 export interface ReplicationRunner {
   readonly workers: number;
   run(task: ReplicationTask, signal?: AbortSignal): Promise<TaskResult>;
 }
 
-/** Units of parameters by the names that are usual for them. */
+/** Patterns for inferring a parameter's dimension from its name. */
 const USUAL_UNITS: readonly (readonly [RegExp, Dimension])[] = [
   [/bandwidth|egress|ingress/i, "bandwidth"],
   [/rate|throughput/i, "rate"],
@@ -101,19 +104,20 @@ const USUAL_UNITS: readonly (readonly [RegExp, Dimension])[] = [
   [/rtt|delay|latency|fsync|timeout|think|interval|seconds|time$/i, "time"],
 ];
 
-/** The grid and everything else that a study has collected. */
+/** The state that a study's builder methods accumulate. */
 interface Parts {
   readonly factors: readonly GridFactor[];
   readonly filters: readonly ((point: PointShape) => boolean)[];
   readonly compared: readonly CompareSpec[];
-  /** Parts of the machines that may be idle. Absent until the presets have been applied. */
+  /** Hardware settings that are allowed to have no effect. Absent until the presets have been applied. */
   readonly defaultMachines?: readonly IdlePart[];
 }
 
 /**
- * A study of one system under one load over the points of a sweep. Made by `study`.
+ * A parameter sweep over a system and a workload. Create one with `study`.
  *
- * Points are the product of all `sweep` axes and `zip` groups, the first varying slowest, less what filters drop.
+ * Its points are the Cartesian product of all `sweep` axes and `zip` groups, minus those that a filter drops.
+ * The first axis varies slowest.
  */
 export class Study<P extends PointShape = NumericPoint> {
   readonly name: string;
@@ -135,20 +139,25 @@ export class Study<P extends PointShape = NumericPoint> {
     return new Study(this.definition, { ...this.parts, ...parts });
   }
 
-  /** Crosses the grid with more axes: `{ rate: perSecond.logspace(10, 1000, 5), payload: [KiB(1), MiB(1)] }`. */
+  /**
+   * Adds axes to the grid, such as `{ rate: perSecond.logspace(10, 1000, 5), payload: [KiB(1), MiB(1)] }`.
+   */
   sweep(axes: Axes<P>): Study<P> {
     return this.with({ factors: [...this.parts.factors, ...gridFactors(this.read(axes))] });
   }
 
-  /** Crosses the grid with parameters that go together: `{ nodes: [3, 5], quorum: [2, 3] }` is two points. */
+  /**
+   * Adds parameters that vary together. For example, `{ nodes: [3, 5], quorum: [2, 3] }` gives two points.
+   */
   zip(axes: Axes<P>): Study<P> {
     return this.with({ factors: [...this.parts.factors, zipFactor(this.read(axes))] });
   }
 
   /**
-   * Replaces the values of swept parameters. In a study of a scenario, it can also sweep any other setting.
+   * Replaces the values of swept parameters. If the study was created from a scenario, this can also sweep
+   * any other setting.
    *
-   * @throws UsageError for a parameter that the study does not have
+   * @throws UsageError for an unknown parameter
    */
   resweep(axes: Axes<P>): Study<P> {
     const { factors } = this.parts;
@@ -163,20 +172,20 @@ export class Study<P extends PointShape = NumericPoint> {
     return this.with({ factors: replaceAxes(factors, replaced) });
   }
 
-  /** In a scenario, `"10 ms"` and 0.01 must be the same point, so that both get the same random numbers. */
+  /** Normalizes a scenario's values, so that `"10 ms"` and 0.01 are the same point and get the same seeds. */
   private read(axes: Axes<P>): Record<string, unknown> {
     const given = axes as Record<string, unknown>;
     return this.definition.presets === undefined ? given : withQuantities(given, (name) => this.unitOf(name));
   }
 
-  /** Keeps the points for which `keep` is true. */
+  /** Keeps only the points for which `keep` returns true. */
   filter(keep: (point: P) => boolean): Study<P> {
     if (typeof keep !== "function")
       throw new UsageError(`study: filter needs a function such as (p) => p.rate < 200, got ${show(keep)}`);
     return this.with({ filters: [...this.parts.filters, keep as (point: PointShape) => boolean] });
   }
 
-  /** Adds a model to compare with. Several models may be compared. */
+  /** Adds an analytical model to compare with the simulation. Call it once per model. */
   compareWith(model: ComparableModel, options: CompareOptions<P>): Study<P> {
     const spec = readCompare(model, options);
     if (this.parts.compared.some((other) => other.model.id === model.id))
@@ -184,12 +193,12 @@ export class Study<P extends PointShape = NumericPoint> {
     return this.with({ compared: [...this.parts.compared, spec] });
   }
 
-  /** All points, in order. */
+  /** Returns all points, in sweep order. */
   points(): P[] {
     return atOnce(expandPoints(this.parts.factors, this.parts.filters)) as P[];
   }
 
-  /** The system at a point, which need not be one of the sweep. */
+  /** Builds the system for a point, which need not be part of the sweep. */
   systemAt(point: P): SystemSpec {
     const { system } = this.definition;
     if (typeof system !== "function") return requireSpec("system", system, {});
@@ -200,7 +209,7 @@ export class Study<P extends PointShape = NumericPoint> {
     );
   }
 
-  /** The load at a point, which need not be one of the sweep. */
+  /** Builds the workload for a point, which need not be part of the sweep. */
   workloadAt(point: P): WorkloadSpec {
     const { workload = NO_CLIENTS } = this.definition;
     if (typeof workload !== "function") return requireSpec("workload", workload, {});
@@ -211,12 +220,14 @@ export class Study<P extends PointShape = NumericPoint> {
     );
   }
 
-  /** The models compared, and how. */
+  /** The models to compare, with their tolerances and metrics. */
   get compared(): readonly CompareSpec[] {
     return this.parts.compared;
   }
 
-  /** Unit of a swept parameter: stated, or told by its name, else a plain number. */
+  /**
+   * Returns a parameter's dimension, taken from `units` or inferred from its name. Defaults to dimensionless.
+   */
   unitOf(parameter: string): Dimension {
     const stated = this.definition.units?.[parameter];
     return stated ?? USUAL_UNITS.find(([name]) => name.test(parameter))?.[1] ?? "one";
@@ -228,20 +239,23 @@ export class Study<P extends PointShape = NumericPoint> {
   }
 
   /**
-   * Simulates all points until every interval is within the precision, asks the models, and compares.
+   * Simulates every point until its confidence intervals reach the requested precision, and compares the
+   * results with the models.
    *
-   * @throws UsageError without a seed or for unknown options; DomainError for options, grids and systems that cannot
-   * be, and for parameters that have no effect; WorkerError when a worker is lost twice: its `result` has the other points
-   * @returns the result; when the signal aborts, what is finished, with `complete: false`
+   * @returns the result. If the signal aborts, it contains only the finished points and has `complete:
+   *   false`.
+   * @throws UsageError for a missing seed or an unknown option
+   * @throws DomainError for an invalid option, grid, or system, or a parameter that has no effect
+   * @throws WorkerError if a task loses its worker twice. The error's `result` contains the other points.
    */
   run(options: RunOptions): Promise<StudyResult<P>> {
     return this.runWith(options, null);
   }
 
   /**
-   * As `run`, its replications run by a function of yours.
+   * Like `run`, but executes the runs on a custom backend.
    *
-   * @param given how many tasks run at a time, and what runs one; null: as `run`
+   * @param given the backend, or null for the default one
    * @param onPlanned called once all points are planned
    */
   runOn(
@@ -255,10 +269,10 @@ export class Study<P extends PointShape = NumericPoint> {
   }
 
   /**
-   * As `run`, on a given executor.
+   * Like `run`, but uses the given executor.
    *
-   * @param given an executor, or what makes one of that which would be chosen
-   * @param onPlanned called with all points once they are planned: from then on there is something to be kept
+   * @param given an executor, a function that wraps the default executor, or null for the default executor
+   * @param onPlanned called with all points after planning and before any simulation
    */
   async runWith(
     options: RunOptions,
@@ -353,30 +367,32 @@ export class Study<P extends PointShape = NumericPoint> {
   }
 
   /**
-   * Finds the lowest value of a parameter that meets the targets, such as the fewest servers. With several parameters, it
-   * finds the cheapest combination: the first range of numbers is searched for every combination of the others.
+   * Finds the lowest value of a parameter that meets the targets, such as the fewest servers. With several
+   * parameters, finds the cheapest combination by searching the first numeric range for every combination of
+   * the others.
    *
-   * @param ranges the values that each parameter may take: `{ servers: [1, 200] }`, or as text, `{ timeout: "10 ms:1 s" }`
+   * @param ranges the range of each parameter, such as `{ servers: [1, 200] }` or `{ timeout: "10 ms:1 s" }`
    * @throws UsageError for unknown metrics and options; DomainError for invalid values
    */
   size(ranges: Readonly<Record<string, Range | string>>, options: SizingOptions): Promise<SizingAnswer> {
     return this.questions.size("size", ranges, options);
   }
 
-  /** The same as `size`. */
+  /** Alias of `size`. */
   smallest(range: Readonly<Record<string, Range>>, options: SizingOptions): Promise<SizingAnswer> {
     return this.questions.size("study: smallest", range, options);
   }
 
-  /** The same as `size`. */
+  /** Alias of `size`. */
   cheapest(ranges: Readonly<Record<string, Range>>, options: SizingOptions): Promise<SizingAnswer> {
     return this.questions.size("study: cheapest", ranges, options);
   }
 
   /**
-   * Ranks parameters by how far each one moves a metric over its range.
+   * Ranks parameters by how much each one changes a metric over its range.
    *
-   * @param ranges both ends of each uncertain parameter, `{ rate: [800, 1200] }`, or `"±20%"` around its value
+   * @param ranges the range of each uncertain parameter, such as `{ rate: [800, 1200] }` or `{ rate: "±20%"
+   *   }`
    * @throws UsageError for unknown metrics and options; DomainError for invalid values
    */
   sensitivity(
@@ -387,19 +403,19 @@ export class Study<P extends PointShape = NumericPoint> {
   }
 
   /**
-   * Compares designs with the first one, on common random numbers.
+   * Compares each design with the first one, using common random numbers.
    *
-   * @param designs a point for each design: `{ three: { nodes: 3 }, five: { nodes: 5 } }`
-   * @throws UsageError for fewer than two designs, or designs with different loads
+   * @param designs a point for each design, such as `{ three: { nodes: 3 }, five: { nodes: 5 } }`
+   * @throws UsageError for fewer than two designs, or for designs with different workloads
    */
   difference(designs: Readonly<Record<string, P>>, options: DifferenceOptions): Promise<DesignComparison> {
     return this.questions.difference(designs, options);
   }
 
   /**
-   * Estimates the latencies, losses, and costs of a whole day. The workload must be a schedule.
+   * Estimates the latencies, lost requests, and costs of a whole day. The workload must be a schedule.
    *
-   * @throws as `simulateDay`; UsageError for a study of several points
+   * @throws UsageError if the study has more than one point, and any error that `simulateDay` throws
    */
   day(options: Omit<DayOptions, "system" | "workload">): Promise<DayAnswer> {
     return this.questions.day(options);
@@ -409,7 +425,7 @@ export class Study<P extends PointShape = NumericPoint> {
     return new Questions(this as never, this.definition.presets);
   }
 
-  /** Every point with what the models say of it; null when the signal aborts first. */
+  /** Plans every point and evaluates the models for it. Returns null if the signal aborts first. */
   private async plan(
     settings: RunSettings,
     moments: readonly string[],
@@ -421,7 +437,7 @@ export class Study<P extends PointShape = NumericPoint> {
     };
     try {
       const points = await inTurns(expandPoints(this.parts.factors, this.parts.filters), signal);
-      // First what is wrong at a point: to parameters a point that is refused looks like any other.
+      // Validate the points first. The checks for unused parameters would hide an invalid point's error.
       const plans = await inTurns(planPoints(points, builder, settings, settings.quantiles, moments), signal);
       refuseIdleParameters(points, builder);
       rejectIdleSettings(plans);
@@ -445,9 +461,9 @@ export class Study<P extends PointShape = NumericPoint> {
 const KEYS = ["system", "workload", "name", "title", "units", "presets"];
 
 /**
- * Defines a study.
+ * Creates a study of a system under a workload, which can then be swept, compared with models, and run.
  *
- * @param definition a system and a workload, or functions from a point to them
+ * @param definition a system and a workload, or functions that build them from a point
  * @example
  * study({ system: raft({ network: network.lan({ nodes: 3, rtt: ms(1) }) }), workload: (p) => workload.poisson(p.rate) }).sweep({ rate: [100, 200] }).points(); // => [{ rate: 100 }, { rate: 200 }]
  */

@@ -1,8 +1,11 @@
-/** Which Protolab this is. */
+/** Reports Protolab's version. */
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-/** The version in the nearest `package.json` above this file: the library's in a checkout, the package's where it is built. */
+/**
+ * Returns the version from the nearest `package.json` above this file, or "unknown" if there is none. This
+ * works both in a checkout and in the built package.
+ */
 export function protolabVersion(): string {
   for (let folder = new URL("../", import.meta.url); ; folder = new URL("../", folder)) {
     const file = fileURLToPath(new URL("package.json", folder));

@@ -1,4 +1,4 @@
-/** The job arrays that simulate the parts of a study: their scripts, their submission, and the note of them in the folder. */
+/** Submits the parts of a study as Slurm job arrays, and records the job IDs in the study's folder. */
 
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
@@ -19,31 +19,37 @@ export interface PartsJob extends ArrayJob {
   readonly offset: number;
 }
 
-/** What is submitted. */
+/** The inputs of `submitParts`. */
 export interface Submission {
   readonly folder: string;
   /** Absolute path of `protolab.mjs`. */
   readonly program: string;
   /** Name of the study. */
   readonly name: string;
-  /** Parts that lack something. */
+  /** Numbers of the parts that have missing runs. */
   readonly unfinished: readonly number[];
-  /** All parts of the study. */
+  /** Total number of parts. */
   readonly parts: number;
-  /** Parts that may run at the same time; undefined for no limit. */
+  /** Maximum number of parts that run concurrently, or undefined for no limit. */
   readonly atOnce: number | undefined;
-  /** The user's options of `sbatch`. */
+  /** Additional `sbatch` arguments from the user. */
   readonly words: readonly string[];
-  /** Receives a line for parts that Slurm refused after it had accepted others. */
+  /** Receives a warning if Slurm rejects some parts after accepting others. */
   readonly warn: (line: string) => void;
 }
 
-/** Failures after which a part is requeued. Preempted parts and those of a lost node are requeued by Slurm, and not counted. */
+/**
+ * Maximum number of times that a failed part is requeued. Preemptions and node failures do not count, because
+ * Slurm requeues those itself.
+ */
 const RETRIES = 2;
 
 /**
- * What a task of the array runs. Slurm runs a task once at a time, so a lock that is there is of a node that was lost. In an
- * array `SLURM_JOB_ID` may be the number of the whole array: only the number with the task's index names this task alone.
+ * Returns the shell script that each array task runs.
+ *
+ * Slurm never runs the same task twice concurrently, so an existing journal lock is left over from a failed
+ * node and can be removed. The script requeues by array ID and task index, because `SLURM_JOB_ID` may refer
+ * to the whole array.
  */
 const scriptOf = ({ folder, parts, program }: Submission, offset: number): string => `#!/bin/sh
 # Some parts of a study, ${parts} in all. "protolab sweep" has written this and submits it.
@@ -70,10 +76,13 @@ job= count=0
 exit $code
 `;
 
-/** Name of the file that lists the folder's jobs, one a line: `41`, or `41;CLUSTER`, and the offset where there is one. */
+/**
+ * Name of the file that lists a folder's jobs. Each line has `ID` or `ID;CLUSTER`, followed by the offset
+ * unless it is 0.
+ */
 const NOTE = "job";
 
-/** The jobs that were last submitted for a folder. */
+/** Returns the jobs that were most recently submitted for a folder. */
 export function notedJobs(folder: string): PartsJob[] {
   const note = inParts(folder, NOTE);
   if (!existsSync(note)) return [];
@@ -97,10 +106,10 @@ const noteJobs = (folder: string, jobs: readonly PartsJob[]): Promise<void> =>
       .join(""),
   );
 
-/** Parts of several jobs that have not ended, by their numbers in the study. */
+/** Returns the numbers of the parts that are running or pending in any of the jobs. */
 export async function stateOfJobs(jobs: readonly PartsJob[]): Promise<ArrayState> {
   const states: ArrayState[] = [];
-  // One question after the other: Slurm has others to answer.
+  // Query sequentially to limit the load on the Slurm controller.
   for (const job of jobs) {
     const { running, waiting, reasons } = await stateOfArray(job);
     const parts = (tasks: readonly number[]): number[] => tasks.map((task) => task + job.offset);
@@ -113,7 +122,7 @@ export async function stateOfJobs(jobs: readonly PartsJob[]): Promise<ArrayState
   };
 }
 
-/** The command that does something with jobs: `scancel 41 42`. */
+/** Returns a shell command that applies a Slurm program to the jobs, such as `scancel 41 42`. */
 export function commandFor(program: string, jobs: readonly PartsJob[]): string {
   const clusters = new Set(jobs.map(({ cluster }) => cluster));
   const commands = [...clusters].map((cluster) => {
@@ -125,14 +134,15 @@ export function commandFor(program: string, jobs: readonly PartsJob[]): string {
 }
 
 /**
- * Submits the unfinished parts: as one array, or as several where numbers are above Slurm's limit (MaxArraySize, 1001 unless
- * an administrator changed it).
+ * Submits the unfinished parts as one job array, or as several if part numbers exceed Slurm's MaxArraySize
+ * (1001 by default).
  *
- * @throws DataError with Slurm's own words where it refuses all
+ * @throws DataError with Slurm's message if no array is accepted
  */
 export async function submitParts(submission: Submission): Promise<PartsJob[]> {
   const { folder, unfinished } = submission;
-  // Where folders are shared over a network, a file that another node has made may be seen only after a while.
+  // Create the journals now. On a network file system, a file that another node creates may take a while to
+  // appear.
   for (const part of unfinished) closeSync(openSync(journalOf(folder, part), "a"));
   const most = Math.max(...unfinished);
   for (let size = Number.POSITIVE_INFINITY; ; size = nextSize(size, most)) {
@@ -144,11 +154,14 @@ export async function submitParts(submission: Submission): Promise<PartsJob[]> {
   }
 }
 
-/** Powers of ten: Slurm can then write the part's whole number into the name of its log. */
+/**
+ * Returns the next smaller array size to try. It is a power of ten, so that Slurm's file name pattern can
+ * produce the full part number.
+ */
 const nextSize = (size: number, most: number): number =>
   size === Number.POSITIVE_INFINITY ? 10 ** Math.floor(Math.log10(most)) : size / 10;
 
-/** Submits an array for each block of this many numbers. */
+/** Submits one array for each block of `size` part numbers. */
 async function submitBlocks(submission: Submission, size: number): Promise<PartsJob[]> {
   const { folder, unfinished, atOnce, warn } = submission;
   const offsets = [...new Set(unfinished.map((part) => startOf(part, size)))];
@@ -172,11 +185,16 @@ async function submitBlocks(submission: Submission, size: number): Promise<Parts
   return jobs;
 }
 
-/** The number from which a part is counted in its array. */
+/** Returns the offset of the array that contains a part. */
 const startOf = (part: number, size: number): number =>
   size === Number.POSITIVE_INFINITY ? 0 : Math.floor(part / size) * size;
 
-/** @param after jobs that must end first: a limit of parts at a time holds for one array, not for several */
+/**
+ * Submits one job array.
+ *
+ * @param after jobs that must finish first. Slurm limits concurrency per array, so arrays must be chained to
+ *   keep an overall limit.
+ */
 async function submitBlock(
   submission: Submission,
   parts: readonly number[],
@@ -188,7 +206,7 @@ async function submitBlock(
   const script = inParts(folder, offset === 0 ? "slurm.sh" : `slurm-${offset}.sh`);
   await writeAtomic(script, scriptOf(submission, offset));
   const place = resolve(inParts(folder, "")).replaceAll("%", "%%");
-  // With offset 3000 task 7 writes 3007.log.
+  // For example, task 7 of the array with offset 3000 writes 3007.log.
   const log = offset === 0 ? "%a" : `${offset / size}%${Math.log10(size)}a`;
   const tasks = parts.map((part) => part - offset);
   const job = await submitArray(script, tasks, atOnce, [

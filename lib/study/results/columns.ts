@@ -1,7 +1,8 @@
 /**
- * The columns of a result file: one row a point, and for every measure its mean with the ends of its interval.
+ * Defines the columns of exported results. Each point is one row, and each metric has columns for its
+ * estimate and the bounds of its confidence interval.
  *
- * The same columns, under the same names, go into CSV and Parquet; `columns.json` says what each one is.
+ * CSV and Parquet files have the same columns, and `columns.json` describes them.
  */
 
 import { DomainError, show } from "../../core/errors.ts";
@@ -26,31 +27,36 @@ import type { StudyRow } from "./row.ts";
 
 export type CellValue = number | string | boolean | null;
 
-/** The cells of a column: an array, or what gives parts of one. */
+/** The cells of a column, as an array or as an object that computes slices on demand. */
 export interface CellValues {
   readonly length: number;
   slice(from?: number, to?: number): readonly CellValue[];
 }
 
-/** One column with its values. */
 export interface DataColumn {
   readonly name: string;
   readonly type: "number" | "text" | "boolean";
-  /** SI unit, "" for none. */
+  /** SI unit, or an empty string if the column has none. */
   readonly unit: string;
   readonly meaning: string;
   readonly values: CellValues;
 }
 
-/** Rows whose cells are computed at a time. */
+/** Number of rows to compute per batch. */
 const TOGETHER = 1000;
 
-/** Cells computed where they are asked for: all of a long result at once would take as much memory as its rows. */
+/**
+ * Returns cells that are computed on demand. Materializing all cells of a large result would double its
+ * memory use.
+ */
 function cellsOf(rows: readonly StudyRow[], cell: (row: StudyRow) => CellValue): CellValues {
   return { length: rows.length, slice: (from, to) => rows.slice(from, to).map(cell) };
 }
 
-/** All rows of a table, a part of it at a time: for each its first row and the cells of every column. */
+/**
+ * Iterates over a table in batches of rows. Yields the index of each batch's first row, and its cells by
+ * column.
+ */
 export function* partsOf(
   columns: readonly DataColumn[],
 ): Generator<readonly [first: number, cells: readonly (readonly CellValue[])[]]> {
@@ -59,12 +65,12 @@ export function* partsOf(
     yield [row, columns.map(({ values }) => values.slice(row, row + TOGETHER))];
 }
 
-/** Name of a column from parts: `commitLatency_p99.9_low` has no dot in a file. */
+/** Joins parts into a column name and replaces dots, as in `commitLatency_p99_9_low`. */
 function columnName(...parts: readonly string[]): string {
   return parts.join("_").replaceAll(".", "_");
 }
 
-/** Checks that a column holds what its type says: finite numbers and no others, and null for what is not known. */
+/** Checks that every cell is null or has the column's type, and that all numbers are finite. */
 export function checkColumn(column: DataColumn): DataColumn {
   const kind = { number: "number", text: "string", boolean: "boolean" }[column.type];
   const isRight = (value: CellValue): boolean =>
@@ -80,7 +86,7 @@ export function checkColumn(column: DataColumn): DataColumn {
   return column;
 }
 
-/** All columns of a result. */
+/** Returns all columns of a result, validated. */
 export function columnsOf(result: StudyResult): DataColumn[] {
   const { rows } = result;
   return [
@@ -161,7 +167,7 @@ function stateColumns(rows: readonly StudyRow[]): DataColumn[] {
   ];
 }
 
-/** An estimate and the ends of its interval: three columns. */
+/** Returns three columns: an estimate and the two bounds of its confidence interval. */
 function intervalColumns(
   name: string,
   unit: string,
@@ -234,7 +240,10 @@ function measureColumns(result: StudyResult, rows: readonly StudyRow[]): DataCol
   return [...latencies, ...scalars];
 }
 
-/** What was measured where control variates adjusted it; no columns where they were used nowhere. */
+/**
+ * Returns columns for the mean latencies before the control variate adjustment, or none if no row was
+ * adjusted.
+ */
 function unadjustedColumns(rows: readonly StudyRow[]): DataColumn[] {
   if (rows.every((row) => row.unadjusted === undefined)) return [];
   return LATENCY_NAMES.flatMap((name) => {

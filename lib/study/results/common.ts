@@ -1,4 +1,4 @@
-/** The interface that every result implements, and the parts of it that all results share. */
+/** The interface that every result implements, and its shared implementation. */
 
 import type { AxisInput } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
@@ -14,15 +14,18 @@ import type { ExportedFiles } from "./result-export.ts";
 import type { TextTable } from "./result-table.ts";
 import { exportRows, type RowExportOptions } from "./row-export.ts";
 
-/** The members of every result, whether it comes from a sweep, a search, a day, or one of the special runners. */
+/**
+ * The members that every result has, whether it comes from a sweep, a sizing search, a day simulation, or a
+ * specialized runner.
+ */
 export interface Result<Row extends object = object> {
   /** The data, in SI units. */
   readonly rows: readonly Row[];
-  /** Reasons to distrust the numbers or to read them with care. */
+  /** Warnings about the validity or interpretation of the results. */
   readonly warnings: readonly Warning[];
-  /** Sentences about what the numbers assume, such as CPU time that is free. */
+  /** Sentences that state the assumptions behind the results, such as CPU time being free. */
   readonly assumptions: readonly string[];
-  /** Returns the main figures with their confidence intervals. */
+  /** Returns a table of the main metrics with their confidence intervals. */
   table(): TextTable;
   /** Returns a chart of the main metric. */
   plot(): Chart;
@@ -30,9 +33,17 @@ export interface Result<Row extends object = object> {
   toJSON(): object;
   /** Writes the rows, the table, the chart, and the provenance into a folder. */
   export(folder: string): Promise<ExportedFiles>;
-  /** Returns the shell command that repeats the result. @throws UsageError unless it comes from a `scenario` */
+  /**
+   * Returns the shell command that reproduces the result.
+   *
+   * @throws UsageError unless the result comes from a `scenario`
+   */
   toCommand(): string;
-  /** Returns a TypeScript program that repeats the result. @throws UsageError unless it comes from a `scenario` */
+  /**
+   * Returns a TypeScript program that reproduces the result.
+   *
+   * @throws UsageError unless the result comes from a `scenario`
+   */
   toScript(): string;
 }
 
@@ -73,8 +84,8 @@ export abstract class BaseResult {
 }
 
 /**
- * Turns plain data into a result. The added members are not enumerable, so the data still copies and compares as it
- * did before it had them.
+ * Adds the members of `Result` to a copy of plain data. They are not enumerable, so spreading or comparing
+ * the result involves only the data.
  */
 export function asResult<Data extends object, Row extends object>(
   data: Data,
@@ -89,20 +100,24 @@ export function asResult<Data extends object, Row extends object>(
   return result;
 }
 
-/** One metric for several names, such as designs. */
+/** Estimates of one metric for several named items, such as designs. */
 export interface NamedEstimates {
   readonly title: string;
-  /** The kind of the names: "design". */
+  /** The kind of item, such as "design". */
   readonly name: string;
   readonly metric: AxisInput;
-  /** Names without an estimate get an empty row. */
+  /** An item without an estimate gets an empty row in the chart. */
   readonly entries: readonly (readonly [name: string, estimate: Estimate | null | undefined])[];
   readonly warnings: readonly Warning[];
 }
 
 type Estimate = Readonly<Record<"mean" | "low" | "high", number>> & { readonly level?: number };
 
-/** Draws estimates as dots with their confidence intervals. @throws DomainError if there is none */
+/**
+ * Plots estimates as dots with confidence intervals.
+ *
+ * @throws DomainError if no item has an estimate
+ */
 export function plotEstimates(input: NamedEstimates, words: FigureWords = {}): Chart {
   const { title, name, metric, entries, warnings } = input;
   refuseUnknown("plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);

@@ -1,4 +1,4 @@
-/** Figures of how good a model is, and of where the time goes. */
+/** Charts of model error and of latency attribution. */
 import { attributionFigure } from "../../charts/attribution-figure.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { type ComparisonPoint, comparisonFigure } from "../../charts/comparison-figure.ts";
@@ -32,11 +32,14 @@ import type { StudyResult } from "./result.ts";
 import { parameterNames, simulatedAt } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
 
-/** Which comparison a figure shows. */
+/** Selects the model and the metric that a chart compares. */
 export interface ComparisonChoice {
-  /** Default: the first one compared. */
+  /** The model's ID. Defaults to the first compared model. */
   readonly model?: string;
-  /** Default: the run's, if the model predicts it, else the first that it predicts. */
+  /**
+   * Defaults to the study's main metric if the model predicts it, and otherwise to the first metric that it
+   * predicts.
+   */
   readonly measure?: string;
 }
 
@@ -62,20 +65,20 @@ function choose(where: string, result: StudyResult, choice: ComparisonChoice): C
   return { model: spec.model.id, reference: readMeasure(where, wanted), tolerance: relative };
 }
 
-/** A map of the error over two parameters. */
+/** Options of `StudyResult.errorMap`, which charts a model's error over two swept parameters. */
 export interface ErrorMapOptions extends FigureWords, ComparisonChoice {
   readonly x: string;
   readonly y: string;
   readonly at?: FixedValues;
 }
 
-/** Why a cell has no error. */
+/** Returns the label of a cell that has no relative error. */
 function noteOf({ state }: StudyRow, { unstable }: Comparison): string {
   if (unstable !== null) return "unstable";
   return state === "steady" ? "partly answered" : state;
 }
 
-/** The relative error of a model in every cell of two swept parameters. */
+/** Draws a heatmap of a model's relative error over two swept parameters. */
 export function errorMap(result: StudyResult, options: ErrorMapOptions): Chart {
   const where = "study: errorMap";
   if (options === null || typeof options !== "object") throw new UsageError(`${where} needs { x, y }`);
@@ -115,12 +118,15 @@ export function errorMap(result: StudyResult, options: ErrorMapOptions): Chart {
   });
 }
 
-/** Predicted against simulated. */
+/** Options of `StudyResult.comparisonPlot`, which charts predicted against simulated values. */
 export interface ComparisonPlotOptions extends FigureWords, ComparisonChoice {
   readonly view?: "scatter" | "error";
 }
 
-/** Every steady point that has a prediction: predicted against simulated, or its error. */
+/**
+ * Plots the predicted against the simulated value, or the relative error, for every steady point that has a
+ * prediction.
+ */
 export function comparisonPlot(result: StudyResult, options: ComparisonPlotOptions): Chart {
   const where = "study: comparisonPlot";
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [
@@ -158,15 +164,15 @@ export function comparisonPlot(result: StudyResult, options: ComparisonPlotOptio
   });
 }
 
-/** Which points of an attribution, and beside which model. */
+/** Options of `StudyResult.attributionPlot`, which charts the components of latency. */
 export interface AttributionPlotOptions extends FigureWords {
-  /** Values of parameters that are fixed. */
+  /** Restricts the chart to points with these parameter values. */
   readonly at?: FixedValues;
-  /** Default: the first compared model that has terms of its own. */
+  /** The model to show beside the simulation. Defaults to the first one that predicts latency components. */
   readonly model?: string;
 }
 
-/** The parts in the words of a legend; `PARTS` says what each is. */
+/** Legend labels for the latency components in `PARTS`. */
 const PART_WORDS: Readonly<Record<Part, string>> = {
   clientPropagation: "client to leader and back",
   ingress: "in ingress ports",
@@ -181,10 +187,10 @@ const PART_WORDS: Readonly<Record<Part, string>> = {
   batchWait: "batch or pipeline wait",
 };
 
-/** Most parts that can be told apart in one figure; the least are shown together. */
+/** Maximum number of components that a chart can distinguish. The smallest ones are merged into "other". */
 const MOST_PARTS = 8;
 
-/** Stacked parts of the latency of every point, the model's own terms beside them. */
+/** Draws each point's latency as a stacked bar of components, beside the model's prediction of them. */
 export function attributionPlot(result: StudyResult, options: AttributionPlotOptions): Chart {
   const where = "study: attributionPlot";
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), ["at", "model", ...WORD_KEYS]);
@@ -234,7 +240,7 @@ export function attributionPlot(result: StudyResult, options: AttributionPlotOpt
   });
 }
 
-/** Rounding may leave a part that is nothing a hair below 0. */
+/** Clamps a component's mean at 0, because rounding can make it slightly negative. */
 function meanPart(row: StudyRow, part: Part): number {
   return Math.max(0, row.attribution?.parts[part].mean ?? 0);
 }

@@ -1,4 +1,6 @@
-/** Faults in words, for tables, figures and reports: what went wrong must be seen beside every number. */
+/**
+ * Describes faults for tables, charts, and reports, so that results always show which faults were injected.
+ */
 
 import { distributionFrom } from "../../core/distributions.ts";
 import type { CrashFault, FaultSpec, FaultTimes } from "../../core/fault-types.ts";
@@ -28,7 +30,8 @@ function targetText({ node, nodes, share: part }: Pick<CrashFault, "node" | "nod
 }
 
 /**
- * One fault in words.
+ * Describes a fault in one phrase, including its target and timing.
+ *
  * @example faultText(fault.crash({ node: "leader", at: "5 s", lasts: "2 s" })); // => "crash of the leader at 5 s for 2 s"
  */
 export function faultText(spec: FaultSpec): string {
@@ -57,7 +60,7 @@ export function faultText(spec: FaultSpec): string {
 
 const OF_NODE = /of node (\d+)/;
 
-/** Faults in words, those that differ in their node alone told together. */
+/** Describes faults, merging those that differ only in their target node. */
 function faultTexts(faults: readonly FaultSpec[]): string[] {
   const nodesOf = new Map<string, Set<number>>();
   for (const text of faults.map(faultText)) {
@@ -74,14 +77,14 @@ function faultTexts(faults: readonly FaultSpec[]): string[] {
   });
 }
 
-/** What went wrong in the runs of some rows: one line, or none. */
+/** Returns a note that lists the faults injected in the rows, or no note if there are none. */
 export function faultNotes(rows: readonly StudyRow[]): string[] {
   const all = faultTexts(rows.flatMap((row) => row.system.faults ?? []));
   if (all.length === 0) return [];
   return [`faults: ${all.join("; ")}; latencies are of runs of this length, faults and all`];
 }
 
-/** Settings that break a promise, allowed by `unsafe`, and histories that nobody judged: shown on every table and figure. */
+/** Returns notes about `unsafe` settings and unchecked histories. Every table and chart shows them. */
 export function unsafeNotes(rows: readonly StudyRow[]): string[] {
   const unsafe = new Set(
     rows.filter(({ system }) => system.settings.unsafe === true).map(({ system }) => system.protocol),

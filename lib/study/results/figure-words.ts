@@ -1,4 +1,4 @@
-/** What the figures of a result share: words, scales, and the rows that a figure is drawn from. */
+/** Helpers that all charts of a result share: titles and notes, axis scales, and row selection. */
 import { changed, type FigureText, TEXT_KEYS } from "../../charts/figure-text.ts";
 import { extent } from "../../charts/ticks.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
@@ -14,13 +14,13 @@ import { pointText, valueText, warningsOf } from "./row-warnings.ts";
 
 export { pointText, valueText };
 
-/** Words and sizes that a caller may set; the rest is made from the result. */
+/** Text and size options that a caller may set for a chart. Warnings always come from the result. */
 export type FigureWords = Omit<FigureText, "warning">;
 
-/** Keys of `FigureWords`: what is wrong with a run is not the caller's to say. */
+/** The keys of `FigureWords`. They exclude `warning`, so that a caller cannot hide a warning. */
 export const WORD_KEYS: readonly string[] = TEXT_KEYS.filter((key) => key !== "warning");
 
-/** Values of the parameters that a figure does not vary; a list keeps those of one that it does. */
+/** Selects points by parameter. A single value fixes a parameter, and a list keeps several of its values. */
 export type FixedValues = Readonly<Record<string, PointValue | readonly PointValue[]>>;
 
 export function requireParameter(where: string, rows: readonly StudyRow[], name: unknown): string {
@@ -30,7 +30,7 @@ export function requireParameter(where: string, rows: readonly StudyRow[], name:
   return name;
 }
 
-/** A parameter along an axis must be a number everywhere. */
+/** Checks that a parameter is numeric in every row, so that it can be an axis. */
 export function requireNumbers(where: string, rows: readonly StudyRow[], name: unknown): string {
   const known = requireParameter(where, rows, name);
   const odd = rows.find((row) => typeof row.point[known] !== "number");
@@ -39,7 +39,7 @@ export function requireNumbers(where: string, rows: readonly StudyRow[], name: u
   return known;
 }
 
-/** The rows at fixed values of some parameters. */
+/** Returns the rows that match `at`. Throws if there are none. */
 export function rowsAt(where: string, result: StudyResult, at: FixedValues = {}): StudyRow[] {
   for (const name of Object.keys(at)) requireParameter(where, result.rows, name);
   const rows = result.rows.filter((row) =>
@@ -52,7 +52,9 @@ export function rowsAt(where: string, result: StudyResult, at: FixedValues = {})
   return rows;
 }
 
-/** Refuses rows that a figure would draw on top of one another. */
+/**
+ * Rejects rows that would overlap in a chart because they differ only in parameters that it does not show.
+ */
 export function requireDistinct(where: string, rows: readonly StudyRow[], used: readonly string[]): void {
   const seen = new Set<string>();
   for (const row of rows) {
@@ -68,24 +70,27 @@ export function requireDistinct(where: string, rows: readonly StudyRow[], used: 
   }
 }
 
-/** What a figure says besides. */
+/** Additional notes and warnings for a chart. */
 export interface FurtherWords {
   readonly notes?: readonly string[];
   readonly warning?: readonly string[];
-  /** The one model that is shown; by default the notes are of all that were compared. */
+  /** Limits the notes to this model. By default, they cover all compared models. */
   readonly model?: string;
 }
 
-/** Warnings of one kind that fit above a figure. */
+/** Maximum number of warnings of one kind to show above a chart. */
 const FEW_POINTS = 2;
 
-/** Warnings about the points that are drawn with a value. A figure marks the other points as not steady. */
+/**
+ * Returns the warnings about points that are plotted with a value. The chart marks the other points as not
+ * steady.
+ */
 function drawnWarnings(result: StudyResult): string[] {
   const rows = result.rows.filter(({ state }) => hasMeans(state));
   return warningMessages(warningsOf(result, rows), FEW_POINTS);
 }
 
-/** Shared words of a figure: what is fixed, where the numbers come from, what is wrong. */
+/** Builds a chart's title, subtitle, notes, and warnings, and applies the caller's overrides. */
 export function wordsOf(
   result: StudyResult,
   given: FigureWords,

@@ -1,9 +1,10 @@
 /**
- * Knees: up to which load, or from how many servers on, a latency target is met.
+ * Finds capacity limits ("knees"): the highest load, or the fewest servers, at which a latency target is met.
  *
- * Simulated, a knee lies between two points of the sweep: the last whose whole interval meets the target and the
- * first whose whole interval misses it, or that is unstable. Modelled, it is found by bisection. Where only values in the middle meet
- * the target, as of a timeout or a batch size, there are two knees.
+ * In simulation, the limit lies between two points of the sweep: the last one whose whole confidence interval
+ * meets the target, and the first one that is unstable or whose whole interval misses it. For a model, the
+ * limit is found by bisection. If only intermediate values meet the target, as can happen for a timeout or a
+ * batch size, there are two limits.
  */
 import { DomainError, refuseUnknown, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/system.ts";
@@ -29,50 +30,66 @@ import { parameterNames, simulatedAt } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
 
 /**
- * What must be met, along which parameter: `{ p99: ms(200) }`, `{ mean: "5 ms", along: "rate" }`.
+ * The latency target for `StudyResult.capacity`, such as `{ p99: ms(200) }` or `{ mean: "5 ms", along: "rate"
+ * }`.
  *
- * Exactly one target: `mean`, or a percentile `p50`, `p99`, `p99.9`.
+ * Give exactly one target: `mean`, or a percentile such as `p50`, `p99`, or `p99.9`.
  */
 export interface KneeRequest<P = PointShape> {
-  /** The swept parameter that is the load; default `rate`. */
+  /** The swept parameter to search along. Defaults to `rate`. */
   readonly along?: keyof P & string;
-  /** Which latency; default the run's, else the commit latency. */
+  /**
+   * The latency metric. Defaults to the study's main metric if that has quantiles, and otherwise to
+   * `commitLatency`.
+   */
   readonly measure?: string;
   readonly [target: string]: number | string | undefined;
 }
 
-/** One model's knee. */
+/** The capacity limit that one model predicts. */
 export interface ModelledKnee {
   readonly model: string;
-  /** In SI; null where it cannot be said. */
+  /** The limit in SI units, or null if the model gives none. */
   readonly value: number | null;
-  /** Why not, or how the value is bounded. */
+  /** Explains why the value is missing or is only a bound. Null otherwise. */
   readonly note: string | null;
 }
 
-/** On which side of a knee the target is met. */
+/** The side of a capacity limit on which the target is met. */
 export type KneeSide = "up to" | "from";
 
-/** The knee of one combination of the other parameters. */
+/** The simulated and predicted capacity limit for one combination of the other swept parameters. */
 export interface KneeRow {
-  /** The other parameters. */
+  /** The values of the other swept parameters. */
   readonly point: PointShape;
   readonly parameter: string;
-  /** The target in words: `p99 of commitLatency <= 200 ms`. */
+  /** The target, such as `p99 of commitLatency <= 200 ms`. */
   readonly target: string;
-  /** `up to`: small values meet the target, as of a load. `from`: large ones do, as of servers. */
+  /**
+   * `up to` if low values meet the target, as for a request rate. `from` if high values do, as for a server
+   * count.
+   */
   readonly side: KneeSide;
   readonly simulated: {
-    /** The last value on that side at which every point meets the target with its whole interval; null when not even the first. */
+    /**
+     * The last value up to which every point's whole confidence interval meets the target, counting from the
+     * side that meets it. Null if even the first point does not.
+     */
     readonly meets: number | null;
-    /** The next value that misses it with its whole interval, or is unstable; null when none does. */
+    /**
+     * The next value that is unstable or whose whole confidence interval misses the target. Null if there is
+     * none.
+     */
     readonly misses: number | null;
-    /** Interpolated between means of steady points; null where there is nothing to interpolate. */
+    /**
+     * The limit, interpolated between the estimates of two steady points. Null if no such pair brackets the
+     * target.
+     */
     readonly value: number | null;
     readonly note: string | null;
   };
   readonly modelled: readonly ModelledKnee[];
-  /** All of it in a line: `rate [1/s]: about 269, certainly between 214 and 336; model 269`. */
+  /** A one-line summary, such as `rate [1/s]: about 269, certainly between 214 and 336; model 269`. */
   readonly text: string;
 }
 
@@ -82,7 +99,11 @@ interface Target {
   readonly text: string;
 }
 
-/** Finds the knees of a result. @param method the name by which it was called, for errors */
+/**
+ * Finds the capacity limits of a result.
+ *
+ * @param method the public method's name, for error messages
+ */
 export function kneesOf(
   result: StudyResult,
   request: KneeRequest,
@@ -99,7 +120,7 @@ export function kneesOf(
     throw new DomainError(`${where}: ${parameter} must be a number at every point`);
   const target = readTarget(where, result, request);
   const parts = groupsOf(rows, parameter).flatMap((group) => sidesOf(group, target));
-  // Along a parameter all knees have one side, also those of which no point tells it.
+  // If a group's points do not show which side meets the target, use the side of the other groups.
   const usual = parts.find(({ side }) => side !== null)?.side ?? "up to";
   return parts.map(({ group, side = null }) => {
     const { [parameter]: _, ...point } = group[0].point;
@@ -141,7 +162,7 @@ function readTarget(where: string, result: StudyResult, request: KneeRequest): T
   return { reference, limit, text: `${statistic} of ${shown} <= ${formatQuantity(limit, "time")}` };
 }
 
-/** Rows that differ only in the parameter, in its order. */
+/** Groups rows that differ only in `parameter`, and sorts each group by it. */
 export function groupsOf(rows: readonly StudyRow[], parameter: string): StudyRow[][] {
   const groups = new Map<string, StudyRow[]>();
   for (const row of rows) {
@@ -154,32 +175,41 @@ export function groupsOf(rows: readonly StudyRow[], parameter: string): StudyRow
   return [...groups.values()].map((group) => group.sort((a, b) => at(a) - at(b)));
 }
 
-/** What is looked for in a group of points. */
+/** The inputs of a search for a capacity limit. */
 interface Search {
   readonly parameter: string;
   readonly target: Target;
   readonly side: KneeSide;
-  /** Whether the parameter has whole values only, as a number of servers. */
+  /** Whether the parameter takes only integers, as a number of servers does. */
   readonly isWhole: boolean;
 }
 
-/** Points of which one side meets the target; null where they do not tell which. */
+/**
+ * A run of points with at most one capacity limit. `side` is null if the points do not show which side meets
+ * the target.
+ */
 interface OneSide {
   readonly group: readonly StudyRow[];
   readonly side: KneeSide | null;
 }
 
-/** A measure with its interval, as far as a target is concerned. */
+/** An estimate with the bounds of its confidence interval. */
 type Span = Pick<Interval, "mean" | "low" | "high">;
 const ENDLESS: Span = { mean: Infinity, low: Infinity, high: Infinity };
 
-/** A request without an answer meets no target, and neither does a queue that grows without end. */
+/**
+ * Returns a row's latency estimate. It counts as infinite if the point is unstable or too many requests went
+ * unserved.
+ */
 function spanAt(row: StudyRow, { reference }: Target): Span | undefined {
   const isLost = row.state === "unstable" || isIncomplete(unservedShare(row, row.system), reference);
   return isLost ? ENDLESS : simulatedAt(row, reference);
 }
 
-/** Latency falls along a number of servers and rises along a load; where it does both, each part has a knee. */
+/**
+ * Determines whether latency rises or falls along a group. If only the middle meets the target, splits the
+ * group in two at its lowest latency.
+ */
 function sidesOf(group: readonly StudyRow[], target: Target): OneSide[] {
   const { limit } = target;
   const spans = group.map((row) => spanAt(row, target) ?? { ...ENDLESS, low: 0 });
@@ -210,7 +240,7 @@ function takesWholeNumbers(result: StudyResult, group: readonly StudyRow[], para
 
 function simulatedKnee(rows: readonly StudyRow[], search: Search): KneeRow["simulated"] {
   const { parameter, target, side, isWhole } = search;
-  // From the side on which the target is met.
+  // Order the points so that the side that meets the target comes first.
   const group = side === "from" ? [...rows].reverse() : rows;
   const x = (row: StudyRow): number => row.point[parameter] as number;
   const spans = group.map((row) => spanAt(row, target));
@@ -229,7 +259,7 @@ function simulatedKnee(rows: readonly StudyRow[], search: Search): KneeRow["simu
   };
 }
 
-/** The whole number next to a knee that still meets the target. */
+/** Rounds a limit to an integer, toward the side that meets the target. */
 const wholeValue = (value: number, side: KneeSide): number =>
   side === "from" ? Math.ceil(value - 1e-9) : Math.floor(value + 1e-9);
 
@@ -243,15 +273,15 @@ function noteOf(last: number, first: number, group: readonly StudyRow[], search:
   return group[first].state === "unstable" ? "the first point that misses the target is unstable" : null;
 }
 
-/** The points at both ends, the one that meets a target most easily first. */
+/** Describes the two ends of the sweep, starting with the end on the side that meets the target. */
 function endsOf({ parameter, side }: Search): readonly [near: string, far: string] {
   const ends = [`the lowest value of ${parameter}`, `the highest value of ${parameter}`] as const;
   return side === "from" ? [ends[1], ends[0]] : ends;
 }
 
 /**
- * Where the means cross the limit, between two points. Latency in a queue is reciprocal to the capacity that is left, so the line is drawn
- * through the reciprocals.
+ * Returns the value at which latency crosses the limit, or null if no two steady points bracket it. Queueing
+ * latency is inversely proportional to spare capacity, so this interpolates the reciprocals linearly.
  */
 function crossing(xs: readonly number[], spans: readonly (Span | undefined)[], limit: number): number | null {
   const above = spans.findIndex((span) => span === undefined || span.mean > limit);
@@ -261,10 +291,13 @@ function crossing(xs: readonly number[], spans: readonly (Span | undefined)[], l
   return xs[above - 1] + share * (xs[above] - xs[above - 1]);
 }
 
-/** Halvings of an interval: enough for the last digit of a double. */
+/** Maximum number of bisection steps, enough for full double precision. */
 const HALVINGS = 60;
 
-/** An output named after a quantile that is not compared: `commitLatencyP99` predicts `commitLatency.p99`. */
+/**
+ * Finds a model output for a quantile by naming convention. For example, `commitLatencyP99` predicts
+ * `commitLatency.p99`.
+ */
 function outputNamed({ model }: CompareSpec, { measure, statistic }: MeasureReference): string | undefined {
   const name = `${measure}${statistic.toUpperCase()}`;
   return Object.hasOwn(model.outputs, name) ? name : undefined;
@@ -287,7 +320,10 @@ function modelledKnee(
       value: null,
       note: `predicts no ${shownReference(target.reference, protocolsOf(group))}`,
     };
-  /** true: meets it; false: misses it or is unstable; a text: does not apply there. */
+  /**
+   * Returns whether the model is stable and meets the target at `x`, or the reason that it does not apply
+   * there.
+   */
   const meets = (x: number): boolean | string => {
     const point = { ...group[0].point, [parameter]: x };
     try {

@@ -1,7 +1,7 @@
-/** Tables for papers: LaTeX in which every name and unit prints as it is. */
+/** Formats tables as LaTeX, escaping all names and units. */
 import type { TableColumn } from "./result-table.ts";
 
-/** Signs that LaTeX reads as commands, and letters that its usual fonts lack. */
+/** Replacements for LaTeX's special characters, and for characters that its default fonts lack. */
 const SIGNS: Readonly<Record<string, string>> = {
   "\\": "\\textbackslash{}",
   "{": "\\{",
@@ -68,7 +68,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   Ω: "$\\Omega$",
 };
 
-/** Text as LaTeX prints it: signs are escaped, and the minus of a negative number is a minus. */
+/** Escapes a string for LaTeX, and typesets the hyphen of a negative number as a minus sign. */
 export function latexText(text: string): string {
   return text
     .replace(/[\s\S]/gu, (sign) => (Object.hasOwn(SIGNS, sign) ? SIGNS[sign] : sign))
@@ -76,13 +76,13 @@ export function latexText(text: string): string {
     .replace(/(?<![\w)}.])-(?=\d)/g, "$-$");
 }
 
-/** A `tabular` with the lines of the package booktabs; what stands below the table comes as comments above it. */
+/** Returns a `tabular` environment with booktabs rules. The table's notes become comments above it. */
 export function latexTable(
   columns: readonly TableColumn[],
   cells: readonly (readonly string[])[],
   notes: readonly string[],
 ): string {
-  // A bracket or star after the end of a row would belong to that end.
+  // Guard a leading `[` or `*`, which LaTeX would parse as an argument of the previous row's `\\`.
   const row = (texts: readonly string[]): string =>
     `${texts
       .map(latexText)

@@ -1,4 +1,4 @@
-/** The table and the chart of a result that is a handful of metrics, each with one estimate. */
+/** Builds the table and the chart for results that consist of a few metrics with one estimate each. */
 import type { Chart } from "../../charts/chart.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
@@ -7,10 +7,10 @@ import { plotEstimates, type Result } from "./common.ts";
 import type { FigureWords } from "./figure-words.ts";
 import { columnUnit, headed, intervalText, TextTable } from "./result-table.ts";
 
-/** The estimate is null if the metric could not be measured. */
+/** A metric and its estimate, which is null if the metric could not be measured. */
 export type Metric = readonly [title: string, dimension: Dimension, estimate: Interval | null];
 
-/** Returns the lines below a table. */
+/** Returns the notes to show below a table. */
 export const notesOf = ({ warnings, assumptions }: Pick<Result, "warnings" | "assumptions">): string[] => [
   ...warningSentences(warnings),
   ...assumptions,
@@ -27,7 +27,7 @@ export function metricTable(metrics: readonly Metric[], notes: readonly string[]
   return new TextTable(columns, cells, records, notes);
 }
 
-/** Draws the metrics that have the same dimension as the first. */
+/** Plots the metrics that have the same dimension as the first one. */
 export function metricPlot(
   [title, axis]: readonly [title: string, axis: string],
   metrics: readonly Metric[],

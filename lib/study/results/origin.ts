@@ -1,4 +1,7 @@
-/** Records where each result came from. The record is kept outside the result, whose fields are its data. */
+/**
+ * Records how each result was produced. The records live in weak maps, so that a result's fields hold only
+ * its data.
+ */
 import { UsageError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { processors } from "../../runs/builtin.ts";
@@ -11,20 +14,23 @@ export interface Case {
 }
 
 export interface Origin {
-  /** The kind of question: "elections". */
+  /** The kind of simulation, such as "elections". */
   readonly name: string;
   readonly facts: JobFacts;
   /** The simulated systems. Empty for runners that simulate no messages. */
   readonly cases: readonly Case[];
-  /** Sentences about what was added to the stated system. */
+  /** Sentences that describe anything the runner added to the user's system. */
   readonly added?: readonly string[];
-  /** The inputs, as `rows.json` describes them. Defaults to the first case. */
+  /** The inputs to record in `rows.json`. Defaults to the first case. */
   readonly inputs?: object;
-  /** Unit and meaning of each column. By default, the columns are all the values in the rows. */
+  /** Unit and description of each column to export. By default, every value in the rows becomes a column. */
   readonly columns?: Readonly<Record<string, readonly [unit: string, meaning: string]>>;
 }
 
-/** The two ways to repeat a result. Each throws a UsageError if it cannot express the question. */
+/**
+ * Generates a shell command or a script that reproduces a result. Each throws a UsageError if it cannot
+ * express the call.
+ */
 export interface Source {
   command(): string;
   script(): string;
@@ -39,13 +45,13 @@ export function withOrigin<R extends object>(result: R, origin: Origin): R {
   return result;
 }
 
-/** Records how to repeat a result, if that is known, and returns the result. */
+/** Records how to reproduce a result, if that is known, and returns the result. */
 export function withSource<R extends object>(result: R, source: Source | undefined): R {
   if (source !== undefined) sources.set(result, source);
   return result;
 }
 
-/** Returns the facts of a job that ends now. */
+/** Returns the metadata of a job that ends now. */
 export const factsSince = (
   started: Date,
   { seed, workers }: JobOptions & { readonly seed: number },

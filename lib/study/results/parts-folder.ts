@@ -1,8 +1,10 @@
 /**
- * A study that is simulated in parts, by processes that share a folder or whose folders are copied together.
+ * Manages the folder of a study that is simulated in parts. The processes either share the folder or have
+ * their folders merged afterward.
  *
- * `FOLDER/parts` holds `study.mjs`, the study with all that it imports; `asked.json`, what was asked of it; and a journal a
- * part. Nothing in it names a place of this machine: whoever has the folder can go on with it.
+ * `FOLDER/parts` contains the bundled study (`study.mjs`), its manifest (`asked.json`), and one journal per
+ * part. These files contain no machine-specific paths, so the study can be resumed wherever the folder is
+ * copied.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
@@ -15,37 +17,42 @@ import { copyOfStudy } from "../study-copy.ts";
 import { loadStudyFile, type StudyFile } from "../study-file.ts";
 import { protolabVersion } from "../version.ts";
 
-/** What was asked of a study. */
+/** The manifest of a study in parts, stored as `asked.json`. */
 export interface Asked {
-  /** The file that it was copied from. */
+  /** Name of the original study file. */
   readonly file: string;
   readonly seed: number;
-  /** Where it is not the file's own. */
+  /** If present, overrides the study file's `precision`. */
   readonly precision?: number;
-  /** The same. */
+  /** If present, overrides the study file's `controlVariate`. */
   readonly controlVariate?: true;
   readonly parts: number;
-  /** Version that began it. */
+  /** The Protolab version that started the study. */
   readonly protolab: string;
 }
 
 /** A study in parts, ready to run. */
 export interface StudyInParts extends Pick<StudyFile, "study"> {
   readonly asked: Asked;
-  /** Options that every part has, and the whole. */
+  /** The run options that all parts and the final merge share. */
   readonly options: RunOptions;
 }
 
-/** Parts unless their number is stated: enough for most clusters, of one point at least. */
+/**
+ * Maximum default number of parts, which is enough for most clusters. Smaller studies get one part per point.
+ */
 const MOST_PARTS = 100;
 
 export const inParts = (folder: string, name: string): string => join(folder, "parts", name);
 
-/** The journal of a part; `rest` is that of what is simulated after the parts. */
+/**
+ * Returns the path of a part's journal. The `rest` journal holds runs that are simulated while collecting the
+ * parts.
+ */
 export const journalOf = (folder: string, part: number | "rest"): string =>
   inParts(folder, `${part}.journal`);
 
-/** Journals that are there. */
+/** Returns the paths of all existing journals. */
 export function journalsIn(folder: string): string[] {
   const names = readdirSync(join(folder, "parts"));
   return names.filter((name) => name.endsWith(".journal")).map((name) => inParts(folder, name));
@@ -66,7 +73,7 @@ function readAsked(folder: string): Asked | undefined {
   }
 }
 
-/** What takes the place of the file's own. */
+/** Returns the options that override those in the study file. */
 const stated = ({
   precision,
   controlVariate,
@@ -75,13 +82,20 @@ const stated = ({
   ...(controlVariate === undefined ? {} : { controlVariate }),
 });
 
-/** Where the whole would run, and what of it, is not for its parts. */
+/**
+ * Builds the shared run options. Drops the file's `on`, `journal`, and `part`, which each part sets for
+ * itself.
+ */
 function prepared({ study, run }: StudyFile, asked: Asked): StudyInParts {
   const { on: _on, journal: _journal, part: _part, ...rest } = run;
   return { study, asked, options: { ...rest, seed: asked.seed, ...stated(asked) } };
 }
 
-/** Opens a study in parts. @throws DataError where a folder holds none */
+/**
+ * Opens an existing study in parts.
+ *
+ * @throws DataError if the folder does not contain one
+ */
 export async function openParts(folder: string): Promise<StudyInParts> {
   const asked = readAsked(folder);
   if (asked === undefined)
@@ -89,22 +103,24 @@ export async function openParts(folder: string): Promise<StudyInParts> {
   return prepared(await loadStudyFile(inParts(folder, "study.mjs")), asked);
 }
 
-/** What is asked where a folder does not say it yet. */
+/** The requested settings. They initialize a new folder, and must match the manifest of an existing one. */
 export interface Wanted extends Partial<Pick<Asked, "seed" | "precision" | "controlVariate" | "parts">> {
   /**
-   * Whether the number of parts may still change if no part has simulated anything: a batch system that refused so many
-   * must not leave a folder that refuses fewer. Never by default, since other machines may be about to begin.
+   * Returns whether the number of parts may change, provided that no part has simulated anything yet. This
+   * lets a user retry with fewer parts after a batch scheduler rejects a job. Defaults to false, because
+   * other machines may be about to start.
    */
   readonly canDealAgain?: () => boolean;
-  /** Called where neither the wish nor the file has a seed. */
+  /** Called if neither the request nor the study file sets a seed. */
   readonly chooseSeed: () => number;
 }
 
 /**
- * Puts a study into a folder, or finds it there: whichever part comes first.
+ * Initializes the folder for a study in parts, or opens it if another part has already done so.
  *
- * @param file the study; its copy in the folder is it as well
- * @throws DataError where the folder holds another study, or this one with another seed, precision or number of parts
+ * @param file the study file, or its copy in the folder
+ * @throws DataError if the folder holds a different study, or the same study with a different seed,
+ *   precision, or number of parts
  */
 export async function layParts(folder: string, file: string, wanted: Wanted): Promise<StudyInParts> {
   const copy = resolve(inParts(folder, "study.mjs"));
@@ -137,14 +153,17 @@ export async function layParts(folder: string, file: string, wanted: Wanted): Pr
   return prepared(loaded, asked);
 }
 
-/** Writes what was asked, unless the folder has it already. */
+/** Writes the manifest, unless the folder already has one with the same number of parts. */
 async function writeAsked(folder: string, asked: Asked): Promise<void> {
   if (readAsked(folder)?.parts === asked.parts) return;
   const text = JSON.stringify({ format: FILE_FORMATS.parts, ...asked }, null, 2);
   await writeAtomic(inParts(folder, "asked.json"), `${text}\n`);
 }
 
-/** What was asked, in another number of parts where that may still change. */
+/**
+ * Returns the manifest with the requested number of parts if that number may still change, and unchanged
+ * otherwise.
+ */
 function dealtAgain(folder: string, found: Asked | undefined, wanted: Wanted): Asked | undefined {
   const { parts, canDealAgain = () => false } = wanted;
   if (found === undefined || parts === undefined || parts === found.parts || !canDealAgain()) return found;

@@ -1,4 +1,7 @@
-/** What a study in parts has simulated, and what not: told by running it on the journals alone. */
+/**
+ * Finds the runs that a study in parts still lacks, by running the study against its journals without
+ * simulating anything.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { type Executor, NotDoneError } from "../../runs/executor.ts";
 import { recallJournals } from "../../runs/journal.ts";
@@ -9,15 +12,15 @@ import { dealt } from "../part.ts";
 import type { PointPlan } from "../plan.ts";
 import { inParts, journalsIn, type StudyInParts } from "./parts-folder.ts";
 
-/** Parts that are named one by one. */
+/** Maximum number of unfinished parts to list in a message. */
 const NAMED = 8;
 
-/** The journals of a folder, and what a run on them did not find there. */
+/** The journals in a folder, and the runs that are missing from them. */
 export class Inventory {
   private readonly folder: string;
   private readonly parts: StudyInParts;
   private readonly found: ReturnType<typeof recallJournals>;
-  /** Replications that were asked for in vain, by point. */
+  /** Number of runs that the study requested but no journal contains, by point key. */
   private readonly missing = new Map<string, number>();
   private plans: readonly PointPlan[] = [];
 
@@ -27,12 +30,15 @@ export class Inventory {
     this.found = recallJournals(journalsIn(folder), codeOf(replications));
   }
 
-  /** To be told of the points. */
+  /** The `onPlanned` callback for `Study.runWith`. */
   readonly planned = (plans: readonly PointPlan[]): void => {
     this.plans = plans;
   };
 
-  /** An executor that gives what the journals have; the rest is done by another one, or missing. */
+  /**
+   * Returns an executor that serves runs from the journals. Other runs go to `rest`, or are recorded as
+   * missing if `rest` is null.
+   */
   over(rest: Executor | null): Executor {
     const refusing: Executor = {
       workers: 1,
@@ -44,12 +50,12 @@ export class Inventory {
     return this.found.over(rest ?? refusing);
   }
 
-  /** Points of each part. */
+  /** Number of points in each part. */
   get sizes(): readonly number[] {
     return this.hands.map((hand) => hand.length);
   }
 
-  /** Parts that lack something, by number. */
+  /** Numbers of the parts that have missing runs. */
   get unfinished(): readonly number[] {
     return this.hands.flatMap((hand, i) => (hand.some(({ key }) => this.missing.has(key)) ? [i + 1] : []));
   }
@@ -58,7 +64,7 @@ export class Inventory {
     return dealt(this.plans, this.parts.asked.parts);
   }
 
-  /** What is missing in a line, with what the first such part left in its log; undefined where all is there. */
+  /** A one-line description of the missing runs and their likely cause. Undefined if no run is missing. */
   get complaint(): string | undefined {
     const { missing, folder, unfinished, plans } = this;
     if (missing.size === 0) return undefined;
@@ -74,7 +80,9 @@ export class Inventory {
     return `${folder}: ${missing.size} of ${plans.length} points lack at least ${count} replications, in ${named}${why}; "npx protolab collect ${folder} --finish" simulates them here`;
   }
 
-  /** What became of a part that a batch system ran. */
+  /**
+   * Returns a message suffix with the last line of a part's log, or a hint if a submitted part has no log.
+   */
   private said(part: number): string {
     const [log, job] = [`${part}.log`, "job"].map((name) => inParts(this.folder, name));
     const lines = existsSync(log) ? readFileSync(log, "utf8").split("\n") : [];
@@ -86,7 +94,7 @@ export class Inventory {
   }
 }
 
-/** Looks through the journals of a folder. */
+/** Checks which runs are missing from the journals in a folder. */
 export async function takeInventory(
   folder: string,
   parts: StudyInParts,

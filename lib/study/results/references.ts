@@ -1,7 +1,8 @@
 /**
- * The works that formulas, protocols and published tables rest on, as BibTeX for a paper's list of references.
+ * Generates BibTeX entries for the sources of models, protocols, and published tables.
  *
- * The code names works as `Gray, Lamport 2006, §4`; `data/published/references.bib` has their entries.
+ * The code cites works in the form `Gray, Lamport 2006, §4`. Their entries are in
+ * `data/published/references.bib`.
  */
 import { readFileSync } from "node:fs";
 import { unknownName } from "../../core/errors.ts";
@@ -11,7 +12,7 @@ import { modelIndex } from "../../models/index.ts";
 import { findProtocol, protocolIndex } from "../../protocols/index.ts";
 import { protolabVersion } from "../version.ts";
 
-/** An entry of the list, with what a text must say to mean it. */
+/** A BibTeX entry, with the year and authors by which citations are matched to it. */
 interface Work {
   readonly entry: string;
   readonly year: string;
@@ -19,7 +20,7 @@ interface Work {
   readonly authors: readonly string[];
 }
 
-/** Letters alone: `Tak{\'a}cs` and `Takács` are one name. */
+/** Removes accents and LaTeX markup, so that `Tak{\'a}cs` and `Takács` compare equal. */
 const plain = (text: string): string =>
   text
     .replace(/\\\W|\\[a-z](?=\{)|[{}]/g, "")
@@ -43,16 +44,16 @@ function works(): readonly Work[] {
   return read;
 }
 
-/** Years in the plain text of a citation; numbers of articles, such as arXiv's, are none. */
+/** Matches a year in a citation, but not part of an article number such as an arXiv ID. */
 const YEAR = /(?<![\d.:])(?:19|20)\d\d(?![\d.]\d)/g;
 
-/** The works that a text cites by surname and year, in its order. */
+/** Returns the BibTeX entries of the works that a string cites by surname and year, in order of citation. */
 export function worksIn(text: string): string[] {
   const found = new Set<string>();
   const said = plain(text);
   let from = 0;
   for (const { 0: year, index = 0 } of said.matchAll(YEAR)) {
-    // What stands between the last year and this one: `Gray, Lamport`.
+    // The words between the previous year and this one include the authors, such as `Gray, Lamport`.
     const named = new Set(said.slice(from, index).match(/[\p{L}'-]+/gu));
     from = index + year.length;
     let best: Work | null = null;
@@ -60,7 +61,7 @@ export function worksIn(text: string): string[] {
     for (const work of works()) {
       if (work.year !== year || !named.has(work.authors[0])) continue;
       const known = work.authors.filter((author) => named.has(author)).length;
-      // Of `Ongaro 2014` the thesis, which is his alone.
+      // Prefer a work whose authors are all named. `Ongaro 2014` then matches the thesis, not the Raft paper.
       const fit = known + (known === work.authors.length ? 0.5 : 0);
       if (fit > most) [best, most] = [work, fit];
     }
@@ -69,7 +70,7 @@ export function worksIn(text: string): string[] {
   return [...found];
 }
 
-/** What a formula, a protocol or a table says of its sources. */
+/** Returns the citations of a model, a protocol, or a published table. */
 function sourcesOf(name: string): readonly string[] {
   const model = modelIndex.get(name);
   if (model !== undefined) return model.cites;
@@ -81,7 +82,7 @@ function sourcesOf(name: string): readonly string[] {
   throw unknownName("cite", "formula, protocol or table", name, known);
 }
 
-/** Whether a name is a formula or a protocol that comes with Protolab; a user's own are in no list of references. */
+/** Returns whether a name is a built-in model or protocol. User-defined ones have no bibliography entries. */
 export const hasSources = (name: string): boolean => modelIndex.has(name) || protocolIndex.has(name);
 
 const software = (): string =>
@@ -94,11 +95,13 @@ const software = (): string =>
   ].join("\n");
 
 /**
- * BibTeX entries of Protolab and of all that some formulas, protocols or published tables rest on, each once.
+ * Returns BibTeX entries for Protolab and for the sources of the named models, protocols, and published
+ * tables.
  *
- * Above them, as comments, stands what each name cites: sections, and sources that are no paper, such as a program's code.
+ * Each work appears once. Comments at the top list the full citations of each name, including section numbers
+ * and sources without an entry, such as source code.
  *
- * @throws UsageError for a name that is not known
+ * @throws UsageError for an unknown name
  * @example
  * bibtex(["mmc", "raft"]).includes("@book{kleinrock1975,"); // => true
  */

@@ -1,4 +1,4 @@
-/** Looking at a run of a study from close by: the same seed again, every message of a window written down. */
+/** Replays one run of a study with the same seed, and records every message in a time window. */
 import { type SpaceTimeDiagram, spaceTime } from "../../charts/space-time.ts";
 import type { SpaceTimeOptions } from "../../charts/space-time-input.ts";
 import { DomainError, refuseUnknown, UsageError } from "../../core/errors.ts";
@@ -14,21 +14,24 @@ import { unsafeNotes } from "./fault-words.ts";
 import type { StudyResult } from "./result.ts";
 import type { StudyRow } from "./row.ts";
 
+/** Options of `PointResult.replay`, which select a run and a time window. */
 export interface ReplayOptions {
-  /** Which replication; default 0. */
+  /** Index of the run to replay. Defaults to 0. */
   readonly replication?: number;
-  /** The window, in seconds of the run: default from its beginning, for about thirty operations. */
+  /**
+   * Start of the window, in simulated time. Defaults to 0. By default, the window covers about 30 operations.
+   */
   readonly from?: TimeInput;
   readonly to?: TimeInput;
 }
 
-/** Operations that a window of unstated length shows. */
+/** Number of operations that the default window covers. */
 const SHOWN = 30;
 
-/** Seconds of it where nobody asks. */
+/** Length of the default window for a run without clients, in seconds. */
 const UNASKED = 1;
 
-/** One point of a result. */
+/** The result of a single point, whose runs can be replayed. */
 export class PointResult<P extends PointShape = PointShape> {
   readonly row: StudyRow<P>;
   private readonly result: StudyResult<P>;
@@ -39,9 +42,9 @@ export class PointResult<P extends PointShape = PointShape> {
   }
 
   /**
-   * Runs a replication of this point again and writes a window of it down: the same seed, so the same run.
+   * Replays one of this point's runs with its original seed, and records the messages in a time window.
    *
-   * @throws DomainError on a replication that was not run or a window that is none
+   * @throws DomainError if the run does not exist, or if the window is empty or starts after the run ends
    */
   replay(options: ReplayOptions = {}): Replay {
     const { row, result } = this;
@@ -85,19 +88,19 @@ export class PointResult<P extends PointShape = PointShape> {
   }
 }
 
-/** A repeated run, with all its messages. */
+/** A replayed run with a trace of its messages. */
 export class Replay {
   readonly run: RunResult;
   readonly trace: SpaceTime;
 
-  /** @param warning what tables and figures of this point warn of */
+  /** @param warning warnings to show on the diagram */
   constructor(run: RunResult, title: string, warning: readonly string[] = []) {
     if (run.trace === null) throw new UsageError("replay: run must have been recorded, got none");
     this.run = run;
     this.trace = { ...run.trace, title, ...(warning.length === 0 ? {} : { warning }) };
   }
 
-  /** The space-time diagram of the window. */
+  /** Draws the space-time diagram of the recorded window. */
   diagram(options: SpaceTimeOptions = {}): SpaceTimeDiagram {
     return spaceTime(this.trace, options);
   }

@@ -1,4 +1,7 @@
-/** A study as one page that works with the network off: question, table, figures, parameters, provenance. */
+/**
+ * Renders a study as a self-contained HTML page with its table, charts, settings, and provenance. The page
+ * works offline.
+ */
 import type { Figure } from "../../charts/figure.ts";
 import { escapeHtml, figureHtml } from "../../charts/html.ts";
 import { plotlyLibrary } from "../../charts/plotly-file.ts";
@@ -13,10 +16,10 @@ h1{font-size:26px;line-height:1.25}h2{font-size:19px;margin-top:36px}
 th,td{padding:3px 10px;border-bottom:1px solid #ddd;white-space:nowrap}th{border-bottom:2px solid #888}
 p.note{color:#555;font-size:13px;margin:6px 0}details pre{background:#f6f6f6;padding:10px;overflow-x:auto;font-size:12px}`;
 
-/** Rows that a reader scrolls through, and a browser shows at once. */
+/** Maximum number of table rows, to keep the page readable and fast to render. */
 const MOST_ROWS = 2000;
 
-/** A script's text that cannot end its own element. */
+/** Escapes JavaScript source so that it cannot close its `<script>` element. */
 function inScript(source: string): string {
   return source.replace(/<(?=\/script|!--|script)/gi, "\\x3c");
 }
@@ -30,7 +33,7 @@ function details(heading: string, value: unknown): string {
   return `<details><summary>${escapeHtml(heading)}</summary><pre>${text}</pre></details>`;
 }
 
-/** The models compared, with what they assume in the words of the table's notes. */
+/** Returns the section that lists the ID and title of each compared model. */
 function modelList(result: StudyResult): string {
   const items = result.study.compared.map(
     ({ model }) => `<li><b>${escapeHtml(model.id)}</b>: ${escapeHtml(model.title)}</li>`,
@@ -38,7 +41,7 @@ function modelList(result: StudyResult): string {
   return items.length === 0 ? "" : section("Models compared", `<ul>\n${items.join("\n")}\n</ul>`);
 }
 
-/** The page as HTML. */
+/** Returns the HTML of the report. */
 export function reportPage(result: StudyResult, figures: Readonly<Record<string, Figure>>): string {
   const { rows, study, facts } = result;
   const drawn = Object.values(figures).map((figure, i) => figureHtml(figure, { id: `figure-${i + 1}` }));

@@ -1,7 +1,8 @@
 /**
- * A result as files: rows for analysts, figures for papers, a page for readers, provenance for those who doubt.
+ * Exports a study's result as data files, charts, an HTML report, and provenance.
  *
- * Every file appears whole or not at all. Data files hold no times, so equal seeds give equal bytes.
+ * Each file is written atomically. Data files contain no timestamps, so the same seed gives byte-identical
+ * files.
  */
 import { basename, join, relative } from "node:path";
 import { type ExportJob, exportFigures, type FigureFormat } from "../../charts/export.ts";
@@ -17,43 +18,47 @@ import { resultProvenance } from "./result-provenance.ts";
 import { checkExport, sayWhere, writeTables } from "./row-export.ts";
 import { jsonParts, jsonText } from "./table-files.ts";
 
-/** Kinds of files: tables, result.json, the report, what a paper takes in, and figures. */
+/** The export formats: tables, `result.json`, the HTML report, LaTeX and BibTeX files, and charts. */
 export const RESULT_FORMATS = ["csv", "parquet", "json", "html", "tex", "svg", "png", "pdf"] as const;
 const FIGURES = ["svg", "png", "pdf"] as const;
 export type ResultFormat = (typeof RESULT_FORMATS)[number];
 
-/** What to write. */
+/** Options of `StudyResult.export`. */
 export interface ExportOptions {
-  /** Default: all. */
+  /** Defaults to all formats. */
   readonly formats?: readonly ResultFormat[];
-  /** Figures by file name; default: those that the sweep suggests. */
+  /** Charts to write, by file name. By default, they are chosen from the swept parameters. */
   readonly figures?: Readonly<Record<string, Figure>>;
-  /** Where the one line about a missing browser goes; standard error unless given. */
+  /** Receives warnings, such as one about a missing browser. Defaults to printing them to standard error. */
   readonly warn?: (line: string) => void;
-  /** Stops writing, and rejects with its reason; files already written stay. */
+  /**
+   * Cancels the export, which then rejects with the signal's reason. Files that were already written are
+   * kept.
+   */
   readonly signal?: AbortSignal;
-  /** Told the path of each file as soon as it is whole. */
+  /** Called with the path of each file once it is complete. */
   readonly onFile?: (path: string) => void;
 }
 
-/** What was written. */
+/** The files that an export wrote or skipped. */
 export interface ExportedFiles {
   readonly folder: string;
   readonly files: readonly string[];
-  /** Files that need a browser and were not written. */
+  /** Files that were not written because they need a browser. */
   readonly skipped: readonly string[];
-  /** Which command installs what was missing. */
+  /** The command that installs the missing browser. */
   readonly hint?: string;
 }
 
 /**
- * Writes `rows.csv`, `rows.parquet`, `columns.json`, `result.json`, `provenance.json`, `report.html`, `table.tex`,
- * `numbers.tex`, `references.bib` and `figures/`.
+ * Writes `rows.csv`, `rows.parquet`, `columns.json`, `result.json`, `provenance.json`, `report.html`,
+ * `table.tex`, `numbers.tex`, `references.bib`, and `figures/`.
  *
- * A file that fails keeps no other from being written. An earlier whole result in the folder stays until this one is whole;
- * what there is of it stands in `unfinished` until then.
+ * If one file fails, the others are still written. If the folder already holds a complete result, the new
+ * files go into the subfolder `unfinished` and replace the old ones only once they are complete.
  *
- * @throws DataError naming what could not be written or drawn, once all else is; UsageError for unknown formats
+ * @throws DataError listing the files that failed, after all others are written
+ * @throws UsageError for an unknown format
  */
 export async function exportResult(
   result: StudyResult,
@@ -94,7 +99,7 @@ async function writeAll(
   if (wants("tex") && result.rows.length > 0) {
     await into.write("table.tex", () => `${result.table().latex()}\n`);
     await into.write("numbers.tex", () => `${latexNumbers(result)}\n`);
-    // All formulas are loaded with it, which every study would pay for.
+    // Import lazily, because this module loads every model and would slow down the start of every study.
     const { bibtex, hasSources } = await import("./references.ts");
     await into.write("references.bib", () => `${bibtex(namesIn(result).filter(hasSources))}\n`);
   }
@@ -109,7 +114,7 @@ async function writeAll(
   return draw(into, figures, wanted, options, undrawn);
 }
 
-/** The protocols that ran and the formulas compared with them. */
+/** Returns the names of the simulated protocols and the compared models. */
 function namesIn({ rows }: StudyResult): string[] {
   const names = rows.flatMap(({ system, predictions }) => [
     system.protocol,

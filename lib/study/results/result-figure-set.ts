@@ -1,4 +1,4 @@
-/** The figures that a sweep suggests, for reports nobody has chosen figures for. */
+/** Chooses the default charts for a result, based on its swept parameters. */
 
 import type { Chart } from "../../charts/chart.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
@@ -15,14 +15,18 @@ const MOST_BARS = 12;
 const MOST_POINTS = 5000;
 const MOST_VALUES = 250;
 
-/** A figure by name, not yet drawn. */
+/** A chart's name and a function that draws it. */
 type Suggestion = readonly [name: string, draw: () => Chart];
 
 /**
- * The main measure along the load for each combination of the parameters beyond two, or over names where no number was
- * swept; predicted against simulated for each model; the parts of the latency.
+ * Draws the default charts of a result:
  *
- * @param onFailure told of a figure that cannot be drawn, in place of an error
+ * - The main metric over one parameter, with a second parameter as the series. Each combination of the
+ *   remaining parameters gets its own chart.
+ * - Predicted against simulated values, for each model.
+ * - The latency breakdown, if attribution was enabled.
+ *
+ * @param onFailure called if a chart cannot be drawn. Without it, the error is thrown.
  */
 export function defaultFigures(
   result: StudyResult,
@@ -41,7 +45,9 @@ export function defaultFigures(
   return figures;
 }
 
-/** Returns the first of the default figures. Without a sweep, it shows the mean and the percentiles of the main metric. */
+/**
+ * Returns the first default chart. Without a sweep, it shows the mean and the percentiles of the main metric.
+ */
 export function mainFigure(result: StudyResult): Chart {
   const [first] = alongParameters(thinned(result));
   if (first !== undefined) return first[1]();
@@ -62,7 +68,10 @@ const valuesOf = (rows: readonly StudyRow[], name: string): PointValue[] => [
   ...new Set(rows.map((row) => row.point[name])),
 ];
 
-/** More points than a picture has room for: of the finest parameter only some values are drawn, evenly chosen. */
+/**
+ * Downsamples a result that has too many points to plot, by keeping evenly spaced values of the parameter
+ * that has the most.
+ */
 function thinned(result: StudyResult): StudyResult {
   const { rows } = result;
   if (rows.length <= MOST_POINTS) return result;
@@ -72,7 +81,7 @@ function thinned(result: StudyResult): StudyResult {
   const kept = new Set(
     step <= 1 ? values : Array.from({ length: MOST_VALUES }, (_, i) => values[Math.round(i * step)]),
   );
-  // The same result in all but its rows.
+  // Inherit everything from the result except its rows.
   return Object.create(result, {
     rows: { value: rows.filter((row) => kept.has(row.point[finest])) },
   }) as StudyResult;
@@ -84,7 +93,8 @@ function alongParameters(result: StudyResult): Suggestion[] {
   const { measure } = reference;
   const varying = parameterNames(rows).filter((name) => valuesOf(rows, name).length > 1);
   const numeric = varying.filter((name) => rows.every((row) => typeof row.point[name] === "number"));
-  // The load if there is one, else the parameter that was swept the most finely: two values make no curve.
+  // The x axis is the rate if it is swept. Otherwise, it is the parameter with the most values, preferably a
+  // numeric one.
   const finest = (names: readonly string[]): string | undefined =>
     [...names].sort((a, b) => valuesOf(rows, b).length - valuesOf(rows, a).length)[0];
   const x = numeric.includes("rate") ? "rate" : (finest(numeric) ?? finest(varying));
@@ -114,7 +124,7 @@ function alongParameters(result: StudyResult): Suggestion[] {
   ]);
 }
 
-/** Values in as few lists of about one length as colours allow. */
+/** Splits series values into the fewest groups of similar size in which each series gets its own color. */
 function readable(values: readonly PointValue[]): PointValue[][] {
   const size = Math.ceil(values.length / Math.ceil(values.length / SERIES_COLOURS.length));
   return Array.from({ length: Math.ceil(values.length / size) }, (_, i) =>

@@ -1,4 +1,4 @@
-/** The figures of a result: rows put into the forms that the chart builders take. */
+/** Charts a metric over a swept parameter, by converting result rows into input for the chart builders. */
 import type { Chart } from "../../charts/chart.ts";
 import { dotsFigure } from "../../charts/dots-figure.ts";
 import { seriesFigure } from "../../charts/series-figure.ts";
@@ -41,25 +41,32 @@ import type { StudyRow } from "./row.ts";
 
 export type { AttributionPlotOptions, ComparisonPlotOptions, ErrorMapOptions } from "./comparison-figures.ts";
 
-/** A measure along a swept parameter. */
+/** Options of `StudyResult.plot`, which charts a metric over a swept parameter. */
 export interface PlotOptions extends FigureWords {
-  /** The swept parameter along the axis; one of names gives dots with intervals over them. */
+  /**
+   * The swept parameter for the x axis. A non-numeric parameter gives a dot plot with confidence intervals.
+   */
   readonly x: string;
-  /** The measure: `commitLatency`, `throughput`. Default: the run's. */
+  /** The metric, such as `commitLatency` or `throughput`. Defaults to the study's main metric. */
   readonly y?: string;
-  /** The swept parameter that makes the series; default: the only other one. */
+  /**
+   * The swept parameter that distinguishes the series. Defaults to the other varying parameter, if there is
+   * exactly one.
+   */
   readonly series?: string;
-  /** Values of the parameters that are neither x nor series. */
+  /** Fixes the parameters other than `x` and `series`. */
   readonly at?: FixedValues;
-  /** Lines for these quantiles, `p50` and `p99`, and `mean`; default the mean. */
+  /** The statistics to plot, such as `mean`, `p50`, and `p99`. Defaults to the mean. */
   readonly quantiles?: readonly string[];
   readonly xScale?: "linear" | "log";
   readonly yScale?: "linear" | "log";
   readonly knees?: readonly KneeInput[];
   readonly target?: TargetInput;
-  /** false: no model lines. */
+  /** Set to false to hide the models' predictions. */
   readonly models?: boolean;
-  /** true: also draws, under a warning, what runs without a steady state showed; it depends on their length. */
+  /**
+   * Also plots points that have no steady state, with a warning that their values depend on the run length.
+   */
   readonly transient?: boolean;
 }
 
@@ -78,8 +85,10 @@ const PLOT_KEYS = [
 ];
 
 /**
- * A measure along a swept parameter: estimates with bands, models as dashed lines, unstable regions marked. Over names:
- * dots with intervals, models as short lines.
+ * Charts a metric over a swept parameter.
+ *
+ * A numeric parameter gives lines with confidence bands, dashed lines for the models, and marks on unstable
+ * regions. Any other parameter gives dots with confidence intervals, and short lines for the models.
  */
 export function plot(result: StudyResult, options: PlotOptions): Chart {
   const where = "study: plot";
@@ -155,7 +164,10 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   });
 }
 
-/** The title of an axis: several statistics have their names in the legend, a lone one is named here. */
+/**
+ * Returns the axis title. It includes the statistic only if there is just one, because the legend names
+ * several.
+ */
 const titleOf = (
   references: readonly MeasureReference[],
   protocols: ReturnType<typeof protocolsOf>,
@@ -164,7 +176,10 @@ const titleOf = (
     ? statisticTitle(references[0], protocols)
     : measureTitle(references[0].measure, protocols);
 
-/** The values along an axis that are not all numbers, in the order of the sweep; null where they are. */
+/**
+ * Returns the distinct values of a non-numeric x parameter in sweep order, or null if the parameter is
+ * numeric.
+ */
 function namesAlong(
   where: string,
   result: StudyResult,
@@ -199,7 +214,7 @@ function distinct(rows: readonly StudyRow[], name: string): StudyRow[][] {
   return values.map((value) => rows.filter((row) => row.point[name] === value));
 }
 
-/** Which points have no steady state, counted by state. */
+/** Returns a note that counts the points without a steady state, by state. */
 function unsteadyNotes(rows: readonly StudyRow[], shown: boolean): string[] {
   const odd = rows.filter((row) => !hasMeans(row.state));
   if (odd.length === 0) return [];
@@ -225,14 +240,16 @@ interface LineRequest {
   readonly reference: MeasureReference;
   readonly models: boolean;
   readonly transient: boolean;
-  /** Where x is names: a point stands at the number of its own. */
+  /** The values of a non-numeric x parameter. A point's position is the index of its value. */
   readonly names: readonly PointValue[] | null;
 }
 
 const placeOf = (row: StudyRow, { x, names }: LineRequest): number =>
   names === null ? (row.point[x] as number) : names.indexOf(row.point[x]);
 
-/** The simulated line with the first model beside it, then a line for each further model. */
+/**
+ * Returns the simulated series paired with the first model, followed by one series for each additional model.
+ */
 function linesOf(result: StudyResult, rows: readonly StudyRow[], request: LineRequest): SeriesInput[] {
   const { name, measure, reference, transient } = request;
   const simulated = rows.flatMap((row): EstimatePoint[] => {

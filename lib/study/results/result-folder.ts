@@ -1,8 +1,9 @@
 /**
- * The files of a result on their way into a folder.
+ * Writes a result's files into a folder.
  *
- * What fails keeps nothing else from being written, and is named at the end. A folder that holds a whole result keeps it
- * until the new one is whole: until then the new files stand in `unfinished` inside it.
+ * If one file fails, the others are still written, and all failures are reported at the end. If the folder
+ * already holds a complete result, new files are staged in the subfolder `unfinished` until the new result is
+ * complete.
  */
 import { mkdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -10,21 +11,21 @@ import { writeAtomic } from "../../charts/atomic-file.ts";
 import { DataError } from "../../core/errors.ts";
 import { reasonOf } from "../../runs/file-error.ts";
 
-/** The file that tells whether a folder's result is whole. */
+/** The file that records, among other things, whether a folder's result is complete. */
 export const PROVENANCE = "provenance.json";
 const UNFINISHED = "unfinished";
 
-/** What a file holds; in parts where it may be longer than any text. */
+/** A file's contents. An iterable supports contents that exceed the maximum string length. */
 type Content = string | Uint8Array | Iterable<string>;
 
-/** Who hears of the files, and what ends the writing. */
+/** The abort signal and callbacks of an export. */
 export interface FolderOptions {
   readonly signal?: AbortSignal;
   readonly onFile?: (path: string) => void;
   readonly warn?: (line: string) => void;
 }
 
-/** Whether a folder holds the result of a study that ran to its end. */
+/** Returns whether a folder holds the result of a study that ran to completion. */
 function holdsWholeResult(folder: string): boolean {
   try {
     const stored = JSON.parse(readFileSync(join(folder, PROVENANCE), "utf8")) as {
@@ -36,14 +37,14 @@ function holdsWholeResult(folder: string): boolean {
   }
 }
 
-/** A folder that a result is written into. */
+/** The destination folder of one export. */
 export class ResultFolder {
-  /** Where the files are written first: the folder itself, unless that has a whole result to keep. */
+  /** The staging folder. It is the destination itself, unless that holds a complete result. */
   readonly place: string;
   private readonly folder: string;
   private readonly options: FolderOptions;
   private files: string[] = [];
-  /** Names of files by the reason why they are missing. */
+  /** Names of the files that failed, grouped by reason. */
   private readonly missing = new Map<string, string[]>();
   private readonly stale: string[] = [];
   private isWhole = true;
@@ -54,7 +55,10 @@ export class ResultFolder {
     this.place = holdsWholeResult(folder) ? join(folder, UNFINISHED) : folder;
   }
 
-  /** Makes and writes a file; one that cannot be is noted, and the others go on. */
+  /**
+   * Generates and writes a file. A failure is recorded instead of thrown, so that other files can still be
+   * written.
+   */
   async write(name: string, make: () => Content | Promise<Content>): Promise<void> {
     this.options.signal?.throwIfAborted();
     let content: Content;
@@ -74,39 +78,45 @@ export class ResultFolder {
     this.wrote(path);
   }
 
-  /** Notes a file that somebody else has written into `place`. */
+  /** Records a file that has been written into `place`. */
   wrote(path: string): void {
     this.files.push(path);
     if (this.place === this.folder) this.options.onFile?.(path);
   }
 
-  /** Notes a file that the disk did not take: the result is not whole. */
+  /** Records a failed write, which makes the result incomplete. */
   notWritten(path: string, error: unknown): void {
     this.isWhole = false;
     this.lacks(relative(this.place, path), `cannot be written (${reasonOf(error)})`);
   }
 
-  /** Notes something that could not be made; it would fail again, so it keeps nothing back. */
+  /**
+   * Records a file that could not be generated. A retry would fail too, so this does not block publishing the
+   * result.
+   */
   lacks(name: string, reason: string): void {
     this.missing.set(reason, [...new Set([...(this.missing.get(reason) ?? []), name])]);
   }
 
-  /** Names a file that this result has not: one of an earlier result would be taken for a part of it. */
+  /**
+   * Marks a file for deletion because this result lacks it. A copy from an earlier export would be
+   * misleading.
+   */
   forget(name: string): void {
     this.stale.push(name);
   }
 
-  /** After an abort: tells the files that stay where they are. */
+  /** Reports the staged files to `onFile` when they will not be published, such as after an abort. */
   leave(): void {
     if (this.place !== this.folder) for (const file of this.files) this.options.onFile?.(file);
   }
 
   /**
-   * Puts a whole result into its folder.
+   * Moves the staged files into the destination if the result is complete, and reports any failures.
    *
-   * @param complete whether the study ran to its end
-   * @returns the files, where they are now
-   * @throws DataError naming what is missing
+   * @param complete whether the study ran to completion
+   * @returns the final paths of the files
+   * @throws DataError listing the files that failed
    */
   finish(complete: boolean): readonly string[] {
     const keeps = this.place !== this.folder && !(complete && this.isWhole);
@@ -144,7 +154,7 @@ export class ResultFolder {
       try {
         rmdirSync(join(this.place, folder));
       } catch {
-        // Something else is in it, or it was never made.
+        // The folder is not empty or was never created.
       }
     }
   }
@@ -153,7 +163,7 @@ export class ResultFolder {
 const others = (names: readonly string[]): string =>
   names.length === 1 ? "" : ` (and ${names.slice(1).join(", ")})`;
 
-/** What an error says; of the words of a machine only the first line. */
+/** Returns the first line of an error's message. */
 export function messageOf(error: unknown): string {
   return (error instanceof Error ? error.message : String(error)).split("\n")[0];
 }

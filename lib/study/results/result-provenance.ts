@@ -1,4 +1,7 @@
-/** Where a result comes from: apart from the data, so that equal seeds give equal data files. */
+/**
+ * Records how a result was produced. Provenance is stored separately, so that the same seed gives identical
+ * data files.
+ */
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { measuredNotes, networkNotes } from "../../input/file-notes.ts";
@@ -7,12 +10,12 @@ import { protolabVersion } from "../version.ts";
 import type { RunFacts } from "./result.ts";
 import type { StudyRow } from "./row.ts";
 
-/** Versions, machine, seed and times of a run. */
+/** The software versions, platform, seed, and timing of a study. */
 export interface ResultProvenance {
   readonly protolab: string;
   readonly node: string;
   readonly platform: string;
-  /** Commit of the working folder, where git knows one. */
+  /** HEAD of the Git repository that contains this copy of Protolab, or null if there is none. */
   readonly commit: string | null;
   readonly seed: number;
   readonly workers: number;
@@ -20,17 +23,20 @@ export interface ResultProvenance {
   readonly started: string;
   readonly ended: string;
   readonly seconds: number;
-  /** What was guessed about the files that networks, latencies and arrivals were read from; absent where nothing was. */
+  /**
+   * Assumptions made while parsing input files for networks, latencies, and arrivals. Absent if there were
+   * none.
+   */
   readonly notes?: readonly string[];
 }
 
-/** Collects the provenance of a study's run. */
+/** Collects the provenance of a study. */
 export const resultProvenance = (
   facts: RunFacts,
   rows: readonly Pick<StudyRow, "system" | "workload">[],
 ): ResultProvenance => provenanceOf({ ...facts, seed: facts.settings.seed }, rows);
 
-/** Collects the provenance of runs of some systems. */
+/** Collects the provenance of any job, given the systems and workloads that it simulated. */
 export function provenanceOf(
   {
     seed,

@@ -1,17 +1,17 @@
-/** Results as tables: aligned text for a console, HTML for a notebook or a report, plain objects for programs. */
+/** Renders tables as aligned text, HTML, LaTeX, or JSON, and formats the numbers in them. */
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { escapeHtml } from "../../charts/html.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { latexTable } from "./latex-table.ts";
 
-/** A column with its heading; text is set left, numbers right. */
+/** A table column's heading and alignment. Columns are right-aligned by default. */
 export interface TableColumn {
   readonly heading: string;
   readonly align?: "left" | "right";
 }
 
-/** Rows that a console and a notebook show as their table; to programs they are the array they were. */
+/** Makes an array display as a table in consoles and notebooks. It otherwise remains a plain array. */
 export function shownAs<Row>(rows: Row[], table: () => TextTable): Row[] {
   const text = (): string => table().toString();
   return Object.defineProperties(rows, {
@@ -20,11 +20,14 @@ export function shownAs<Row>(rows: Row[], table: () => TextTable): Row[] {
   });
 }
 
-/** A printed table. Text and HTML show rounded numbers; `toJSON` gives them in full, in SI, with stable names. */
+/**
+ * A printable table of results. Text and HTML show rounded numbers, while `toJSON` returns full precision in
+ * SI units with stable field names.
+ */
 export class TextTable {
   readonly columns: readonly TableColumn[];
   readonly cells: readonly (readonly string[])[];
-  /** Lines below the table. */
+  /** Notes to show below the table. */
   readonly notes: readonly string[];
   private readonly records: readonly object[];
 
@@ -40,7 +43,7 @@ export class TextTable {
     this.notes = notes;
   }
 
-  /** Aligned text, one line a row. */
+  /** Returns the table as aligned text, with one line per row. */
   toString(): string {
     const { columns, cells } = this;
     const widths = columns.map((column, i) =>
@@ -56,7 +59,7 @@ export class TextTable {
     return [...body, ...(this.notes.length > 0 ? ["", ...this.notes] : [])].join("\n");
   }
 
-  /** An HTML table. */
+  /** Returns the table as HTML. */
   html(): string {
     const cell = (tag: "th" | "td", text: string, i: number): string =>
       `<${tag} style="text-align:${this.columns[i].align ?? "right"}">${escapeHtml(text)}</${tag}>`;
@@ -72,12 +75,12 @@ export class TextTable {
       .join("\n")}\n</tbody>\n</table>${notes === "" ? "" : `\n${notes}`}`;
   }
 
-  /** A LaTeX table for `\\input`; the document needs `\\usepackage{booktabs}`. */
+  /** Returns the table as LaTeX for `\input`. The document needs `\usepackage{booktabs}`. */
   latex(): string {
     return latexTable(this.columns, this.cells, this.notes);
   }
 
-  /** Full numbers in SI. */
+  /** Returns the rows at full precision, in SI units. */
   toJSON(): readonly object[] {
     return this.records;
   }
@@ -96,7 +99,7 @@ export class TextTable {
   }
 }
 
-/** An answer in words above the table that it rests on. */
+/** Renders a summary above its supporting table, as both text and HTML. */
 export const withTable = (
   answer: string,
   table: TextTable,
@@ -108,7 +111,7 @@ export const withTable = (
     .join("\n")}\n${table.html()}`,
 });
 
-/** Units of a column, each with its size in SI, from large to small. */
+/** Display units for each dimension with their SI factors, largest first. */
 const LADDERS: { readonly [D in Dimension]: readonly (readonly [string, number])[] } = {
   time: [
     ["s", 1],
@@ -133,13 +136,13 @@ const LADDERS: { readonly [D in Dimension]: readonly (readonly [string, number])
   one: [["", 1]],
 };
 
-/** One unit for a whole column: the largest in which the middle value is at least 1. */
+/** The display unit of a column, with its size in SI units. */
 export interface ColumnUnit {
   readonly unit: string;
   readonly factor: number;
 }
 
-/** Chooses the unit of a column from its values. */
+/** Chooses the largest unit in which the median of a column's nonzero magnitudes is at least 1. */
 export function columnUnit(dimension: Dimension, values: readonly number[]): ColumnUnit {
   const ladder = LADDERS[dimension];
   const sizes = values.map(Math.abs).filter((value) => value > 0);
@@ -149,37 +152,50 @@ export function columnUnit(dimension: Dimension, values: readonly number[]): Col
   return { unit, factor };
 }
 
-/** A heading with its unit: `rate [1/s]`. */
+/** Appends the unit to a heading, as in `rate [1/s]`. */
 export function headed(name: string, { unit }: ColumnUnit): string {
   return unit === "" ? name : `${name} [${unit}]`;
 }
 
-/** A number with so many significant digits, in plain notation where that is short. */
+/**
+ * Formats a number to the given significant digits. Only very large and very small numbers use an exponent.
+ */
 export function digits(value: number, significant = 4): string {
   const text = Number(value.toPrecision(significant)).toString();
   return text.includes("e") ? value.toExponential(significant - 1) : text;
 }
 
-/** An estimate and its half-width to the digits that the half-width carries: `12.34 ± 0.56`. */
+/**
+ * Formats an estimate and its half-width, such as `12.34 ± 0.56`. The half-width determines the number of
+ * digits.
+ */
 export function plusMinus(mean: number, halfWidth: number, { factor }: ColumnUnit): string {
   const [value, half] = [mean / factor, halfWidth / factor];
-  // Equal values but for rounding: a saturated port is busy for exactly all of the time.
+  // Treat floating-point noise as zero width. For example, a saturated link is 100% busy in every run.
   if (half <= 1e-9 * Math.abs(value)) return `${digits(value, 5)} ± 0`;
-  // Two digits of the half-width, but no more than six of the value.
+  // Show two significant digits of the half-width, but at most six of the value.
   const least = 5 - Math.floor(Math.log10(Math.max(Math.abs(value), half)));
   const place = Math.min(12, Math.max(0, Math.min(1 - Math.floor(Math.log10(half)), least)));
   const shown = half.toFixed(place);
   return `${value.toFixed(place)} ± ${Number(shown) === 0 ? digits(half, 1) : shown}`;
 }
 
-/** Of the half-width: how far an interval's middle may lie from its estimate and still be written as ±. */
+/**
+ * Maximum distance between an interval's midpoint and its estimate for the ± notation, relative to the
+ * half-width.
+ */
 const LOPSIDED = 0.1;
 
 /**
- * An estimate with its interval: `12.34 ± 0.56`, with both ends where they are not equally far away, and in words where no event
- * was seen: `none seen; at most 0.03 %`.
+ * Formats an estimate with its confidence interval in one of these forms:
  *
- * @param isShare whether it is a share of trials: bounds are then percentages
+ * - `12.34 ± 0.56` if the interval is roughly symmetric.
+ * - `2.4 (0.4 to 8.4)` if it is not.
+ * - `none seen; at most 0.03 %` if no event was observed.
+ * - `all; at least 99.97 %` if the event occurred in every trial.
+ *
+ * @param isShare whether the estimate is a fraction of trials, whose one-sided bounds are shown as
+ *   percentages
  */
 export function intervalText(
   { mean, low, high, halfWidth }: Interval,
@@ -197,13 +213,16 @@ export function intervalText(
   return `${value} (${from} to ${to})`;
 }
 
-/** A bound to two digits: never below what it bounds. */
+/** Rounds an upper bound up to two significant digits. */
 function roundedUp(value: number): string {
   const step = 10 ** (Math.floor(Math.log10(value)) - 1);
   return digits(Math.ceil(value / step - 1e-9) * step, 2);
 }
 
-/** A share as a signed percentage: `+1.2 %`. Three digits, but none below a hundredth of a per cent: no simulation carries them. */
+/**
+ * Formats a fraction as a signed percentage, such as `+1.2 %`. Shows three significant digits but at most two
+ * decimals, because simulations are no more precise than that.
+ */
 export function signedPercent(share: number): string {
   const value = Math.round(100 * Number((100 * share).toPrecision(3))) / 100;
   return `${value > 0 ? "+" : ""}${Math.abs(value) >= 1000 ? value.toExponential(1) : value} %`;

@@ -1,4 +1,7 @@
-/** The tables of a result: rows with verdicts, comparisons one a line, parts of the latency, knees. */
+/**
+ * Builds the tables of a study's result: estimates, model comparisons, latency breakdown, and capacity
+ * limits.
+ */
 
 import { extent } from "../../charts/ticks.ts";
 import { UsageError } from "../../core/errors.ts";
@@ -45,7 +48,7 @@ import {
 import type { StudyRow } from "./row.ts";
 import { warningsOf } from "./row-warnings.ts";
 
-/** A column and its cell for every row. */
+/** A column with one cell per row. */
 interface Column extends TableColumn {
   readonly cells: readonly string[];
 }
@@ -53,18 +56,21 @@ interface Column extends TableColumn {
 const NOTHING = "";
 const PERCENT: ColumnUnit = { unit: "%", factor: 0.01 };
 
-/** The parameters of the points, in the order of the sweep. */
+/** Returns the names of the swept parameters, in sweep order. */
 export function parameterNames(rows: readonly { readonly point: PointShape }[]): string[] {
   return [...new Set(rows.flatMap((row) => Object.keys(row.point)))];
 }
 
-/** The simulated interval that a reference names at a row; undefined where there is no steady state. */
+/**
+ * Returns a row's estimate of a metric, or undefined if it has none, such as a latency without a steady
+ * state.
+ */
 export function simulatedAt(row: StudyRow, reference: MeasureReference): Interval | undefined {
   const estimate = row.measures[reference.measure];
   return estimate == null ? undefined : pickEstimate({ [reference.measure]: estimate } as never, reference);
 }
 
-/** The same, or what the transient shows when it is not steady. */
+/** Like `simulatedAt`, but falls back to the transient estimate if the row has no steady state. */
 export function simulatedOrTransient(row: StudyRow, reference: MeasureReference): Interval | undefined {
   return simulatedAt(row, reference) ?? pickEstimate(row.transient as never, reference);
 }
@@ -86,15 +92,17 @@ function parameterColumns(result: StudyResult, rows: readonly { readonly point: 
   });
 }
 
-/** Sizes and bandwidths span decades and read best each in its own unit. */
+/**
+ * Formats a parameter value. Sizes and bandwidths span orders of magnitude, so each value gets its own unit.
+ */
 function parameterText(value: number, dimension: Dimension, unit: ColumnUnit): string {
   if (dimension === "size" || dimension === "bandwidth") return formatQuantity(value, dimension);
   return digits(value / unit.factor, Number.isInteger(value) ? 12 : 4);
 }
 
 /**
- * Which measures a table shows unless told: those that the precision was asked of; without a model to compare also the
- * p99 and the throughput. `comparison()` has all that is compared.
+ * Returns the metrics to show. The default is the study's main metrics, plus p99 and throughput if no model
+ * is compared.
  */
 function shownMeasures(result: StudyResult, asked: readonly string[] | undefined): MeasureReference[] {
   if (asked !== undefined) return asked.map((text) => readMeasure("study: table", text));
@@ -107,7 +115,7 @@ function shownMeasures(result: StudyResult, asked: readonly string[] | undefined
   return [...new Set([...main, ...tail, ...served])].map((text) => readMeasure("study: table", text));
 }
 
-/** Rows with estimates, and for each model its prediction, error and verdict. */
+/** Builds the main table: each point's estimates, with each model's prediction, error, and verdict. */
 export function resultTable(result: StudyResult, asked?: readonly string[], first?: number): TextTable {
   const rows = first === undefined ? result.rows : result.rows.slice(0, first);
   if (rows.length === 0) throw new UsageError("study: table needs at least 1 finished point, got 0");
@@ -132,8 +140,9 @@ function titleOf({ measure, statistic }: MeasureReference, rows: readonly StudyR
 }
 
 /**
- * What stands where there is no estimate: in how many runs a moment never came. In a steady state there is nothing to say of
- * what this protocol does not measure, or had no occasion to.
+ * Returns the cell for a missing estimate. For a recovery time, this is the fraction of runs that never
+ * reached the condition. Otherwise, it is the row's state, or empty if the row is steady and just did not
+ * measure the metric.
  */
 function unknownText({ state, measures }: StudyRow, { measure }: MeasureReference): string {
   const never = readMomentName(measure) === undefined ? null : measures[neverName(measure)];
@@ -142,7 +151,10 @@ function unknownText({ state, measures }: StudyRow, { measure }: MeasureReferenc
   return `never in ${mean} % (${low} to ${high} %)`;
 }
 
-/** Next to a latency: the share of the requests that it says nothing of. No columns where every request was answered. */
+/**
+ * Returns columns for the fractions of requests that got no reply or were rejected, which latencies exclude.
+ * Omits a column that is zero in every row.
+ */
 function shareColumns(rows: readonly StudyRow[]): Column[] {
   return SHARE_NAMES.flatMap((name): Column[] => {
     if (rows.every((row) => !row.measures[name]?.mean)) return [];
@@ -184,7 +196,7 @@ function measureColumns(
     { heading: "verdict", align: "left", cells: list.map((c) => c?.verdict ?? none) },
   ];
   const applying = rows.map((row) => row.comparisons.filter((c) => c.measure === text && c.verdict !== null));
-  // If every row has its own model, they share one set of columns.
+  // If at most one model applies to each row, all models share one set of columns.
   const modelColumns: Column[] =
     compared.length > 1 && applying.every(({ length }) => length <= 1)
       ? [
@@ -205,7 +217,7 @@ function measureColumns(
   return [simulatedColumn, ...(withShares ? shareColumns(rows) : []), ...modelColumns];
 }
 
-/** Quantiles lie anywhere in their intervals and are written as ± all the same. */
+/** Formats an estimate. Quantiles always use the ± notation, even if their intervals are asymmetric. */
 const estimateText = (
   estimate: Interval,
   { measure, statistic }: MeasureReference,
@@ -222,7 +234,7 @@ function predictionText(comparison: Comparison | undefined, unit: ColumnUnit): s
   return comparison.prediction === null ? NOTHING : digits(comparison.prediction / unit.factor);
 }
 
-/** Only where something is to be said. */
+/** Returns the state column, or null if every point is steady and reached its precision. */
 function stateColumn(rows: readonly StudyRow[]): Column | null {
   const cells = rows.map((row) => {
     if (row.state !== "steady") return row.state;
@@ -236,7 +248,7 @@ function range(values: readonly number[]): string {
   return low === high ? String(low) : `${low} to ${high}`;
 }
 
-/** Notes below a table; a chart has no room for how a file was read. */
+/** Returns the notes below a table. Unlike a chart's notes, they also explain how input files were parsed. */
 const tableNotes = (result: StudyResult): string[] => [
   ...notesOf(result),
   ...warningSentences(warningsOf(result)),
@@ -245,7 +257,10 @@ const tableNotes = (result: StudyResult): string[] => [
   ...measuredNotes(result.rows),
 ];
 
-/** What a reader must know to read the numbers; of one model, where only that is shown. */
+/**
+ * Returns the notes that a reader needs to interpret the results. If `shown` names a model, omits notes on
+ * other models.
+ */
 export function notesOf(result: StudyResult, shown?: string): string[] {
   const { rows, facts } = result;
   const { settings } = facts;
@@ -285,7 +300,7 @@ export function notesOf(result: StudyResult, shown?: string): string[] {
   return notes;
 }
 
-/** Moments that some runs ended without. */
+/** Returns a note for each recovery condition that some runs did not reach. */
 function neverNotes(rows: readonly StudyRow[]): string[] {
   const names = new Set(rows.flatMap(({ measures }) => Object.keys(measures)));
   const censored = [...names].filter(
@@ -297,7 +312,7 @@ function neverNotes(rows: readonly StudyRow[]): string[] {
   );
 }
 
-/** One comparison a line. */
+/** Builds a table with one row for each point, model, and compared metric. */
 export function comparisonTable(result: StudyResult): TextTable {
   const { rows } = result;
   const lines = rows.flatMap((row) =>
@@ -350,7 +365,7 @@ export function comparisonTable(result: StudyResult): TextTable {
   return new TextTable(columns, transposed(columns), records, tableNotes(result));
 }
 
-/** Parts of the latency, a column each; parts that are nowhere are left out. */
+/** Builds a table with one column per latency component. Omits components that are zero at every point. */
 export function attributionTable(result: StudyResult): TextTable {
   const rows = result.rows.filter((row) => row.attribution !== null && hasMeans(row.state));
   if (rows.length === 0)
@@ -374,7 +389,7 @@ export function attributionTable(result: StudyResult): TextTable {
   return new TextTable(columns, transposed(columns), records, tableNotes(result));
 }
 
-/** Knees, a line for each combination of the other parameters. */
+/** Builds a table of capacity limits, with one row for each combination of the other parameters. */
 export function kneeTable(result: StudyResult, knees: readonly KneeRow[]): TextTable {
   const [first] = knees;
   const dimension = result.study.unitOf(first.parameter);

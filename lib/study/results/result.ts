@@ -1,4 +1,4 @@
-/** The result of a study: its rows, and the tables, figures, knees and files made of them. */
+/** The result of a study: its rows, and methods that turn them into tables, charts, and files. */
 
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
@@ -39,11 +39,11 @@ import {
 import type { RowAttribution, StudyRow } from "./row.ts";
 import { warningsOf } from "./row-warnings.ts";
 
-/** How a result came about. */
+/** Metadata about how a study was run: its settings, completeness, and timing. */
 export interface RunFacts {
-  /** False when the run was stopped before all points were finished. */
+  /** False if the study stopped before all points finished. */
   readonly complete: boolean;
-  /** Points of the sweep. */
+  /** Number of planned points, including unfinished ones. */
   readonly points: number;
   readonly settings: RunSettings;
   readonly measures: readonly MeasureReference[];
@@ -52,7 +52,7 @@ export interface RunFacts {
   readonly ended: Date;
 }
 
-/** The unit of every swept number and of every measure of a result. */
+/** Returns the SI unit of every numeric parameter and every metric in a result. */
 function unitsOf({ study, rows }: StudyResult): Readonly<Record<string, string>> {
   const numbers = parameterNames(rows).filter((name) =>
     rows.every(({ point }) => typeof point[name] === "number"),
@@ -64,7 +64,7 @@ function unitsOf({ study, rows }: StudyResult): Readonly<Record<string, string>>
   ]);
 }
 
-/** The rows of a study, in the order of the sweep, with methods for tables, charts and files. */
+/** The result of a study: one row per point in sweep order, with methods for tables, charts, and export. */
 export class StudyResult<P extends PointShape = PointShape> implements Result<StudyRow<P>> {
   readonly study: Study<P>;
   readonly rows: readonly StudyRow<P>[];
@@ -76,7 +76,7 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
     this.facts = facts;
   }
 
-  /** The same result without the type of its points: what tables and figures are made from. */
+  /** This result with its point type erased, as the table and chart builders expect. */
   private get plain(): StudyResult {
     return this as unknown as StudyResult;
   }
@@ -95,27 +95,39 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
     return freeResources(this.rows);
   }
 
-  /** Returns the shell command that repeats the study. @throws UsageError unless it is a study of a `scenario` */
+  /**
+   * Returns the shell command that reproduces the study.
+   *
+   * @throws UsageError unless the study was created from a `scenario`
+   */
   toCommand(): string {
     return sourceOf(this).command();
   }
 
-  /** Returns a TypeScript program that repeats the study. @throws UsageError unless it is a study of a `scenario` */
+  /**
+   * Returns a TypeScript program that reproduces the study.
+   *
+   * @throws UsageError unless the study was created from a `scenario`
+   */
   toScript(): string {
     return sourceOf(this).script();
   }
 
-  /** The measure that the run asked its precision of first. */
+  /** The first metric that `precision` applies to. Tables and charts show it by default. */
   get mainMeasure(): MeasureReference {
     return this.facts.measures[0];
   }
 
-  /** The rule by which warm-up was cut, in words. */
+  /** A description of the warm-up rule. */
   get warmUpRule(): string {
     return warmUpText(this.facts.settings.warmUp);
   }
 
-  /** The row of a point. @throws UsageError when the result has none */
+  /**
+   * Returns the row that matches the given parameter values.
+   *
+   * @throws UsageError unless exactly one row matches
+   */
   at(point: Partial<P>): StudyRow<P> {
     const wanted = Object.entries(point);
     const found = this.rows.filter((row) => wanted.every(([name, value]) => row.point[name] === value));
@@ -125,30 +137,37 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
     );
   }
 
-  /** One point, to look at closely: `result.point({ rate: 100 }).replay().diagram()`. */
+  /** Selects one point for inspection, as in `result.point({ rate: 100 }).replay().diagram()`. */
   point(point: Partial<P>): PointResult<P> {
     return new PointResult(this, this.at(point));
   }
 
-  /** Simulated ± interval | model | error | verdict, for the measures compared, or those asked for; of all points or the `first` so many. */
+  /**
+   * Returns a table of estimates with confidence intervals, and each model's prediction, error, and verdict.
+   *
+   * `measures` selects the metrics and defaults to the main ones. `first` limits the number of rows.
+   */
   table(options: { readonly measures?: readonly string[]; readonly first?: number } = {}): TextTable {
     refuseUnknown("study: table", "option", Object.getOwnPropertyNames(options), ["measures", "first"]);
     return resultTable(this.plain, options.measures, options.first);
   }
 
-  /** Every comparison: one line a point, model and measure, with what the model leaves out. */
+  /**
+   * Returns a table with one row for each point, model, and compared metric. It also lists the features that
+   * each model ignores.
+   */
   comparison(): TextTable {
     return comparisonTable(this.plain);
   }
 
-  /** Where the time went at a point, or at all of them; needs a run with `attribution: true`. */
+  /** Returns the latency breakdown of one point. Requires running the study with `attribution: true`. */
   attribution(point: Partial<P>): RowAttribution {
     const { attribution } = this.at(point);
     if (attribution !== null) return attribution;
     throw new UsageError("study: attribution needs a run with attribution: true, got none");
   }
 
-  /** The parts of the latency of every point as a table. */
+  /** Returns the latency breakdown of every steady point as a table. */
   attributionTable(): TextTable {
     return attributionTable(this.plain);
   }
@@ -158,47 +177,50 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
     return options === undefined ? mainFigure(this.plain) : plot(this.plain, options);
   }
 
-  /** The relative error of a model over two swept parameters. */
+  /** Charts a model's relative error over two swept parameters as a heatmap. */
   errorMap(options: ErrorMapOptions): Chart {
     return errorMap(this.plain, options);
   }
 
-  /** Predicted against simulated, with verdicts. */
+  /** Charts predicted against simulated values, with verdicts. */
   comparisonPlot(options: ComparisonPlotOptions = {}): Chart {
     return comparisonPlot(this.plain, options);
   }
 
-  /** Stacked parts of the latency, simulated beside the model's own terms. */
+  /** Charts the latency breakdown as stacked bars, beside the model's prediction of the components. */
   attributionPlot(options: AttributionPlotOptions = {}): Chart {
     return attributionPlot(this.plain, options);
   }
 
   /**
-   * The highest load that still meets a target, or the fewest servers that do: simulated and by formula, for each combination
-   * of the other parameters.
+   * Finds the highest load, or the fewest servers, that meets a latency target. Returns the simulated and
+   * predicted limit for each combination of the other parameters.
    */
   capacity(request: KneeRequest<P>): KneeRow[] {
     const knees = kneesOf(this.plain, request as KneeRequest, "capacity");
     return shownAs(knees, () => kneeTable(this.plain, knees));
   }
 
-  /** Another name of `capacity`. */
+  /** Alias of `capacity`. */
   knee(request: KneeRequest<P>): KneeRow[] {
     const knees = kneesOf(this.plain, request as KneeRequest);
     return shownAs(knees, () => kneeTable(this.plain, knees));
   }
 
-  /** Knees as a table. */
+  /** Returns the result of `capacity` as a table. */
   kneeTable(request: KneeRequest<P>): TextTable {
     return kneeTable(this.plain, this.knee(request));
   }
 
-  /** Writes rows, figures, a report and provenance into a folder. */
+  /** Writes the data, charts, an HTML report, and provenance into a folder. */
   export(folder: string, options: ExportOptions = {}): Promise<ExportedFiles> {
     return exportResult(this.plain, folder, options);
   }
 
-  /** Rows and how they came about, without times: equal for equal seeds. */
+  /**
+   * Returns the rows and settings as plain data. Timestamps are omitted, so the same seed gives identical
+   * output.
+   */
   toJSON(): object {
     const { settings, complete, points, measures } = this.facts;
     const { workers: _, ...stated } = settings;

@@ -1,4 +1,4 @@
-/** Rows as files: CSV, Parquet and JSON with a description of their columns, and where they come from. */
+/** Exports a result's rows as CSV, Parquet, and JSON, along with column descriptions and provenance. */
 import type { Chart } from "../../charts/chart.ts";
 import { staticSvg } from "../../charts/static-svg.ts";
 import { DomainError, refuseUnknown, show, unknownName } from "../../core/errors.ts";
@@ -13,9 +13,9 @@ import { csvParts, jsonParts, jsonText, parquetBytes } from "./table-files.ts";
 
 const ROW_FORMATS = ["csv", "parquet", "json", "tex", "svg"] as const;
 
-/** Options of `export` for every result except a sweep's. */
+/** Options of `export` for every result other than a `StudyResult`. */
 export interface RowExportOptions extends Pick<ExportOptions, "warn" | "signal" | "onFile"> {
-  /** Defaults to all. For a PNG or PDF, use `result.plot().save(file)`. */
+  /** Defaults to all formats. For a PNG or PDF, use `result.plot().save(file)`. */
   readonly formats?: readonly (typeof ROW_FORMATS)[number][];
 }
 
@@ -33,7 +33,7 @@ export async function writeTables(
   await into.write("columns.json", () => jsonText(described));
 }
 
-/** One line for whoever does not follow the files; a notebook shows what its cells give. */
+/** Prints a one-line summary of an export. Notebooks skip it, because they display the return value. */
 export function sayWhere(folder: string, files: readonly string[]): void {
   if ("__tslab__" in globalThis) return;
   const page = files.find((file) => file.endsWith("report.html"));
@@ -41,7 +41,7 @@ export function sayWhere(folder: string, files: readonly string[]): void {
   console.error(`export: ${count} in ${folder}${page === undefined ? "" : `; open ${page}`}`);
 }
 
-/** Refuses what is no folder, and formats that are not there. */
+/** Validates the folder path and the formats of an export. */
 export function checkExport(folder: unknown, formats: readonly unknown[], known: readonly string[]): void {
   if (typeof folder !== "string" || folder === "")
     throw new DomainError(`export: folder must be a path, got ${show(folder)}`);
@@ -90,7 +90,7 @@ export async function exportRows(
   }
 }
 
-/** A metric that a run could not measure is NaN in memory, and null in a file. */
+/** Replaces NaN, which marks a metric that a run could not measure, with null. */
 const withoutNaN = (row: object): object => JSON.parse(JSON.stringify(row));
 
 function chartOf(result: Result): Chart | null {
@@ -102,7 +102,10 @@ function chartOf(result: Result): Chart | null {
   }
 }
 
-/** Lists the values in an object by their paths, such as `measured.clientLatency.mean`. Arrays become JSON. */
+/**
+ * Flattens an object into pairs of path and value, with paths such as `measured.clientLatency.mean`. Arrays
+ * become JSON strings.
+ */
 function leavesOf(value: unknown, path: string): [string, CellValue][] {
   if (Array.isArray(value)) return [[path, JSON.stringify(value)]];
   if (typeof value === "object" && value !== null)

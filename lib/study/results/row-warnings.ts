@@ -1,4 +1,4 @@
-/** The warnings of a result's rows, labeled with their points. */
+/** Collects the warnings of a result's rows and labels them with their points. */
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { mergeWarnings } from "../diagnosis/warning-text.ts";
@@ -20,7 +20,7 @@ export function pointText(result: StudyResult, point: PointShape, leave: readonl
     .join(", ");
 }
 
-/** Returns the warnings of some rows. */
+/** Returns the merged warnings of the given rows, which default to all rows. */
 export function warningsOf(result: StudyResult, rows: readonly StudyRow[] = result.rows): Warning[] {
   const labeled = rows.map(({ point, warnings = [] }) => ({
     label: warnings.length === 0 ? "" : pointText(result, point),

@@ -1,4 +1,7 @@
-/** One row of a result: a point, what was simulated there, what was predicted, and how the two compare. */
+/**
+ * Builds one row of a result: a point, its simulated estimates, the models' predictions, and their
+ * comparison.
+ */
 import { hasClients } from "../../core/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -25,64 +28,65 @@ import type { RunSettings } from "../options.ts";
 import type { PointShape } from "../points.ts";
 import { countRequests, type RequestCounts, unservedShare } from "../requests.ts";
 
-/** Where the time of the operations went. Seconds, means over all that were followed. */
+/** A point's latency, broken down into components. Times are means over all traced operations, in seconds. */
 export interface RowAttribution {
   readonly parts: Readonly<Record<Part, Interval>>;
-  /** Terms of the same names that a compared model has, by model. */
+  /** The components that each compared model predicts, by model ID. */
   readonly model: Readonly<Record<string, Readonly<Partial<Record<Part, number>>>>>;
-  /** Operations whose path could not be followed to its beginning, of all measured ones. */
+  /** Number of measured operations whose critical path could not be traced back to the request. */
   readonly untraced: number;
-  /** Largest |sum of parts − latency| of any operation followed, in seconds. */
+  /** Largest difference between any traced operation's latency and the sum of its components, in seconds. */
   readonly sumError: number;
 }
 
-/** A finished point. SI units throughout. */
+/** The results for one point of a study, in SI units. */
 export interface StudyRow<P = PointShape> extends RequestCounts {
   readonly point: P;
   readonly key: string;
   readonly state: LoadState;
-  /** Why the state is not steady. */
+  /** The reason that the state is not steady, or null if it is. */
   readonly reason: string | null;
-  /** Reasons to distrust the numbers or to read them with care. Empty if there are none. */
+  /** Warnings about the validity or interpretation of this row. */
   readonly warnings: readonly Warning[];
   /** The resource that is closest to its capacity. Null without clients, or if no resource takes time. */
   readonly bottleneck: Bottleneck | null;
-  /** Measurements that had begun and not ended when their runs did, by metric. Means leave them out. */
+  /**
+   * Number of measurements that were still in progress when their runs ended, by metric. Means exclude them.
+   */
   readonly unfinished: Readonly<Record<string, number>>;
   /**
-   * Estimates by measure, each with its interval. A latency is that of answered requests; it is null where there is no steady
-   * state to estimate. Throughput and utilisations then show what the overloaded system does.
+   * The estimate of each metric, with its confidence interval. Latencies cover only successful requests, and
+   * are null without a steady state. Throughput and utilizations are reported even under overload.
    */
   readonly measures: ByMeasure<Estimate | null>;
   /**
-   * Latencies of runs that are not steady, and the observed times of unstable runs. They depend on the length of the
-   * run. Null if `measures` has them.
+   * Latencies of a point that has no steady state, plus protocol-specific times if it is unstable. They
+   * depend on the run length. Null if the point is steady or has too few successful requests.
    */
   readonly transient: Readonly<Record<(typeof LATENCY_NAMES)[number], Estimate>> | null;
   readonly replications: number;
   /**
-   * Where a control variate was used: the means of the latencies as they were measured. What stands in `measures` is adjusted by
-   * what a queue tells that heard the same arrivals.
+   * Mean latencies before the control variate adjustment. Present only if `measures` contains adjusted means.
    */
   readonly unadjusted?: Readonly<Record<(typeof LATENCY_NAMES)[number], Interval>>;
-  /** Operations measured in each replication, and dropped before. */
+  /** Number of operations measured per run, after discarding `warmUp` operations. */
   readonly operations: number;
   readonly warmUp: number;
   readonly precisionReached: boolean;
-  /** Measured operations of all replications that ended, by how. */
+  /** Number of measured operations that ended in each outcome, summed over all runs. */
   readonly ended: { readonly ok: number; readonly failed: number; readonly unknown: number };
   readonly predictions: readonly Prediction[];
   readonly comparisons: readonly Comparison[];
   readonly attribution: RowAttribution | null;
-  /** Whether what clients saw was judged. */
+  /** Whether client histories were checked for consistency. */
   readonly judged: boolean;
-  /** Events of the protocol's `sometimes` that happened. */
+  /** The protocol's `sometimes` conditions that occurred in at least one run. */
   readonly seen: readonly string[];
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
 }
 
-/** Makes the row of a finished point. */
+/** Builds the row for a finished point. */
 export function makeRow(
   outcome: PointOutcome,
   predictions: readonly Prediction[],
@@ -147,13 +151,16 @@ export function makeRow(
   };
 }
 
-/** Names of the times that a protocol observes itself. Like latencies, they have no mean under overload. */
+/** Returns the names of a protocol's own time metrics. Like latencies, they have no mean under overload. */
 function observedTimes(protocol: string): string[] {
   const { measures = {} } = protocolNamed(protocol);
   return observedNames(measures).filter((name) => measures[name].dimension === "time");
 }
 
-/** The estimates, with the means of the latencies adjusted where a control variate was used; else the very same. */
+/**
+ * Applies the control variate adjustment to the mean latencies. Returns the same object if there is no
+ * adjustment.
+ */
 function adjusted(measured: Estimates, { control, replications }: PointOutcome, level: number): Estimates {
   const better = LATENCY_NAMES.flatMap((name) => {
     const interval = control?.intervalOf(replications, { measure: name, statistic: "mean" }, level);
@@ -175,7 +182,7 @@ function measuresOf(
     all[name] = estimates?.[name] ?? null;
     if (all[name] !== null) continue;
     const values = replications.map((r) => r.scalars[name]);
-    // Per operation, or per second of answers, there is nothing where there was none.
+    // Per-operation and per-second metrics are undefined for a run that completed no operations.
     const isKnown = count >= 2 && values.every(Number.isFinite);
     all[name] = isKnown ? estimateOf(scalarInterval(replications, name, level)) : null;
   }

@@ -1,4 +1,7 @@
-/** One timed fault schedule again: what its seed draws, what goes wrong, and a hash by which the run is known. */
+/**
+ * Replays one randomized fault schedule from its seed, and reports its faults, its outcome, and a hash of the
+ * run.
+ */
 
 import { type CampaignOptions, campaignSystem, rowsJudge } from "../../campaign/campaign.ts";
 import type { WorkloadSpec } from "../../core/system.ts";
@@ -8,23 +11,23 @@ import { HEALED, runSchedule } from "../../simulation/timed/faults/fault-schedul
 import type { Violation } from "../../simulation/untimed/walk-world.ts";
 import { faultText } from "./fault-words.ts";
 
-/** A schedule told so that anybody can see it again. */
+/** A description of a fault schedule, with enough information to reproduce it. */
 export interface ScheduleReport {
   readonly seed: number;
-  /** Equal when every step of every node, its time and the violation are equal. */
+  /** Hash of every handler call, its time, and the violation. Identical runs have the same hash. */
   readonly hash: string;
-  /** The faults that the seed draws, in words. */
+  /** Descriptions of the faults that the seed generates. */
   readonly faults: readonly string[];
-  /** What the clients do, in words. */
+  /** Lines that describe the clients and their workload. */
   readonly clients: readonly string[];
   readonly violation: Violation | null;
-  /** Whether the clients' calls could neither be put into an order in time nor shown to have none. */
+  /** True if the consistency checker gave up before it could accept or reject the history. */
   readonly undecided: boolean;
-  /** Clients that were not served in time after everything had healed, though they had to be. */
+  /** Clients that violated liveness: they were not served in time after all faults had healed. */
   readonly unserved: readonly number[];
 }
 
-/** Runs the schedule of a seed again, judged as campaigns judge it, and tells it. */
+/** Replays the fault schedule for a seed, checks it as a fuzzing run would, and returns a report. */
 export function reportSchedule(
   protocol: AnyProtocol,
   seed: number,
@@ -59,13 +62,19 @@ export function reportSchedule(
   };
 }
 
-/** FNV-1a of every step of a run: who did what when. It listens from outside, so the run stays the same. */
+/**
+ * Computes an FNV-1a hash of the node, name, and time of each handler call. It only wraps handlers, so it
+ * does not affect the run.
+ */
 class StepHash {
   private hash = 0x811c9dc5;
 
   listening(protocol: AnyProtocol): AnyProtocol {
     type Handler = (node: unknown, ...rest: unknown[]) => void;
-    /** The handlers with a listener before each; the context comes after so many others. */
+    /**
+     * Wraps each handler so that its calls are hashed. The context is the argument at `contextIndex`, not
+     * counting the node.
+     */
     const heard = (handlers: object, others: number): Record<string, Handler> =>
       Object.fromEntries(
         Object.entries(handlers as Record<string, Handler>).map(([name, handler]) => [
@@ -85,7 +94,7 @@ class StepHash {
     };
   }
 
-  /** The hash of the steps and of what went wrong. */
+  /** Adds the violation, if any, and returns the final hash. */
   with(violation: Violation | null): string {
     this.add(violation === null ? "" : `${violation.name} ${violation.detail}`);
     return (this.hash >>> 0).toString(16).padStart(8, "0");

@@ -1,8 +1,8 @@
 /**
- * A study's result read back from its files: `result.json`, and beside it `columns.json` and `provenance.json`.
+ * Reads a study's result back from `result.json` and the adjacent `columns.json` and `provenance.json`.
  *
- * Models are not run again: what they predicted is in the rows, so a stand-in with the name and the mapped outputs
- * is all that tables and figures need.
+ * Models are not evaluated again, because the rows contain their predictions. Tables and charts need only a
+ * stub with each model's name and mapped outputs.
  */
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -21,7 +21,7 @@ import { type Study, study } from "../study.ts";
 import { StudyResult } from "./result.ts";
 import type { StudyRow } from "./row.ts";
 
-/** What `result.json` holds. */
+/** The contents of `result.json`. */
 interface Stored {
   readonly study: string;
   readonly title: string;
@@ -43,7 +43,7 @@ interface Stored {
 }
 
 const INTERVALS = "{ MEASURE: { mean, low, high, halfWidth, level, n, quantiles: { LABEL } } }";
-/** What every file of format 1 holds. Fields that came later are not in all of them: whoever reads one must do without. */
+/** The fields that every file of format 1 has. Readers must treat any other field as optional. */
 const FORMAT_1 = readShape(
   "{ study, title, complete, points, settings: { seed, precision, level, operations, warmUp, measures: [] }, units: { NAME }, " +
     "compared: [{ model, title, tolerance, map: { MEASURE }, tolerances: { MEASURE } }], " +
@@ -54,7 +54,11 @@ const FORMAT_1 = readShape(
     "attribution, judged, seen: [], system: {…}, workload: {…} }] }",
 );
 
-/** A file as JSON. @throws DataError `path:line: …` */
+/**
+ * Reads and parses a JSON file.
+ *
+ * @throws DataError with the path and line if the file is not valid JSON
+ */
 export function readJsonFile(path: string): unknown {
   const bytes = readFileSync(path);
   const kind = kindOfFile(bytes);
@@ -73,7 +77,7 @@ export function readJsonFile(path: string): unknown {
 /**
  * Reads a stored result.
  *
- * @throws DataError when the file is not the result of a study, lacks a field, or was written by a later version
+ * @throws DataError if the file is not a study result, lacks a field, or has a newer format
  */
 export function readStoredResult(path: string): StudyResult {
   const stored = readJsonFile(path) as Stored;
@@ -87,7 +91,7 @@ export function readStoredResult(path: string): StudyResult {
   checkColumns(join(folder, "columns.json"));
   const { workers, started, ended } = provenanceOf(folder);
   const measures = stored.settings.measures.map((text) => readMeasure(path, text));
-  // Earlier versions stored no diagnosis.
+  // Files from earlier versions lack the diagnosis fields.
   const rows = stored.rows.map((row) => ({
     ...row,
     warnings: row.warnings ?? [],
@@ -134,7 +138,7 @@ function studyOf(stored: Stored): Study<StudyRow["point"]> {
   return made;
 }
 
-/** Units of the swept parameters. */
+/** Returns the dimension of each swept parameter. */
 function unitsOf({ units, rows }: Stored): Record<string, Dimension> {
   const dimensions = Object.entries(SI_UNIT) as [Dimension, string][];
   return Object.fromEntries(
@@ -145,7 +149,7 @@ function unitsOf({ units, rows }: Stored): Record<string, Dimension> {
   );
 }
 
-/** Refuses columns of a later version, which an export beside them would replace. */
+/** Rejects a `columns.json` in a newer format, because exporting to the same folder would overwrite it. */
 function checkColumns(path: string): void {
   const columns = optional(path) as readonly Record<string, unknown>[] | undefined;
   if (columns !== undefined && !Array.isArray(columns))
@@ -167,7 +171,7 @@ function provenanceOf(folder: string): {
   };
 }
 
-/** A file as JSON, or undefined when there is none. */
+/** Reads a JSON file, or returns undefined if it does not exist. */
 function optional(path: string): unknown {
   try {
     return readJsonFile(path);

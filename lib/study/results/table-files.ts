@@ -1,12 +1,12 @@
-/** Columns as CSV and Parquet, and results as JSON, so that every number comes back bit for bit. */
+/** Serializes tables as CSV and Parquet, and results as JSON. Every number round-trips exactly. */
 import type { ColumnSource } from "hyparquet-writer";
 import { DomainError, show } from "../../core/errors.ts";
 import { protolabVersion } from "../version.ts";
 import { type CellValue, type DataColumn, partsOf } from "./columns.ts";
 
 /**
- * What a spreadsheet takes for a formula gets an apostrophe, which keeps it a text there: a name like `=1+2` would be
- * computed, and one like `@SUM(A1)` or a link run with the rights of whoever opens the file (OWASP, "CSV Injection").
+ * Prefixes an apostrophe to strings that a spreadsheet would execute as formulas, such as `=1+2` or
+ * `@SUM(A1)`. See OWASP, "CSV Injection".
  */
 function unlikeFormula(text: string): string {
   return /^[=+\-@\t\r]./s.test(text) && !Number.isFinite(Number(text)) ? `'${text}` : text;
@@ -14,7 +14,7 @@ function unlikeFormula(text: string): string {
 
 function csvField(value: CellValue): string {
   if (value === null) return "";
-  // String(-0) is "0".
+  // Preserve negative zero, which `String` would print as "0".
   if (typeof value === "number") return Object.is(value, -0) ? "-0" : String(value);
   if (typeof value === "boolean") return String(value);
   const text = unlikeFormula(value);
@@ -22,17 +22,17 @@ function csvField(value: CellValue): string {
 }
 
 /**
- * A table as CSV by RFC 4180: a header, CRLF, shortest decimal that reads back as the same number, an empty field
- * for null and `""` for an empty text.
+ * Formats a table as CSV (RFC 4180), with a header and CRLF line endings. Numbers use the shortest decimal
+ * that round-trips. Null is an empty field, and an empty string is `""`.
  */
 export function csvText(columns: readonly DataColumn[]): string {
   return [...csvParts(columns)].join("");
 }
 
-/** Characters of one part of a long file, about: so few that they are collected at once. */
+/** Approximate number of characters per chunk of a large file. Small chunks are garbage-collected quickly. */
 const PART = 1 << 16;
 
-/** The same in parts. */
+/** Like `csvText`, but yields the output in chunks. */
 export function* csvParts(columns: readonly DataColumn[]): Generator<string> {
   yield `${columns.map((column) => csvField(column.name)).join(",")}\r\n`;
   for (const [, cells] of partsOf(columns)) {
@@ -45,18 +45,18 @@ export function* csvParts(columns: readonly DataColumn[]): Generator<string> {
 
 const PARQUET_TYPE = { number: "DOUBLE", text: "STRING", boolean: "BOOLEAN" } as const;
 
-/** A table as Parquet, the same columns under the same names; the same table gives the same bytes. */
+/** Encodes a table as Parquet, with the same columns as the CSV. The output is deterministic. */
 export async function parquetBytes(columns: readonly DataColumn[]): Promise<Uint8Array> {
-  // Loaded when it is needed: a study that writes no Parquet does not pay for it.
+  // Import lazily, so that studies that write no Parquet start faster.
   const { parquetWriteBuffer } = await import("hyparquet-writer");
   const columnData = columns.map(
     (column): ColumnSource => ({
       name: column.name,
-      // The writer asks for the cells of one column at a time.
+      // The writer slices one column at a time, so lazily computed cells work here.
       data: column.values as ColumnSource["data"],
       type: PARQUET_TYPE[column.type],
       nullable: true,
-      // A dictionary would hold one zero for both 0 and -0.
+      // Dictionary encoding would merge 0 and -0.
       ...(column.type === "number" ? { encoding: "PLAIN" as const } : {}),
     }),
   );
@@ -69,7 +69,10 @@ export async function parquetBytes(columns: readonly DataColumn[]): Promise<Uint
   );
 }
 
-/** Whether `JSON.stringify` alone gives every number back: several times as fast as with a look at each. */
+/**
+ * Returns whether `JSON.stringify` preserves every number without a replacer, which makes it several times
+ * faster.
+ */
 function isPlain(value: unknown): boolean {
   if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);
   if (value === null || typeof value !== "object") return true;
@@ -82,9 +85,9 @@ function isPlain(value: unknown): boolean {
 const MINUS_ZERO = "\u0000-0\u0000";
 
 /**
- * A value as JSON text, one field a line: −0 stays −0, which `JSON.stringify` makes 0.
+ * Formats a value as JSON with one field per line. Unlike `JSON.stringify`, it preserves negative zero.
  *
- * @throws DomainError for NaN and infinities, which `JSON.stringify` makes null
+ * @throws DomainError for NaN and infinities, which `JSON.stringify` would silently turn into null
  */
 export function jsonText(value: unknown): string {
   if (isPlain(value)) return `${JSON.stringify(value, null, 1)}\n`;
@@ -100,7 +103,7 @@ export function jsonText(value: unknown): string {
   return `${text.replaceAll(JSON.stringify(MINUS_ZERO), "-0")}\n`;
 }
 
-/** What `jsonText` gives of an object whose last field is a long list, in parts. */
+/** Like `jsonText`, but yields chunks. The object consists of `head` followed by one long list. */
 export function* jsonParts(head: object, name: string, list: readonly unknown[]): Generator<string> {
   const whole = jsonText({ ...head, [name]: [] });
   if (list.length === 0) {

@@ -1,17 +1,18 @@
-/** Independent times, as a mean, quantiles and a distribution, each with its interval. */
+/** Summary statistics for a sample of independent times. */
 import { DEFAULT_LEVEL, type Interval, momentsInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { type QuantileInterval, quantileInterval } from "../../statistics/quantiles.ts";
 
 /**
- * Times in seconds, one per independent run.
+ * A sample of times in seconds, one per independent run, with its mean, quantiles, and empirical
+ * distribution.
  *
  * @example
  * new TimeSample([3, 1, 2]).mean().mean; // => 2
  * new TimeSample([3, 1, 2]).cdf(2); // => 2 / 3
  */
 export class TimeSample {
-  /** Ascending. */
+  /** The times in ascending order. */
   readonly sorted: Float64Array;
   private readonly moments: Moments;
 
@@ -29,17 +30,25 @@ export class TimeSample {
     return this.moments.max;
   }
 
-  /** The mean with its Student-t interval. @throws DomainError for fewer than 2 times */
+  /**
+   * Returns the mean with its Student's t confidence interval.
+   *
+   * @throws DomainError for fewer than 2 times
+   */
   mean(level = DEFAULT_LEVEL): Interval {
     return momentsInterval(this.moments, level, "mean");
   }
 
-  /** A quantile with the interval of its order statistics. @throws DomainError when there are too few times for it */
+  /**
+   * Returns a quantile with a confidence interval based on order statistics.
+   *
+   * @throws DomainError if the sample is too small for this quantile
+   */
   quantile(p: number, level = DEFAULT_LEVEL): QuantileInterval {
     return quantileInterval(this.sorted, p, level);
   }
 
-  /** Share of the times up to `time`. */
+  /** Returns the fraction of times that are at most `time`. */
   cdf(time: number): number {
     let [low, high] = [0, this.sorted.length];
     while (low < high) {
