@@ -13,7 +13,7 @@ const CLIENT = { measure: "clientLatency", statistic: "mean" } as const;
  * Returns the default metric for a study without a workload: the time to the protocol's first recovery
  * condition, or else its first protocol-specific metric.
  */
-export function measuresOfUnasked(protocol: string): MeasureReference[] {
+export function defaultMetricsWithoutWorkload(protocol: string): MeasureReference[] {
   const [first] = [...momentsOf(protocol), ...ownMeasuresOf(protocol)];
   return first === undefined ? [] : [{ measure: first, statistic: "mean" }];
 }
@@ -22,7 +22,7 @@ export function measuresOfUnasked(protocol: string): MeasureReference[] {
  * Returns the default metric for a study with a workload. This is the commit latency, unless the compared
  * models all lack it, in which case it is the first metric that they predict.
  */
-export function measuresOfAsked(compared: readonly CompareSpec[]): MeasureReference[] {
+export function defaultMetricsWithWorkload(compared: readonly CompareSpec[]): MeasureReference[] {
   const predicted = compared.flatMap((spec) => spec.map.map(({ reference }) => reference));
   const isPredicted = predicted.some((reference) => referenceText(reference) === COMMIT.measure);
   return predicted.length === 0 || isPredicted ? [COMMIT] : [predicted[0]];
@@ -41,7 +41,7 @@ function hasRemoteClients(system: SystemSpec, { clients }: WorkloadSpec): boolea
  * Maximum number of points to check for remote clients. A sample is enough, because parameters that move
  * clients or leaders have few values.
  */
-const LOOKED_AT = 100;
+const MAX_POINTS_CHECKED = 100;
 
 /**
  * Extends the default metrics with client-side latencies.
@@ -49,21 +49,21 @@ const LOOKED_AT = 100;
  * If clients are remote, they wait longer than the commit takes, so the client latency goes first. If the
  * workload has several roles, the latency of each role is appended.
  */
-export function clientsFirst(
-  asked: readonly MeasureReference[],
+export function withClientLatencies(
+  defaults: readonly MeasureReference[],
   plans: readonly { readonly system: SystemSpec; readonly workload: WorkloadSpec }[],
 ): readonly MeasureReference[] {
-  if (!asked.includes(COMMIT)) return asked;
+  if (!defaults.includes(COMMIT)) return defaults;
   const roles = roleLatencies(plans[0]?.workload.roles);
-  const each = roles.length < 2 ? [] : roles.map((measure) => ({ measure, statistic: "mean" }));
-  const measures = [...asked, ...each];
-  const stride = Math.ceil(plans.length / LOOKED_AT);
-  const isRemote = plans.some((plan, i) => i % stride === 0 && isFromAfar(plan));
+  const perRole = roles.length < 2 ? [] : roles.map((measure) => ({ measure, statistic: "mean" }));
+  const measures = [...defaults, ...perRole];
+  const stride = Math.ceil(plans.length / MAX_POINTS_CHECKED);
+  const isRemote = plans.some((plan, i) => i % stride === 0 && planHasRemoteClients(plan));
   return isRemote ? [CLIENT, ...measures] : measures;
 }
 
 /** Returns false for an unknown client location. The run reports that error later, along with the point. */
-function isFromAfar({
+function planHasRemoteClients({
   system,
   workload,
 }: {

@@ -27,7 +27,7 @@ interface Lengths {
 }
 
 /** Upper limit on the default run length for recurring faults, in requests. */
-const MOST_REQUESTS = 200_000;
+const MAX_REQUESTS = 200_000;
 /** Number of fault periods in a run above which an incomplete period has a negligible effect. */
 const MANY_PERIODS = 20;
 
@@ -77,7 +77,7 @@ export function coveringFaults(lengths: Lengths, system: SystemSpec, rate: numbe
     operations = Math.ceil(operations / period) * period;
     if (allRecur) warmUp = rate * quietTimeAfter(warmUp / rate, slowest);
   }
-  return Math.max(warmUp, operations) <= MOST_REQUESTS ? { warmUp, operations } : lengths;
+  return Math.max(warmUp, operations) <= MAX_REQUESTS ? { warmUp, operations } : lengths;
 }
 
 /**

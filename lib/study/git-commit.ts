@@ -1,7 +1,7 @@
 /** Runs Git commands, such as the lookup of the commit that a result's provenance records. */
 import { execFileSync } from "node:child_process";
 
-const PATIENCE = 5000;
+const TIMEOUT_MS = 5000;
 
 /**
  * Returns the environment without the variables that would point Git at a different repository. Git hooks and
@@ -17,13 +17,13 @@ function environment(): NodeJS.ProcessEnv {
  *
  * @returns the trimmed output, or undefined if Git is missing, fails, or times out
  */
-export function askGit(folder: string, ...words: readonly string[]): string | undefined {
+export function askGit(folder: string, ...args: readonly string[]): string | undefined {
   try {
-    return execFileSync("git", words, {
+    return execFileSync("git", args, {
       cwd: folder,
       env: environment(),
       encoding: "utf8",
-      timeout: PATIENCE,
+      timeout: TIMEOUT_MS,
       stdio: ["ignore", "pipe", "ignore"],
     }).trim();
   } catch {

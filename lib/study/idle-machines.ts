@@ -27,7 +27,7 @@ export class IdleError extends DomainError {
 }
 
 /** Maximum number of other points to probe when a resource is unused at one point. */
-const TRIED = 8;
+const MAX_PROBED_POINTS = 8;
 
 /**
  * Rejects a resource only if it is unused at every probed point of a study. A single point may leave it
@@ -51,35 +51,35 @@ export class IdleMachines {
   async refuse(
     plan: PointPlan,
     replications: readonly Replication[],
-    tryOut: (other: PointPlan) => Promise<Replication | null>,
+    probe: (other: PointPlan) => Promise<Replication | null>,
   ): Promise<void> {
     const { network, disk } = plan.system;
     const idle: (keyof Replication["used"])[] = [];
     for (const part of ["disk", "egress", "ingress"] as const) {
-      const isThere = part === "disk" ? disk !== null : network[part] !== null;
-      if (!isThere || replications.some(({ used }) => used[part])) continue;
-      const elsewhere = this.usedAt.get(part) ?? this.isUsed(part, plan, tryOut);
+      const isConfigured = part === "disk" ? disk !== null : network[part] !== null;
+      if (!isConfigured || replications.some(({ used }) => used[part])) continue;
+      const elsewhere = this.usedAt.get(part) ?? this.isUsed(part, plan, probe);
       this.usedAt.set(part, elsewhere);
       if (!(await elsewhere)) idle.push(part);
     }
     const [first, ...others] = idle;
-    if (first !== undefined) throw new IdleError([first, ...others], refusalOf(first, plan));
+    if (first !== undefined) throw new IdleError([first, ...others], unusedResourceMessage(first, plan));
   }
 
   private async isUsed(
     part: keyof Replication["used"],
     plan: PointPlan,
-    tryOut: (other: PointPlan) => Promise<Replication | null>,
+    probe: (other: PointPlan) => Promise<Replication | null>,
   ): Promise<boolean> {
     const others = this.plans.filter(({ index }) => index !== plan.index);
-    const stride = Math.max(1, Math.ceil(others.length / TRIED));
+    const stride = Math.max(1, Math.ceil(others.length / MAX_PROBED_POINTS));
     for (let i = others.length - 1; i >= 0; i -= stride)
-      if ((await tryOut(others[i]))?.used[part]) return true;
+      if ((await probe(others[i]))?.used[part]) return true;
     return false;
   }
 }
 
-function refusalOf(part: keyof Replication["used"], { system, nodes, point }: PointPlan): string {
+function unusedResourceMessage(part: keyof Replication["used"], { system, nodes, point }: PointPlan): string {
   const { network, protocol } = system;
   const where = pointText(point);
   if (part === "disk")

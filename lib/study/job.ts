@@ -32,7 +32,7 @@ export interface JobRuns<Value> extends Pick<JobFacts, "workers" | "started" | "
 }
 
 /** A task, optionally with the simulated system and the source code of a user-defined protocol. */
-type Given = Task & { readonly system?: SystemSpec; readonly code?: string };
+type JobTask = Task & { readonly system?: SystemSpec; readonly code?: string };
 
 /**
  * Runs a task once per seed, on the backend that the options select.
@@ -41,7 +41,7 @@ type Given = Task & { readonly system?: SystemSpec; readonly code?: string };
  *   null if workers can look it up by name
  * @throws the error of the lowest-numbered run that failed, or the signal's reason if the job is aborted
  */
-export async function runJob<G extends Given, Value>(
+export async function runJob<G extends JobTask, Value>(
   work: Work<G, Value>,
   task: G,
   options: JobOptions,
@@ -57,26 +57,26 @@ export async function runJob<G extends Given, Value>(
   if (variant !== null && journal !== null)
     throw new UsageError(`${where}: journal needs a protocol by its name, got a variant of ${variant}`);
   if (variant !== null) warn(`${where}: ${variant} runs on this thread alone: it is given by value`);
-  const isHere = variant !== null || !portable;
+  const mustRunLocally = variant !== null || !portable;
   const need = { work, on, workers, isShort: false, journal, warn };
-  const place = await openPlace(need, isHere ? inThisThread : null);
+  const backend = await openPlace(need, mustRunLocally ? inThisThread : null);
   const code = codes.get(names[0]);
   const given = code === undefined ? task : { ...task, code: code.text };
   const counter = runCounter(where, task.seeds.length, options);
   try {
-    const outcomes = await runInParts(place.executor, work, given, {
+    const outcomes = await runInParts(backend.executor, work, given, {
       signal: stopSignal(options.signal),
       finished: counter.finished,
     });
     const values = outcomes.map((outcome, run) => {
       if (outcome.is !== "error" || code === undefined) return valueIn(outcome);
       const { name, message } = outcome;
-      const besides = ` (run ${run}, seed ${task.seeds[run]})`;
-      throw errorOf({ name, message: placed(message, code.text, code.place) }, besides);
+      const suffix = ` (run ${run}, seed ${task.seeds[run]})`;
+      throw errorOf({ name, message: placed(message, code.text, code.place) }, suffix);
     });
-    return { values, workers: place.executor.workers, started, ended: new Date() };
+    return { values, workers: backend.executor.workers, started, ended: new Date() };
   } finally {
     counter.end();
-    await place.close();
+    await backend.close();
   }
 }

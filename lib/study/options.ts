@@ -199,7 +199,7 @@ const KEYS: readonly (keyof RunOptions)[] = [
 const WHERE = "study";
 const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
 /** Minimum number of samples beyond a quantile in each run, as `sectionedQuantile` requires. */
-const LEAST_BEYOND = 5;
+const MIN_TAIL_SAMPLES = 5;
 /** Maximum number of operations per run. Pilot runs store every latency, at eight bytes each. */
 export const MOST_OPERATIONS = 1e8;
 
@@ -207,8 +207,8 @@ function number(name: string, value: unknown, rule: Omit<NumberParameter, "dimen
   return checkNumber(WHERE, name, value, { dimension: "one", meaning: name, ...rule });
 }
 
-function flag(name: string, value: unknown, otherwise = false): boolean {
-  if (value === undefined) return otherwise;
+function flag(name: string, value: unknown, fallback = false): boolean {
+  if (value === undefined) return fallback;
   if (typeof value !== "boolean")
     throw new DomainError(`${WHERE}: ${name} must be true or false, got ${show(value)}`);
   return value;
@@ -238,7 +238,7 @@ export function readRunOptions(given: RunOptions): RunSettings {
     maxReplications,
     operations,
     ...(minOperations === undefined ? {} : { minOperations }),
-    warmUp: given.warmUp === undefined ? usualWarmUp(operations) : readWarmUp(given.warmUp),
+    warmUp: given.warmUp === undefined ? defaultWarmUp(operations) : readWarmUp(given.warmUp),
     workers: readWorkers(WHERE, given.workers),
     attribution: flag("attribution", given.attribution),
     histories: flag("histories", given.histories, true),
@@ -257,18 +257,18 @@ export function readRunOptions(given: RunOptions): RunSettings {
  * used.
  */
 function readRuns(given: RunOptions): Pick<RunSettings, "minReplications" | "maxReplications"> {
-  const least = oneName(given, "minRuns", "minReplications");
-  const most = oneName(given, "maxRuns", "maxReplications");
+  const minName = usedOptionName(given, "minRuns", "minReplications");
+  const maxName = usedOptionName(given, "maxRuns", "maxReplications");
   const rule = { integer: true, min: 5 } as const;
-  const minReplications = number(least, given[least] ?? 5, rule);
-  const maxReplications = number(most, given[most] ?? Math.max(200, minReplications), rule);
+  const minReplications = number(minName, given[minName] ?? 5, rule);
+  const maxReplications = number(maxName, given[maxName] ?? Math.max(200, minReplications), rule);
   if (minReplications > maxReplications)
-    throw new DomainError(`${WHERE}: ${least} ${minReplications} must be <= ${most} ${maxReplications}`);
+    throw new DomainError(`${WHERE}: ${minName} ${minReplications} must be <= ${maxName} ${maxReplications}`);
   return { minReplications, maxReplications };
 }
 
 /** Returns whichever of an option's two names the caller used. Throws if both were used. */
-function oneName<K extends keyof RunOptions>(given: RunOptions, usual: K, other: K): K {
+function usedOptionName<K extends keyof RunOptions>(given: RunOptions, usual: K, other: K): K {
   if (given[other] === undefined) return usual;
   if (given[usual] === undefined) return other;
   throw new UsageError(`${WHERE}: ${usual} must be given without ${other}, its other name, got both`);
@@ -280,7 +280,7 @@ function oneName<K extends keyof RunOptions>(given: RunOptions, usual: K, other:
  */
 export const LEAST_STEADY = 10;
 
-const usualWarmUp = (operations: number | null): WarmUp | null =>
+const defaultWarmUp = (operations: number | null): WarmUp | null =>
   operations === null || operations >= LEAST_STEADY ? null : { rule: "fixed", operations: 0 };
 
 function readHorizon(given: TimeInput): number {
@@ -313,14 +313,14 @@ function readWarmUp(given: WarmUp): WarmUp {
 
 function readQuantiles(given: readonly number[] | undefined, operations: number | null): number[] {
   const fits = (p: number): boolean =>
-    operations === null || operations * Math.min(p, 1 - p) >= LEAST_BEYOND - 1e-9;
+    operations === null || operations * Math.min(p, 1 - p) >= MIN_TAIL_SAMPLES - 1e-9;
   if (given === undefined) return DEFAULT_QUANTILES.filter(fits);
   if (!Array.isArray(given))
     throw new DomainError(`${WHERE}: quantiles must be a list such as [0.5, 0.99], got ${show(given)}`);
   const list = given.map((p) => number("quantile", p, { above: 0, below: 1 }));
   for (const p of list) {
     if (fits(p)) continue;
-    const least = Math.ceil(LEAST_BEYOND / Math.min(p, 1 - p) - 1e-9);
+    const least = Math.ceil(MIN_TAIL_SAMPLES / Math.min(p, 1 - p) - 1e-9);
     throw new DomainError(
       `${WHERE}: operations must be >= ${least} for quantile ${p}, got ${show(operations)}`,
     );
@@ -347,9 +347,9 @@ export function quantilesWith(settings: RunSettings, references: readonly Measur
     .filter(({ statistic }) => !labels.has(statistic))
     .map((reference) => {
       const p = Number((Number(reference.statistic.slice(1)) / 100).toPrecision(12));
-      if (settings.operations !== null && settings.operations * Math.min(p, 1 - p) < LEAST_BEYOND - 1e-9)
+      if (settings.operations !== null && settings.operations * Math.min(p, 1 - p) < MIN_TAIL_SAMPLES - 1e-9)
         throw new DomainError(
-          `${WHERE}: operations must be >= ${Math.ceil(LEAST_BEYOND / Math.min(p, 1 - p) - 1e-9)} for ${referenceText(reference)}, got ${settings.operations}`,
+          `${WHERE}: operations must be >= ${Math.ceil(MIN_TAIL_SAMPLES / Math.min(p, 1 - p) - 1e-9)} for ${referenceText(reference)}, got ${settings.operations}`,
         );
       return p;
     });
@@ -360,7 +360,7 @@ export function quantilesWith(settings: RunSettings, references: readonly Measur
  * Merges a scenario's default options with the caller's. If the caller sets a number of runs or a precision,
  * the scenario's numbers of runs are dropped.
  */
-export function overriding(defaults: Partial<RunOptions>, stated: RunOptions): RunOptions {
+export function mergeRunOptions(defaults: Partial<RunOptions>, stated: RunOptions): RunOptions {
   const { minReplications: _, maxReplications: __, ...others } = defaults;
   const setsRuns = Object.keys(stated ?? {}).some((name) => /^(?:m(?:in|ax)R|precision$)/.test(name));
   return { ...(setsRuns ? others : defaults), ...stated };

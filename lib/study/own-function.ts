@@ -11,26 +11,26 @@ export function pointText(point: PointShape): string {
   return Object.keys(point).length === 0 ? "" : ` (point ${canonicalJson(point)})`;
 }
 
-const HOUSE = [UsageError, DataError, DomainError];
+const PROTOLAB_ERRORS = [UsageError, DataError, DomainError];
 
 /**
  * Wraps an error that a user's function threw, and adds the point to its message. Protolab's own errors keep
  * their class. Any other error becomes a DomainError.
  */
 export function thrownAt(what: string, point: PointShape, error: unknown): Error {
-  const Kind = HOUSE.find((kind) => error instanceof kind);
+  const Kind = PROTOLAB_ERRORS.find((kind) => error instanceof kind);
   if (Kind !== undefined) return new Kind(`${(error as Error).message}${pointText(point)}`, { cause: error });
   const { name, message } = error instanceof Error ? error : { name: "Error", message: show(error) };
-  const said = name === "Error" ? message : `${name}: ${message}`;
-  return new DomainError(`study: ${what} must give a value, but threw ${said}${pointText(point)}`, {
+  const description = name === "Error" ? message : `${name}: ${message}`;
+  return new DomainError(`study: ${what} must give a value, but threw ${description}${pointText(point)}`, {
     cause: error,
   });
 }
 
 /** Calls a user's function for a point. `what` names the function in errors, such as `system`. */
-export function askedAt<Given>(what: string, point: PointShape, ask: () => Given): Given {
+export function callAtPoint<Given>(what: string, point: PointShape, call: () => Given): Given {
   try {
-    return ask();
+    return call();
   } catch (error) {
     throw thrownAt(what, point, error);
   }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { workload } from "../core/workloads.ts";
 import { readRunOptions } from "./options.ts";
-import { dealt } from "./part.ts";
+import { splitIntoParts } from "./part.ts";
 import { planPoints } from "./plan.ts";
 import { mm1Study, raftSystem } from "./study.fixture.ts";
 
@@ -44,7 +44,7 @@ test("as many parts as rates do not put the highest rate of every group into one
   const planning = planPoints(points, builder, readRunOptions(OPTIONS), [0.5]);
   let step = planning.next();
   while (step.done !== true) step = planning.next();
-  const hands = dealt(step.value, 8);
+  const hands = splitIntoParts(step.value, 8);
   assert.equal(new Set(hands.flat()).size, points.length);
   for (const hand of hands) {
     // The number of nodes is known to cost: every part has one group of each size, the largest first.

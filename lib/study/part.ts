@@ -11,15 +11,15 @@ export interface Part {
 }
 
 /** Maximum number of parts. It is far above the usual job array limits of batch schedulers. */
-const MOST_PARTS = 100_000;
+const MAX_PARTS = 100_000;
 
 /** Parses a part such as `3/8`. */
 export function readPart(where: string, given: unknown): Part {
   const [, number, of] = (typeof given === "string" && /^(\d{1,6})\/(\d{1,6})$/.exec(given)) || [];
   const part = { number: Number(number), of: Number(of) };
-  if (part.number >= 1 && part.number <= part.of && part.of <= MOST_PARTS) return part;
+  if (part.number >= 1 && part.number <= part.of && part.of <= MAX_PARTS) return part;
   throw new DomainError(
-    `${where}: part must be such as 3/8, the third of eight and at most of ${MOST_PARTS}, got ${show(given)}`,
+    `${where}: part must be such as 3/8, the third of eight and at most of ${MAX_PARTS}, got ${show(given)}`,
   );
 }
 
@@ -31,10 +31,10 @@ export const partOf = ({ part }: Pick<RunOptions, "part">): Part | null =>
  * Assigns points to parts round-robin, most expensive first. Ties are broken pseudorandomly, so that no part
  * gets all the highest loads. The assignment is the same on every machine.
  */
-export function dealt(plans: readonly PointPlan[], parts: number): PointPlan[][] {
-  const cards = plans.map((plan) => ({ plan, cost: costOf(plan), chance: replicationSeed(0, plan.key, 0) }));
-  cards.sort((a, b) => b.cost - a.cost || a.chance - b.chance || a.plan.index - b.plan.index);
-  const hands: PointPlan[][] = Array.from({ length: parts }, () => []);
-  for (const [i, { plan }] of cards.entries()) hands[i % parts].push(plan);
-  return hands;
+export function splitIntoParts(plans: readonly PointPlan[], parts: number): PointPlan[][] {
+  const ranked = plans.map((plan) => ({ plan, cost: costOf(plan), chance: replicationSeed(0, plan.key, 0) }));
+  ranked.sort((a, b) => b.cost - a.cost || a.chance - b.chance || a.plan.index - b.plan.index);
+  const assigned: PointPlan[][] = Array.from({ length: parts }, () => []);
+  for (const [i, { plan }] of ranked.entries()) assigned[i % parts].push(plan);
+  return assigned;
 }

@@ -55,14 +55,14 @@ export interface PointBuilder {
 }
 
 export const LEAST_OPERATIONS = 5000;
-const LEAST_WARM_UP = 1000;
+const MIN_WARM_UP = 1000;
 /**
  * Warm-up operations per parallel queue, so that each queue can leave its empty initial state. If this is not
  * enough, the runs are lengthened later.
  */
-const WARM_UP_A_QUEUE = 50;
+const WARM_UP_PER_QUEUE = 50;
 /** Upper limit on the default warm-up for an autoscaler, in requests. */
-const MOST_FOR_SCALING = 200_000;
+const MAX_AUTOSCALER_WARM_UP = 200_000;
 
 /**
  * Builds and validates the system and workload of every point before any simulation starts. Yields once per
@@ -73,7 +73,7 @@ export function* planPoints(
   builder: PointBuilder,
   settings: RunSettings,
   quantiles: readonly number[],
-  asked: readonly string[] = [],
+  requested: readonly string[] = [],
 ): Generator<void, PointPlan[]> {
   const plans: PointPlan[] = [];
   for (const [index, point] of points.entries()) {
@@ -83,16 +83,16 @@ export function* planPoints(
     const protocol = protocolNamed(system.protocol);
     const { name } = protocol;
     requireCalls("study", protocol, system.settings, workload);
-    const moments = asked.filter((moment) => momentRefusal(moment, system, workload) === null);
+    const moments = requested.filter((moment) => recoveryMetricError(moment, system, workload) === null);
     if (!hasClients(workload) && moments.length === 0 && settings.horizon === undefined)
-      refuseEndlessWait(name, asked, system, workload);
-    refuseIdleLengths(settings, workload);
+      requireEndCondition(name, requested, system, workload);
+    rejectUnusedLengthOptions(settings, workload);
     if (protocol.answers === "decision") rejectLaterRequests(name, settings, workload);
-    if (protocol.readsPayload !== true) refuseIdlePayload(system, workload);
+    if (protocol.readsPayload !== true) rejectUnusedPayload(system, workload);
     const lengths = defaultLengths(system, workload, quantiles);
     const operations = settings.operations ?? lengths.operations;
     const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);
-    refuseEndless(operations + (warmUp ?? 0), system, workload, point);
+    rejectOverlongRun(operations + (warmUp ?? 0), system, workload, point);
     plans.push({
       index,
       point,
@@ -130,7 +130,7 @@ function rejectLaterRequests(
 }
 
 /** Rejects runs that are too long to ever finish. */
-function refuseEndless(
+function rejectOverlongRun(
   operations: number,
   system: SystemSpec,
   { arrivals }: WorkloadSpec,
@@ -147,7 +147,7 @@ function refuseEndless(
 }
 
 /** Returns the error that explains why a recovery time cannot be measured for a system, or null if it can. */
-function momentRefusal(moment: string, system: SystemSpec, workload: WorkloadSpec): Error | null {
+function recoveryMetricError(moment: string, system: SystemSpec, workload: WorkloadSpec): Error | null {
   try {
     checkMoment("study", moment, protocolNamed(system.protocol), system, hasClients(workload));
     return null;
@@ -161,24 +161,24 @@ function momentRefusal(moment: string, system: SystemSpec, workload: WorkloadSpe
  *
  * @throws UsageError with the reason that applies to the first point
  */
-export function refuseStrangeMoments(asked: readonly string[], plans: readonly PointPlan[]): void {
-  for (const moment of asked) {
+export function refuseStrangeMoments(requested: readonly string[], plans: readonly PointPlan[]): void {
+  for (const moment of requested) {
     if (plans.length === 0 || plans.some(({ moments }) => moments.includes(moment))) continue;
-    throw momentRefusal(moment, plans[0].system, plans[0].workload);
+    throw recoveryMetricError(moment, plans[0].system, plans[0].workload);
   }
 }
 
 /**
  * Rejects a run that has no clients and no horizon, unless the protocol has a recovery condition to end it.
  */
-function refuseEndlessWait(
+function requireEndCondition(
   protocol: string,
-  asked: readonly string[],
+  requested: readonly string[],
   system: SystemSpec,
   workload: WorkloadSpec,
 ): void {
   if (momentsOf(protocol).length > 0) return;
-  for (const moment of asked) throw momentRefusal(moment, system, workload);
+  for (const moment of requested) throw recoveryMetricError(moment, system, workload);
   throw new UsageError(
     `study: workload or horizon must be given for ${protocol}, which measures no moment to wait for`,
   );
@@ -188,19 +188,22 @@ function refuseEndlessWait(
  * Rejects run-length options that do not apply: `horizon` with a workload, or `operations` and `warmUp`
  * without one.
  */
-function refuseIdleLengths({ operations, warmUp, horizon }: RunSettings, workload: WorkloadSpec): void {
-  const asked = hasClients(workload);
-  const idle = Object.entries(asked ? { horizon } : { operations, warmUp }).find(
+function rejectUnusedLengthOptions(
+  { operations, warmUp, horizon }: RunSettings,
+  workload: WorkloadSpec,
+): void {
+  const hasWorkload = hasClients(workload);
+  const idle = Object.entries(hasWorkload ? { horizon } : { operations, warmUp }).find(
     ([, given]) => given != null,
   );
   if (idle !== undefined)
     throw new UsageError(
-      `study: ${idle[0]} must have ${asked ? "no workload" : "a workload"} to have an effect, got ${asked ? "one" : "none"}`,
+      `study: ${idle[0]} must have ${hasWorkload ? "no workload" : "a workload"} to have an effect, got ${hasWorkload ? "one" : "none"}`,
     );
 }
 
 /** Default time to wait for a recovery condition after the last fault, in seconds. */
-const PATIENCE = 600;
+const RECOVERY_TIMEOUT = 600;
 
 /** Returns the time limit of a run without clients, in simulated seconds, or null for no limit. */
 export function horizonOf(
@@ -212,7 +215,7 @@ export function horizonOf(
   const last = faults.map(({ when }) =>
     when.times === "random" ? meanOf(when.mttf) + meanOf(when.mttr) : when.at + (when.lasts ?? 0),
   );
-  return PATIENCE + Math.max(0, ...last);
+  return RECOVERY_TIMEOUT + Math.max(0, ...last);
 }
 
 function warmUpOf(rule: WarmUp | null, fallback: number): number | null {
@@ -223,7 +226,7 @@ function warmUpOf(rule: WarmUp | null, fallback: number): number | null {
 /** Describes a warm-up rule for result files and reports. */
 export function warmUpText(rule: WarmUp | null): string {
   if (rule === null)
-    return `fixed: ${LEAST_WARM_UP} operations, or those of 3 longest round trips, 4 closed rounds or 5 bursts if more; up to 16 times as many where runs prove too short`;
+    return `fixed: ${MIN_WARM_UP} operations, or those of 3 longest round trips, 4 closed rounds or 5 bursts if more; up to 16 times as many where runs prove too short`;
   return rule.rule === "fixed" ? `fixed: ${rule.operations} operations` : "MSER-5 on 5 pilots of each point";
 }
 
@@ -246,7 +249,7 @@ export function defaultLengths(
   quantiles: readonly number[] = [],
 ): { readonly warmUp: number; readonly operations: number } {
   const { arrivals } = workload;
-  let [warmUp, operations] = [LEAST_WARM_UP, LEAST_OPERATIONS];
+  let [warmUp, operations] = [MIN_WARM_UP, LEAST_OPERATIONS];
   if (!hasClients(workload)) return { warmUp: 0, operations: system.network.placement.length };
   // Measure a recorded trace or a load schedule exactly once, in full.
   if (arrivals.process === "replay") return { warmUp: 0, operations: arrivals.instants.length };
@@ -268,11 +271,12 @@ export function defaultLengths(
   const { caches, autoscaler } = startUpOf(system, workload);
   // Extend the warm-up for an autoscaler only if no fault could fall inside it. If the autoscaler needs more
   // time than it gets, the diagnosis warns.
-  const scaling = (system.faults ?? []).every(isPermanent) && autoscaler <= MOST_FOR_SCALING ? autoscaler : 0;
+  const scaling =
+    (system.faults ?? []).every(isPermanent) && autoscaler <= MAX_AUTOSCALER_WARM_UP ? autoscaler : 0;
   warmUp = Math.max(warmUp, caches.warmUp, scaling);
   operations = Math.max(operations, caches.cycle, scaling);
   for (const p of quantiles) operations = Math.max(operations, 5 / Math.min(p, 1 - p) - 1e-9);
-  warmUp = Math.max(warmUp, Math.min(operations, WARM_UP_A_QUEUE * queuesOf(system)));
+  warmUp = Math.max(warmUp, Math.min(operations, WARM_UP_PER_QUEUE * queuesOf(system)));
   if (arrivals.process !== "closed")
     ({ warmUp, operations } = coveringFaults({ warmUp, operations }, system, arrivals.rate));
   return { warmUp: Math.ceil(warmUp), operations: Math.ceil(operations) };
@@ -357,7 +361,7 @@ export function costOf(plan: PointPlan): number {
 }
 
 /** Rejects a payload size if no resource or price depends on it. */
-function refuseIdlePayload({ network, cpu, disk, prices }: SystemSpec, { payload }: WorkloadSpec): void {
+function rejectUnusedPayload({ network, cpu, disk, prices }: SystemSpec, { payload }: WorkloadSpec): void {
   const mean = meanOf(payload);
   const charged =
     network.egress !== null ||
@@ -376,7 +380,7 @@ function refuseIdlePayload({ network, cpu, disk, prices }: SystemSpec, { payload
  * Maximum number of points, and of values per parameter, to sample when checking that a parameter has an
  * effect.
  */
-const TRIED = 24;
+const MAX_SAMPLES = 24;
 
 /**
  * Rejects a swept parameter if changing its value alters neither the system nor the workload at any sampled
@@ -398,12 +402,12 @@ function hasEffect(
   points: readonly PointShape[],
   builder: PointBuilder,
 ): boolean {
-  const stride = Math.ceil(points.length / TRIED);
-  const step = Math.ceil(values.length / TRIED);
+  const stride = Math.ceil(points.length / MAX_SAMPLES);
+  const step = Math.ceil(values.length / MAX_SAMPLES);
   for (let i = 0; i < points.length; i += stride) {
-    const before = described(points[i], builder);
+    const before = fingerprint(points[i], builder);
     for (let j = 0; j < values.length; j += step) {
-      if (described({ ...points[i], [name]: values[j] }, builder) !== before) return true;
+      if (fingerprint({ ...points[i], [name]: values[j] }, builder) !== before) return true;
     }
   }
   return false;
@@ -413,7 +417,7 @@ function hasEffect(
  * Serializes a point's system and workload for comparison. An invalid point yields its error message, so it
  * differs from every valid point.
  */
-function described(point: PointShape, builder: PointBuilder): string {
+function fingerprint(point: PointShape, builder: PointBuilder): string {
   try {
     return canonicalJson([builder.system(point), builder.workload(point)]);
   } catch (error) {

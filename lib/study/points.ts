@@ -8,7 +8,7 @@
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { canonicalJson } from "../core/system.ts";
 import { type Dimension, parseQuantity } from "../core/units.ts";
-import { askedAt } from "./own-function.ts";
+import { callAtPoint } from "./own-function.ts";
 
 /** The value of a swept parameter: a number in SI units, a string, or a boolean. */
 export type PointValue = number | string | boolean;
@@ -31,7 +31,17 @@ export const MAX_POINTS = 1_000_000;
 
 const NAME = /^[A-Za-z][\w-]*$/;
 /** Names that are reserved for result columns. */
-const TAKEN = ["point", "state", "reason", "replications", "operations", "ok", "failed", "unknown", "warmUp"];
+const RESERVED_NAMES = [
+  "point",
+  "state",
+  "reason",
+  "replications",
+  "operations",
+  "ok",
+  "failed",
+  "unknown",
+  "warmUp",
+];
 
 function checkAxes(verb: "sweep" | "zip", axes: unknown): void {
   if (axes === null || typeof axes !== "object" || Array.isArray(axes))
@@ -65,29 +75,29 @@ export function zipFactor(axes: Readonly<Record<string, unknown>>): GridFactor {
 }
 
 function axis(verb: "sweep" | "zip", name: string, given: unknown): readonly PointValue[] {
-  if (!NAME.test(name) || TAKEN.includes(name))
+  if (!NAME.test(name) || RESERVED_NAMES.includes(name))
     throw new DomainError(
-      `study: ${verb} parameter must be a name of letters and digits other than ${TAKEN.join(", ")}, got ${show(name)}`,
+      `study: ${verb} parameter must be a name of letters and digits other than ${RESERVED_NAMES.join(", ")}, got ${show(name)}`,
     );
   if (!Array.isArray(given))
     throw new DomainError(`study: ${verb} ${name} must be a list of values, got ${show(given)}`);
   if (given.length === 0) throw new DomainError(`study: ${verb} ${name} must hold at least 1 value, got []`);
   // Skip the duplicate check for huge lists. `expandPoints` still detects duplicate points.
-  const isMany = given.length > MAX_POINTS;
+  const isHuge = given.length > MAX_POINTS;
   const seen = new Set<unknown>();
   for (const value of given) {
-    const fine = typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
-    if (!fine)
+    const isValid = typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
+    if (!isValid)
       throw new DomainError(
         `study: ${verb} ${name} must hold finite numbers, texts or switches, got ${show(value)}`,
       );
     // A zipped parameter may repeat a value, as long as the resulting points differ.
-    if (isMany) continue;
+    if (isHuge) continue;
     if (verb === "sweep" && seen.has(value))
       throw new DomainError(`study: ${verb} ${name} must hold each value once, got ${show(value)} twice`);
     seen.add(value);
   }
-  return isMany ? given : [...(given as PointValue[])];
+  return isHuge ? given : [...(given as PointValue[])];
 }
 
 /** Returns the number of points in the grid, before filtering. */
@@ -115,7 +125,7 @@ export function* expandPoints(
   for (let i = 0; i < size; i++) {
     yield;
     const point = pointAt(factors, i, size);
-    if (!filters.every((keep) => askedAt("filter", point, () => keep(point)))) continue;
+    if (!filters.every((keep) => callAtPoint("filter", point, () => keep(point)))) continue;
     const key = pointKey(point);
     if (keys.has(key)) throw new DomainError(`study: points must differ, got ${key} twice`);
     keys.add(key);

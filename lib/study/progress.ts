@@ -51,7 +51,7 @@ export class ProgressMeter {
   private known = 0;
   private knownWork = 0;
   private restWork: number;
-  private readonly least: number;
+  private readonly minRuns: number;
   private readonly measure: string;
   private replications = 0;
   private operations = 0;
@@ -62,7 +62,7 @@ export class ProgressMeter {
     this.points = plans.length;
     this.restWork = plans.reduce((sum, plan) => sum + lengthOf(plan), 0);
     const protocols = [...new Set(plans.map((plan) => plan.protocol))];
-    this.least = minReplications;
+    this.minRuns = minReplications;
     this.measure = statisticTitle(measure, protocols);
   }
 
@@ -92,7 +92,7 @@ export class ProgressMeter {
   /** Assumes that each unchecked point needs as many runs as the average checked point. */
   report(): ProgressReport {
     const count = this.expected.size;
-    const mean = count === 0 ? this.least : this.known / count;
+    const mean = count === 0 ? this.minRuns : this.known / count;
     const total = this.known + (this.points - count) * mean;
     const work = this.knownWork + this.restWork * mean;
     const seconds = (performance.now() - this.started) / 1000;

@@ -19,7 +19,7 @@ import type { Study } from "./study.ts";
 
 type Subject<Value> = Readonly<Record<string, Value>>;
 
-export class Questions {
+export class StudyAnalyses {
   private readonly study: Study<PointShape>;
   private readonly presets: StudyPresets | undefined;
 
@@ -36,24 +36,28 @@ export class Questions {
       if (typeof range === "string") [ranges[name], units[name]] = parseRange(where, name, range);
       else ranges[name] = range;
     const point = this.withUnits(mapValues(ranges, lastOf), units);
-    return this.ask({ method: "size", subject: given, options }, point, (all: SizingOptions) =>
+    return this.runWithPresets({ method: "size", subject: given, options }, point, (all: SizingOptions) =>
       findSmallest(where, this.sourceWith(units), isObject(given) ? ranges : (given as never), all),
     );
   }
 
   async sensitivity(ranges: Subject<UncertainRange>, options: SensitivityOptions) {
     const { findSensitivity } = await import("./sensitivity/sensitivity.ts");
-    return this.ask({ method: "sensitivity", subject: ranges, options }, {}, (all: SensitivityOptions) => {
-      const units = Object.entries(this.presets === undefined ? {} : { ...all.at, ...ranges }).flatMap(
-        ([name, range]) =>
-          [all.at?.[name], range]
-            .flat()
-            .flatMap((text) => dimensionOf(text) ?? [])
-            .slice(0, 1)
-            .map((unit) => [name, unit]),
-      );
-      return findSensitivity(this.sourceWith(Object.fromEntries(units)), ranges, all);
-    });
+    return this.runWithPresets(
+      { method: "sensitivity", subject: ranges, options },
+      {},
+      (all: SensitivityOptions) => {
+        const units = Object.entries(this.presets === undefined ? {} : { ...all.at, ...ranges }).flatMap(
+          ([name, range]) =>
+            [all.at?.[name], range]
+              .flat()
+              .flatMap((text) => dimensionOf(text) ?? [])
+              .slice(0, 1)
+              .map((unit) => [name, unit]),
+        );
+        return findSensitivity(this.sourceWith(Object.fromEntries(units)), ranges, all);
+      },
+    );
   }
 
   async difference(designs: Subject<PointShape>, options: DifferenceOptions) {
@@ -65,20 +69,24 @@ export class Questions {
       );
     const [[, first]] = points;
     const { study } = this;
-    return this.ask({ method: "difference", subject: designs, options }, first, (all: DifferenceOptions) => {
-      const workload = study.workloadAt(first);
-      const odd = points.find(
-        ([, point]) => canonicalJson(study.workloadAt(point)) !== canonicalJson(workload),
-      );
-      if (odd !== undefined)
-        throw new UsageError(
-          `difference: all designs must have the same load, got another for ${show(odd[0])}`,
+    return this.runWithPresets(
+      { method: "difference", subject: designs, options },
+      first,
+      (all: DifferenceOptions) => {
+        const workload = study.workloadAt(first);
+        const odd = points.find(
+          ([, point]) => canonicalJson(study.workloadAt(point)) !== canonicalJson(workload),
         );
-      return compareDesigns(
-        mapValues(designs, (point) => study.systemAt(point)),
-        { ...all, workload },
-      );
-    });
+        if (odd !== undefined)
+          throw new UsageError(
+            `difference: all designs must have the same load, got another for ${show(odd[0])}`,
+          );
+        return compareDesigns(
+          mapValues(designs, (point) => study.systemAt(point)),
+          { ...all, workload },
+        );
+      },
+    );
   }
 
   async day(options: Omit<DayOptions, "system" | "workload">) {
@@ -86,12 +94,12 @@ export class Questions {
     const { study } = this;
     const [point, ...others] = study.points();
     if (others.length > 0) throw new UsageError(`day: the study must have 1 point, got ${others.length + 1}`);
-    return this.ask({ method: "day", subject: point, options }, point, (all: typeof options) =>
+    return this.runWithPresets({ method: "day", subject: point, options }, point, (all: typeof options) =>
       simulateDay({ ...all, system: study.systemAt(point), workload: study.workloadAt(point) }),
     );
   }
 
-  private async ask<Options, Answer extends object>(
+  private async runWithPresets<Options, Answer extends object>(
     question: StudyQuestion,
     point: PointShape,
     run: (options: Options) => Promise<Answer>,

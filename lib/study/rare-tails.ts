@@ -26,7 +26,7 @@ import { type PointPlan, queuesOf } from "./plan.ts";
 import { isPermanent } from "./requests.ts";
 
 /** Number of times that a relevant tail event must be expected to occur. */
-const SEEN = 10;
+const MIN_TAIL_EVENTS = 10;
 /** Resolution of the grid of tail probabilities. The grid ends at `RAREST`, which no run would reach. */
 const STEPS_PER_DECADE = 10;
 const RAREST = 1e-9;
@@ -35,7 +35,7 @@ const QUANTILE_SLACK = 0.25;
 /**
  * If a fault occurs in a run with at least this probability, the variance between runs already reflects it.
  */
-const IN_EVERY_RUN = 0.9;
+const COMMON_FAULT_PROBABILITY = 0.9;
 
 /** A source of delay for operations. */
 export interface Delay {
@@ -54,7 +54,7 @@ export interface Delay {
 }
 
 /** The latency statistic to estimate: a mean or a quantile. */
-export interface Question {
+export interface LatencyStatistic {
   /** The current estimate of the statistic, in seconds. */
   readonly value: number;
   /** Absent for the mean. */
@@ -67,8 +67,8 @@ export interface Question {
 /**
  * Cache of discretized distributions, rarest slice first. A sweep uses the same distributions at every point.
  */
-const known = new Map<string, readonly Tail[]>();
-const MOST_KNOWN = 1000;
+const tailCache = new Map<string, readonly Tail[]>();
+const MAX_CACHE_ENTRIES = 1000;
 
 /** A slice of a distribution between two exceedance probabilities. */
 interface Tail {
@@ -80,7 +80,7 @@ interface Tail {
 
 function tailsOf(spec: DistributionSpec): readonly Tail[] {
   const key = canonicalJson(spec);
-  const found = known.get(key);
+  const found = tailCache.get(key);
   if (found !== undefined) return found;
   const law: Distribution = distributionFrom(spec);
   const ratio = 10 ** (-1 / STEPS_PER_DECADE);
@@ -93,8 +93,8 @@ function tailsOf(spec: DistributionSpec): readonly Tail[] {
     tails.push({ value, share: outer - inner, probability });
     inner = outer;
   }
-  if (known.size >= MOST_KNOWN) known.clear();
-  known.set(key, tails);
+  if (tailCache.size >= MAX_CACHE_ENTRIES) tailCache.clear();
+  tailCache.set(key, tails);
   return tails;
 }
 
@@ -102,7 +102,7 @@ function tailsOf(spec: DistributionSpec): readonly Tail[] {
  * Returns how much a delay of `x` seconds adds to the sum of all latencies (for a mean) or to the number of
  * operations beyond the quantile.
  */
-function costOf(x: number, { arriving, most }: Delay, { value, quantile }: Question): number {
+function costOf(x: number, { arriving, most }: Delay, { value, quantile }: LatencyStatistic): number {
   if (quantile === undefined) return x + (Math.min(arriving * x, most) * x) / 2;
   return x > value ? 1 + Math.min(arriving * (x - value), most) : 0;
 }
@@ -114,14 +114,14 @@ function costOf(x: number, { arriving, most }: Delay, { value, quantile }: Quest
  * For a mean, the result is also at least the sample size that the precision requires. Otherwise, the
  * stopping rule would favor samples with too few tail events, because their confidence intervals are narrow.
  */
-export function operationsToSee(delay: Delay, question: Question): number {
+export function operationsToSee(delay: Delay, statistic: LatencyStatistic): number {
   const { law, chance, arriving, isExact } = delay;
-  const { quantile, value, precision, level } = question;
+  const { quantile, value, precision, level } = statistic;
   // A tail of probability p shifts the mean by at most √p standard deviations.
   const isEven = arriving === 0 && chance === 1 && quantile === undefined;
   if (isEven && distributionFrom(law).variance <= (precision * value) ** 2) return 0;
   const tails = tailsOf(law);
-  const costs = tails.map((tail) => costOf(tail.value, delay, question));
+  const costs = tails.map((tail) => costOf(tail.value, delay, statistic));
   const mean = tails.reduce((sum, { share }, i) => sum + share * costs[i], 0) * chance;
   if (!(mean > 0)) return 0;
   const whole = quantile === undefined ? Math.max(mean, value) : 1 - quantile;
@@ -137,7 +137,7 @@ export function operationsToSee(delay: Delay, question: Question): number {
   if (rarest === undefined || rarest >= 1) return 0;
   const least = (normalQuantile((1 + level) / 2) * (1 + 1 / precision)) ** 2;
   const forPrecision = isExact && quantile === undefined ? (least * (squares - mean ** 2)) / whole ** 2 : 0;
-  return Math.max(SEEN / rarest, forPrecision);
+  return Math.max(MIN_TAIL_EVENTS / rarest, forPrecision);
 }
 
 /**
@@ -154,14 +154,14 @@ function* delaysOf(
   const exact = { chance: 1, arriving: rate, most, isExact: true };
   if (serviceTime !== undefined) yield { ...exact, law: serviceOf(settings).spec };
   if (Number(readTime) > 0) yield { ...exact, law: serviceLaw(Number(readTime), Number(serviceScv)).spec };
-  const alone = { ...exact, arriving: 0 };
+  const withoutQueueing = { ...exact, arriving: 0 };
   for (const one of [cpu, ...machines.flatMap((machine) => machine.cpu ?? [])]) {
     for (const law of [one.receive, one.send, one.request, one.reply]) if (law) yield { ...exact, law };
-    for (const law of [one.delay, one.requestDelay]) if (law) yield { ...alone, law };
+    for (const law of [one.delay, one.requestDelay]) if (law) yield { ...withoutQueueing, law };
   }
   for (const { fsync } of [disk, ...machines.map((machine) => machine.disk)].flatMap((one) => one ?? []))
     yield { ...exact, law: fsync, chance: 1 - reads, arriving: rate * (1 - reads) };
-  for (const law of network.oneWay.flat()) yield { ...alone, law };
+  for (const law of network.oneWay.flat()) yield { ...withoutQueueing, law };
   const bandwidths = [network.egress, network.ingress, disk?.bandwidth].flatMap((one) => one ?? []);
   const perByte = cpu.perByte + 8 / Math.min(...bandwidths);
   if (perByte > 0) yield { ...exact, law: scaled(payload, perByte).spec };
@@ -178,7 +178,7 @@ function* delaysByFaults(
     const { when } = fault;
     if (when.times === "random") {
       const first = distributionFrom(when.mttf).cdf(operations / rate);
-      if (first >= IN_EVERY_RUN) continue;
+      if (first >= COMMON_FAULT_PROBABILITY) continue;
       const nodes =
         "node" in fault && fault.node === "each"
           ? (fault.nodes?.length ?? system.network.placement.length)
@@ -186,7 +186,7 @@ function* delaysByFaults(
       const chance = Math.min(1, nodes / (meanOf(when.mttf) + meanOf(when.mttr)) / rate);
       yield { law: when.mttr, chance, arriving: rate, most, isExact: false };
     } else if (isPermanent(fault)) {
-      const held = heldBack(fault, retry ?? timeout);
+      const held = messageDelay(fault, retry ?? timeout);
       if (held !== null) yield { ...held, arriving: 0, most, isExact: false };
     }
   }
@@ -196,23 +196,23 @@ function* delaysByFaults(
  * Returns the delay that a per-message fault adds to an operation, with its probability. Returns null for
  * other faults, and for message loss if clients neither retry nor time out.
  */
-function heldBack(fault: FaultSpec, patience: number | null): Pick<Delay, "law" | "chance"> | null {
+function messageDelay(fault: FaultSpec, timeout: number | null): Pick<Delay, "law" | "chance"> | null {
   if (fault.fault === "reordering") return { law: fault.extra, chance: fault.probability };
   if (fault.fault === "delay") return { law: fault.extra, chance: 1 };
-  if (fault.fault !== "loss" || patience === null) return null;
-  return { law: deterministic(patience).spec, chance: fault.probability };
+  if (fault.fault !== "loss" || timeout === null) return null;
+  return { law: deterministic(timeout).spec, chance: fault.probability };
 }
 
 /**
  * Returns the statistic to estimate for a metric, or null if the metric is not a latency or has no estimate
  * yet.
  */
-function questionOf(
+function statisticOf(
   replications: readonly Replication[],
   reference: MeasureReference,
   precision: number,
   level: number,
-): Question | null {
+): LatencyStatistic | null {
   const { measure, statistic } = reference;
   if (!(LATENCY_NAMES as string[]).includes(measure)) return null;
   const value = intervalOf(replications, reference, level)?.mean;
@@ -236,16 +236,19 @@ export function operationsForTails(
   level: number,
 ): number {
   const { system, workload } = plan;
-  const questions = measures.flatMap((one) => questionOf(replications, one, precision, level) ?? []);
-  if (!hasClients(workload) || questions.length === 0) return 0;
+  const statistics = measures.flatMap((one) => statisticOf(replications, one, precision, level) ?? []);
+  if (!hasClients(workload) || statistics.length === 0) return 0;
   const { arrivals } = workload;
-  const answered = replications.reduce((sum, { scalars }) => sum + scalars.throughput, 0);
-  const rate = arrivals.process === "closed" ? answered / replications.length : arrivals.rate;
-  const laws = new Map<string, Delay>();
+  const totalThroughput = replications.reduce((sum, { scalars }) => sum + scalars.throughput, 0);
+  const rate = arrivals.process === "closed" ? totalThroughput / replications.length : arrivals.rate;
+  const delays = new Map<string, Delay>();
   for (const delay of [...delaysOf(system, workload, rate / queuesOf(system)), ...delaysByFaults(plan, rate)])
-    if (delay.law.distribution !== "deterministic" || delay.chance < 1) laws.set(canonicalJson(delay), delay);
+    if (delay.law.distribution !== "deterministic" || delay.chance < 1)
+      delays.set(canonicalJson(delay), delay);
   return Math.max(
     0,
-    ...[...laws.values()].flatMap((delay) => questions.map((question) => operationsToSee(delay, question))),
+    ...[...delays.values()].flatMap((delay) =>
+      statistics.map((statistic) => operationsToSee(delay, statistic)),
+    ),
   );
 }

@@ -24,7 +24,7 @@ export interface RequestCounts {
 }
 
 /** Fraction of unserved requests above which a latency no longer reflects the clients' experience. */
-const RELEVANT = 0.01;
+const MAX_UNSERVED_FRACTION = 0.01;
 
 /** Returns the number of requests that were still pending when a run ended. */
 export const openIn = ({ open = 0 }: EndedRequests): number => open;
@@ -56,7 +56,7 @@ export const isPermanent = (fault: FaultSpec): boolean =>
   neverEnds(fault) && fault.when.times === "scheduled" && fault.when.at === 0;
 
 /** Faults that make nodes unreachable. */
-const SEPARATING: readonly string[] = ["crash", "partition", "cut", "isolation"];
+const DISCONNECTING_FAULTS: readonly string[] = ["crash", "partition", "cut", "isolation"];
 
 /**
  * Returns the fraction of requests that the system failed to serve.
@@ -71,7 +71,7 @@ export function unservedShare(
   if (requests === 0) return 0;
   const isOutage =
     findProtocol(protocol)?.refuses !== true ||
-    faults.some((fault) => SEPARATING.includes(fault.fault) && neverEnds(fault));
+    faults.some((fault) => DISCONNECTING_FAULTS.includes(fault.fault) && neverEnds(fault));
   return (unanswered + (isOutage ? refused : 0)) / requests;
 }
 
@@ -103,5 +103,5 @@ export const isRequestLoss = (message: string): boolean => message.endsWith(LOSS
  */
 export function isIncomplete(unserved: number, { statistic }: Pick<MeasureReference, "statistic">): boolean {
   const p = quantileOfLabel(statistic);
-  return unserved > (p === undefined ? RELEVANT : Math.min(RELEVANT, 1 - p));
+  return unserved > (p === undefined ? MAX_UNSERVED_FRACTION : Math.min(MAX_UNSERVED_FRACTION, 1 - p));
 }

@@ -48,13 +48,13 @@ export interface Scheduled {
  * After this many points are lost to worker failures, such as running out of memory, no new points are
  * started.
  */
-const MOST_LOST = 3;
+const MAX_LOST_POINTS = 3;
 
 /**
  * Concurrent points per worker. Several are needed to keep workers busy while a point waits for its batch of
  * runs.
  */
-const POINTS_A_WORKER = 3;
+const POINTS_PER_WORKER = 3;
 
 /**
  * Simulates the points and returns their rows. A worker failure drops only the affected point. Cancellation
@@ -101,9 +101,9 @@ export async function runPlans(plans: readonly PointPlan[], schedule: Schedule):
   let next = 0;
   try {
     await inLanes(
-      () => schedule.executor.workers * POINTS_A_WORKER,
+      () => schedule.executor.workers * POINTS_PER_WORKER,
       () =>
-        next === queue.length || lost.length >= MOST_LOST
+        next === queue.length || lost.length >= MAX_LOST_POINTS
           ? undefined
           : run(queue[next++]).catch((error: unknown) => {
               stop.abort(error);

@@ -58,7 +58,7 @@ const HOOKS = `
   }`;
 let hooked = false;
 
-async function readAnywhere(): Promise<void> {
+async function registerHooks(): Promise<void> {
   if (hooked) return;
   hooked = true;
   const door = pathToFileURL(modulePath("lib/index")).href;
@@ -87,14 +87,14 @@ async function runningLibrary(): Promise<string | undefined> {
 /** Matches an ES or CommonJS export at the start of a line. */
 const EXPORT = /^[ \t]*(?:export\b|(?:module\.)?exports\b)/m;
 
-const CODE = [".ts", ".mts", ".cts", ".tsx", ".js", ".mjs", ".cjs", ""];
+const CODE_EXTENSIONS = [".ts", ".mts", ".cts", ".tsx", ".js", ".mjs", ".cjs", ""];
 
 /**
  * Rejects a file that has no exports, without executing it. Such a file may be a script that runs a study for
  * an hour.
  */
-function refuseWithoutExport(path: string, file: string): void {
-  if (!CODE.includes(extname(file).toLowerCase()))
+function requireExport(path: string, file: string): void {
+  if (!CODE_EXTENSIONS.includes(extname(file).toLowerCase()))
     throw new UsageError(`${path}: must be a study in TypeScript or JavaScript, got a ${extname(file)} file`);
   const text = readFileSync(file, "utf8").replace(/\/\*.*?\*\//gs, "");
   if (EXPORT.test(text) || /;\s*export\b/.test(text)) return;
@@ -121,7 +121,7 @@ export async function loadUserModule(
   if (statSync(file).isDirectory()) throw new DataError(`${path}: must be a file, got a folder`);
   check(path, file);
   const loaded = await copied(file);
-  await readAnywhere();
+  await registerHooks();
   try {
     return (await import(pathToFileURL(loaded).href)) as Readonly<Record<string, unknown>>;
   } catch (error) {
@@ -145,7 +145,7 @@ export async function loadStudyFile(
   path: string,
   copied?: (file: string) => Promise<string>,
 ): Promise<StudyFile> {
-  const module = await loadUserModule(path, refuseWithoutExport, copied);
+  const module = await loadUserModule(path, requireExport, copied);
   const studies = Object.values(module).filter(isStudy);
   const study = isStudy(module["study"]) ? module["study"] : studies.length === 1 ? studies[0] : undefined;
   if (study === undefined) {

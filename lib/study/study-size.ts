@@ -7,7 +7,7 @@ import { type GridFactor, gridSize } from "./points.ts";
 /** Rough number of operations that one thread simulates per second. */
 export const ROUGH_SPEED = 300_000;
 
-export function refuseLargeGrid(factors: readonly GridFactor[], settings: RunSettings): void {
+export function checkGridSize(factors: readonly GridFactor[], settings: RunSettings): void {
   const size = gridSize(factors);
   if (size <= settings.maxPoints) return;
   const operations = size * settings.minReplications * ((settings.operations ?? 5000) + 1000);
@@ -24,6 +24,6 @@ export const LONG_STUDY = 3e6;
  * Returns the number of operations that a study simulates if every point needs only the minimum number of
  * runs.
  */
-export function leastOperations(plans: readonly PointPlan[], { minReplications }: RunSettings): number {
+export function minTotalOperations(plans: readonly PointPlan[], { minReplications }: RunSettings): number {
   return plans.reduce((sum, plan) => sum + (plan.operations + (plan.warmUp ?? 0)) * minReplications, 0);
 }

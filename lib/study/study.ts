@@ -17,7 +17,11 @@ import type { Outcomes, Task } from "../runs/task.ts";
 import { atOnce, inTurns } from "../runs/turns.ts";
 import type { DayAnswer } from "./day/day-answer.ts";
 import type { DayOptions } from "./day/day-setup.ts";
-import { clientsFirst, measuresOfAsked, measuresOfUnasked } from "./default-measures.ts";
+import {
+  defaultMetricsWithoutWorkload,
+  defaultMetricsWithWorkload,
+  withClientLatencies,
+} from "./default-measures.ts";
 import {
   type ComparableModel,
   type CompareOptions,
@@ -32,11 +36,17 @@ import { longReplications, replications } from "./estimation/replication.ts";
 import type { ReplicationTask, TaskResult } from "./estimation/task.ts";
 import type { IdlePart } from "./idle-machines.ts";
 import { readJournal, readOn } from "./job-options.ts";
-import { overriding, quantilesWith, type RunOptions, type RunSettings, readRunOptions } from "./options.ts";
-import { askedAt, requireSpec } from "./own-function.ts";
+import {
+  mergeRunOptions,
+  quantilesWith,
+  type RunOptions,
+  type RunSettings,
+  readRunOptions,
+} from "./options.ts";
+import { callAtPoint, requireSpec } from "./own-function.ts";
 import type { DesignComparison } from "./paired/design-answer.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
-import { dealt, partOf } from "./part.ts";
+import { partOf, splitIntoParts } from "./part.ts";
 import {
   type PointBuilder,
   type PointPlan,
@@ -57,7 +67,7 @@ import {
   zipFactor,
 } from "./points.ts";
 import type { StudyPresets } from "./presets.ts";
-import { Questions } from "./questions.ts";
+import { StudyAnalyses } from "./questions.ts";
 import { withSource } from "./results/origin.ts";
 import { StudyResult } from "./results/result.ts";
 import { runPlans } from "./schedule.ts";
@@ -67,7 +77,7 @@ import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
 import type { SizingAnswer } from "./sizing/answer.ts";
 import type { Range } from "./sizing/candidates.ts";
 import type { SizingOptions } from "./sizing/smallest.ts";
-import { LONG_STUDY, leastOperations, ROUGH_SPEED, refuseLargeGrid } from "./study-size.ts";
+import { checkGridSize, LONG_STUDY, minTotalOperations, ROUGH_SPEED } from "./study-size.ts";
 
 /**
  * The system and workload of a study. `P` is the type of a point, whose parameters are numbers by default.
@@ -97,7 +107,7 @@ export interface ReplicationRunner {
 }
 
 /** Patterns for inferring a parameter's dimension from its name. */
-const USUAL_UNITS: readonly (readonly [RegExp, Dimension])[] = [
+const UNITS_BY_NAME: readonly (readonly [RegExp, Dimension])[] = [
   [/bandwidth|egress|ingress/i, "bandwidth"],
   [/rate|throughput/i, "rate"],
   [/payload|bytes|size/i, "size"],
@@ -204,7 +214,7 @@ export class Study<P extends PointShape = NumericPoint> {
     if (typeof system !== "function") return requireSpec("system", system, {});
     return requireSpec(
       "system",
-      askedAt("system", point, () => system(point)),
+      callAtPoint("system", point, () => system(point)),
       point,
     );
   }
@@ -215,7 +225,7 @@ export class Study<P extends PointShape = NumericPoint> {
     if (typeof workload !== "function") return requireSpec("workload", workload, {});
     return requireSpec(
       "workload",
-      askedAt("workload", point, () => workload(point)),
+      callAtPoint("workload", point, () => workload(point)),
       point,
     );
   }
@@ -230,7 +240,7 @@ export class Study<P extends PointShape = NumericPoint> {
    */
   unitOf(parameter: string): Dimension {
     const stated = this.definition.units?.[parameter];
-    return stated ?? USUAL_UNITS.find(([name]) => name.test(parameter))?.[1] ?? "one";
+    return stated ?? UNITS_BY_NAME.find(([name]) => name.test(parameter))?.[1] ?? "one";
   }
 
   /** The seed that the study's scenario states, if any. */
@@ -281,7 +291,7 @@ export class Study<P extends PointShape = NumericPoint> {
   ): Promise<StudyResult<P>> {
     const { presets } = this.definition;
     if (presets !== undefined && this.parts.defaultMachines === undefined) {
-      refuseLargeGrid(this.parts.factors, readRunOptions({ ...options, seed: 0 }));
+      checkGridSize(this.parts.factors, readRunOptions({ ...options, seed: 0 }));
       const { factors, filters, compared } = this.parts;
       const defaults = presets.at(this.points(), options?.seed);
       const preset = this.with({
@@ -289,13 +299,13 @@ export class Study<P extends PointShape = NumericPoint> {
         compared: compared.length > 0 ? compared : defaults.compared,
       });
       const unprintable = filters.length > 0 ? "filter" : compared.length > 0 ? "compareWith" : undefined;
-      const result = await preset.runWith(overriding(defaults.run, options), given, onPlanned);
+      const result = await preset.runWith(mergeRunOptions(defaults.run, options), given, onPlanned);
       return withSource(result, presets.source({ method: "run", options, factors, unprintable }));
     }
-    return this.runAsStated(options, given, onPlanned);
+    return this.runWithoutPresets(options, given, onPlanned);
   }
 
-  private async runAsStated(
+  private async runWithoutPresets(
     options: RunOptions,
     given: Executor | ((chosen: Executor) => Executor) | null,
     onPlanned: (plans: readonly PointPlan[]) => void,
@@ -305,9 +315,9 @@ export class Study<P extends PointShape = NumericPoint> {
     const journal = readJournal("study", options);
     const part = partOf(options);
     const on = readOn("study", options);
-    refuseLargeGrid(this.parts.factors, settings);
-    const usual = settings.measures ?? this.defaultMeasures();
-    const references = [...usual, ...this.compared.flatMap((spec) => spec.map.map((m) => m.reference))];
+    checkGridSize(this.parts.factors, settings);
+    const baseMetrics = settings.measures ?? this.defaultMeasures();
+    const references = [...baseMetrics, ...this.compared.flatMap((spec) => spec.map.map((m) => m.reference))];
     const quantiles = quantilesWith(settings, references);
     const known = { settings: { ...settings, quantiles }, started };
     const moments = momentsAmong(references);
@@ -316,7 +326,7 @@ export class Study<P extends PointShape = NumericPoint> {
       const points = gridSize(this.parts.factors);
       return new StudyResult<P>(this, [], {
         ...known,
-        measures: usual,
+        measures: baseMetrics,
         complete: false,
         points,
         workers: 1,
@@ -324,20 +334,23 @@ export class Study<P extends PointShape = NumericPoint> {
       });
     }
     onPlanned(planned.plans);
-    const facts = { ...known, measures: settings.measures ?? clientsFirst(usual, planned.plans) };
+    const facts = {
+      ...known,
+      measures: settings.measures ?? withClientLatencies(baseMetrics, planned.plans),
+    };
     const { predictions } = planned;
     refuseForeign("study", references, planned.plans);
     refuseStrangeMoments(moments, planned.plans);
-    const plans = part === null ? planned.plans : dealt(planned.plans, part.of)[part.number - 1];
+    const plans = part === null ? planned.plans : splitIntoParts(planned.plans, part.of)[part.number - 1];
     const { warn } = options;
     const protocols = new Set(plans.map((plan) => plan.protocol));
     const { codes, portable } = await protocolCodes("study", protocols, { journal, warn });
-    const operations = leastOperations(plans, settings);
+    const operations = minTotalOperations(plans, settings);
     const isShort = operations < ROUGH_SPEED / 2;
     const need = { work: replications, on, workers: settings.workers, isShort, journal, warn };
     const chosen = portable ? null : inThisThread;
-    const place = await openPlace(need, typeof given === "function" ? chosen : (given ?? chosen));
-    const executor = typeof given === "function" ? given(place.executor) : place.executor;
+    const backend = await openPlace(need, typeof given === "function" ? chosen : (given ?? chosen));
+    const executor = typeof given === "function" ? given(backend.executor) : backend.executor;
     try {
       for (const i of this.compared.keys()) refuseInapplicable(predictions.map((list) => list[i]));
       const { rows, complete, lost } = await runPlans(plans, {
@@ -362,7 +375,7 @@ export class Study<P extends PointShape = NumericPoint> {
       if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });
       return result;
     } finally {
-      await place.close();
+      await backend.close();
     }
   }
 
@@ -421,8 +434,8 @@ export class Study<P extends PointShape = NumericPoint> {
     return this.questions.day(options);
   }
 
-  private get questions(): Questions {
-    return new Questions(this as never, this.definition.presets);
+  private get questions(): StudyAnalyses {
+    return new StudyAnalyses(this as never, this.definition.presets);
   }
 
   /** Plans every point and evaluates the models for it. Returns null if the signal aborts first. */
@@ -451,10 +464,10 @@ export class Study<P extends PointShape = NumericPoint> {
   private defaultMeasures(): MeasureReference[] {
     if (this.definition.workload === undefined && this.compared.length === 0) {
       const [point] = this.points();
-      const own = point === undefined ? [] : measuresOfUnasked(this.systemAt(point).protocol);
+      const own = point === undefined ? [] : defaultMetricsWithoutWorkload(this.systemAt(point).protocol);
       if (own.length > 0) return own;
     }
-    return measuresOfAsked(this.compared);
+    return defaultMetricsWithWorkload(this.compared);
   }
 }
 

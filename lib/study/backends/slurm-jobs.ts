@@ -80,11 +80,11 @@ exit $code
  * Name of the file that lists a folder's jobs. Each line has `ID` or `ID;CLUSTER`, followed by the offset
  * unless it is 0.
  */
-const NOTE = "job";
+const JOBS_FILE = "job";
 
 /** Returns the jobs that were most recently submitted for a folder. */
 export function notedJobs(folder: string): PartsJob[] {
-  const note = inParts(folder, NOTE);
+  const note = inParts(folder, JOBS_FILE);
   if (!existsSync(note)) return [];
   return readFileSync(note, "utf8")
     .split("\n")
@@ -95,9 +95,9 @@ export function notedJobs(folder: string): PartsJob[] {
     });
 }
 
-const noteJobs = (folder: string, jobs: readonly PartsJob[]): Promise<void> =>
+const recordJobs = (folder: string, jobs: readonly PartsJob[]): Promise<void> =>
   writeAtomic(
-    inParts(folder, NOTE),
+    inParts(folder, JOBS_FILE),
     jobs
       .map(({ id, cluster, offset }) => {
         const job = cluster === undefined ? id : `${id};${cluster}`;
@@ -144,12 +144,12 @@ export async function submitParts(submission: Submission): Promise<PartsJob[]> {
   // Create the journals now. On a network file system, a file that another node creates may take a while to
   // appear.
   for (const part of unfinished) closeSync(openSync(journalOf(folder, part), "a"));
-  const most = Math.max(...unfinished);
-  for (let size = Number.POSITIVE_INFINITY; ; size = nextSize(size, most)) {
+  const highestPart = Math.max(...unfinished);
+  for (let size = Number.POSITIVE_INFINITY; ; size = nextSize(size, highestPart)) {
     try {
       return await submitBlocks(submission, size);
     } catch (error) {
-      if (!(error instanceof ArraySizeError) || nextSize(size, most) < 10) throw error;
+      if (!(error instanceof ArraySizeError) || nextSize(size, highestPart) < 10) throw error;
     }
   }
 }
@@ -158,16 +158,16 @@ export async function submitParts(submission: Submission): Promise<PartsJob[]> {
  * Returns the next smaller array size to try. It is a power of ten, so that Slurm's file name pattern can
  * produce the full part number.
  */
-const nextSize = (size: number, most: number): number =>
-  size === Number.POSITIVE_INFINITY ? 10 ** Math.floor(Math.log10(most)) : size / 10;
+const nextSize = (size: number, highestPart: number): number =>
+  size === Number.POSITIVE_INFINITY ? 10 ** Math.floor(Math.log10(highestPart)) : size / 10;
 
 /** Submits one array for each block of `size` part numbers. */
 async function submitBlocks(submission: Submission, size: number): Promise<PartsJob[]> {
   const { folder, unfinished, atOnce, warn } = submission;
-  const offsets = [...new Set(unfinished.map((part) => startOf(part, size)))];
+  const offsets = [...new Set(unfinished.map((part) => offsetOf(part, size)))];
   const jobs: PartsJob[] = [];
   for (const offset of offsets) {
-    const parts = unfinished.filter((part) => startOf(part, size) === offset);
+    const parts = unfinished.filter((part) => offsetOf(part, size) === offset);
     try {
       jobs.push(
         await submitBlock(submission, parts, offset, size, atOnce === undefined ? [] : jobs.slice(-1)),
@@ -180,13 +180,13 @@ async function submitBlocks(submission: Submission, size: number): Promise<Parts
       );
       break;
     }
-    await noteJobs(folder, jobs);
+    await recordJobs(folder, jobs);
   }
   return jobs;
 }
 
 /** Returns the offset of the array that contains a part. */
-const startOf = (part: number, size: number): number =>
+const offsetOf = (part: number, size: number): number =>
   size === Number.POSITIVE_INFINITY ? 0 : Math.floor(part / size) * size;
 
 /**
@@ -205,13 +205,13 @@ async function submitBlock(
   const { folder, name, atOnce, words } = submission;
   const script = inParts(folder, offset === 0 ? "slurm.sh" : `slurm-${offset}.sh`);
   await writeAtomic(script, scriptOf(submission, offset));
-  const place = resolve(inParts(folder, "")).replaceAll("%", "%%");
+  const logFolder = resolve(inParts(folder, "")).replaceAll("%", "%%");
   // For example, task 7 of the array with offset 3000 writes 3007.log.
   const log = offset === 0 ? "%a" : `${offset / size}%${Math.log10(size)}a`;
   const tasks = parts.map((part) => part - offset);
   const job = await submitArray(script, tasks, atOnce, [
     `--job-name=${name}`,
-    `--output=${place}/${log}.log`,
+    `--output=${logFolder}/${log}.log`,
     "--open-mode=append",
     "--requeue",
     ...after.map(({ id }) => `--dependency=afterany:${id}`),

@@ -43,7 +43,7 @@ export interface DataColumn {
 }
 
 /** Number of rows to compute per batch. */
-const TOGETHER = 1000;
+const BATCH_ROWS = 1000;
 
 /**
  * Returns cells that are computed on demand. Materializing all cells of a large result would double its
@@ -57,12 +57,12 @@ function cellsOf(rows: readonly StudyRow[], cell: (row: StudyRow) => CellValue):
  * Iterates over a table in batches of rows. Yields the index of each batch's first row, and its cells by
  * column.
  */
-export function* partsOf(
+export function* rowBatches(
   columns: readonly DataColumn[],
 ): Generator<readonly [first: number, cells: readonly (readonly CellValue[])[]]> {
   const rows = columns[0]?.values.length ?? 0;
-  for (let row = 0; row < rows; row += TOGETHER)
-    yield [row, columns.map(({ values }) => values.slice(row, row + TOGETHER))];
+  for (let row = 0; row < rows; row += BATCH_ROWS)
+    yield [row, columns.map(({ values }) => values.slice(row, row + BATCH_ROWS))];
 }
 
 /** Joins parts into a column name and replaces dots, as in `commitLatency_p99_9_low`. */
@@ -73,10 +73,10 @@ function columnName(...parts: readonly string[]): string {
 /** Checks that every cell is null or has the column's type, and that all numbers are finite. */
 export function checkColumn(column: DataColumn): DataColumn {
   const kind = { number: "number", text: "string", boolean: "boolean" }[column.type];
-  const isRight = (value: CellValue): boolean =>
+  const isValid = (value: CellValue): boolean =>
     value === null || (typeof value === kind && (kind !== "number" || Number.isFinite(value)));
-  for (const [first, [cells]] of partsOf([column])) {
-    const wrong = cells.findIndex((value) => !isRight(value));
+  for (const [first, [cells]] of rowBatches([column])) {
+    const wrong = cells.findIndex((value) => !isValid(value));
     if (wrong < 0) continue;
     const rule = kind === "number" ? "a finite number or null" : `a ${kind} or null`;
     throw new DomainError(

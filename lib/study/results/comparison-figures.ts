@@ -16,6 +16,7 @@ import {
   statisticTitle,
 } from "../estimation/measures.ts";
 import {
+  chartText,
   type FigureWords,
   type FixedValues,
   fixedText,
@@ -26,7 +27,6 @@ import {
   scaleOf,
   valueText,
   WORD_KEYS,
-  wordsOf,
 } from "./figure-words.ts";
 import type { StudyResult } from "./result.ts";
 import { parameterNames, simulatedAt } from "./result-tables.ts";
@@ -49,7 +49,7 @@ interface Chosen {
   readonly tolerance: number;
 }
 
-function choose(where: string, result: StudyResult, choice: ComparisonChoice): Chosen {
+function chooseComparison(where: string, result: StudyResult, choice: ComparisonChoice): Chosen {
   const { compared } = result.study;
   if (compared.length === 0) throw new UsageError(`${where} needs compareWith a model, got none`);
   const ids = compared.map((spec) => spec.model.id);
@@ -57,8 +57,9 @@ function choose(where: string, result: StudyResult, choice: ComparisonChoice): C
   if (spec === undefined) throw unknownName(where, "model", String(choice.model), ids);
   const measures = spec.map.map((m) => referenceText(m.reference));
   const main = referenceText(result.mainMeasure);
-  const asked = choice.measure === undefined ? undefined : referenceText(readMeasure(where, choice.measure));
-  const wanted = asked ?? (measures.includes(main) ? main : measures[0]);
+  const requested =
+    choice.measure === undefined ? undefined : referenceText(readMeasure(where, choice.measure));
+  const wanted = requested ?? (measures.includes(main) ? main : measures[0]);
   if (!measures.includes(wanted)) throw unknownName(where, "compared measure", wanted, measures);
   const { tolerance } = spec.map[measures.indexOf(wanted)];
   const relative = typeof tolerance === "number" ? tolerance : (tolerance.relative ?? 0);
@@ -93,7 +94,7 @@ export function errorMap(result: StudyResult, options: ErrorMapOptions): Chart {
   const rows = rowsAt(where, result, options.at);
   const [x, y] = [requireNumbers(where, rows, options.x), requireNumbers(where, rows, options.y)];
   requireDistinct(where, rows, [x, y]);
-  const { model, reference } = choose(where, result, options);
+  const { model, reference } = chooseComparison(where, result, options);
   const wanted = referenceText(reference);
   const cells = rows.map((row): HeatmapCell => {
     const place = { x: row.point[x] as number, y: row.point[y] as number };
@@ -110,7 +111,7 @@ export function errorMap(result: StudyResult, options: ErrorMapOptions): Chart {
   });
   const title = `${result.study.title}: error of ${model} on the ${statisticTitle(reference, protocolsOf(rows))}`;
   return heatmapFigure({
-    ...wordsOf(result, options, title, fixedText(result, rows, [x, y]), { model }),
+    ...chartText(result, options, title, fixedText(result, rows, [x, y]), { model }),
     x: axis(x),
     y: axis(y),
     value: { name: "relative error", kind: "error" },
@@ -135,7 +136,7 @@ export function comparisonPlot(result: StudyResult, options: ComparisonPlotOptio
     "measure",
     ...WORD_KEYS,
   ]);
-  const { model, reference, tolerance } = choose(where, result, options);
+  const { model, reference, tolerance } = chooseComparison(where, result, options);
   const wanted = referenceText(reference);
   const points = result.rows.flatMap((row): ComparisonPoint[] => {
     const comparison = row.comparisons.find((c) => c.model === model && c.measure === wanted);
@@ -152,7 +153,7 @@ export function comparisonPlot(result: StudyResult, options: ComparisonPlotOptio
   const info = measureInfo(reference.measure, protocolsOf(result.rows));
   const values = points.flatMap((p) => [p.simulated, p.predicted]);
   return comparisonFigure({
-    ...wordsOf(result, options, `${result.study.title}: ${model} against simulation`, "", { model }),
+    ...chartText(result, options, `${result.study.title}: ${model} against simulation`, "", { model }),
     quantity: {
       name: statisticTitle(reference, protocolsOf(result.rows)),
       dimension: info.dimension,
@@ -173,7 +174,7 @@ export interface AttributionPlotOptions extends FigureWords {
 }
 
 /** Legend labels for the latency components in `PARTS`. */
-const PART_WORDS: Readonly<Record<Part, string>> = {
+const COMPONENT_LABELS: Readonly<Record<Part, string>> = {
   clientPropagation: "client to leader and back",
   ingress: "in ingress ports",
   cpuWait: "processor wait",
@@ -188,7 +189,7 @@ const PART_WORDS: Readonly<Record<Part, string>> = {
 };
 
 /** Maximum number of components that a chart can distinguish. The smallest ones are merged into "other". */
-const MOST_PARTS = 8;
+const MAX_COMPONENTS = 8;
 
 /** Draws each point's latency as a stacked bar of components, beside the model's prediction of them. */
 export function attributionPlot(result: StudyResult, options: AttributionPlotOptions): Chart {
@@ -209,10 +210,12 @@ export function attributionPlot(result: StudyResult, options: AttributionPlotOpt
   const present = PARTS.filter((part) => size(part) > 0);
   const ranked = [...present].sort((a, b) => size(b) - size(a));
   const kept =
-    present.length <= MOST_PARTS ? present : present.filter((p) => ranked.indexOf(p) < MOST_PARTS - 1);
-  const gathered = (value: (part: Part) => number): Record<string, number> => {
+    present.length <= MAX_COMPONENTS
+      ? present
+      : present.filter((p) => ranked.indexOf(p) < MAX_COMPONENTS - 1);
+  const labeledComponents = (value: (part: Part) => number): Record<string, number> => {
     const parts: Record<string, number> = Object.fromEntries(
-      kept.map((part) => [PART_WORDS[part], value(part)]),
+      kept.map((part) => [COMPONENT_LABELS[part], value(part)]),
     );
     const rest = present.filter((part) => !kept.includes(part));
     if (rest.length > 0) parts["other"] = rest.reduce((sum, part) => sum + value(part), 0);
@@ -220,7 +223,7 @@ export function attributionPlot(result: StudyResult, options: AttributionPlotOpt
   };
   const varying = parameterNames(rows).filter((name) => new Set(rows.map((row) => row.point[name])).size > 1);
   return attributionFigure({
-    ...wordsOf(
+    ...chartText(
       result,
       options,
       `${result.study.title}: where the time goes`,
@@ -232,8 +235,8 @@ export function attributionPlot(result: StudyResult, options: AttributionPlotOpt
       return {
         label:
           varying.map((name) => valueText(result, name, row.point[name])).join(", ") || result.study.name,
-        simulated: gathered((part) => meanPart(row, part)),
-        ...(own === undefined ? {} : { model: gathered((part) => Math.max(0, own[part] ?? 0)) }),
+        simulated: labeledComponents((part) => meanPart(row, part)),
+        ...(own === undefined ? {} : { model: labeledComponents((part) => Math.max(0, own[part] ?? 0)) }),
       };
     }),
     ...(varying.length > 0 ? { groupName: varying.join(", ") } : {}),

@@ -8,7 +8,7 @@ import { formatQuantity } from "../../core/units.ts";
 import type { StudyRow } from "./row.ts";
 
 const time = (seconds: number): string => formatQuantity(seconds, "time");
-const share = (value: number): string => `${Number((100 * value).toPrecision(3))} %`;
+const percent = (value: number): string => `${Number((100 * value).toPrecision(3))} %`;
 
 function timesText(when: FaultTimes): string {
   const until = when.until === null ? "" : ` until ${time(when.until)}`;
@@ -22,7 +22,7 @@ function timesText(when: FaultTimes): string {
 }
 
 function targetText({ node, nodes, share: part }: Pick<CrashFault, "node" | "nodes" | "share">): string {
-  if (part !== undefined) return `of ${share(part)} of the nodes`;
+  if (part !== undefined) return `of ${percent(part)} of the nodes`;
   if (nodes !== undefined) return `of nodes ${nodes.join(", ")}`;
   if (node === "leader") return "of the leader";
   if (node === "each") return "of each node";
@@ -41,7 +41,7 @@ export function faultText(spec: FaultSpec): string {
     return `partition ${groups} ${when}`;
   }
   if (spec.fault === "loss" || spec.fault === "duplication" || spec.fault === "reordering")
-    return `${spec.fault} of ${share(spec.probability)} of the messages ${when}`;
+    return `${spec.fault} of ${percent(spec.probability)} of the messages ${when}`;
   if (spec.fault === "cut") return `cut of ${spec.links.map(([a, b]) => `${a}→${b}`).join(", ")} ${when}`;
   if (spec.fault === "delay")
     return `delay by ${time(distributionFrom(spec.extra).mean)} in the mean ${when}`;
@@ -49,7 +49,7 @@ export function faultText(spec: FaultSpec): string {
   if (spec.fault === "slow node" || spec.fault === "slow disk")
     return `${spec.fault} ${target} by a factor of ${spec.factor} ${when}`;
   if (spec.fault === "clock") {
-    const drift = spec.drift === 0 ? "" : `drifting ${share(spec.drift)}`;
+    const drift = spec.drift === 0 ? "" : `drifting ${percent(spec.drift)}`;
     const offset = spec.offset === 0 && drift !== "" ? "" : `off by ${time(spec.offset)}`;
     return `clock ${target} ${[offset, drift].filter((text) => text !== "").join(", ")} ${when}`;
   }
@@ -58,22 +58,22 @@ export function faultText(spec: FaultSpec): string {
   return `${spec.fault} ${target} ${isKilled ? "(process killed) " : ""}${when}`;
 }
 
-const OF_NODE = /of node (\d+)/;
+const TARGET_NODE = /of node (\d+)/;
 
 /** Describes faults, merging those that differ only in their target node. */
 function faultTexts(faults: readonly FaultSpec[]): string[] {
   const nodesOf = new Map<string, Set<number>>();
   for (const text of faults.map(faultText)) {
-    const alike = text.replace(OF_NODE, "of node 0");
+    const alike = text.replace(TARGET_NODE, "of node 0");
     const nodes = nodesOf.get(alike) ?? new Set();
-    nodesOf.set(alike, nodes.add(Number(OF_NODE.exec(text)?.[1] ?? 0)));
+    nodesOf.set(alike, nodes.add(Number(TARGET_NODE.exec(text)?.[1] ?? 0)));
   }
   return [...nodesOf].map(([text, set]) => {
     const nodes = [...set].sort((a, b) => a - b);
     const [first, last] = [nodes[0], nodes[nodes.length - 1]];
-    if (first === last) return text.replace(OF_NODE, `of node ${first}`);
+    if (first === last) return text.replace(TARGET_NODE, `of node ${first}`);
     const isRange = nodes.length > 2 && last - first === nodes.length - 1;
-    return text.replace(OF_NODE, `of nodes ${isRange ? `${first} to ${last}` : nodes.join(", ")}`);
+    return text.replace(TARGET_NODE, `of nodes ${isRange ? `${first} to ${last}` : nodes.join(", ")}`);
   });
 }
 

@@ -71,7 +71,7 @@ export function requireDistinct(where: string, rows: readonly StudyRow[], used: 
 }
 
 /** Additional notes and warnings for a chart. */
-export interface FurtherWords {
+export interface ExtraText {
   readonly notes?: readonly string[];
   readonly warning?: readonly string[];
   /** Limits the notes to this model. By default, they cover all compared models. */
@@ -79,7 +79,7 @@ export interface FurtherWords {
 }
 
 /** Maximum number of warnings of one kind to show above a chart. */
-const FEW_POINTS = 2;
+const MAX_WARNINGS_PER_KIND = 2;
 
 /**
  * Returns the warnings about points that are plotted with a value. The chart marks the other points as not
@@ -87,16 +87,16 @@ const FEW_POINTS = 2;
  */
 function drawnWarnings(result: StudyResult): string[] {
   const rows = result.rows.filter(({ state }) => hasMeans(state));
-  return warningMessages(warningsOf(result, rows), FEW_POINTS);
+  return warningMessages(warningsOf(result, rows), MAX_WARNINGS_PER_KIND);
 }
 
 /** Builds a chart's title, subtitle, notes, and warnings, and applies the caller's overrides. */
-export function wordsOf(
+export function chartText(
   result: StudyResult,
   given: FigureWords,
   fallback: string,
   fixed: string,
-  { notes = [], warning = [], model }: FurtherWords = {},
+  { notes = [], warning = [], model }: ExtraText = {},
 ): FigureText {
   const warnings = [
     ...(result.complete ? [] : [`stopped after ${result.rows.length} of ${result.facts.points} points`]),

@@ -121,11 +121,11 @@ export function kneesOf(
   const target = readTarget(where, result, request);
   const parts = groupsOf(rows, parameter).flatMap((group) => sidesOf(group, target));
   // If a group's points do not show which side meets the target, use the side of the other groups.
-  const usual = parts.find(({ side }) => side !== null)?.side ?? "up to";
+  const defaultSide = parts.find(({ side }) => side !== null)?.side ?? "up to";
   return parts.map(({ group, side = null }) => {
     const { [parameter]: _, ...point } = group[0].point;
     const isWhole = takesWholeNumbers(result, group, parameter);
-    const search: Search = { parameter, target, side: side ?? usual, isWhole };
+    const search: Search = { parameter, target, side: side ?? defaultSide, isWhole };
     const found = {
       point,
       parameter,
@@ -195,7 +195,7 @@ interface OneSide {
 
 /** An estimate with the bounds of its confidence interval. */
 type Span = Pick<Interval, "mean" | "low" | "high">;
-const ENDLESS: Span = { mean: Infinity, low: Infinity, high: Infinity };
+const INFINITE_LATENCY: Span = { mean: Infinity, low: Infinity, high: Infinity };
 
 /**
  * Returns a row's latency estimate. It counts as infinite if the point is unstable or too many requests went
@@ -203,7 +203,7 @@ const ENDLESS: Span = { mean: Infinity, low: Infinity, high: Infinity };
  */
 function spanAt(row: StudyRow, { reference }: Target): Span | undefined {
   const isLost = row.state === "unstable" || isIncomplete(unservedShare(row, row.system), reference);
-  return isLost ? ENDLESS : simulatedAt(row, reference);
+  return isLost ? INFINITE_LATENCY : simulatedAt(row, reference);
 }
 
 /**
@@ -212,7 +212,7 @@ function spanAt(row: StudyRow, { reference }: Target): Span | undefined {
  */
 function sidesOf(group: readonly StudyRow[], target: Target): OneSide[] {
   const { limit } = target;
-  const spans = group.map((row) => spanAt(row, target) ?? { ...ENDLESS, low: 0 });
+  const spans = group.map((row) => spanAt(row, target) ?? { ...INFINITE_LATENCY, low: 0 });
   const [first, last] = [spans[0], spans[spans.length - 1]];
   const best = spans.reduce((least, span, i) => (span.mean < spans[least].mean ? i : least), 0);
   if (first.low > limit && last.low > limit && spans[best].high <= limit)
@@ -292,7 +292,7 @@ function crossing(xs: readonly number[], spans: readonly (Span | undefined)[], l
 }
 
 /** Maximum number of bisection steps, enough for full double precision. */
-const HALVINGS = 60;
+const MAX_BISECTIONS = 60;
 
 /**
  * Finds a model output for a quantile by naming convention. For example, `commitLatencyP99` predicts
@@ -346,13 +346,13 @@ function modelledKnee(
   if (typeof atBest === "string") return { model, value: null, note: atBest };
   if (!atBest) return { model, value: null, note: `${near} does not meet the target` };
   if (meets(bad) === true) return { model, value: bad, note: `${far} still meets the target` };
-  const least = isWhole ? 1 : 1e-12 * Math.max(good, bad);
-  for (let i = 0; i < HALVINGS && Math.abs(bad - good) > least; i++) {
+  const resolution = isWhole ? 1 : 1e-12 * Math.max(good, bad);
+  for (let i = 0; i < MAX_BISECTIONS && Math.abs(bad - good) > resolution; i++) {
     const middle = isWhole ? Math.trunc((good + bad) / 2) : good + (bad - good) / 2;
-    const answer = meets(middle);
-    if (typeof answer === "string")
-      return { model, value: good, note: `no answer between points: ${answer}` };
-    if (answer) good = middle;
+    const outcome = meets(middle);
+    if (typeof outcome === "string")
+      return { model, value: good, note: `no answer between points: ${outcome}` };
+    if (outcome) good = middle;
     else bad = middle;
   }
   return { model, value: good, note: null };

@@ -21,7 +21,7 @@ const MACRO = `\\providecommand{\\result}[2]{%
  * Formats a point as a macro argument in SI units, such as `rate=5000, nodes=3`. Drops LaTeX's special
  * characters.
  */
-const placeOf = (point: PointShape): string =>
+const pointArgument = (point: PointShape): string =>
   Object.entries(point)
     .map(([name, value]) => `${name}=${String(value).replace(/[\\%#{}~]/g, "")}`)
     .join(", ");
@@ -47,7 +47,9 @@ export function latexNumbers(result: StudyResult): string {
       const isShare = isCountedShare(name, protocols);
       const define = (reference: string, interval: Interval): void => {
         const text = numberText(interval, dimension, isShare);
-        lines.push(`\\expandafter\\def\\csname result:${placeOf(point)}:${reference}\\endcsname{${text}}`);
+        lines.push(
+          `\\expandafter\\def\\csname result:${pointArgument(point)}:${reference}\\endcsname{${text}}`,
+        );
       };
       define(name, estimate);
       for (const [statistic, interval] of Object.entries(estimate.quantiles))

@@ -2,7 +2,7 @@
 import type { TableColumn } from "./result-table.ts";
 
 /** Replacements for LaTeX's special characters, and for characters that its default fonts lack. */
-const SIGNS: Readonly<Record<string, string>> = {
+const ESCAPES: Readonly<Record<string, string>> = {
   "\\": "\\textbackslash{}",
   "{": "\\{",
   "}": "\\}",
@@ -71,7 +71,7 @@ const SIGNS: Readonly<Record<string, string>> = {
 /** Escapes a string for LaTeX, and typesets the hyphen of a negative number as a minus sign. */
 export function latexText(text: string): string {
   return text
-    .replace(/[\s\S]/gu, (sign) => (Object.hasOwn(SIGNS, sign) ? SIGNS[sign] : sign))
+    .replace(/[\s\S]/gu, (sign) => (Object.hasOwn(ESCAPES, sign) ? ESCAPES[sign] : sign))
     .replace(/\s+/g, " ")
     .replace(/(?<![\w)}.])-(?=\d)/g, "$-$");
 }

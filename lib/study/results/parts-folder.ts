@@ -18,7 +18,7 @@ import { loadStudyFile, type StudyFile } from "../study-file.ts";
 import { protolabVersion } from "../version.ts";
 
 /** The manifest of a study in parts, stored as `asked.json`. */
-export interface Asked {
+export interface PartsManifest {
   /** Name of the original study file. */
   readonly file: string;
   readonly seed: number;
@@ -33,7 +33,7 @@ export interface Asked {
 
 /** A study in parts, ready to run. */
 export interface StudyInParts extends Pick<StudyFile, "study"> {
-  readonly asked: Asked;
+  readonly asked: PartsManifest;
   /** The run options that all parts and the final merge share. */
   readonly options: RunOptions;
 }
@@ -41,7 +41,7 @@ export interface StudyInParts extends Pick<StudyFile, "study"> {
 /**
  * Maximum default number of parts, which is enough for most clusters. Smaller studies get one part per point.
  */
-const MOST_PARTS = 100;
+const MAX_DEFAULT_PARTS = 100;
 
 export const inParts = (folder: string, name: string): string => join(folder, "parts", name);
 
@@ -58,11 +58,11 @@ export function journalsIn(folder: string): string[] {
   return names.filter((name) => name.endsWith(".journal")).map((name) => inParts(folder, name));
 }
 
-function readAsked(folder: string): Asked | undefined {
+function readManifest(folder: string): PartsManifest | undefined {
   const path = inParts(folder, "asked.json");
   if (!existsSync(path)) return undefined;
   try {
-    const { format, ...asked } = JSON.parse(readFileSync(path, "utf8")) as Asked & {
+    const { format, ...asked } = JSON.parse(readFileSync(path, "utf8")) as PartsManifest & {
       readonly format: number;
     };
     readFormat(path, "parts", format);
@@ -74,10 +74,10 @@ function readAsked(folder: string): Asked | undefined {
 }
 
 /** Returns the options that override those in the study file. */
-const stated = ({
+const overridesOf = ({
   precision,
   controlVariate,
-}: Partial<Asked>): Pick<Asked, "precision" | "controlVariate"> => ({
+}: Partial<PartsManifest>): Pick<PartsManifest, "precision" | "controlVariate"> => ({
   ...(precision === undefined ? {} : { precision }),
   ...(controlVariate === undefined ? {} : { controlVariate }),
 });
@@ -86,9 +86,9 @@ const stated = ({
  * Builds the shared run options. Drops the file's `on`, `journal`, and `part`, which each part sets for
  * itself.
  */
-function prepared({ study, run }: StudyFile, asked: Asked): StudyInParts {
+function prepared({ study, run }: StudyFile, asked: PartsManifest): StudyInParts {
   const { on: _on, journal: _journal, part: _part, ...rest } = run;
-  return { study, asked, options: { ...rest, seed: asked.seed, ...stated(asked) } };
+  return { study, asked, options: { ...rest, seed: asked.seed, ...overridesOf(asked) } };
 }
 
 /**
@@ -97,14 +97,15 @@ function prepared({ study, run }: StudyFile, asked: Asked): StudyInParts {
  * @throws DataError if the folder does not contain one
  */
 export async function openParts(folder: string): Promise<StudyInParts> {
-  const asked = readAsked(folder);
+  const asked = readManifest(folder);
   if (asked === undefined)
     throw new DataError(`${folder}: must hold a study in parts, got no ${inParts(folder, "asked.json")}`);
   return prepared(await loadStudyFile(inParts(folder, "study.mjs")), asked);
 }
 
 /** The requested settings. They initialize a new folder, and must match the manifest of an existing one. */
-export interface Wanted extends Partial<Pick<Asked, "seed" | "precision" | "controlVariate" | "parts">> {
+export interface Wanted
+  extends Partial<Pick<PartsManifest, "seed" | "precision" | "controlVariate" | "parts">> {
   /**
    * Returns whether the number of parts may change, provided that no part has simulated anything yet. This
    * lets a user retry with fewer parts after a batch scheduler rejects a job. Defaults to false, because
@@ -124,38 +125,39 @@ export interface Wanted extends Partial<Pick<Asked, "seed" | "precision" | "cont
  */
 export async function layParts(folder: string, file: string, wanted: Wanted): Promise<StudyInParts> {
   const copy = resolve(inParts(folder, "study.mjs"));
-  const found = dealtAgain(folder, readAsked(folder), wanted);
+  const found = withPartCount(folder, readManifest(folder), wanted);
   const loaded = await loadStudyFile(file, async (path) => {
     if (path === copy) return copy;
     const text = await copyOfStudy(path);
     if (found === undefined) await writeAtomic(copy, text);
-    else if (text !== readFileSync(copy, "utf8")) refuse(folder, `${found.file} as it was when they began`);
+    else if (text !== readFileSync(copy, "utf8"))
+      rejectMismatch(folder, `${found.file} as it was when they began`);
     return copy;
   });
   const { seed, parts } = wanted;
-  for (const [name, value] of Object.entries({ seed, ...stated(wanted), parts })) {
+  for (const [name, value] of Object.entries({ seed, ...overridesOf(wanted), parts })) {
     const there = found?.[name as "seed"];
     if (found !== undefined && value !== undefined && value !== there)
-      refuse(folder, `${name} ${there === undefined ? "of the file" : show(there)}`);
+      rejectMismatch(folder, `${name} ${there === undefined ? "of the file" : show(there)}`);
   }
   if (found !== undefined) {
-    await writeAsked(folder, found);
+    await writeManifest(folder, found);
     return prepared(loaded, found);
   }
-  const asked: Asked = {
+  const asked: PartsManifest = {
     file: basename(file),
     seed: seed ?? loaded.run.seed ?? wanted.chooseSeed(),
-    ...stated(wanted),
-    parts: parts ?? Math.min(MOST_PARTS, loaded.study.points().length),
+    ...overridesOf(wanted),
+    parts: parts ?? Math.min(MAX_DEFAULT_PARTS, loaded.study.points().length),
     protolab: protolabVersion(),
   };
-  await writeAsked(folder, asked);
+  await writeManifest(folder, asked);
   return prepared(loaded, asked);
 }
 
 /** Writes the manifest, unless the folder already has one with the same number of parts. */
-async function writeAsked(folder: string, asked: Asked): Promise<void> {
-  if (readAsked(folder)?.parts === asked.parts) return;
+async function writeManifest(folder: string, asked: PartsManifest): Promise<void> {
+  if (readManifest(folder)?.parts === asked.parts) return;
   const text = JSON.stringify({ format: FILE_FORMATS.parts, ...asked }, null, 2);
   await writeAtomic(inParts(folder, "asked.json"), `${text}\n`);
 }
@@ -164,14 +166,18 @@ async function writeAsked(folder: string, asked: Asked): Promise<void> {
  * Returns the manifest with the requested number of parts if that number may still change, and unchanged
  * otherwise.
  */
-function dealtAgain(folder: string, found: Asked | undefined, wanted: Wanted): Asked | undefined {
+function withPartCount(
+  folder: string,
+  found: PartsManifest | undefined,
+  wanted: Wanted,
+): PartsManifest | undefined {
   const { parts, canDealAgain = () => false } = wanted;
   if (found === undefined || parts === undefined || parts === found.parts || !canDealAgain()) return found;
   return journalsIn(folder).some((journal) => statSync(journal).size > 0) ? found : { ...found, parts };
 }
 
-function refuse(folder: string, what: string): never {
+function rejectMismatch(folder: string, description: string): never {
   throw new DataError(
-    `${folder}: must hold parts of this study, got those of ${what}; name another folder, or delete ${join(folder, "parts")}`,
+    `${folder}: must hold parts of this study, got those of ${description}; name another folder, or delete ${join(folder, "parts")}`,
   );
 }

@@ -8,12 +8,12 @@ import { recallJournals } from "../../runs/journal.ts";
 import type { Task } from "../../runs/task.ts";
 import { codeOf } from "../../runs/threads.ts";
 import { replications } from "../estimation/replication.ts";
-import { dealt } from "../part.ts";
+import { splitIntoParts } from "../part.ts";
 import type { PointPlan } from "../plan.ts";
 import { inParts, journalsIn, type StudyInParts } from "./parts-folder.ts";
 
 /** Maximum number of unfinished parts to list in a message. */
-const NAMED = 8;
+const MAX_LISTED_PARTS = 8;
 
 /** The journals in a folder, and the runs that are missing from them. */
 export class Inventory {
@@ -40,28 +40,30 @@ export class Inventory {
    * missing if `rest` is null.
    */
   over(rest: Executor | null): Executor {
-    const refusing: Executor = {
+    const recordMissing: Executor = {
       workers: 1,
       run: async (_work, { point, seeds }: Task) => {
         this.missing.set(point, (this.missing.get(point) ?? 0) + seeds.length);
         throw new NotDoneError(point);
       },
     };
-    return this.found.over(rest ?? refusing);
+    return this.found.over(rest ?? recordMissing);
   }
 
   /** Number of points in each part. */
   get sizes(): readonly number[] {
-    return this.hands.map((hand) => hand.length);
+    return this.pointsByPart.map((part) => part.length);
   }
 
   /** Numbers of the parts that have missing runs. */
   get unfinished(): readonly number[] {
-    return this.hands.flatMap((hand, i) => (hand.some(({ key }) => this.missing.has(key)) ? [i + 1] : []));
+    return this.pointsByPart.flatMap((part, i) =>
+      part.some(({ key }) => this.missing.has(key)) ? [i + 1] : [],
+    );
   }
 
-  private get hands(): PointPlan[][] {
-    return dealt(this.plans, this.parts.asked.parts);
+  private get pointsByPart(): PointPlan[][] {
+    return splitIntoParts(this.plans, this.parts.asked.parts);
   }
 
   /** A one-line description of the missing runs and their likely cause. Undefined if no run is missing. */
@@ -70,12 +72,13 @@ export class Inventory {
     if (missing.size === 0) return undefined;
     const { parts, protolab } = this.parts.asked;
     const { foreign } = this.found;
-    const more = unfinished.length > NAMED ? ` and ${unfinished.length - NAMED} more` : "";
-    const named = `part${unfinished.length === 1 ? "" : "s"} ${unfinished.slice(0, NAMED).join(", ")}${more} of ${parts}`;
+    const more =
+      unfinished.length > MAX_LISTED_PARTS ? ` and ${unfinished.length - MAX_LISTED_PARTS} more` : "";
+    const named = `part${unfinished.length === 1 ? "" : "s"} ${unfinished.slice(0, MAX_LISTED_PARTS).join(", ")}${more} of ${parts}`;
     const count = [...missing.values()].reduce((sum, one) => sum + one, 0);
     const why =
       foreign === 0
-        ? this.said(unfinished[0])
+        ? this.logHint(unfinished[0])
         : `; ${foreign} are of another version of the simulator, whose numbers may differ (Protolab ${protolab} began)`;
     return `${folder}: ${missing.size} of ${plans.length} points lack at least ${count} replications, in ${named}${why}; "npx protolab collect ${folder} --finish" simulates them here`;
   }
@@ -83,7 +86,7 @@ export class Inventory {
   /**
    * Returns a message suffix with the last line of a part's log, or a hint if a submitted part has no log.
    */
-  private said(part: number): string {
+  private logHint(part: number): string {
     const [log, job] = [`${part}.log`, "job"].map((name) => inParts(this.folder, name));
     const lines = existsSync(log) ? readFileSync(log, "utf8").split("\n") : [];
     const last = lines.filter((line) => /\S/.test(line)).at(-1);

@@ -29,10 +29,10 @@ const plain = (text: string): string =>
 
 const surname = (author: string): string => plain(author).split(" ").at(-1) as string;
 
-let read: readonly Work[] | null = null;
+let cachedWorks: readonly Work[] | null = null;
 
 function works(): readonly Work[] {
-  read ??= readFileSync(projectFile("data/published/references.bib"), "utf8")
+  cachedWorks ??= readFileSync(projectFile("data/published/references.bib"), "utf8")
     .split(/^(?=@)/m)
     .slice(1)
     .map((entry) => {
@@ -41,7 +41,7 @@ function works(): readonly Work[] {
       const authors = field("author").split(" and ");
       return { entry: entry.trimEnd(), year: field("year"), authors: authors.map(surname) };
     });
-  return read;
+  return cachedWorks;
 }
 
 /** Matches a year in a citation, but not part of an article number such as an arXiv ID. */
@@ -50,20 +50,20 @@ const YEAR = /(?<![\d.:])(?:19|20)\d\d(?![\d.]\d)/g;
 /** Returns the BibTeX entries of the works that a string cites by surname and year, in order of citation. */
 export function worksIn(text: string): string[] {
   const found = new Set<string>();
-  const said = plain(text);
+  const normalized = plain(text);
   let from = 0;
-  for (const { 0: year, index = 0 } of said.matchAll(YEAR)) {
+  for (const { 0: year, index = 0 } of normalized.matchAll(YEAR)) {
     // The words between the previous year and this one include the authors, such as `Gray, Lamport`.
-    const named = new Set(said.slice(from, index).match(/[\p{L}'-]+/gu));
+    const named = new Set(normalized.slice(from, index).match(/[\p{L}'-]+/gu));
     from = index + year.length;
     let best: Work | null = null;
-    let most = 0;
+    let bestFit = 0;
     for (const work of works()) {
       if (work.year !== year || !named.has(work.authors[0])) continue;
       const known = work.authors.filter((author) => named.has(author)).length;
       // Prefer a work whose authors are all named. `Ongaro 2014` then matches the thesis, not the Raft paper.
       const fit = known + (known === work.authors.length ? 0.5 : 0);
-      if (fit > most) [best, most] = [work, fit];
+      if (fit > bestFit) [best, bestFit] = [work, fit];
     }
     if (best !== null) found.add(best.entry);
   }

@@ -26,10 +26,10 @@ export interface ReplayOptions {
 }
 
 /** Number of operations that the default window covers. */
-const SHOWN = 30;
+const DEFAULT_WINDOW_OPERATIONS = 30;
 
 /** Length of the default window for a run without clients, in seconds. */
-const UNASKED = 1;
+const IDLE_WINDOW_SECONDS = 1;
 
 /** The result of a single point, whose runs can be replayed. */
 export class PointResult<P extends PointShape = PointShape> {
@@ -60,17 +60,24 @@ export class PointResult<P extends PointShape = PointShape> {
     checkNumber("replay", "replication", replication, rule);
     const from = parseQuantity("replay: from", options.from ?? 0, "time");
     const to =
-      options.to === undefined ? from + this.usualLength() : parseQuantity("replay: to", options.to, "time");
+      options.to === undefined
+        ? from + this.defaultWindow()
+        : parseQuantity("replay: to", options.to, "time");
     if (!(from >= 0 && to > from)) throw new DomainError(`replay: from ${from} s must be < to ${to} s`);
     const { settings } = result.facts;
     const seed = replicationSeed(settings.seed, settings.commonRandomNumbers ? "" : row.key, replication);
-    const asked = hasClients(row.workload);
-    const run = simulateRun(protocolNamed(row.system.protocol), row.system, asked ? row.workload : null, {
-      seed,
-      ...(asked ? { warmUp: row.warmUp, operations: row.operations } : {}),
-      maxSeconds: to,
-      record: { from, to },
-    });
+    const hasWorkload = hasClients(row.workload);
+    const run = simulateRun(
+      protocolNamed(row.system.protocol),
+      row.system,
+      hasWorkload ? row.workload : null,
+      {
+        seed,
+        ...(hasWorkload ? { warmUp: row.warmUp, operations: row.operations } : {}),
+        maxSeconds: to,
+        record: { from, to },
+      },
+    );
     const end = run.trace?.to ?? 0;
     if (!(end > from))
       throw new DomainError(`replay: from must be < ${end} s, when the run ends, got ${from} s`);
@@ -79,12 +86,12 @@ export class PointResult<P extends PointShape = PointShape> {
     return new Replay(run, title, unsafeNotes([row]));
   }
 
-  private usualLength(): number {
+  private defaultWindow(): number {
     const { measures, transient, workload } = this.row;
-    if (!hasClients(workload)) return UNASKED;
+    if (!hasClients(workload)) return IDLE_WINDOW_SECONDS;
     const rate = measures.throughput?.mean ?? 0;
     const latency = (measures.clientLatency ?? transient?.clientLatency)?.mean ?? 0;
-    return Math.max(SHOWN / Math.max(rate, 1e-3), 3 * latency);
+    return Math.max(DEFAULT_WINDOW_OPERATIONS / Math.max(rate, 1e-3), 3 * latency);
   }
 }
 

@@ -17,10 +17,10 @@ th,td{padding:3px 10px;border-bottom:1px solid #ddd;white-space:nowrap}th{border
 p.note{color:#555;font-size:13px;margin:6px 0}details pre{background:#f6f6f6;padding:10px;overflow-x:auto;font-size:12px}`;
 
 /** Maximum number of table rows, to keep the page readable and fast to render. */
-const MOST_ROWS = 2000;
+const MAX_ROWS = 2000;
 
 /** Escapes JavaScript source so that it cannot close its `<script>` element. */
-function inScript(source: string): string {
+function escapeScript(source: string): string {
   return source.replace(/<(?=\/script|!--|script)/gi, "\\x3c");
 }
 
@@ -48,7 +48,7 @@ export function reportPage(result: StudyResult, figures: Readonly<Record<string,
   const table =
     rows.length === 0
       ? "<p>No point was finished.</p>"
-      : `<div class="scroll">${result.table({ first: MOST_ROWS }).html()}</div>${rows.length > MOST_ROWS ? `<p class="note">The first ${MOST_ROWS} of ${rows.length} points; rows.csv holds all.</p>` : ""}`;
+      : `<div class="scroll">${result.table({ first: MAX_ROWS }).html()}</div>${rows.length > MAX_ROWS ? `<p class="note">The first ${MAX_ROWS} of ${rows.length} points; rows.csv holds all.</p>` : ""}`;
   const traced = rows.some((row) => row.attribution !== null && hasMeans(row.state));
   const stopped = facts.complete
     ? ""
@@ -61,7 +61,7 @@ export function reportPage(result: StudyResult, figures: Readonly<Record<string,
     '<meta name="viewport" content="width=device-width, initial-scale=1">',
     `<title>${escapeHtml(study.title)}</title>`,
     `<style>${STYLE}</style>`,
-    drawn.length === 0 ? "" : `<script>${inScript(plotlyLibrary())}</script>`,
+    drawn.length === 0 ? "" : `<script>${escapeScript(plotlyLibrary())}</script>`,
     "</head>",
     "<body>",
     `<h1>${escapeHtml(study.title)}</h1>`,

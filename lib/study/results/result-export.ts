@@ -15,7 +15,7 @@ import type { StudyResult } from "./result.ts";
 import { defaultFigures } from "./result-figure-set.ts";
 import { messageOf, PROVENANCE, ResultFolder } from "./result-folder.ts";
 import { resultProvenance } from "./result-provenance.ts";
-import { checkExport, sayWhere, writeTables } from "./row-export.ts";
+import { checkExport, printExportSummary, writeTables } from "./row-export.ts";
 import { jsonParts, jsonText } from "./table-files.ts";
 
 /** The export formats: tables, `result.json`, the HTML report, LaTeX and BibTeX files, and charts. */
@@ -72,7 +72,7 @@ export async function exportResult(
     const skipped = drawn.skipped.map((path) => relative(into.place, path));
     for (const name of skipped) into.forget(name);
     const files = into.finish(result.complete);
-    if (options.onFile === undefined) sayWhere(folder, files);
+    if (options.onFile === undefined) printExportSummary(folder, files);
     const { hint } = drawn;
     return {
       folder,
@@ -105,13 +105,13 @@ async function writeAll(
   }
   const wanted = FIGURES.filter(wants);
   if (wanted.length === 0 && !wants("html")) return { skipped: [] };
-  const undrawn = (name: string, error: unknown): void => {
-    into.lacks(join("figures", name), `cannot be drawn (${messageOf(error)})`);
+  const onDrawFailure = (name: string, error: unknown): void => {
+    into.recordFailure(join("figures", name), `cannot be drawn (${messageOf(error)})`);
     for (const format of FIGURES) into.forget(join("figures", `${name}.${format}`));
   };
-  const figures = options.figures ?? (result.rows.length > 0 ? defaultFigures(result, undrawn) : {});
+  const figures = options.figures ?? (result.rows.length > 0 ? defaultFigures(result, onDrawFailure) : {});
   if (wants("html")) await into.write("report.html", () => reportPage(result, figures));
-  return draw(into, figures, wanted, options, undrawn);
+  return draw(into, figures, wanted, options, onDrawFailure);
 }
 
 /** Returns the names of the simulated protocols and the compared models. */
@@ -152,7 +152,7 @@ async function draw(
   figures: Readonly<Record<string, Figure>>,
   formats: readonly FigureFormat[],
   options: ExportOptions,
-  undrawn: (name: string, error: unknown) => void,
+  onDrawFailure: (name: string, error: unknown) => void,
 ): Promise<{ readonly skipped: readonly string[]; readonly hint?: string }> {
   const jobs: ExportJob[] = Object.entries(figures).map(([name, figure]) => ({
     figure,
@@ -162,7 +162,7 @@ async function draw(
   if (jobs.length === 0 || formats.length === 0) return { skipped: [] };
   const failed = (path: string, error: unknown): void => {
     if (typeof (error as NodeJS.ErrnoException | null)?.code === "string") into.notWritten(path, error);
-    else undrawn(basename(path), error);
+    else onDrawFailure(basename(path), error);
   };
   try {
     return await exportFigures(jobs, {

@@ -10,10 +10,10 @@ import type { StudyResult } from "./result.ts";
 import { parameterNames, simulatedAt } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
 
-const MOST_FIGURES = 12;
-const MOST_BARS = 12;
-const MOST_POINTS = 5000;
-const MOST_VALUES = 250;
+const MAX_FIGURES = 12;
+const MAX_BARS = 12;
+const MAX_POINTS = 5000;
+const MAX_VALUES = 250;
 
 /** A chart's name and a function that draws it. */
 type Suggestion = readonly [name: string, draw: () => Chart];
@@ -33,7 +33,7 @@ export function defaultFigures(
   onFailure?: (name: string, error: unknown) => void,
 ): Record<string, Chart> {
   const figures: Record<string, Chart> = {};
-  const shown = thinned(result);
+  const shown = downsample(result);
   for (const [name, draw] of [...alongParameters(shown), ...comparisons(shown), ...attributions(result)]) {
     try {
       figures[name] = draw();
@@ -49,7 +49,7 @@ export function defaultFigures(
  * Returns the first default chart. Without a sweep, it shows the mean and the percentiles of the main metric.
  */
 export function mainFigure(result: StudyResult): Chart {
-  const [first] = alongParameters(thinned(result));
+  const [first] = alongParameters(downsample(result));
   if (first !== undefined) return first[1]();
   const { rows, warnings, mainMeasure, study } = result;
   const { measure } = mainMeasure;
@@ -72,14 +72,14 @@ const valuesOf = (rows: readonly StudyRow[], name: string): PointValue[] => [
  * Downsamples a result that has too many points to plot, by keeping evenly spaced values of the parameter
  * that has the most.
  */
-function thinned(result: StudyResult): StudyResult {
+function downsample(result: StudyResult): StudyResult {
   const { rows } = result;
-  if (rows.length <= MOST_POINTS) return result;
+  if (rows.length <= MAX_POINTS) return result;
   const lists = parameterNames(rows).map((name) => [name, valuesOf(rows, name)] as const);
   const [finest, values] = lists.reduce((a, b) => (b[1].length > a[1].length ? b : a));
-  const step = (values.length - 1) / (MOST_VALUES - 1);
+  const step = (values.length - 1) / (MAX_VALUES - 1);
   const kept = new Set(
-    step <= 1 ? values : Array.from({ length: MOST_VALUES }, (_, i) => values[Math.round(i * step)]),
+    step <= 1 ? values : Array.from({ length: MAX_VALUES }, (_, i) => values[Math.round(i * step)]),
   );
   // Inherit everything from the result except its rows.
   return Object.create(result, {
@@ -109,9 +109,9 @@ function alongParameters(result: StudyResult): Suggestion[] {
     combinations.set(canonicalJson(at), at);
   }
   const parts =
-    series === undefined ? [{}] : readable(valuesOf(rows, series)).map((list) => ({ [series]: list }));
+    series === undefined ? [{}] : splitByPalette(valuesOf(rows, series)).map((list) => ({ [series]: list }));
   const all = [...combinations.values()].flatMap((at) => parts.map((part) => ({ ...at, ...part })));
-  return all.slice(0, MOST_FIGURES).map((at, i) => [
+  return all.slice(0, MAX_FIGURES).map((at, i) => [
     all.length === 1 ? measure : `${measure}-${i + 1}`,
     () =>
       result.plot({
@@ -125,7 +125,7 @@ function alongParameters(result: StudyResult): Suggestion[] {
 }
 
 /** Splits series values into the fewest groups of similar size in which each series gets its own color. */
-function readable(values: readonly PointValue[]): PointValue[][] {
+function splitByPalette(values: readonly PointValue[]): PointValue[][] {
   const size = Math.ceil(values.length / Math.ceil(values.length / SERIES_COLOURS.length));
   return Array.from({ length: Math.ceil(values.length / size) }, (_, i) =>
     values.slice(i * size, (i + 1) * size),
@@ -151,7 +151,7 @@ function comparisons(result: StudyResult): Suggestion[] {
 
 function attributions(result: StudyResult): Suggestion[] {
   const traced = result.rows.filter((row) => row.attribution !== null);
-  return traced.length > 0 && traced.length <= MOST_BARS
+  return traced.length > 0 && traced.length <= MAX_BARS
     ? [["attribution", () => result.attributionPlot()]]
     : [];
 }

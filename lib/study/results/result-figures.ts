@@ -24,6 +24,7 @@ import {
 import type { PointValue } from "../points.ts";
 import { sharesText } from "../requests.ts";
 import {
+  chartText,
   type FigureWords,
   type FixedValues,
   fixedText,
@@ -33,7 +34,6 @@ import {
   scaleOf,
   valueText,
   WORD_KEYS,
-  wordsOf,
 } from "./figure-words.ts";
 import type { StudyResult } from "./result.ts";
 import { parameterNames, simulatedAt, simulatedOrTransient } from "./result-tables.ts";
@@ -96,13 +96,13 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [...PLOT_KEYS, ...WORD_KEYS]);
   const rows = rowsAt(where, result, options.at);
   const x = requireParameter(where, rows, options.x);
-  const names = namesAlong(where, result, rows, options);
+  const names = categoriesOf(where, result, rows, options);
   const series = seriesName(where, rows, x, options);
   requireDistinct(where, rows, series === null ? [x] : [x, series]);
   const base = readMeasure(where, options.y ?? referenceText({ ...result.mainMeasure, statistic: "mean" }));
   const statistics = options.quantiles ?? [base.statistic];
   const references = statistics.map((statistic) => readMeasure(where, `${base.measure}.${statistic}`));
-  const groups = series === null ? [rows] : distinct(rows, series);
+  const groups = series === null ? [rows] : groupBy(rows, series);
   const transient = options.transient ?? false;
   const lines = groups.flatMap((group) =>
     references.flatMap((reference) => {
@@ -125,7 +125,7 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   const { dimension } = measureInfo(base.measure, protocolsOf(rows));
   const title = titleOf(references, protocolsOf(rows));
   const level = Number((100 * result.facts.settings.level).toPrecision(6));
-  const words = wordsOf(
+  const words = chartText(
     result,
     options,
     `${result.study.title}: ${title}`,
@@ -180,7 +180,7 @@ const titleOf = (
  * Returns the distinct values of a non-numeric x parameter in sweep order, or null if the parameter is
  * numeric.
  */
-function namesAlong(
+function categoriesOf(
   where: string,
   result: StudyResult,
   rows: readonly StudyRow[],
@@ -209,17 +209,17 @@ function seriesName(
   return varying.length === 1 ? varying[0] : null;
 }
 
-function distinct(rows: readonly StudyRow[], name: string): StudyRow[][] {
+function groupBy(rows: readonly StudyRow[], name: string): StudyRow[][] {
   const values = [...new Set(rows.map((row) => row.point[name]))];
   return values.map((value) => rows.filter((row) => row.point[name] === value));
 }
 
 /** Returns a note that counts the points without a steady state, by state. */
 function unsteadyNotes(rows: readonly StudyRow[], shown: boolean): string[] {
-  const odd = rows.filter((row) => !hasMeans(row.state));
-  if (odd.length === 0) return [];
-  const states = [...new Set(odd.map((row) => row.state))].map(
-    (state) => `${odd.filter((row) => row.state === state).length} ${state}`,
+  const unsteady = rows.filter((row) => !hasMeans(row.state));
+  if (unsteady.length === 0) return [];
+  const states = [...new Set(unsteady.map((row) => row.state))].map(
+    (state) => `${unsteady.filter((row) => row.state === state).length} ${state}`,
   );
   return [
     `Simulated without a steady state${shown ? "" : ", and not shown"}: ${states.join(", ")} of ${rows.length} points`,
@@ -244,7 +244,7 @@ interface LineRequest {
   readonly names: readonly PointValue[] | null;
 }
 
-const placeOf = (row: StudyRow, { x, names }: LineRequest): number =>
+const xPosition = (row: StudyRow, { x, names }: LineRequest): number =>
   names === null ? (row.point[x] as number) : names.indexOf(row.point[x]);
 
 /**
@@ -258,7 +258,7 @@ function linesOf(result: StudyResult, rows: readonly StudyRow[], request: LineRe
     const { mean: y, low, high } = estimate;
     const isLatency = (LATENCY_NAMES as string[]).includes(reference.measure);
     const note = isLatency ? sharesText(row) : "";
-    return [{ x: placeOf(row, request), y, low, high, ...(note === "" ? {} : { note }) }];
+    return [{ x: xPosition(row, request), y, low, high, ...(note === "" ? {} : { note }) }];
   });
   const wanted = referenceText(reference);
   const specs = request.models
@@ -292,7 +292,7 @@ function modelPoints(
   measure: string,
 ): ModelPoint[] {
   return rows.flatMap((row): ModelPoint[] => {
-    const at = placeOf(row, request);
+    const at = xPosition(row, request);
     const comparison = row.comparisons.find((c) => c.model === model && c.measure === measure);
     if (comparison === undefined) return [];
     if (comparison.unstable !== null)

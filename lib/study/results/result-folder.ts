@@ -26,7 +26,7 @@ export interface FolderOptions {
 }
 
 /** Returns whether a folder holds the result of a study that ran to completion. */
-function holdsWholeResult(folder: string): boolean {
+function holdsCompleteResult(folder: string): boolean {
   try {
     const stored = JSON.parse(readFileSync(join(folder, PROVENANCE), "utf8")) as {
       complete?: unknown;
@@ -47,12 +47,12 @@ export class ResultFolder {
   /** Names of the files that failed, grouped by reason. */
   private readonly missing = new Map<string, string[]>();
   private readonly stale: string[] = [];
-  private isWhole = true;
+  private allWritten = true;
 
   constructor(folder: string, options: FolderOptions) {
     this.folder = folder;
     this.options = options;
-    this.place = holdsWholeResult(folder) ? join(folder, UNFINISHED) : folder;
+    this.place = holdsCompleteResult(folder) ? join(folder, UNFINISHED) : folder;
   }
 
   /**
@@ -65,7 +65,7 @@ export class ResultFolder {
     try {
       content = await make();
     } catch (error) {
-      this.lacks(name, `cannot be made (${messageOf(error)})`);
+      this.recordFailure(name, `cannot be made (${messageOf(error)})`);
       return;
     }
     const path = join(this.place, name);
@@ -86,15 +86,15 @@ export class ResultFolder {
 
   /** Records a failed write, which makes the result incomplete. */
   notWritten(path: string, error: unknown): void {
-    this.isWhole = false;
-    this.lacks(relative(this.place, path), `cannot be written (${reasonOf(error)})`);
+    this.allWritten = false;
+    this.recordFailure(relative(this.place, path), `cannot be written (${reasonOf(error)})`);
   }
 
   /**
    * Records a file that could not be generated. A retry would fail too, so this does not block publishing the
    * result.
    */
-  lacks(name: string, reason: string): void {
+  recordFailure(name: string, reason: string): void {
     this.missing.set(reason, [...new Set([...(this.missing.get(reason) ?? []), name])]);
   }
 
@@ -119,7 +119,7 @@ export class ResultFolder {
    * @throws DataError listing the files that failed
    */
   finish(complete: boolean): readonly string[] {
-    const keeps = this.place !== this.folder && !(complete && this.isWhole);
+    const keeps = this.place !== this.folder && !(complete && this.allWritten);
     if (keeps) this.leave();
     else {
       if (this.place !== this.folder) this.publish();

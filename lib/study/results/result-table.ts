@@ -101,18 +101,18 @@ export class TextTable {
 
 /** Renders a summary above its supporting table, as both text and HTML. */
 export const withTable = (
-  answer: string,
+  summary: string,
   table: TextTable,
 ): { readonly text: string; readonly html: string } => ({
-  text: `${answer}\n\n${table}`,
-  html: `${answer
+  text: `${summary}\n\n${table}`,
+  html: `${summary
     .split("\n")
     .map((line) => `<p>${escapeHtml(line)}</p>`)
     .join("\n")}\n${table.html()}`,
 });
 
 /** Display units for each dimension with their SI factors, largest first. */
-const LADDERS: { readonly [D in Dimension]: readonly (readonly [string, number])[] } = {
+const DISPLAY_UNITS: { readonly [D in Dimension]: readonly (readonly [string, number])[] } = {
   time: [
     ["s", 1],
     ["ms", 1e-3],
@@ -144,11 +144,11 @@ export interface ColumnUnit {
 
 /** Chooses the largest unit in which the median of a column's nonzero magnitudes is at least 1. */
 export function columnUnit(dimension: Dimension, values: readonly number[]): ColumnUnit {
-  const ladder = LADDERS[dimension];
+  const ladder = DISPLAY_UNITS[dimension];
   const sizes = values.map(Math.abs).filter((value) => value > 0);
   sizes.sort((a, b) => a - b);
-  const middle = sizes[Math.floor(sizes.length / 2)] ?? 0;
-  const [unit, factor] = ladder.find(([, size]) => middle >= size) ?? ladder[ladder.length - 1];
+  const median = sizes[Math.floor(sizes.length / 2)] ?? 0;
+  const [unit, factor] = ladder.find(([, size]) => median >= size) ?? ladder[ladder.length - 1];
   return { unit, factor };
 }
 
@@ -174,17 +174,17 @@ export function plusMinus(mean: number, halfWidth: number, { factor }: ColumnUni
   // Treat floating-point noise as zero width. For example, a saturated link is 100% busy in every run.
   if (half <= 1e-9 * Math.abs(value)) return `${digits(value, 5)} ± 0`;
   // Show two significant digits of the half-width, but at most six of the value.
-  const least = 5 - Math.floor(Math.log10(Math.max(Math.abs(value), half)));
-  const place = Math.min(12, Math.max(0, Math.min(1 - Math.floor(Math.log10(half)), least)));
-  const shown = half.toFixed(place);
-  return `${value.toFixed(place)} ± ${Number(shown) === 0 ? digits(half, 1) : shown}`;
+  const maxDecimals = 5 - Math.floor(Math.log10(Math.max(Math.abs(value), half)));
+  const decimals = Math.min(12, Math.max(0, Math.min(1 - Math.floor(Math.log10(half)), maxDecimals)));
+  const shown = half.toFixed(decimals);
+  return `${value.toFixed(decimals)} ± ${Number(shown) === 0 ? digits(half, 1) : shown}`;
 }
 
 /**
  * Maximum distance between an interval's midpoint and its estimate for the ± notation, relative to the
  * half-width.
  */
-const LOPSIDED = 0.1;
+const MAX_ASYMMETRY = 0.1;
 
 /**
  * Formats an estimate with its confidence interval in one of these forms:
@@ -208,7 +208,8 @@ export function intervalText(
   }
   if (isShare && mean === 1 && high === 1 && low < 1)
     return `all; at least ${digits(100 - Number(roundedUp(100 * (1 - low))), 12)} %`;
-  if (Math.abs(low + high - 2 * mean) <= 2 * LOPSIDED * halfWidth) return plusMinus(mean, halfWidth, unit);
+  if (Math.abs(low + high - 2 * mean) <= 2 * MAX_ASYMMETRY * halfWidth)
+    return plusMinus(mean, halfWidth, unit);
   const [value, from, to] = [mean, low, high].map((end) => digits(end / unit.factor, 3));
   return `${value} (${from} to ${to})`;
 }

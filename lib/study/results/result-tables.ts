@@ -53,7 +53,7 @@ interface Column extends TableColumn {
   readonly cells: readonly string[];
 }
 
-const NOTHING = "";
+const EMPTY = "";
 const PERCENT: ColumnUnit = { unit: "%", factor: 0.01 };
 
 /** Returns the names of the swept parameters, in sweep order. */
@@ -82,7 +82,7 @@ function parameterColumns(result: StudyResult, rows: readonly { readonly point: 
     const dimension = result.study.unitOf(name);
     const unit = columnUnit(dimension, numbers);
     const text = (value: PointValue | undefined): string =>
-      typeof value === "number" ? parameterText(value, dimension, unit) : String(value ?? NOTHING);
+      typeof value === "number" ? parameterText(value, dimension, unit) : String(value ?? EMPTY);
     const mixed = numbers.length === 0 || dimension === "size" || dimension === "bandwidth";
     return {
       heading: mixed ? name : headed(name, unit),
@@ -104,8 +104,8 @@ function parameterText(value: number, dimension: Dimension, unit: ColumnUnit): s
  * Returns the metrics to show. The default is the study's main metrics, plus p99 and throughput if no model
  * is compared.
  */
-function shownMeasures(result: StudyResult, asked: readonly string[] | undefined): MeasureReference[] {
-  if (asked !== undefined) return asked.map((text) => readMeasure("study: table", text));
+function shownMeasures(result: StudyResult, requested: readonly string[] | undefined): MeasureReference[] {
+  if (requested !== undefined) return requested.map((text) => readMeasure("study: table", text));
   const main = result.facts.measures.map(referenceText);
   if (result.study.compared.length > 0) return [...result.facts.measures];
   const { measure } = result.mainMeasure;
@@ -116,10 +116,10 @@ function shownMeasures(result: StudyResult, asked: readonly string[] | undefined
 }
 
 /** Builds the main table: each point's estimates, with each model's prediction, error, and verdict. */
-export function resultTable(result: StudyResult, asked?: readonly string[], first?: number): TextTable {
+export function resultTable(result: StudyResult, requested?: readonly string[], first?: number): TextTable {
   const rows = first === undefined ? result.rows : result.rows.slice(0, first);
   if (rows.length === 0) throw new UsageError("study: table needs at least 1 finished point, got 0");
-  const references = shownMeasures(result, asked);
+  const references = shownMeasures(result, requested);
   const firstLatency = references.find(({ measure }) => (LATENCY_NAMES as string[]).includes(measure));
   const columns = [
     ...parameterColumns(result, rows),
@@ -144,9 +144,9 @@ function titleOf({ measure, statistic }: MeasureReference, rows: readonly StudyR
  * reached the condition. Otherwise, it is the row's state, or empty if the row is steady and just did not
  * measure the metric.
  */
-function unknownText({ state, measures }: StudyRow, { measure }: MeasureReference): string {
+function missingEstimateText({ state, measures }: StudyRow, { measure }: MeasureReference): string {
   const never = readMomentName(measure) === undefined ? null : measures[neverName(measure)];
-  if (never == null || never.mean === 0) return hasMeans(state) ? NOTHING : state;
+  if (never == null || never.mean === 0) return hasMeans(state) ? EMPTY : state;
   const [mean, low, high] = [never.mean, never.low, never.high].map((share) => digits(100 * share, 2));
   return `never in ${mean} % (${low} to ${high} %)`;
 }
@@ -159,7 +159,7 @@ function shareColumns(rows: readonly StudyRow[]): Column[] {
   return SHARE_NAMES.flatMap((name): Column[] => {
     if (rows.every((row) => !row.measures[name]?.mean)) return [];
     const cells = rows.map(({ measures: { [name]: share } }) =>
-      share == null ? NOTHING : intervalText(share, PERCENT, true),
+      share == null ? EMPTY : intervalText(share, PERCENT, true),
     );
     return [{ heading: headed(SHARE_HEADINGS[name], PERCENT), cells }];
   });
@@ -186,13 +186,15 @@ function measureColumns(
   const simulatedColumn: Column = {
     heading: headed(titleOf(reference, rows), unit),
     cells: simulated.map((e, i) =>
-      e === undefined ? unknownText(rows[i], reference) : estimateText(e, reference, unit, protocolsOf(rows)),
+      e === undefined
+        ? missingEstimateText(rows[i], reference)
+        : estimateText(e, reference, unit, protocolsOf(rows)),
     ),
   };
   const compared = models.filter((model) => rows.some((row) => found(row, model) !== undefined));
   const columnsOf = (heading: string, list: readonly (Comparison | undefined)[], none: string): Column[] => [
     { heading, cells: list.map((c) => predictionText(c, unit)) },
-    { heading: "error", cells: list.map((c) => (c?.error == null ? NOTHING : signedPercent(c.error))) },
+    { heading: "error", cells: list.map((c) => (c?.error == null ? EMPTY : signedPercent(c.error))) },
     { heading: "verdict", align: "left", cells: list.map((c) => c?.verdict ?? none) },
   ];
   const applying = rows.map((row) => row.comparisons.filter((c) => c.measure === text && c.verdict !== null));
@@ -200,7 +202,7 @@ function measureColumns(
   const modelColumns: Column[] =
     compared.length > 1 && applying.every(({ length }) => length <= 1)
       ? [
-          { heading: "model", align: "left", cells: applying.map(([c]) => c?.model ?? NOTHING) },
+          { heading: "model", align: "left", cells: applying.map(([c]) => c?.model ?? EMPTY) },
           ...columnsOf(
             "predicted",
             applying.map(([c]) => c),
@@ -229,18 +231,18 @@ const estimateText = (
     : plusMinus(estimate.mean, estimate.halfWidth, unit);
 
 function predictionText(comparison: Comparison | undefined, unit: ColumnUnit): string {
-  if (comparison === undefined) return NOTHING;
+  if (comparison === undefined) return EMPTY;
   if (comparison.unstable !== null) return "unstable";
-  return comparison.prediction === null ? NOTHING : digits(comparison.prediction / unit.factor);
+  return comparison.prediction === null ? EMPTY : digits(comparison.prediction / unit.factor);
 }
 
 /** Returns the state column, or null if every point is steady and reached its precision. */
 function stateColumn(rows: readonly StudyRow[]): Column | null {
   const cells = rows.map((row) => {
     if (row.state !== "steady") return row.state;
-    return row.precisionReached ? NOTHING : "precision not reached";
+    return row.precisionReached ? EMPTY : "precision not reached";
   });
-  return cells.every((cell) => cell === NOTHING) ? null : { heading: "state", align: "left", cells };
+  return cells.every((cell) => cell === EMPTY) ? null : { heading: "state", align: "left", cells };
 }
 
 function range(values: readonly number[]): string {
@@ -295,13 +297,13 @@ export function notesOf(result: StudyResult, shown?: string): string[] {
   }
   if (rows.some((row) => row.unanswered + row.refused > 0))
     notes.push("latencies are of answered requests only");
-  notes.push(...neverNotes(rows), ...faultNotes(rows), ...unsafeNotes(rows));
+  notes.push(...censoringNotes(rows), ...faultNotes(rows), ...unsafeNotes(rows));
   if (!facts.complete) notes.push(`stopped: ${rows.length} of ${facts.points} points are finished`);
   return notes;
 }
 
 /** Returns a note for each recovery condition that some runs did not reach. */
-function neverNotes(rows: readonly StudyRow[]): string[] {
+function censoringNotes(rows: readonly StudyRow[]): string[] {
   const names = new Set(rows.flatMap(({ measures }) => Object.keys(measures)));
   const censored = [...names].filter(
     (name) => readMomentName(name)?.never && rows.some(({ measures }) => (measures[name]?.mean ?? 0) > 0),
@@ -322,7 +324,7 @@ export function comparisonTable(result: StudyResult): TextTable {
   const references = lines.map(({ comparison }) => readMeasure("study", comparison.measure));
   const quantity = (value: number | null | undefined, i: number): string =>
     value == null
-      ? NOTHING
+      ? EMPTY
       : formatQuantity(value, measureInfo(references[i].measure, protocolsOf(rows)).dimension);
   const simulated = lines.map(({ row }, i) => simulatedAt(row, references[i]));
   const columns: Column[] = [
@@ -345,7 +347,7 @@ export function comparisonTable(result: StudyResult): TextTable {
     },
     {
       heading: "error",
-      cells: lines.map(({ comparison: c }) => (c.error === null ? NOTHING : signedPercent(c.error))),
+      cells: lines.map(({ comparison: c }) => (c.error === null ? EMPTY : signedPercent(c.error))),
     },
     { heading: "verdict", align: "left", cells: lines.map((l) => l.comparison.verdict ?? "does not apply") },
     {
@@ -381,7 +383,7 @@ export function attributionTable(result: StudyResult): TextTable {
       heading: headed(part, unit),
       cells: rows.map((row) => {
         const time = row.attribution?.parts[part];
-        return time === undefined ? NOTHING : plusMinus(time.mean, time.halfWidth, unit);
+        return time === undefined ? EMPTY : plusMinus(time.mean, time.halfWidth, unit);
       }),
     })),
   ];
@@ -394,7 +396,7 @@ export function kneeTable(result: StudyResult, knees: readonly KneeRow[]): TextT
   const [first] = knees;
   const dimension = result.study.unitOf(first.parameter);
   const quantity = (value: number | null): string =>
-    value === null ? NOTHING : formatQuantity(value, dimension);
+    value === null ? EMPTY : formatQuantity(value, dimension);
   const models = [...new Set(knees.flatMap((knee) => knee.modelled.map((m) => m.model)))];
   const sides = new Set(knees.map(({ side }) => side));
   const [meets, misses] =
@@ -413,10 +415,10 @@ export function kneeTable(result: StudyResult, knees: readonly KneeRow[]): TextT
       heading: model,
       cells: knees.map((knee) => {
         const found = knee.modelled.find((m) => m.model === model);
-        return quantity(found?.value ?? null) || (found?.note ?? NOTHING);
+        return quantity(found?.value ?? null) || (found?.note ?? EMPTY);
       }),
     })),
-    { heading: "note", align: "left", cells: knees.map((knee) => knee.simulated.note ?? NOTHING) },
+    { heading: "note", align: "left", cells: knees.map((knee) => knee.simulated.note ?? EMPTY) },
   ];
   return new TextTable(
     columns,

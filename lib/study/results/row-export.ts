@@ -34,7 +34,7 @@ export async function writeTables(
 }
 
 /** Prints a one-line summary of an export. Notebooks skip it, because they display the return value. */
-export function sayWhere(folder: string, files: readonly string[]): void {
+export function printExportSummary(folder: string, files: readonly string[]): void {
   if ("__tslab__" in globalThis) return;
   const page = files.find((file) => file.endsWith("report.html"));
   const count = `${files.length} ${files.length === 1 ? "file" : "files"}`;
@@ -82,7 +82,7 @@ export async function exportRows(
     const provenance = provenanceOf({ ...facts, complete: true }, cases);
     await into.write(PROVENANCE, () => jsonText(provenance));
     const files = into.finish(true);
-    if (onFile === undefined) sayWhere(folder, files);
+    if (onFile === undefined) printExportSummary(folder, files);
     return { folder, files, skipped: [] };
   } catch (error) {
     if (options.signal?.aborted) into.leave();

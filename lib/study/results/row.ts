@@ -95,12 +95,12 @@ export function makeRow(
 ): StudyRow {
   const { plan, replications, diagnosis, warmUp } = outcome;
   const { state, reason, warnings, bottleneck, unfinished } = diagnosis;
-  const answered = replications.length >= 2 && replications.every((r) => r.ok > 0);
-  const asked = hasClients(plan.workload);
-  const measured = answered ? estimate(replications, settings.quantiles, settings.level) : null;
+  const hasSuccesses = replications.length >= 2 && replications.every((r) => r.ok > 0);
+  const hasWorkload = hasClients(plan.workload);
+  const measured = hasSuccesses ? estimate(replications, settings.quantiles, settings.level) : null;
   const estimates = measured
     ? adjusted(measured, outcome, settings.level)
-    : asked
+    : hasWorkload
       ? null
       : (estimateOwn(replications, settings.quantiles, settings.level) as Estimates);
   const steady = hasMeans(state) && estimates !== null;
@@ -120,7 +120,7 @@ export function makeRow(
     unfinished,
     measures: { ...measures, ...Object.fromEntries(growing.map((name) => [name, null])) },
     transient:
-      steady || !answered || estimates === null
+      steady || !hasSuccesses || estimates === null
         ? null
         : {
             commitLatency: estimates.commitLatency,
@@ -136,7 +136,7 @@ export function makeRow(
             clientLatency: intervalOnly(measured.clientLatency),
           },
         }),
-    operations: asked ? plan.operations : 0,
+    operations: hasWorkload ? plan.operations : 0,
     warmUp,
     precisionReached: outcome.precisionReached,
     ended: { ok: sum("ok"), failed: sum("failed"), unknown: sum("unknown") },

@@ -37,7 +37,7 @@ export function reportSchedule(
   const plain = campaignSystem(protocol, options.nodes, options.settings);
   let undecided = false;
   const { system, workload, run, violation, progressed } = runSchedule(
-    steps.listening(protocol),
+    steps.instrument(protocol),
     plain,
     seed,
     rowsJudge(protocol, plain.settings, options.semantics, (isDecided) => {
@@ -55,7 +55,7 @@ export function reportSchedule(
     seed,
     hash: steps.with(violation),
     faults: (system.faults ?? []).map(faultText),
-    clients: clientWords(workload),
+    clients: describeClients(workload),
     violation,
     undecided: violation === null && undecided,
     unserved: violation !== null || progressed ? [] : clients.filter((client) => !served.has(client)),
@@ -69,18 +69,18 @@ export function reportSchedule(
 class StepHash {
   private hash = 0x811c9dc5;
 
-  listening(protocol: AnyProtocol): AnyProtocol {
+  instrument(protocol: AnyProtocol): AnyProtocol {
     type Handler = (node: unknown, ...rest: unknown[]) => void;
     /**
      * Wraps each handler so that its calls are hashed. The context is the argument at `contextIndex`, not
      * counting the node.
      */
-    const heard = (handlers: object, others: number): Record<string, Handler> =>
+    const wrap = (handlers: object, contextIndex: number): Record<string, Handler> =>
       Object.fromEntries(
         Object.entries(handlers as Record<string, Handler>).map(([name, handler]) => [
           name,
           (node, ...rest) => {
-            const context = rest[others] as { readonly self: number; localTime(): number };
+            const context = rest[contextIndex] as { readonly self: number; localTime(): number };
             this.add(`${context.self} ${name} ${context.localTime()}\n`);
             handler(node, ...rest);
           },
@@ -88,9 +88,9 @@ class StepHash {
       );
     return {
       ...protocol,
-      messages: heard(protocol.messages, 2) as AnyProtocol["messages"],
-      timers: heard(protocol.timers, 0) as AnyProtocol["timers"],
-      request: heard({ request: protocol.request }, 1).request as AnyProtocol["request"],
+      messages: wrap(protocol.messages, 2) as AnyProtocol["messages"],
+      timers: wrap(protocol.timers, 0) as AnyProtocol["timers"],
+      request: wrap({ request: protocol.request }, 1).request as AnyProtocol["request"],
     };
   }
 
@@ -105,7 +105,7 @@ class StepHash {
   }
 }
 
-function clientWords(load: WorkloadSpec): string[] {
+function describeClients(load: WorkloadSpec): string[] {
   const { arrivals, clients, reads, keys, timeout, retry } = load;
   const rate = arrivals.process === "poisson" ? `${arrivals.rate} operations a second, ` : "";
   return [

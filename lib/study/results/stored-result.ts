@@ -123,7 +123,7 @@ function studyOf(stored: Stored): Study<StudyRow["point"]> {
       output,
       { tex: output, dimension: "one", meaning: output },
     ]);
-    const standIn: ComparableModel = {
+    const stub: ComparableModel = {
       id: model,
       title,
       outputs: Object.fromEntries(outputs),
@@ -133,7 +133,7 @@ function studyOf(stored: Stored): Study<StudyRow["point"]> {
       measure,
       { output, tolerance: tolerances[measure] },
     ]);
-    made = made.compareWith(standIn, { tolerance, map: Object.fromEntries(predicted), inputs: () => ({}) });
+    made = made.compareWith(stub, { tolerance, map: Object.fromEntries(predicted), inputs: () => ({}) });
   }
   return made;
 }
@@ -151,7 +151,7 @@ function unitsOf({ units, rows }: Stored): Record<string, Dimension> {
 
 /** Rejects a `columns.json` in a newer format, because exporting to the same folder would overwrite it. */
 function checkColumns(path: string): void {
-  const columns = optional(path) as readonly Record<string, unknown>[] | undefined;
+  const columns = readOptionalJson(path) as readonly Record<string, unknown>[] | undefined;
   if (columns !== undefined && !Array.isArray(columns))
     throw new DataError(`${path}:1: must be a list of columns, got ${show(columns)}`);
   readFormat(path, "columns", columns?.[0]?.["format"]);
@@ -162,7 +162,9 @@ function provenanceOf(folder: string): {
   readonly started: string;
   readonly ended: string;
 } {
-  const stored = optional(join(folder, "provenance.json")) as Partial<Record<string, unknown>> | undefined;
+  const stored = readOptionalJson(join(folder, "provenance.json")) as
+    | Partial<Record<string, unknown>>
+    | undefined;
   const time = (value: unknown): string => (typeof value === "string" ? value : new Date(0).toISOString());
   return {
     workers: Number(stored?.["workers"] ?? 1),
@@ -172,7 +174,7 @@ function provenanceOf(folder: string): {
 }
 
 /** Reads a JSON file, or returns undefined if it does not exist. */
-function optional(path: string): unknown {
+function readOptionalJson(path: string): unknown {
   try {
     return readJsonFile(path);
   } catch (error) {

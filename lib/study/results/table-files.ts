@@ -2,13 +2,13 @@
 import type { ColumnSource } from "hyparquet-writer";
 import { DomainError, show } from "../../core/errors.ts";
 import { protolabVersion } from "../version.ts";
-import { type CellValue, type DataColumn, partsOf } from "./columns.ts";
+import { type CellValue, type DataColumn, rowBatches } from "./columns.ts";
 
 /**
  * Prefixes an apostrophe to strings that a spreadsheet would execute as formulas, such as `=1+2` or
  * `@SUM(A1)`. See OWASP, "CSV Injection".
  */
-function unlikeFormula(text: string): string {
+function escapeFormula(text: string): string {
   return /^[=+\-@\t\r]./s.test(text) && !Number.isFinite(Number(text)) ? `'${text}` : text;
 }
 
@@ -17,7 +17,7 @@ function csvField(value: CellValue): string {
   // Preserve negative zero, which `String` would print as "0".
   if (typeof value === "number") return Object.is(value, -0) ? "-0" : String(value);
   if (typeof value === "boolean") return String(value);
-  const text = unlikeFormula(value);
+  const text = escapeFormula(value);
   return text === "" || /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
@@ -30,12 +30,12 @@ export function csvText(columns: readonly DataColumn[]): string {
 }
 
 /** Approximate number of characters per chunk of a large file. Small chunks are garbage-collected quickly. */
-const PART = 1 << 16;
+const CHUNK_LENGTH = 1 << 16;
 
 /** Like `csvText`, but yields the output in chunks. */
 export function* csvParts(columns: readonly DataColumn[]): Generator<string> {
   yield `${columns.map((column) => csvField(column.name)).join(",")}\r\n`;
-  for (const [, cells] of partsOf(columns)) {
+  for (const [, cells] of rowBatches(columns)) {
     let part = "";
     for (let row = 0; row < cells[0].length; row++)
       part += `${cells.map((column) => csvField(column[row])).join(",")}\r\n`;
@@ -115,7 +115,7 @@ export function* jsonParts(head: object, name: string, list: readonly unknown[])
   let part = "";
   for (const [i, item] of list.entries()) {
     part += `${i === 0 ? "" : ","}\n  ${jsonText(item).trimEnd().replaceAll("\n", "\n  ")}`;
-    if (part.length < PART) continue;
+    if (part.length < CHUNK_LENGTH) continue;
     yield part;
     part = "";
   }
