@@ -10,7 +10,9 @@ import { DomainError, show } from "../core/errors.ts";
  */
 export function claim(text: string, holds: boolean): void {
   if (typeof text !== "string" || text.trim() === "")
-    throw new DomainError(`claim: text must say what is claimed, got ${show(text)}`);
+    throw new DomainError(
+      `claim: text must be a non-empty string that describes the claim, got ${show(text)}`,
+    );
   if (typeof holds !== "boolean")
     throw new DomainError(`claim: ${show(text)} must be true or false, got ${show(holds)}`);
   if (!holds) throw new DomainError(`claim: ${show(text)} must hold, got false`);

@@ -10,7 +10,7 @@ after(() => {
   for (const folder of folders) rmSync(folder, { recursive: true, force: true });
 });
 
-test("a folder's own repository answers, also inside a hook of another one", () => {
+test("Git uses the folder's own repository even if GIT_DIR points to another one", () => {
   const [here, elsewhere] = folders;
   for (const folder of folders) askGit(folder, "init", "--quiet");
   const top = askGit(here, "rev-parse", "--absolute-git-dir");

@@ -83,10 +83,12 @@ function unusedResourceMessage(part: keyof Replication["used"], { system, nodes,
   const { network, protocol } = system;
   const where = pointText(point);
   if (part === "disk")
-    return `study: the disk changes nothing: ${protocol} writes nothing; leave it out${where}`;
+    return `study: the disk has no effect because ${protocol} never writes to it; remove it${where}`;
   const side = network.egress === network.ingress ? "" : `${part} `;
   const why =
-    nodes === 1 ? "one node has no other to send to" : `${protocol} sends nothing between its nodes here`;
+    nodes === 1
+      ? "there is only one node"
+      : `${protocol} sends no messages between nodes in this configuration`;
   const width = formatQuantity(network[part] ?? 0, "bandwidth");
-  return `study: ${side}bandwidth ${width} changes nothing: ${why}; leave it out${where}`;
+  return `study: ${side}bandwidth ${width} has no effect because ${why}; remove it${where}`;
 }

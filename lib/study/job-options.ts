@@ -80,6 +80,6 @@ export const readOn = (where: string, { on = THREADS }: Pick<JobOptions, "on">):
 export function readJournal(where: string, { journal }: Pick<JobOptions, "journal">): string | null {
   if (journal === undefined) return null;
   if (typeof journal !== "string" || journal === "")
-    throw new DomainError(`${where}: journal must be the path of a file, got ${show(journal)}`);
+    throw new DomainError(`${where}: journal must be a file path, got ${show(journal)}`);
   return journal;
 }

@@ -55,8 +55,11 @@ export async function runJob<G extends JobTask, Value>(
   const names = task.system === undefined || variant !== null ? [] : [task.system.protocol];
   const { codes, portable } = await protocolCodes(where, names, { journal, warn });
   if (variant !== null && journal !== null)
-    throw new UsageError(`${where}: journal needs a protocol by its name, got a variant of ${variant}`);
-  if (variant !== null) warn(`${where}: ${variant} runs on this thread alone: it is given by value`);
+    throw new UsageError(
+      `${where}: journal needs a protocol that is given by name, got a variant of ${variant}`,
+    );
+  if (variant !== null)
+    warn(`${where}: ${variant} runs on a single thread because it was passed as an object, not by name`);
   const mustRunLocally = variant !== null || !portable;
   const need = { work, on, workers, isShort: false, journal, warn };
   const backend = await openPlace(need, mustRunLocally ? inThisThread : null);

@@ -50,5 +50,5 @@ function simulatedText(
   if (meets === null)
     return value === null ? "undecided at the values tried" : `about ${number(value)}${more}`;
   if (value === null) return `${number(meets)}, perhaps ${side === "from" ? "less" : "more"}`;
-  return `${about}${side === "from" ? "with" : "up to"} ${number(meets)}`;
+  return `${about}${side === "from" ? "met from" : "met up to"} ${number(meets)}`;
 }

@@ -1,4 +1,4 @@
-/** What could never end, or never fit, is refused at once with the limit; what is long can be stopped. */
+/** Studies that are too large are rejected up front, and long ones can be canceled. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { linspace } from "../core/units.ts";
@@ -9,11 +9,11 @@ import { type Study, study } from "./study.ts";
 const load: Study = study({ system: server(), workload: (p) => workload.poisson(p.rate) });
 const run = { seed: 1, workers: 1, progress: false } as const;
 
-test("loads, lengths and grids beyond all limits are refused before the work", async () => {
+test("oversized workloads, runs, and grids are rejected before any simulation", async () => {
   const system = raftSystem();
   await assert.rejects(study({ system, workload: workload.poisson(1e300) }).run(run), {
     message:
-      /^study: a replication must be <= 200000000 operations with its warm-up, got [\d.]+e\+29\d for 1e\+300 1\/s over round trips of 1 ms; operations and warmUp state its length$/,
+      /^study: a run must have <= 200000000 operations including its warm-up, got [\d.]+e\+29\d for 1e\+300 1\/s with round trips of 1 ms; set operations and warmUp to shorten it$/,
   });
   await assert.rejects(
     load.sweep({ rate: [100] }).run({ ...run, warmUp: { rule: "fixed", operations: 1e15 } }),
@@ -28,7 +28,7 @@ test("loads, lengths and grids beyond all limits are refused before the work", a
   await assert.rejects(load.sweep({ rate: rates }).run(run), /grid must be <= 1000000 points, got 3000000 /);
 });
 
-test("a study of a million points can be stopped while it is planned", async () => {
+test("a study with a million points can be canceled during planning", async () => {
   const stop = new AbortController();
   setTimeout(() => stop.abort(), 100);
   let planned = 0;
@@ -42,5 +42,5 @@ test("a study of a million points can be stopped while it is planned", async () 
   const million = counting.sweep({ rate: linspace(1, 2, 1000) }).zip({ payload: linspace(1, 1000, 1000) });
   const result = await million.run({ ...run, signal: stop.signal });
   assert.deepEqual([result.complete, result.rows.length, result.facts.points], [false, 0, 1_000_000]);
-  assert.ok(planned < 1_000_000, "it hears the signal between two points");
+  assert.ok(planned < 1_000_000, "planning checks the signal between points");
 });

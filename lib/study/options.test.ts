@@ -10,10 +10,10 @@ const bad = (options: unknown): (() => unknown) => {
   return () => readRunOptions(options as RunOptions);
 };
 
-test("every option outside its domain is refused in one grammar", () => {
+test("invalid options are rejected with consistent messages", () => {
   const cases: [unknown, string, string][] = [
     [undefined, "UsageError", "study: run needs options with a seed, got undefined"],
-    [{}, "UsageError", "study: seed is missing (a whole number from 0 to 2^53 - 1)"],
+    [{}, "UsageError", "study: seed is missing (an integer from 0 to 2^53 - 1)"],
     [{ seed: -1 }, "DomainError", "study: seed must be an integer >= 0 and <= 9007199254740991, got -1"],
     [{ seed: 0.5 }, "DomainError", "study: seed must be an integer >= 0 and <= 9007199254740991, got 0.5"],
     [
@@ -86,7 +86,7 @@ test("every option outside its domain is refused in one grammar", () => {
       "DomainError",
       'study: throughput has one number per run and no "p99"',
     ],
-    [{ seed: 7, measure: [] }, "DomainError", "study: measure must name at least 1 measure, got []"],
+    [{ seed: 7, measure: [] }, "DomainError", "study: measure must name at least 1 metric, got []"],
     [{ seed: 7, maxEvents: 0 }, "DomainError", "study: maxEvents must be an integer >= 1, got 0"],
   ];
   for (const [options, name, message] of cases) assert.throws(bad(options), { name, message });
@@ -97,7 +97,7 @@ test("every option outside its domain is refused in one grammar", () => {
   assert.throws(bad(JSON.parse('{"seed": 7, "__proto__": {}}')), { message: /unknown option "__proto__"/ });
 });
 
-test("defaults are filled in, and quantiles that a run is too short for are left out", () => {
+test("defaults are filled in, omitting quantiles that need longer runs", () => {
   const { precision, level, minReplications, maxReplications, quantiles } = readRunOptions({ seed: 1 });
   assert.deepEqual(
     { precision, level, minReplications, maxReplications },
@@ -112,19 +112,19 @@ test("defaults are filled in, and quantiles that a run is too short for are left
   assert.deepEqual(readRunOptions({ seed: 1, operations: 100 }).quantiles, [0.5, 0.9]);
 });
 
-test("minRuns and maxRuns are other names of minReplications and maxReplications, and not given twice", () => {
+test("minRuns and maxRuns alias minReplications and maxReplications, and an option cannot be given under both names", () => {
   const usual = readRunOptions({ seed: 1, minRuns: 7, maxRuns: 9 });
   assert.deepEqual(usual, readRunOptions({ seed: 1, minReplications: 7, maxReplications: 9 }));
   assert.deepEqual([usual.minReplications, usual.maxReplications], [7, 9]);
   assert.throws(bad({ seed: 1, minRuns: 7, minReplications: 7 }), {
-    message: "study: minRuns must be given without minReplications, its other name, got both",
+    message: "study: minRuns and minReplications are aliases, so only one may be given, got both",
   });
   assert.throws(bad({ seed: 1, minRuns: 9, maxReplications: 7 }), {
     message: "study: minRuns 9 must be <= maxReplications 7",
   });
 });
 
-test("measures may have tolerances of their own: verdicts, tables and JSON go by them", async () => {
+test("per-metric tolerances apply to verdicts, tables, and JSON", async () => {
   const result = await study({ system: server(), workload: workload.poisson(500) })
     .compareWith(mm1, {
       tolerance: 0.2,
@@ -134,15 +134,15 @@ test("measures may have tolerances of their own: verdicts, tables and JSON go by
     .run({ seed: 1, operations: 2000, minReplications: 5, maxReplications: 5, workers: 1, progress: false });
   const [loose, strict] = result.rows[0].comparisons;
   assert.equal(loose.verdict, "agrees");
-  assert.notEqual(strict.verdict, "agrees", "nothing lies within no tolerance");
-  assert.match(result.table().toString(), /mm1: tolerance 20 %, of clientLatency 0 %$/m);
+  assert.notEqual(strict.verdict, "agrees", "a tolerance of zero cannot be met");
+  assert.match(result.table().toString(), /mm1: tolerance 20%, 0% for clientLatency$/m);
   assert.deepEqual(JSON.parse(JSON.stringify(result)).compared[0].tolerances, {
     commitLatency: 0.2,
     clientLatency: 0,
   });
 });
 
-test("a comparison must be stated in full", () => {
+test("compareWith rejects incomplete or invalid options", () => {
   const base = study({ system: server(), workload: workload.poisson(10) });
   const inputs = () => ({ arrivalRate: 10, serviceTime: 0.001 });
   const map = { clientLatency: "responseTime" };
@@ -210,13 +210,13 @@ test("a comparison must be stated in full", () => {
     [
       () => mm1Study([1]).compareWith(mm1, { tolerance: 0.05, map, inputs }),
       "UsageError",
-      "study: compareWith mm1 must be stated once, got it twice",
+      "study: compareWith must be called only once per model, got mm1 twice",
     ],
   ];
   for (const [call, name, message] of cases) assert.throws(call, { name, message });
 });
 
-test("a study needs a system and a load", () => {
+test("a study rejects a missing system, an invalid workload, and unknown fields", () => {
   assert.throws(() => study({} as never), {
     name: "UsageError",
     message: "study: system must be given, got undefined",

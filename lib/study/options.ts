@@ -220,7 +220,7 @@ export function readRunOptions(given: RunOptions): RunSettings {
     throw new UsageError(`${WHERE}: run needs options with a seed, got ${show(given)}`);
   refuseMisplaced(WHERE, "option", given, KEYS);
   if (given.seed === undefined)
-    throw new UsageError(`${WHERE}: seed is missing (a whole number from 0 to 2^53 - 1)`);
+    throw new UsageError(`${WHERE}: seed is missing (an integer from 0 to 2^53 - 1)`);
   checkListeners(WHERE, given);
   const { minReplications, maxReplications } = readRuns(given);
   const operations =
@@ -271,7 +271,7 @@ function readRuns(given: RunOptions): Pick<RunSettings, "minReplications" | "max
 function usedOptionName<K extends keyof RunOptions>(given: RunOptions, usual: K, other: K): K {
   if (given[other] === undefined) return usual;
   if (given[usual] === undefined) return other;
-  throw new UsageError(`${WHERE}: ${usual} must be given without ${other}, its other name, got both`);
+  throw new UsageError(`${WHERE}: ${usual} and ${other} are aliases, so only one may be given, got both`);
 }
 
 /**
@@ -331,7 +331,7 @@ function readQuantiles(given: readonly number[] | undefined, operations: number 
 function readMeasures(given: RunOptions): MeasureReference[] {
   const texts = typeof given.measure === "string" ? [given.measure] : given.measure;
   if (!Array.isArray(texts) || texts.length === 0)
-    throw new DomainError(`${WHERE}: measure must name at least 1 measure, got ${show(given.measure)}`);
+    throw new DomainError(`${WHERE}: measure must name at least 1 metric, got ${show(given.measure)}`);
   return texts.map((text: unknown) => readMeasure(WHERE, text));
 }
 

@@ -1,4 +1,4 @@
-/** A study whose own functions slip: the first refusal itself, with the point at which it came. */
+/** Errors in a study's user-supplied functions are reported with the point at which they occurred. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../core/faults.ts";
@@ -24,7 +24,7 @@ const thrown = (value: unknown) => (): never => {
   throw value;
 };
 
-test("the first refusal is the one that is shown, with its point", async () => {
+test("the first error is reported with its point", async () => {
   const cases: readonly (readonly [Study, string])[] = [
     [
       swept({ workload: () => workload.poisson(100, { payload: "100 KB" }) }),
@@ -32,45 +32,45 @@ test("the first refusal is the one that is shown, with its point", async () => {
     ],
     [
       swept({ system: () => none }),
-      'DomainError: study: system must be one such as raft({ network }), got undefined; does the function return it? (point {"nodes":3})',
+      'DomainError: study: system must be a value such as raft({ network }), got undefined; does the function return it? (point {"nodes":3})',
     ],
     [
       swept({ workload: (async () => poisson()) as never }),
-      'DomainError: study: workload must be one such as workload.poisson(100), got a promise (point {"nodes":3})',
+      'DomainError: study: workload must be a value such as workload.poisson(100), got a promise (point {"nodes":3})',
     ],
     [
       swept({ system: (p) => (p.nodes > 3 ? (none as { nodes: never }).nodes : raftSystem(3)) }),
-      "DomainError: study: system must give a value, but threw TypeError: Cannot read properties of undefined (reading 'nodes') (point {\"nodes\":5})",
+      "DomainError: study: system must return a value, but threw TypeError: Cannot read properties of undefined (reading 'nodes') (point {\"nodes\":5})",
     ],
     [
       swept({ system: thrown(undefined) }),
-      'DomainError: study: system must give a value, but threw undefined (point {"nodes":3})',
+      'DomainError: study: system must return a value, but threw undefined (point {"nodes":3})',
     ],
     [
       swept({}).filter(thrown(new Error("no such place"))),
-      'DomainError: study: filter must give a value, but threw no such place (point {"nodes":3})',
+      'DomainError: study: filter must return a value, but threw no such place (point {"nodes":3})',
     ],
     [
       swept({}).compareWith(
         { id: "own", title: "own", outputs: { commitLatency: none }, evaluate: none ?? (() => none) },
         { tolerance: 0.1, inputs: thrown(new TypeError("x is not a function")) },
       ),
-      'DomainError: study: inputs of own must give a value, but threw TypeError: x is not a function (point {"nodes":3})',
+      'DomainError: study: inputs of own must return a value, but threw TypeError: x is not a function (point {"nodes":3})',
     ],
   ];
   for (const [made, message] of cases) assert.equal(await refusalOf(made), message);
 });
 
-test("arguments of other kinds are refused by name", async () => {
+test("errors for arguments of the wrong type name the argument", async () => {
   const made = swept({});
   const refusals: readonly (readonly [() => unknown, string])[] = [
     [
       () => made.sweep(null as never),
-      "study: sweep needs lists by parameter such as { rate: [100, 200] }, got null",
+      "study: sweep needs a list of values for each parameter, such as { rate: [100, 200] }, got null",
     ],
     [
       () => made.zip([1] as never),
-      "study: zip needs lists by parameter such as { rate: [100, 200] }, got [1]",
+      "study: zip needs a list of values for each parameter, such as { rate: [100, 200] }, got [1]",
     ],
     [() => made.filter(5 as never), "study: filter needs a function such as (p) => p.rate < 200, got 5"],
     [() => made.run({ seed: 1, signal: 5 as never }), "study: signal must be an AbortSignal, got 5"],

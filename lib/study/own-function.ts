@@ -22,7 +22,7 @@ export function thrownAt(what: string, point: PointShape, error: unknown): Error
   if (Kind !== undefined) return new Kind(`${(error as Error).message}${pointText(point)}`, { cause: error });
   const { name, message } = error instanceof Error ? error : { name: "Error", message: show(error) };
   const description = name === "Error" ? message : `${name}: ${message}`;
-  return new DomainError(`study: ${what} must give a value, but threw ${description}${pointText(point)}`, {
+  return new DomainError(`study: ${what} must return a value, but threw ${description}${pointText(point)}`, {
     cause: error,
   });
 }
@@ -55,6 +55,6 @@ export function requireSpec<Spec extends object>(
   const got = typeof (given as { then?: unknown } | null)?.then === "function" ? "a promise" : show(given);
   const hint = given === undefined ? "; does the function return it?" : "";
   throw new DomainError(
-    `study: ${what} must be one such as ${example}, got ${got}${hint}${pointText(point)}`,
+    `study: ${what} must be a value such as ${example}, got ${got}${hint}${pointText(point)}`,
   );
 }

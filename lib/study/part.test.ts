@@ -1,4 +1,4 @@
-/** Parts of a study: together all points, each once, and no part with all of the highest loads. */
+/** The parts of a study cover every point exactly once, and share the highest loads. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { workload } from "../core/workloads.ts";
@@ -16,7 +16,7 @@ const OPTIONS = {
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 
-test("the rows of all parts are the rows of the whole, whatever their number", async () => {
+test("the parts' rows combine to the whole study's rows for any number of parts", async () => {
   const rates = mm1Study([100, 200, 300, 400, 500]);
   const whole = await rates.run(OPTIONS);
   for (const of of [1, 2, 7]) {
@@ -33,7 +33,7 @@ test("the rows of all parts are the rows of the whole, whatever their number", a
   }
 });
 
-test("as many parts as rates do not put the highest rate of every group into one", () => {
+test("the highest rates are spread over the parts even if there are as many parts as rates", () => {
   const rates = Array.from({ length: 8 }, (_, i) => 100 * (i + 1));
   const nodes = [3, 5, 7, 9];
   const points = nodes.flatMap((n) => rates.map((rate) => ({ nodes: n, rate })));
@@ -47,7 +47,7 @@ test("as many parts as rates do not put the highest rate of every group into one
   const hands = splitIntoParts(step.value, 8);
   assert.equal(new Set(hands.flat()).size, points.length);
   for (const hand of hands) {
-    // The number of nodes is known to cost: every part has one group of each size, the largest first.
+    // Cost grows with the number of nodes, so each part gets one cluster of each size, largest first.
     assert.deepEqual(
       hand.map((plan) => plan.nodes),
       [9, 7, 5, 3],
@@ -56,10 +56,10 @@ test("as many parts as rates do not put the highest rate of every group into one
   }
 });
 
-test("a part that cannot be is refused", async () => {
+test("an invalid part is rejected", async () => {
   for (const part of ["0/3", "4/3", "1/0", "1/1000000", "a/b", "1"] as const)
     await assert.rejects(mm1Study([100]).run({ ...OPTIONS, part: part as "1/3" }), {
       name: "DomainError",
-      message: `study: part must be such as 3/8, the third of eight and at most of 100000, got "${part}"`,
+      message: `study: part must have the form 3/8 (part 3 of 8), with at most 100000 parts, got "${part}"`,
     });
 });

@@ -19,7 +19,7 @@ export function readPart(where: string, given: unknown): Part {
   const part = { number: Number(number), of: Number(of) };
   if (part.number >= 1 && part.number <= part.of && part.of <= MAX_PARTS) return part;
   throw new DomainError(
-    `${where}: part must be such as 3/8, the third of eight and at most of ${MAX_PARTS}, got ${show(given)}`,
+    `${where}: part must have the form 3/8 (part 3 of 8), with at most ${MAX_PARTS} parts, got ${show(given)}`,
   );
 }
 

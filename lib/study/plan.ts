@@ -125,7 +125,7 @@ function rejectLaterRequests(
 ): void {
   if (arrivals.process !== "closed" || (operations ?? 0) > arrivals.clients)
     throw new UsageError(
-      `study: ${protocol} decides one value per run, so its workload must be closed, with one operation per client; scenario("${protocol}") has such a workload`,
+      `study: ${protocol} decides one value per run, so it needs a closed-loop workload with one operation per client; scenario("${protocol}") provides one`,
     );
 }
 
@@ -140,9 +140,9 @@ function rejectOverlongRun(
   const load =
     arrivals.process === "closed" ? `${arrivals.clients} clients` : formatQuantity(arrivals.rate, "rate");
   const over = formatQuantity(longestRtt(system.network, "sites"), "time");
-  const length = `${operations.toPrecision(3)} for ${load} over round trips of ${over}`;
+  const length = `${operations.toPrecision(3)} for ${load} with round trips of ${over}`;
   throw new DomainError(
-    `study: a replication must be <= ${2 * MOST_OPERATIONS} operations with its warm-up, got ${length}${pointText(point)}; operations and warmUp state its length`,
+    `study: a run must have <= ${2 * MOST_OPERATIONS} operations including its warm-up, got ${length}${pointText(point)}; set operations and warmUp to shorten it`,
   );
 }
 
@@ -180,7 +180,7 @@ function requireEndCondition(
   if (momentsOf(protocol).length > 0) return;
   for (const moment of requested) throw recoveryMetricError(moment, system, workload);
   throw new UsageError(
-    `study: workload or horizon must be given for ${protocol}, which measures no moment to wait for`,
+    `study: ${protocol} needs a workload or a horizon, because it has no recovery condition that would end a run`,
   );
 }
 
@@ -198,7 +198,7 @@ function rejectUnusedLengthOptions(
   );
   if (idle !== undefined)
     throw new UsageError(
-      `study: ${idle[0]} must have ${hasWorkload ? "no workload" : "a workload"} to have an effect, got ${hasWorkload ? "one" : "none"}`,
+      `study: ${idle[0]} has no effect ${hasWorkload ? "with" : "without"} a workload; remove it`,
     );
 }
 
@@ -226,8 +226,10 @@ function warmUpOf(rule: WarmUp | null, fallback: number): number | null {
 /** Describes a warm-up rule for result files and reports. */
 export function warmUpText(rule: WarmUp | null): string {
   if (rule === null)
-    return `fixed: ${MIN_WARM_UP} operations, or those of 3 longest round trips, 4 closed rounds or 5 bursts if more; up to 16 times as many where runs prove too short`;
-  return rule.rule === "fixed" ? `fixed: ${rule.operations} operations` : "MSER-5 on 5 pilots of each point";
+    return `fixed: ${MIN_WARM_UP} operations, or more to cover 3 of the longest round trips, 4 operations per closed-loop client, or 5 bursts; up to 16 times as many if runs prove too short`;
+  return rule.rule === "fixed"
+    ? `fixed: ${rule.operations} operations`
+    : "MSER-5 on 5 pilot runs of each point";
 }
 
 /** Parses the output of `warmUpText`. Returns null for the default rule. */
@@ -372,7 +374,7 @@ function rejectUnusedPayload({ network, cpu, disk, prices }: SystemSpec, { paylo
   if (mean === 0 || charged) return;
   throw new IdleError(
     ["payload"],
-    `study: payload ${formatQuantity(mean, "size")} changes nothing: no bandwidth and no processor time per byte is set; set one, or leave payload out`,
+    `study: payload ${formatQuantity(mean, "size")} has no effect without a bandwidth or a CPU time per byte; set one of them, or remove the payload`,
   );
 }
 
@@ -391,7 +393,7 @@ export function refuseIdleParameters(points: readonly PointShape[], builder: Poi
     const values = valuesOfParameter(points, name);
     if (values.length > 1 && !hasEffect(name, values, points, builder))
       throw new DomainError(
-        `study: swept parameter ${name} must have an effect, got ${values.length} values that change neither system nor workload`,
+        `study: swept parameter ${name} must have an effect, got ${values.length} values that change neither the system nor the workload`,
       );
   }
 }

@@ -13,7 +13,7 @@ const base = (): Study => study({ system: server(), workload: (p) => workload.po
 
 const says = (name: string, message: string) => ({ name, message });
 
-test("a sweep is the product of its axes, the first varying slowest", () => {
+test("a sweep is the product of its axes, with the first varying slowest", () => {
   const points = base()
     .sweep({ rate: perSecond.linspace(1, 2, 2), payload: [KiB(1), KiB(2)] })
     .points();
@@ -25,7 +25,7 @@ test("a sweep is the product of its axes, the first varying slowest", () => {
   ]);
 });
 
-test("zipped axes go together and cross the rest", () => {
+test("zipped axes vary together and are crossed with the other axes", () => {
   const points = base()
     .zip({ nodes: [3, 5], quorum: [2, 3] })
     .sweep({ rate: [10, 20] })
@@ -38,7 +38,7 @@ test("zipped axes go together and cross the rest", () => {
   ]);
 });
 
-test("a filter drops points, and a study without a sweep has one", () => {
+test("a filter drops points, and a study without a sweep has one point", () => {
   const filtered = base()
     .sweep({ a: [1, 2, 3], b: [1, 2, 3] })
     .filter((p) => p.a < p.b)
@@ -51,13 +51,13 @@ test("a filter drops points, and a study without a sweep has one", () => {
   assert.deepEqual(base().points(), [{}]);
 });
 
-test("a study is a value: what is added to it leaves it as it was", () => {
+test("sweep does not modify the original study", () => {
   const one = base().sweep({ rate: [1, 2] });
   one.sweep({ payload: [1, 2] });
   assert.equal(one.points().length, 2);
 });
 
-test("points may have words and switches when the functions say so", () => {
+test("parameters can be strings if the point type allows it", () => {
   const words = study({
     system: server(),
     workload: (p: { rate: number; mode: "even" | "random" }) =>
@@ -69,18 +69,18 @@ test("points may have words and switches when the functions say so", () => {
   ]);
 });
 
-test("axes that cannot be are refused by name", () => {
+test("errors for invalid axes name the parameter", () => {
   const cases: [() => unknown, string, string][] = [
-    [() => base().sweep({ rate: [] }), "DomainError", "study: sweep rate must hold at least 1 value, got []"],
+    [() => base().sweep({ rate: [] }), "DomainError", "study: sweep rate must have at least 1 value, got []"],
     [
       () => base().sweep({ rate: [1, 2, 1] }),
       "DomainError",
-      "study: sweep rate must hold each value once, got 1 twice",
+      "study: sweep rate must not repeat a value, got 1 twice",
     ],
     [
       () => base().sweep({ rate: [1, Number.NaN] }),
       "DomainError",
-      "study: sweep rate must hold finite numbers, texts or switches, got NaN",
+      "study: sweep rate must contain only finite numbers, strings, or booleans, got NaN",
     ],
     [
       () => base().sweep({ rate: 5 as unknown as number[] }),
@@ -90,12 +90,12 @@ test("axes that cannot be are refused by name", () => {
     [
       () => base().sweep({ "a b": [1] }),
       "DomainError",
-      'study: sweep parameter must be a name of letters and digits other than point, state, reason, replications, operations, ok, failed, unknown, warmUp, got "a b"',
+      'study: sweep parameter must be a name of letters and digits that is not reserved (point, state, reason, replications, operations, ok, failed, unknown, warmUp), got "a b"',
     ],
     [
       () => base().zip({ a: [1, 2], b: [1] }),
       "DomainError",
-      "study: zip lists must have equal lengths, got 2 of a and 1 of b",
+      "study: zip lists must have equal lengths, got 2 for a and 1 for b",
     ],
     [() => base().zip({}), "UsageError", "study: zip must name at least 1 parameter, got {}"],
     [
@@ -122,36 +122,36 @@ test("axes that cannot be are refused by name", () => {
           .zip({ a: [1, 1], b: [2, 2] })
           .points(),
       "DomainError",
-      'study: points must differ, got {"a":1,"b":2} twice',
+      'study: points must be distinct, got {"a":1,"b":2} twice',
     ],
   ];
   for (const [call, name, message] of cases) assert.throws(call, says(name, message));
 });
 
-test("a grid beyond the limit is refused with its size before it is built", async () => {
+test("an oversized grid is rejected before it is built", async () => {
   const axis = Array.from({ length: 200 }, (_, i) => i + 1);
   const huge = base().sweep({ a: axis, b: axis, rate: axis });
   await assert.rejects(
     huge.run({ seed: 1 }),
     says(
       "DomainError",
-      "study: grid must be <= 1000000 points, got 8000000 (about 220 hours of one thread; maxPoints: 8000000 allows it)",
+      "study: grid must be <= 1000000 points, got 8000000 (about 220 hours on one thread; set maxPoints: 8000000 to allow it)",
     ),
   );
 });
 
-test("a swept parameter that changes nothing is refused", async () => {
+test("a swept parameter that has no effect is rejected", async () => {
   const idle = base().sweep({ rate: [1, 2], payload: [KiB(1), KiB(2)] });
   await assert.rejects(
     idle.run({ seed: 1 }),
     says(
       "DomainError",
-      "study: swept parameter payload must have an effect, got 2 values that change neither system nor workload",
+      "study: swept parameter payload must have an effect, got 2 values that change neither the system nor the workload",
     ),
   );
 });
 
-test("a payload, disk or bandwidth that nothing is charged for is refused", async () => {
+test("a payload, disk, or bandwidth that has no effect is rejected", async () => {
   const system = server();
   const load =
     (payload: number, clients = "leader") =>
@@ -161,14 +161,14 @@ test("a payload, disk or bandwidth that nothing is charged for is refused", asyn
     study({ system, workload: load(1024) }).run({ seed: 1 }),
     says(
       "DomainError",
-      "study: payload 1 KiB changes nothing: no bandwidth and no processor time per byte is set; set one, or leave payload out",
+      "study: payload 1 KiB has no effect without a bandwidth or a CPU time per byte; set one of them, or remove the payload",
     ),
   );
   const withDisk = { ...system, disk: disk.fsync(ms(1)) };
   const made = study({ system: withDisk, workload: load(0) }).run({ seed: 1, operations: 500 });
   await assert.rejects(
     made,
-    says("DomainError", "study: the disk changes nothing: station writes nothing; leave it out"),
+    says("DomainError", "study: the disk has no effect because station never writes to it; remove it"),
   );
   const network = networks.lan({ nodes: 1, rtt: ms(1), egress: 1e6 });
   const silent = buildSystem(protocolNamed("station"), { network });
@@ -176,10 +176,10 @@ test("a payload, disk or bandwidth that nothing is charged for is refused", asyn
     study({ system: silent, workload: load(0) }).run({ seed: 1, operations: 500 }),
     says(
       "DomainError",
-      "study: egress bandwidth 1 Mbit/s changes nothing: one node has no other to send to; leave it out",
+      "study: egress bandwidth 1 Mbit/s has no effect because there is only one node; remove it",
     ),
   );
-  // All that was idle is named at once: a caller leaves out its defaults and runs only once more.
+  // The error lists every unused resource, so a caller can drop its defaults and retry just once.
   const limited = networks.lan({ nodes: 1, rtt: ms(1), bandwidth: 1e6 });
   const both = buildSystem(protocolNamed("station"), { network: limited });
   await assert.rejects(study({ system: both, workload: load(0) }).run({ seed: 1, operations: 500 }), {

@@ -46,7 +46,7 @@ const RESERVED_NAMES = [
 function checkAxes(verb: "sweep" | "zip", axes: unknown): void {
   if (axes === null || typeof axes !== "object" || Array.isArray(axes))
     throw new UsageError(
-      `study: ${verb} needs lists by parameter such as { rate: [100, 200] }, got ${show(axes)}`,
+      `study: ${verb} needs a list of values for each parameter, such as { rate: [100, 200] }, got ${show(axes)}`,
     );
 }
 
@@ -68,7 +68,7 @@ export function zipFactor(axes: Readonly<Record<string, unknown>>): GridFactor {
   const odd = values.findIndex((list) => list.length !== values[0].length);
   if (odd >= 0) {
     throw new DomainError(
-      `study: zip lists must have equal lengths, got ${values[0].length} of ${names[0]} and ${values[odd].length} of ${names[odd]}`,
+      `study: zip lists must have equal lengths, got ${values[0].length} for ${names[0]} and ${values[odd].length} for ${names[odd]}`,
     );
   }
   return { names, values };
@@ -77,11 +77,11 @@ export function zipFactor(axes: Readonly<Record<string, unknown>>): GridFactor {
 function axis(verb: "sweep" | "zip", name: string, given: unknown): readonly PointValue[] {
   if (!NAME.test(name) || RESERVED_NAMES.includes(name))
     throw new DomainError(
-      `study: ${verb} parameter must be a name of letters and digits other than ${RESERVED_NAMES.join(", ")}, got ${show(name)}`,
+      `study: ${verb} parameter must be a name of letters and digits that is not reserved (${RESERVED_NAMES.join(", ")}), got ${show(name)}`,
     );
   if (!Array.isArray(given))
     throw new DomainError(`study: ${verb} ${name} must be a list of values, got ${show(given)}`);
-  if (given.length === 0) throw new DomainError(`study: ${verb} ${name} must hold at least 1 value, got []`);
+  if (given.length === 0) throw new DomainError(`study: ${verb} ${name} must have at least 1 value, got []`);
   // Skip the duplicate check for huge lists. `expandPoints` still detects duplicate points.
   const isHuge = given.length > MAX_POINTS;
   const seen = new Set<unknown>();
@@ -89,12 +89,12 @@ function axis(verb: "sweep" | "zip", name: string, given: unknown): readonly Poi
     const isValid = typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
     if (!isValid)
       throw new DomainError(
-        `study: ${verb} ${name} must hold finite numbers, texts or switches, got ${show(value)}`,
+        `study: ${verb} ${name} must contain only finite numbers, strings, or booleans, got ${show(value)}`,
       );
     // A zipped parameter may repeat a value, as long as the resulting points differ.
     if (isHuge) continue;
     if (verb === "sweep" && seen.has(value))
-      throw new DomainError(`study: ${verb} ${name} must hold each value once, got ${show(value)} twice`);
+      throw new DomainError(`study: ${verb} ${name} must not repeat a value, got ${show(value)} twice`);
     seen.add(value);
   }
   return isHuge ? given : [...(given as PointValue[])];
@@ -127,7 +127,7 @@ export function* expandPoints(
     const point = pointAt(factors, i, size);
     if (!filters.every((keep) => callAtPoint("filter", point, () => keep(point)))) continue;
     const key = pointKey(point);
-    if (keys.has(key)) throw new DomainError(`study: points must differ, got ${key} twice`);
+    if (keys.has(key)) throw new DomainError(`study: points must be distinct, got ${key} twice`);
     keys.add(key);
     kept.push(point);
   }

@@ -79,7 +79,7 @@ export class StudyAnalyses {
         );
         if (odd !== undefined)
           throw new UsageError(
-            `difference: all designs must have the same load, got another for ${show(odd[0])}`,
+            `difference: all designs must have the same workload, got a different one for ${show(odd[0])}`,
           );
         return compareDesigns(
           mapValues(designs, (point) => study.systemAt(point)),

@@ -1,4 +1,4 @@
-/** Rare slow services: a study does not end before they have come, and its interval covers what they cost. */
+/** A study runs long enough to sample rare slow requests, so its confidence intervals cover their effect. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { cases } from "../cases.fixture.ts";
@@ -23,7 +23,7 @@ const rarely = (once: number, usual: string, slow: string) =>
     { weight: 1, of: slow },
   ]);
 
-/** The operations that a mean latency needs, of a queue that hears so many a second. */
+/** Returns the operations needed to estimate the mean latency of a queue with the given arrival rate. */
 const needed = (law: Distribution, rate: number, value = 0, chance = 1): number =>
   operationsToSee(
     { law: law.spec, chance, arriving: rate, most: Number.POSITIVE_INFINITY, isExact: false },
@@ -33,29 +33,31 @@ const needed = (law: Distribution, rate: number, value = 0, chance = 1): number 
 const near = (actual: number, expected: number): void =>
   assert.ok(Math.abs(actual / expected - 1) < 1e-3, `${actual}, not ${expected}`);
 
-test("ten times the rarest tail that a mean depends on, and nothing where none is rare", () => {
+test("a mean needs ten occurrences of its rarest relevant tail, and no extra operations if no tail is rare", () => {
   near(needed(rarely(3333, "1 ms", "0.5 s"), 1), 33_330);
-  // 50 ms once in a million are 0.5 % of the service, but 500 others wait meanwhile.
+  // A 50 ms stall once in a million requests is only 0.5% of the service time, but it delays 500 other
+  // requests.
   near(needed(rarely(1e6, "10 us", "50 ms"), 10_000), 1e7);
   assert.equal(needed(rarely(1e6, "10 us", "50 ms"), 1), 0);
   assert.equal(needed(deterministic(1), 0.5), 0);
   assert.ok(needed(exponential(1), 0.5) < 1e4);
   assert.ok(needed(lognormal({ mean: 1, scv: 16 }), 0) > 1e4);
-  // Of a latency of 100 ms, half a second once in 3,333 requests is 0.15 %.
+  // Half a second once in 3,333 requests is only 0.15% of a 100 ms latency.
   assert.equal(needed(rarely(3333, "1 ms", "0.5 s"), 1, 0.1), 0);
 });
 
-test("a fault of 10 s an hour, and what keeps the 99th percentile from being met", () => {
+test("run lengths cover a 10 s fault per hour, and stalls that affect p99", () => {
   near(needed(deterministic(10), 100, ms(1), 1 / 360_000), 3.6e6);
   const question = { value: ms(5), quantile: 0.99, precision: 0.05, level: 0.95 };
   const stall = { law: rarely(20_000, "1 ms", "1 s").spec, chance: 1, isExact: true };
   const open = { ...stall, most: Number.POSITIVE_INFINITY };
   near(operationsToSee({ ...open, arriving: 500 }, question), 200_000);
-  assert.equal(operationsToSee({ ...open, arriving: 10 }, question), 0); // 11 late ones in 20,000
+  // Only 11 of 20,000 requests are late.
+  assert.equal(operationsToSee({ ...open, arriving: 10 }, question), 0);
   assert.equal(operationsToSee({ ...open, arriving: 500, most: 10 }, question), 0);
 });
 
-/** How many studies cover the mean response time of M/G/1, by Pollaczek and Khinchine. */
+/** Counts the seeds whose confidence interval covers the M/G/1 mean response time (Pollaczek–Khinchine). */
 async function coveredBy(law: ReturnType<typeof rarely>, rate: number, seeds: number): Promise<number> {
   const system = station({ network: network.lan({ nodes: 1, rtt: 0 }), cpu: cpu({ receive: law }) });
   const truth = law.mean + (rate * (law.variance + law.mean ** 2)) / 2 / (1 - rate * law.mean);
@@ -77,14 +79,14 @@ async function coveredBy(law: ReturnType<typeof rarely>, rate: number, seeds: nu
   return covered;
 }
 
-// 95 % of 20 are 19; fewer than 16 have a chance of 1 in 400.
-test("1 ms, but half a second once in 3,333 requests: 1.188 ms", async () => {
+// The expected coverage is 19 of 20. Fewer than 16 has a probability of 1 in 400.
+test("intervals cover the true mean when 1 request in 3,333 takes 0.5 s instead of 1 ms", async () => {
   const seeds = cases(20);
   const covered = await coveredBy(rarely(3333, "1 ms", "0.5 s"), 1, seeds);
   assert.ok(covered >= 0.8 * seeds, `${covered} of ${seeds}`);
 });
 
-/** A point of at most ten replications. */
+/** Simulates one point with at most ten runs. */
 async function few(system: SystemSpec, load: WorkloadSpec, options: Partial<RunOptions> = {}) {
   const result = await study({ system, workload: load }).run({
     seed: 1,
@@ -99,7 +101,7 @@ async function few(system: SystemSpec, load: WorkloadSpec, options: Partial<RunO
 
 const lan = network.lan({ nodes: 1, rtt: 0 });
 
-test("what is rarer than all replications may show leaves the precision open: a slow service, a large value, a pause", async () => {
+test("the precision is not reached if a slow request, large payload, or pause is too rare to sample", async () => {
   const slow = station({ network: lan, cpu: cpu({ receive: rarely(1e6, "10 us", "50 ms") }) });
   const port = raft({ network: network.lan({ nodes: 3, rtt: "0.1 ms", bandwidth: "1 Gbit/s" }) });
   const large = mixture([
@@ -116,7 +118,7 @@ test("what is rarer than all replications may show leaves the precision open: a 
   for (const row of rows) assert.deepEqual([row.precisionReached, row.replications], [false, 10]);
 });
 
-test("between distant places rare slow writes do not matter, and short replications are enough", async () => {
+test("short runs suffice when WAN latency dwarfs rare slow writes", async () => {
   const system = raft({
     network: network.lan({ nodes: 3, rtt: "100 ms" }),
     disk: disk.fsync(rarely(1e4, "0.1 ms", "20 ms")),

@@ -1,4 +1,4 @@
-/** Bills compared with amounts calculated by hand. */
+/** Compares costs with amounts calculated by hand. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../core/networks.ts";
@@ -37,7 +37,7 @@ test("an autoscaled fleet is billed by its machine time", () => {
   assert.equal(monthlyCost(autoscaled(2), workload.poisson(20), 1000).toFixed(2), "146.00");
 });
 
-test("an autoscaler pays for a server from the moment it is ordered", () => {
+test("an autoscaled server is billed from the time it is requested", () => {
   const system = build.balancer({
     network: lan(11),
     serviceTime: "10 ms",
@@ -61,7 +61,7 @@ const services = (first: string): SystemSpec =>
     db: { workers: 8, steps: [{ work: "1 ms" }] },
   });
 
-test("services bills every server, whatever its name, and not the clients' node", () => {
+test("the services protocol bills every server regardless of its name, but not the client node", () => {
   for (const name of ["web", "router", "clients"]) {
     const cost = monthlyCost(withPrices(services(name), { machine: 0.1 }), workload.poisson(100), 10);
     assert.equal(cost.toFixed(2), "219.00");
@@ -101,14 +101,14 @@ test("Google Cloud bills traffic per GiB, and traffic within a site is free", ()
   assert.deepEqual(threeZones("gcp/us-central1").prices?.perByte?.[0], [0, 0.01 / 2 ** 30, 0.01 / 2 ** 30]);
 });
 
-test("one sentence says what was billed", () => {
+test("the billing sentence lists billed and unbilled items", () => {
   assert.equal(
     billingSentence(withPrices(services("web"), { machine: 0.1, requests: 0.4 })),
     "Billed: 3 machines at $0.1 per hour and requests at $0.4 per million, but not 1 other node (clients).",
   );
   assert.equal(
     billingSentence(autoscaled(8), 7.865),
-    "Billed: the machine time of 7.87 of 40 autoscaled machines on average at $0.1 per hour, but not 1 other node (dispatcher).",
+    "Billed: an average of 7.87 out of 40 autoscaled machines at $0.1 per hour, but not 1 other node (dispatcher).",
   );
   assert.equal(
     billingSentence(threeZones("gcp/us-central1")),

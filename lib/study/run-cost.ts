@@ -88,7 +88,7 @@ export function billingSentence(system: SystemSpec, serversInUse = Number.NaN): 
   if (prices === undefined) return null;
   const fleet = Number.isNaN(serversInUse)
     ? counted(pricedMachines(system), "machine")
-    : `the machine time of ${rounded(serversInUse, 3)} of ${counted(pricedMachines(system), "autoscaled machine")} on average`;
+    : `an average of ${rounded(serversInUse, 3)} out of ${counted(pricedMachines(system), "autoscaled machine")}`;
   const billed = [`${fleet} at $${rounded(prices.machineHour, 6)} per hour`];
   const free: string[] = [];
   const others = unbilledNodes(system);
@@ -109,6 +109,6 @@ export function billingSentence(system: SystemSpec, serversInUse = Number.NaN): 
 export function hardwareWarnings({ prices, protocol, settings }: SystemSpec): Warning[] {
   const hardware = prices === undefined ? null : (protocolNamed(protocol).hardware?.(settings) ?? null);
   if (hardware === null) return [];
-  const message = `each server is simulated as ${hardware}, whichever machine is priced`;
+  const message = `each server is simulated as ${hardware}, regardless of the machine type that is priced`;
   return [{ kind: "assumption", message }];
 }

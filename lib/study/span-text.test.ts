@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { spanText } from "./span-text.ts";
 
-test("an interval in words still covers, in one unit where both ends have it", () => {
+test("a formatted range contains its interval, and states a shared unit only once", () => {
   const cases: readonly (readonly [low: number, high: number, text: string])[] = [
     [0.0437, 0.04443, "43.7 to 44.5 ms"],
     [0.104, 0.114, "104 to 114 ms"],
@@ -15,6 +15,6 @@ test("an interval in words still covers, in one unit where both ends have it", (
   assert.equal(spanText(0.00012, 0.00034, "one"), "0.0001 to 0.0004");
 });
 
-test("an interval that is only as wide as rounding errors is one number", () => {
+test("an interval whose width is floating-point noise prints as one number", () => {
   assert.equal(spanText(99.99999999999997, 100.00000000000001, "one"), "100");
 });

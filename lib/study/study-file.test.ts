@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { loadStudyFile } from "./study-file.ts";
 
-// Nothing above this folder says that .ts files are ES modules, and no node_modules holds this package.
+// This folder has no package.json or node_modules above it, so loading depends on the resolution hooks.
 const folder = mkdtempSync(join(tmpdir(), "protolab-sweep-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -15,7 +15,7 @@ function write(name: string, lines: readonly string[]): string {
   return path;
 }
 
-test("a .ts sweep file loads from any folder, with what it imports and what it awaits", async () => {
+test("a .ts study file with imports and top-level await loads from any folder", async () => {
   write("rates.ts", ["export const rates: readonly number[] = [100, 200];"]);
   const path = write("sweep.ts", [
     'import { ms, network, raft, study, workload } from "protolab";',
@@ -31,7 +31,7 @@ test("a .ts sweep file loads from any folder, with what it imports and what it a
   assert.equal(result.rows.length, 2);
 });
 
-test("what a sweep file imports and nobody has is named", async () => {
+test("the error for a missing import names the package", async () => {
   const path = write("stranger.ts", ['import { x } from "no-such-package";', "export const y = x;"]);
   await assert.rejects(loadStudyFile(path), (error: Error) => {
     assert.equal(error.name, "DataError");

@@ -41,17 +41,17 @@ export function isStudy(value: unknown): value is Study<PointShape> {
  */
 const HOOKS = `
   import { readFileSync } from "node:fs";
-  let door, running;
-  export const initialize = (data) => { ({ door, running } = data); };
+  let entryPoint, running;
+  export const initialize = (data) => { ({ entryPoint, running } = data); };
   const imports = (url) => !url.includes("/node_modules/") && /^(import|export)\\b/m.test(readFileSync(new URL(url), "utf8"));
   export async function resolve(specifier, context, next) {
     const found = await next(specifier, context).catch((error) => {
-      if (specifier === "protolab") return next(door, context);
+      if (specifier === "protolab") return next(entryPoint, context);
       throw error;
     });
-    // What such a file imports, the loader would read as CommonJS too, and marks so.
+    // Strip the marker with which tsx would load this file's imports as CommonJS.
     const url = found.url.replace(/(%3F|[?])tsx-commonjs.*/, "");
-    if (running !== undefined && url === door) return { url: running, format: "module", shortCircuit: true };
+    if (running !== undefined && url === entryPoint) return { url: running, format: "module", shortCircuit: true };
     const [, ending] = /^file:.*[.]([tj]s)([?]|$)/.exec(url) ?? [];
     const isModule = ending === "ts" || (ending === "js" && found.format === "commonjs" && imports(url));
     return isModule ? { ...found, url, format: "module" } : found;
@@ -61,12 +61,12 @@ let hooked = false;
 async function registerHooks(): Promise<void> {
   if (hooked) return;
   hooked = true;
-  const door = pathToFileURL(modulePath("lib/index")).href;
+  const entryPoint = pathToFileURL(modulePath("lib/index")).href;
   const running = await runningLibrary();
   // When Protolab runs from source, a TypeScript loader is already registered. Otherwise, the user's file
   // needs one.
-  if (door.endsWith(".js") || running !== undefined) (await import("tsx/esm/api")).register();
-  register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, { data: { door, running } });
+  if (entryPoint.endsWith(".js") || running !== undefined) (await import("tsx/esm/api")).register();
+  register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, { data: { entryPoint, running } });
 }
 
 /**
@@ -100,7 +100,7 @@ function requireExport(path: string, file: string): void {
   if (EXPORT.test(text) || /;\s*export\b/.test(text)) return;
   const named = /\b(?:const|let|var)\s+([\w$]+)[^=;]*=\s*(?:await\s+)?study\s*[(<]/.exec(text)?.[1] ?? "load";
   throw new UsageError(
-    `${path}: must export its study, got no export: write "export const ${named} = study(…)", or run the file itself with npx tsx ${path}`,
+    `${path}: must export its study, got no exports; write "export const ${named} = study(…)", or run the file directly with npx tsx ${path}`,
   );
 }
 
@@ -125,7 +125,7 @@ export async function loadUserModule(
   try {
     return (await import(pathToFileURL(loaded).href)) as Readonly<Record<string, unknown>>;
   } catch (error) {
-    const reason = error instanceof Error ? error.message : `it throws ${show(error)}`;
+    const reason = error instanceof Error ? error.message : `it threw ${show(error)}`;
     throw new DataError(`${path}: cannot be loaded (${reason})`, { cause: error });
   }
 }
@@ -150,11 +150,11 @@ export async function loadStudyFile(
   const study = isStudy(module["study"]) ? module["study"] : studies.length === 1 ? studies[0] : undefined;
   if (study === undefined) {
     const exported = Object.keys(module).join(", ") || "nothing";
-    throw new UsageError(`${path}: must export one study, or one named study, got ${exported}`);
+    throw new UsageError(`${path}: must export exactly one study, or one named "study", got ${exported}`);
   }
   const run = module["run"] ?? {};
   if (run === null || typeof run !== "object" || Array.isArray(run))
-    throw new UsageError(`${path}: run must be the options of a run, got ${show(run)}`);
+    throw new UsageError(`${path}: the run export must be an object of run options, got ${show(run)}`);
   const seed = study.statedSeed;
   return { path, study, run: seed === undefined ? run : { seed, ...run } };
 }

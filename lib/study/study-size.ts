@@ -13,7 +13,7 @@ export function checkGridSize(factors: readonly GridFactor[], settings: RunSetti
   const operations = size * settings.minReplications * ((settings.operations ?? 5000) + 1000);
   const hours = operations / ROUGH_SPEED / 3600;
   throw new DomainError(
-    `study: grid must be <= ${settings.maxPoints} points, got ${size} (about ${Number(hours.toPrecision(2))} hours of one thread; maxPoints: ${size} allows it)`,
+    `study: grid must be <= ${settings.maxPoints} points, got ${size} (about ${Number(hours.toPrecision(2))} hours on one thread; set maxPoints: ${size} to allow it)`,
   );
 }
 

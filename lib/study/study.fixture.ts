@@ -1,4 +1,4 @@
-/** Small systems and studies that several tests run. */
+/** Small systems and studies that several tests share. */
 import { exponential } from "../core/distributions.ts";
 import { cpu, disk } from "../core/machines.ts";
 import { networks } from "../core/networks.ts";
@@ -10,7 +10,7 @@ import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem } from "../protocols/system.ts";
 import { type Study, study } from "./study.ts";
 
-/** One server with exponential service of 1 ms: M/M/1. */
+/** Returns an M/M/1 server with a mean service time of 1 ms. */
 export function server(): SystemSpec {
   return buildSystem(protocolNamed("station"), {
     network: networks.lan({ nodes: 1, rtt: 0 }),
@@ -18,7 +18,7 @@ export function server(): SystemSpec {
   });
 }
 
-/** M/M/1 over some rates, compared with its formula. */
+/** Returns a study that sweeps M/M/1 over the given rates and compares it with the model. */
 export function mm1Study(rates: readonly number[], tolerance = 0.05): Study {
   return study({ system: server(), workload: (p) => workload.poisson(p.rate), name: "mm1", title: "M/M/1" })
     .sweep({ rate: rates })
@@ -29,7 +29,7 @@ export function mm1Study(rates: readonly number[], tolerance = 0.05): Study {
     });
 }
 
-/** Raft on a LAN of 10 Mbit/s ports with processors and disks. */
+/** Returns Raft on a 10 Mbit/s LAN, with CPU and disk costs. */
 export function raftSystem(nodes = 3): SystemSpec {
   return buildSystem(protocolNamed("raft"), {
     network: networks.lan({ nodes, rtt: ms(1), bandwidth: Mbps(10), jitter: 0.1 }),

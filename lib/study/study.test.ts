@@ -10,7 +10,7 @@ import { study } from "./study.ts";
 
 const QUIET = { progress: false, workers: 1 } as const;
 
-test("M/M/1 built from the engine's own node agrees with its closed form from half a load on", async () => {
+test("simulated M/M/1 agrees with its closed form at 50% utilization and above", async () => {
   const result = await mm1Study(few([500, 800, 900], 2)).run({
     ...QUIET,
     seed: 7,
@@ -23,7 +23,7 @@ test("M/M/1 built from the engine's own node agrees with its closed form from ha
   for (const row of result.rows) {
     const [mean] = row.comparisons;
     const rho = Number(row.point["rate"]) / 1000;
-    // 1/(mu - lambda), Kleinrock 1975: independent of the model's own code.
+    // 1/(mu - lambda) (Kleinrock 1975), computed independently of the model's code.
     assert.ok(Math.abs((mean.prediction ?? 0) - 0.001 / (1 - rho)) < 1e-12);
     assert.equal(mean.measure, "clientLatency");
     assert.equal(mean.verdict, "agrees", `${row.key}: error ${mean.error}`);
@@ -38,7 +38,7 @@ test("M/M/1 built from the engine's own node agrees with its closed form from ha
   }
 });
 
-test("a wrong formula differs, and a short run is undecided", async () => {
+test("a wrong model gets the verdict differs, and a short run gets undecided", async () => {
   const options = { ...QUIET, seed: 7, operations: 5000, measure: "clientLatency", precision: 0.1 } as const;
   const result = await mm1Study([800], 0.001).run(options);
   assert.equal(result.rows[0].comparisons[0].verdict, "undecided");
@@ -56,7 +56,7 @@ test("a wrong formula differs, and a short run is undecided", async () => {
   assert.ok((row.comparisons[0].error ?? 0) > 0.8);
 });
 
-test("overload ends, is called unstable and claims no mean; the model's unstable agrees with it", async () => {
+test("an overloaded point terminates as unstable, reports no mean latency, and agrees with an unstable model", async () => {
   const result = await mm1Study([900, 1200, 100_000]).run({ ...QUIET, seed: 3, measure: "clientLatency" });
   assert.deepEqual(
     result.rows.map((row) => row.state),
@@ -68,7 +68,7 @@ test("overload ends, is called unstable and claims no mean; the model's unstable
     assert.equal(row.precisionReached, false);
     assert.equal(row.comparisons[0].verdict, "agrees");
     assert.match(row.comparisons[0].unstable ?? "", /^unstable: utilisation/);
-    // What is served is known: one operation a millisecond.
+    // A saturated server completes one operation per millisecond.
     const served = row.measures.throughput;
     assert.ok(served !== null && Math.abs(served.mean - 1000) < 3 * served.halfWidth + 1, `${served?.mean}`);
   }
@@ -79,7 +79,7 @@ test("overload ends, is called unstable and claims no mean; the model's unstable
   assert.ok((over.transient?.clientLatency.mean ?? 0) > 0.1);
 });
 
-test("near the edge of stability longer replications are taken, and no biased mean is claimed", async () => {
+test("runs are lengthened near saturation, and no biased mean is reported", async () => {
   const result = await mm1Study([700, 990]).run({
     ...QUIET,
     seed: 5,
@@ -97,7 +97,7 @@ test("near the edge of stability longer replications are taken, and no biased me
   }
 });
 
-test("with a stated length too short for the queue's memory the row says so", async () => {
+test("a row is unsettled if the requested run length is too short to reach a steady state", async () => {
   const result = await mm1Study([980]).run({
     ...QUIET,
     seed: 5,
@@ -112,7 +112,7 @@ test("with a stated length too short for the queue's memory the row says so", as
   assert.match(row.reason ?? "", /measure more operations/);
 });
 
-test("MSER-5 finds a warm-up in pilots and keeps it for the point", async () => {
+test("MSER-5 chooses a point's warm-up from pilot runs", async () => {
   const result = await mm1Study([800]).run({
     ...QUIET,
     seed: 5,
@@ -126,14 +126,14 @@ test("MSER-5 finds a warm-up in pilots and keeps it for the point", async () => 
   assert.match(result.table().toString(), /after a warm-up of \d+ \(MSER-5\)/);
 });
 
-test("a limit on events is a state of its own", async () => {
+test("exceeding maxEvents gives the state limit", async () => {
   const result = await mm1Study([500]).run({ ...QUIET, seed: 5, maxEvents: 3000 });
   assert.equal(result.rows[0].state, "limit");
   assert.match(result.rows[0].reason ?? "", /^station: run must end within 3000 events/);
   assert.equal(result.rows[0].measures.throughput, null);
 });
 
-test("a point's numbers do not depend on what other points there are", async () => {
+test("a point's results do not depend on the other points", async () => {
   const options = { ...QUIET, seed: 11, operations: 1000, precision: 0.2 } as const;
   const alone = await mm1Study([500]).run(options);
   const among = await mm1Study([700, 500, 300]).run(options);
@@ -142,7 +142,7 @@ test("a point's numbers do not depend on what other points there are", async () 
   assert.notDeepEqual(other.rows[0].measures, alone.rows[0].measures);
 });
 
-test("common random numbers pair two designs and narrow their difference", async () => {
+test("common random numbers reduce the noise in the difference between two designs", async () => {
   const designs = (commonRandomNumbers: boolean) =>
     study({ system: (p) => raftSystem(p.nodes), workload: workload.poisson(100, { payload: 1000 }) })
       .sweep({ nodes: [3, 5] })
@@ -153,12 +153,12 @@ test("common random numbers pair two designs and narrow their difference", async
     const [a, b] = result.rows.map((row) => row.measures.throughput?.mean ?? 0);
     return Math.abs(a - b) / a;
   };
-  // The same arrivals at both points: throughput differs by the last answers only.
+  // Both points get the same arrivals, so throughput differs only through the timing of the last replies.
   assert.ok(gap(paired) < 1e-3, `${gap(paired)}`);
   assert.ok(gap(apart) > gap(paired));
 });
 
-test("the parts of the latency add up to it, for every operation", async () => {
+test("the latency components sum to the latency for every operation", async () => {
   const result = await study({
     system: raftSystem(),
     workload: (p) => workload.poisson(p.rate, { payload: p.payload, clients: "LAN" }),
@@ -172,24 +172,25 @@ test("the parts of the latency add up to it, for every operation", async () => {
     const sum = Object.values(parts).reduce((total, part) => total + part.mean, 0);
     const latency = row.measures.clientLatency?.mean ?? 0;
     assert.ok(Math.abs(sum / latency - 1) < 1e-9, `${sum} ${latency}`);
-    // Each part by hand: the client is one jittered LAN round trip away, the disk takes 1 ms.
+    // The client is one jittered LAN round trip away, and a disk write takes 1 ms.
     assert.ok(Math.abs(parts.clientPropagation.mean - 0.001) < 1e-5);
     assert.ok(parts.disk.mean <= 0.001 + 1e-12);
   }
-  // One copy out, one vote back, one answer to the client: payload and three headers of 64 bytes at 10 Mbit/s.
+  // The critical path has one append, one ack, and one reply: the payload plus three 64-byte headers at 10
+  // Mbit/s.
   const transmission = result.rows.map((row) => row.attribution?.parts.egressTransmission.mean ?? 0);
   assert.ok(Math.abs(transmission[0] - ((100 + 3 * 64) * 8) / 1e7) < 1e-12, `${transmission[0]}`);
   assert.ok(Math.abs(transmission[1] - ((10_000 + 3 * 64) * 8) / 1e7) < 1e-12, `${transmission[1]}`);
 });
 
-test("a closed load waits for its answers: throughput is users over think and response time", async () => {
+test("closed-loop throughput equals clients divided by think time plus response time", async () => {
   const result = await study({
     system: server(),
     workload: (p) => workload.closed(p.users, { think: ms(3) }),
   })
     .sweep({ users: [1, 8] })
     .run({ ...QUIET, seed: 6, precision: 0.02, measure: "throughput" });
-  // One user: 1/(3 ms + 1 ms). Eight users, think time fixed: at most one answer a millisecond.
+  // One client achieves 1/(3 ms + 1 ms). Eight clients are limited to one reply per millisecond.
   const [one, eight] = result.rows.map((row) => row.measures.throughput);
   assert.ok(one !== null && Math.abs(one.mean - 250) < 3 * one.halfWidth, `${one?.mean}`);
   assert.ok(eight !== null && eight.mean > 900 && eight.mean < 1000 + eight.halfWidth, `${eight?.mean}`);
@@ -199,7 +200,7 @@ test("a closed load waits for its answers: throughput is users over think and re
   );
 });
 
-test("knees lie between the last point that meets the target and the first that misses it", async () => {
+test("the capacity lies between the last point that meets the target and the first that misses it", async () => {
   const result = await mm1Study([500, 700, 900, 1200]).run({
     ...QUIET,
     seed: 7,
@@ -229,10 +230,10 @@ test("knees lie between the last point that meets the target and the first that 
   assert.equal(none.modelled[0].note, "the lowest value of rate does not meet the target");
   const table = result.kneeTable({ mean: ms(5) }).toString();
   assert.match(table, /700 1\/s .* 900 1\/s +800 1\/s/);
-  assert.equal(inspect(result.knee({ mean: ms(5) })), table, "a notebook and a console show the table");
+  assert.equal(inspect(result.knee({ mean: ms(5) })), table, "consoles and notebooks display the table");
 });
 
-test("a claim that does not hold stops", () => {
+test("a false claim throws", () => {
   claim("one is one", 1 > 0);
   assert.throws(() => claim("one is two", 1 > 2), {
     name: "DomainError",

@@ -199,7 +199,7 @@ export class Study<P extends PointShape = NumericPoint> {
   compareWith(model: ComparableModel, options: CompareOptions<P>): Study<P> {
     const spec = readCompare(model, options);
     if (this.parts.compared.some((other) => other.model.id === model.id))
-      throw new UsageError(`study: compareWith ${model.id} must be stated once, got it twice`);
+      throw new UsageError(`study: compareWith must be called only once per model, got ${model.id} twice`);
     return this.with({ compared: [...this.parts.compared, spec] });
   }
 
@@ -492,6 +492,8 @@ export function study<P extends PointShape = NumericPoint>(definition: StudyDefi
   }
   const { name } = definition;
   if (name !== undefined && !/^[A-Za-z0-9][\w. -]*$/.test(name))
-    throw new DomainError(`study: name must be letters, digits, spaces, dots and dashes, got ${show(name)}`);
+    throw new DomainError(
+      `study: name must contain only letters, digits, spaces, dots, and dashes, got ${show(name)}`,
+    );
   return new Study(definition);
 }

@@ -1,4 +1,4 @@
-/** A worker that is lost while it runs: once for each mark, or always, as its point says. */
+/** A worker that crashes during a task, either once per marker file or always, as the point specifies. */
 import { existsSync, writeFileSync } from "node:fs";
 import { runTask as honest } from "../estimation/replication.ts";
 import type { ReplicationTask, TaskResult } from "../estimation/task.ts";

@@ -1,4 +1,4 @@
-/** Same seed, same bytes: with one worker here, and with 4 by the command in a fresh process, every data file is equal. */
+/** The same seed gives byte-identical data files, regardless of the process and the number of workers. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -35,13 +35,13 @@ test("files are byte-identical with one worker, and with 4 in a fresh process", 
   const result = await study.run({ seed: 1, ...run, workers: 1, progress: false });
   await result.export(one, { formats: ["csv", "parquet", "json"] });
   const rows = readFileSync(join(one, "rows.csv"), "utf8").trim().split("\r\n");
-  // Both kinds of state and different numbers of replications, or the comparison would show little.
+  // The comparison is meaningful only if the rows vary in state and in number of runs.
   const cells = rows.slice(1).map((row) => row.split(","));
   const [state, replications] = ["state", "replications"].map((name) => rows[0].split(",").indexOf(name));
   assert.ok(new Set(cells.map((row) => row[state])).size > 1);
   assert.ok(new Set(cells.map((row) => row[replications])).size > 1);
   const command = fileURLToPath(new URL("../../../scripts/protolab.mjs", import.meta.url));
-  // The process ends by itself: idle worker threads do not hold it.
+  // The process must exit on its own, so idle worker threads must not keep it alive.
   execFileSync(process.execPath, [command, "sweep", file, "--workers", "4", "--out", four, "--quiet"], {
     env: { ...process.env, PROTOLAB_BROWSER: "none" },
     timeout: 600_000,

@@ -29,28 +29,28 @@ const SMALL = {
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 const threads = onThreads(2);
-/** Threads whose worker is another one. */
+/** An executor whose threads run the crashing worker. */
 const crashing: Executor = {
   workers: 2,
   run: (work, task, signal) =>
     threads.run({ ...work, module: "lib/study/backends/crash-worker.fixture" }, task, signal),
 };
 
-/** A study whose points tell the crashing worker what to do. */
+/** Returns a study whose points control the crashing worker. */
 const fragile = (crash: "once" | "always", rates: readonly number[]) =>
   study({
     system: server(),
     workload: (p: { rate: number; crash: string; mark: string }) => workload.poisson(p.rate),
   }).sweep({ rate: rates, crash: [crash], mark: [join(folder, crash)] });
 
-test("a worker that is lost is replaced, and its task run again with the same numbers", async () => {
+test("a crashed worker is replaced, and its task is retried with the same results", async () => {
   const result = await fragile("once", [500]).runWith(SMALL, crashing);
   const honest = await fragile("once", [500]).runWith(SMALL, inThisThread);
   assert.equal(result.complete, true);
   assert.deepEqual(result.rows, honest.rows);
 });
 
-test("a worker that is lost twice is reported with point, replication and seed", async () => {
+test("a second worker crash is reported with the point, run, and seed", async () => {
   const key = `{"crash":"always","mark":${JSON.stringify(join(folder, "always"))},"rate":500}`;
   await assert.rejects(fragile("always", [500]).runWith(SMALL, crashing), (error: Error) => {
     assert.equal(error.name, "WorkerError");
@@ -60,7 +60,7 @@ test("a worker that is lost twice is reported with point, replication and seed",
   });
 });
 
-test("a point whose workers are lost does not take the others with it", async () => {
+test("a worker failure at one point does not affect the other points", async () => {
   const crashes = (given: Executor): Executor => ({
     workers: given.workers,
     run: (work, task, signal) =>
@@ -79,7 +79,7 @@ test("a point whose workers are lost does not take the others with it", async ()
   });
 });
 
-test("an error of a run names its point, replication and seed, and is not run again", async () => {
+test("an error in a run names its point, run, and seed, and is not retried", async () => {
   let runs = 0;
   const counting: Executor = {
     workers: 1,
@@ -92,13 +92,13 @@ test("an error of a run names its point, replication and seed, and is not run ag
   const seed = replicationSeed(1, "{}", 0);
   await assert.rejects(lost.runWith(SMALL, counting), {
     name: "UsageError",
-    message: `workload: unknown client place "Atlantis" (known: leader, node 0, LAN) (point {}, replication 0, seed ${seed})`,
+    message: `workload: unknown client location "Atlantis" (known: leader, node 0, LAN) (point {}, replication 0, seed ${seed})`,
   });
   assert.equal(runs, 1);
 });
 
 for (const workers of [1, 2]) {
-  test(`a study that is stopped keeps what is finished, with ${workers} worker(s)`, async () => {
+  test(`a canceled study keeps its finished points, with ${workers} worker(s)`, async () => {
     const stop = new AbortController();
     const long = mm1Study([100, 200, 300, 400, 500, 600, 700, 800]);
     const options = { ...SMALL, operations: 20_000, precision: 0.02, workers, measure: "clientLatency" };
@@ -111,9 +111,9 @@ for (const workers of [1, 2]) {
     });
     assert.equal(result.complete, false);
     assert.ok(result.rows.length >= 2 && result.rows.length < 8, `${result.rows.length}`);
-    assert.match(result.table().toString(), /stopped: \d of 8 points are finished/);
+    assert.match(result.table().toString(), /Stopped early: \d of 8 points finished/);
     const whole = await mm1Study([result.rows[0].point["rate"]]).run({ ...options, workers: 1 });
-    assert.deepEqual(result.rows[0], whole.rows[0], "a finished point is that of an undisturbed run");
+    assert.deepEqual(result.rows[0], whole.rows[0], "a finished point matches an uninterrupted study");
     const { files } = await result.export(join(folder, `stopped-${workers}`), { formats: ["csv", "json"] });
     assert.equal(files.length, 4);
     const written = JSON.parse(readFileSync(join(folder, `stopped-${workers}`, "result.json"), "utf8"));
@@ -122,7 +122,7 @@ for (const workers of [1, 2]) {
   });
 }
 
-test("a long study of one worker leaves this thread free", async () => {
+test("a long study with one worker does not block the main thread", async () => {
   let ticks = 0;
   const clock = setInterval(() => ticks++, 1);
   const { rows } = await mm1Study([500]).run({
@@ -132,11 +132,11 @@ test("a long study of one worker leaves this thread free", async () => {
     workers: 1,
   });
   clearInterval(clock);
-  // In this thread a timer would have its turn once a replication, and there are five.
+  // On the main thread, the timer would fire only once per run, and there are five runs.
   assert.ok(rows.length === 1 && ticks > 50, `${ticks} ticks`);
 });
 
-test("a replication that looks short and grows long goes on in a thread, with the same numbers", async () => {
+test("a run that turns out to be long moves to a worker thread, with the same results", async () => {
   const task: ReplicationTask = {
     kind: "measure",
     system: server(),
@@ -154,12 +154,12 @@ test("a replication that looks short and grows long goes on in a thread, with th
   const expected = await inThisThread.run(replications, task);
   assert.equal(expected[0].is, "done");
   assert.deepEqual(await atFirst().run(replications, task), expected);
-  // A limit that was asked for is one in either place.
+  // An explicit event limit applies on either thread.
   const limited = { ...task, maxEvents: 1000 };
   assert.deepEqual(await atFirst().run(replications, limited), await inThisThread.run(replications, limited));
 });
 
-test("a study that is stopped before it begins has no rows, and says so", async () => {
+test("a study that is canceled before it starts has no rows and is incomplete", async () => {
   const result = await mm1Study([100]).run({ ...SMALL, workers: 1, signal: AbortSignal.abort() });
   assert.deepEqual([result.complete, result.rows.length], [false, 0]);
   assert.throws(() => result.table(), { message: "study: table needs at least 1 finished point, got 0" });
@@ -167,7 +167,7 @@ test("a study that is stopped before it begins has no rows, and says so", async 
   assert.ok(files.length > 0);
 });
 
-test("progress counts up to all points and tells what is left", async () => {
+test("progress reports count all points and estimate the remaining time", async () => {
   const reports: ProgressReport[] = [];
   const result = await mm1Study([100, 200]).run({ ...SMALL, workers: 1, onProgress: (r) => reports.push(r) });
   const last = reports[reports.length - 1];

@@ -1,4 +1,4 @@
-/** A study as a browser's worker gets it: one file, made as bundlers make it, without Node. */
+/** Bundles a study for a Web Worker, without any Node APIs. */
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 
@@ -8,7 +8,7 @@ interface Esbuild {
   }>;
 }
 
-/** `page-study.fixture.ts` as a script that sets the global `page`. */
+/** Bundles `page-study.fixture.ts` into a script that sets the global `page`. */
 export async function pageScript(): Promise<string> {
   const tsx = createRequire(import.meta.url).resolve("tsx");
   const esbuild = createRequire(tsx)("esbuild") as Esbuild;

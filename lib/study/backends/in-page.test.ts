@@ -4,8 +4,8 @@ import { createContext, runInContext } from "node:vm";
 import { pageScript } from "./in-page.fixture.ts";
 import { rows } from "./page-study.fixture.ts";
 
-test("a study runs where there is nothing of Node, and gives the same rows", async () => {
-  // What a browser's worker has, as far as it is needed.
+test("a study gives the same rows without any Node APIs", async () => {
+  // The Web Worker globals that a study needs.
   const { performance, setTimeout, clearTimeout, setInterval, clearInterval } = globalThis;
   const { TextEncoder, AbortController, btoa, console } = globalThis;
   const page = {

@@ -1,4 +1,7 @@
-/** Elections, availability and queues on threads: the numbers of the calls in this thread, kept in journals, stopped, exported. */
+/**
+ * Tests elections, availability, and queues on worker threads: determinism, journals, cancellation, and
+ * export.
+ */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -33,7 +36,7 @@ const group: ElectionOptions = {
 };
 const quiet = { progress: false } as const;
 
-test("elections: one thread, two and none give the same rows", async () => {
+test("elections give the same rows with zero, one, or two worker threads", async () => {
   const here = elections(group);
   assert.equal(here.rows.length, 30);
   for (const workers of [1, 2]) {
@@ -43,7 +46,7 @@ test("elections: one thread, two and none give the same rows", async () => {
   }
 });
 
-test("availability and queues: the same of both", async () => {
+test("availability and queues give the same results with and without worker threads", async () => {
   const faults = [fault.crash({ node: "each", mttf: 20, mttr: 3 })];
   const asked = { system: raft({ network, faults }), span: 200, replications: 4, seed: 2 };
   assert.deepEqual(
@@ -61,7 +64,7 @@ test("availability and queues: the same of both", async () => {
   assert.equal(new Set(found.replications.map(({ responseTime }) => responseTime)).size, 6);
 });
 
-test("a stopped job rejects; its journal keeps what was finished, and the next ends with the same rows", async () => {
+test("a canceled job rejects, and resuming from its journal gives the same rows", async () => {
   const journal = join(folder, "elections.journal");
   const kept = (): number => readFileSync(journal, "utf8").split("\n").length - 2;
   const stop = new AbortController();
@@ -81,7 +84,7 @@ test("a stopped job rejects; its journal keeps what was finished, and the next e
   assert.equal(kept(), 30, "nothing is simulated again");
 });
 
-test("a user's own protocol elects on threads, and what it throws has its place", async () => {
+test("a user-defined protocol runs elections on threads, and its errors include the source location", async () => {
   const text = readFileSync(fileURLToPath(new URL("./watchdog.fixture.ts", import.meta.url)), "utf8");
   const far = text.replace(/"\.\.\/[^"]+"/g, '"protolab"');
   const slips = far
@@ -96,7 +99,8 @@ test("a user's own protocol elects on threads, and what it throws has its place"
   const asked = { system: build({ network }), elections: 20, seed: 1 };
   const found = await runElections({ ...asked, workers: 2, ...quiet, warn: assert.fail });
   assert.deepEqual(found.rows, elections(asked).rows);
-  // Two beats are waited for, and up to one more; the crash comes up to one after the last.
+  // The timeout is two to three heartbeat intervals, and the crash occurs up to one interval after the last
+  // heartbeat.
   assert.ok(found.electionTime.sorted[0] > 0.1 && found.electionTime.max < 0.31, `${found.electionTime.max}`);
   const broken = await load("slips.ts", slips);
   await assert.rejects(runElections({ ...asked, system: broken({ network }), workers: 2, ...quiet }), {
@@ -105,18 +109,20 @@ test("a user's own protocol elects on threads, and what it throws has its place"
   });
 });
 
-test("a protocol given by value runs in this thread, as a line says; a journal would not know it", async () => {
+test("a protocol passed as an object runs on the calling thread with a warning, and cannot use a journal", async () => {
   const protocol = { ...protocolNamed("raft"), name: "raft, changed" };
   const lines: string[] = [];
   const asked = { ...group, protocol, workers: 2, ...quiet, warn: (line: string) => lines.push(line) };
   assert.deepEqual((await runElections(asked)).rows, elections(group).rows);
-  assert.deepEqual(lines, ["elections: raft, changed runs on this thread alone: it is given by value"]);
+  assert.deepEqual(lines, [
+    "elections: raft, changed runs on a single thread because it was passed as an object, not by name",
+  ]);
   await assert.rejects(runElections({ ...asked, journal: join(folder, "variant.journal") }), {
-    message: "elections: journal needs a protocol by its name, got a variant of raft, changed",
+    message: "elections: journal needs a protocol that is given by name, got a variant of raft, changed",
   });
 });
 
-test("rows are exported with their columns, what they are of and where they come from", async () => {
+test("rows are exported with their column descriptions, inputs, and provenance", async () => {
   const found = await runElections({ ...group, workers: 1, ...quiet });
   const to = join(folder, "exported");
   const { files } = await found.export(to, { onFile: () => {} });
@@ -142,12 +148,12 @@ test("rows are exported with their columns, what they are of and where they come
   await assert.rejects(found.export(to, { formats: ["xml" as "csv"] }), /unknown format "xml"/);
 });
 
-test("bad options are refused before any run, errors of a run are those of the call in this thread", async () => {
+test("invalid options are rejected up front, and run errors are the same as without threads", async () => {
   const refused = (more: object, message: RegExp) =>
     assert.rejects(runElections({ ...group, ...more }), { message });
   await refused({ worker: 2 }, /^elections: unknown option "worker"/);
   await refused({ workers: 0 }, /^elections: workers must be an integer >= 1/);
-  await refused({ journal: "" }, /^elections: journal must be the path of a file/);
+  await refused({ journal: "" }, /^elections: journal must be a file path/);
   await refused({ signal: 3 }, /^elections: signal must be an AbortSignal/);
   const cut = fault.partition({ groups: [[0], [1], [2]], at: 0.5 });
   const nobody = {

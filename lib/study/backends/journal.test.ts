@@ -1,4 +1,4 @@
-/** Journals: what is written down is not simulated again, and the study ends with the same bytes. */
+/** Journaled runs are not simulated again, and a resumed study gives byte-identical results. */
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,7 +22,7 @@ const load = study<{ rate: number }>({
   workload: (p) => workload.poisson(p.rate),
 }).sweep({ rate: [10, 20, 40] });
 
-/** The rows as text, how many replications were simulated for them, and what was told. */
+/** Runs the study, and returns its rows as JSON, the number of runs it simulated, and its warnings. */
 async function ran(journal: string | undefined, seed = 1, meanwhile = (): void => {}) {
   let simulated = 0;
   const told: string[] = [];
@@ -48,7 +48,7 @@ async function ran(journal: string | undefined, seed = 1, meanwhile = (): void =
   return { rows: JSON.stringify(result.rows), simulated, told };
 }
 
-test("what was cut anywhere, also in a line, goes on to the same bytes; what is whole is not simulated again", async () => {
+test("a journal truncated anywhere resumes to the same rows, and complete entries are not simulated again", async () => {
   const plain = await ran(undefined);
   const journal = join(folder, "deep", "a.journal");
   const first = await ran(journal);
@@ -57,7 +57,8 @@ test("what was cut anywhere, also in a line, goes on to the same bytes; what is 
   assert.deepEqual(await ran(journal), found);
   const whole = readFileSync(journal);
   const lines = whole.toString("utf8").split("\n");
-  assert.equal(lines.length - 2, plain.simulated); // the header, and nothing after the last line's end
+  // Excludes the header and the empty string after the final newline.
+  assert.equal(lines.length - 2, plain.simulated);
   for (const share of [0.0005, 0.05, 0.3, 0.62, 0.999]) {
     writeFileSync(journal, whole);
     truncateSync(journal, Math.floor(share * whole.length));
@@ -66,19 +67,19 @@ test("what was cut anywhere, also in a line, goes on to the same bytes; what is 
     assert.ok(again.simulated > 0 && again.simulated < plain.simulated + (share < 0.1 ? 1 : 0));
     assert.deepEqual(await ran(journal), found);
   }
-  // Another seed finds nothing, and spoils nothing.
+  // A different seed reuses no entries and invalidates none.
   assert.equal((await ran(journal, 2)).simulated, (await ran(undefined, 2)).simulated);
   assert.equal((await ran(journal)).simulated, 0);
 });
 
-/** A journal's text with another name of the code. */
+/** Rewrites a journal as if a different code version had written it. */
 const ofOtherCode = (text: string): string => text.replaceAll(/code worker-\w+/g, "code worker-0");
 
-/** A journal of format 1, as the release wrote it: without checksums. */
+/** Converts a journal to format 1, which has no checksums. */
 const ofFormat1 = (text: string): string =>
   text.replace("journal 2", "journal 1").replaceAll(/^(\S{43}) [0-9a-f]{8} /gm, "$1 ");
 
-test("what other code has simulated is simulated again, told in a line, and kept", async () => {
+test("runs from a different code version are repeated with a warning, and stay in the journal", async () => {
   const path = join(folder, "other.journal");
   const { simulated, rows } = await ran(path);
   const other = ofOtherCode(ofFormat1(readFileSync(path, "latin1")));
@@ -87,23 +88,23 @@ test("what other code has simulated is simulated again, told in a line, and kept
     rows,
     simulated,
     told: [
-      `${path}: ${simulated} replications of another version of the simulator are simulated again, since numbers may differ; the file keeps both`,
+      `${path}: ${simulated} runs from another version of the simulator will be repeated, because results may differ; the journal keeps both versions`,
     ],
   });
   const both = readFileSync(path, "latin1");
   assert.ok(both.startsWith(other));
-  // Each version finds its own.
+  // Each version finds its own entries.
   assert.equal((await ran(path)).simulated, 0);
   assert.equal(readFileSync(path, "latin1"), both);
 });
 
-test("a journal of format 1 by the same code goes on where it was", async () => {
+test("a format 1 journal from the same code version resumes", async () => {
   const path = join(folder, "old.journal");
   const { simulated, rows } = await ran(path);
   const old = ofFormat1(readFileSync(path, "latin1"));
   writeFileSync(path, old);
   assert.deepEqual(await ran(path), { rows, simulated: 0, told: [] });
-  // Killed in the middle of its sixth line: five replications are there.
+  // Simulate a kill while writing the sixth entry, which leaves five complete runs.
   const lines = old.split("\n");
   const cut = `${lines.slice(0, 6).join("\n")}\n${lines[6].slice(0, 100)}`;
   writeFileSync(path, cut);
@@ -112,7 +113,7 @@ test("a journal of format 1 by the same code goes on where it was", async () => 
   assert.deepEqual(await ran(path), { rows, simulated: 0, told: [] });
 });
 
-test("a bit that flips costs the replications of a turn or two, and never gives a wrong row", async () => {
+test("a flipped bit loses at most two batches of runs and never gives a wrong row", async () => {
   const path = join(folder, "damaged.journal");
   const { rows } = await ran(path);
   const whole = readFileSync(path);
@@ -120,7 +121,7 @@ test("a bit that flips costs the replications of a turn or two, and never gives 
   const draws = randomStreams(31).stream("flips");
   const bits = [
     ...Array.from({ length: cases(200) }, () => Math.floor(draws.uniform() * 8 * whole.length)),
-    // The first line, whole in campaigns.
+    // Also flip bits in the header. Long-running tests cover every byte of it.
     ...Array.from({ length: tried }, (_, i) => Math.floor((i * bytes) / tried)).map(
       (byte) => 8 * byte + (byte % 8),
     ),
@@ -137,15 +138,15 @@ test("a bit that flips costs the replications of a turn or two, and never gives 
     if (again.simulated > 0 && bit < 8 * (whole.length - 1))
       assert.match(
         again.told.join("\n"),
-        /^\S.*damaged\.journal: [12] lines? damaged: those replications are simulated again$/,
+        /^\S.*damaged\.journal: found [12] damaged lines?; the affected runs will be repeated$/,
       );
   }
-  // Another number of the format may be that of a later version.
+  // A flipped format number looks like a file from a later version, which is rejected.
   assert.ok(refused.length <= 1, refused.join("\n"));
   for (const message of refused) assert.match(message, /^.*damaged\.journal:1: format must be .*$/);
 });
 
-test("where the first line of a section is damaged, its replications still tell whose they are", async () => {
+test("runs are matched to their code version even if their section header is damaged", async () => {
   const path = join(folder, "sections.journal");
   const { rows } = await ran(path);
   const [header, ...lines] = readFileSync(path, "latin1").split("\n");
@@ -158,7 +159,7 @@ test("where the first line of a section is damaged, its replications still tell 
     const { simulated, rows: found } = await ran(path);
     assert.deepEqual([found, simulated], [rows, 0]);
   }
-  // Damaged lines of other code are not this code's.
+  // Damaged entries from another code version must not be attributed to this one.
   writeFileSync(
     path,
     [ofOtherCode(header).replace("j", "k"), ...lines].join("\n").replaceAll(/^(\S{43}) ./gm, "$1 g"),
@@ -166,30 +167,30 @@ test("where the first line of a section is damaged, its replications still tell 
   assert.equal((await ran(path)).simulated, lines.length - 1);
 });
 
-test("a file that is no journal, or of a later version, is refused and left alone", async () => {
+test("a file that is not a journal, or has a newer format, is rejected and left unchanged", async () => {
   const path = join(folder, "b.journal");
   const refuse = async (text: string, message: string): Promise<void> => {
     writeFileSync(path, text);
     await assert.rejects(ran(path), { name: "DataError", message: `${path}:${message}` });
     assert.equal(readFileSync(path, "utf8"), text);
   };
-  const none = "1: journal must be a journal of a study; name another file, or delete it";
-  // Files named by mistake keep their last line too, and their only one.
+  const none = "1: file is not a Protolab journal; choose another path or delete the file";
+  // A file that was named by mistake must not be truncated, even if its last line is unterminated.
   for (const text of ["rate,latency\n", "rate,latency\n1,2", "all of my notes"]) await refuse(text, none);
   await refuse(
     "protolab journal 2, code a\nprotolab journal 3, code b\nwhatever\n",
-    "2: format must be at most 2, which this version reads, got 3: a later Protolab wrote this file",
+    "2: format must be at most 2, got 3: this file was written by a newer version of Protolab",
   );
   const inside = join(folder, "a folder");
   mkdirSync(inside);
   await assert.rejects(ran(inside), { name: "DataError", message: `${inside}: journal must be a file` });
   await assert.rejects(ran(""), {
     name: "DomainError",
-    message: 'study: journal must be the path of a file, got ""',
+    message: 'study: journal must be a file path, got ""',
   });
 });
 
-test("a journal that can no longer be written is told once, and the study goes on", async () => {
+test("if the journal becomes unwritable, the study warns once and continues", async () => {
   const path = join(folder, "lost.journal");
   const { rows } = await ran(undefined);
   const lost = await ran(path, 1, () => {

@@ -1,4 +1,4 @@
-/** Results of a long sweep: 100,000 points are written as every kind of file in bounded memory. */
+/** Exports a sweep of 100,000 points in every format within a memory limit. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab long "));
 after(() => rmSync(folder, { recursive: true }));
 
 const POINTS = 100_000;
-/** Of which the loader of TypeScript and the nursery take 190 MB. */
+/** Includes about 190 MB for the TypeScript loader and V8's young generation. */
 const MOST_MEGABYTES = 800;
 
 const shifted = ({ mean, low, high, halfWidth, level, n }: Interval, by: number): Interval => ({
@@ -26,7 +26,7 @@ const shifted = ({ mean, low, high, halfWidth, level, n }: Interval, by: number)
   n,
 });
 
-/** An estimate with numbers of its own: equal ones would share their memory. */
+/** Returns an estimate with distinct numbers, because identical ones would share memory. */
 function another(estimate: Estimate, by: number): Estimate {
   const quantiles = Object.entries(estimate.quantiles);
   if (quantiles.length === 0) return estimateOf(shifted(estimate, by));
@@ -36,7 +36,7 @@ function another(estimate: Estimate, by: number): Estimate {
   );
 }
 
-test("100,000 points are written in less than 800 MB, the rows themselves included", async () => {
+test("100,000 points are exported in less than 800 MB, including the rows", async () => {
   process.env["PROTOLAB_BROWSER"] = "none";
   const { study, facts, rows } = await mm1Study([300]).run({ seed: 1, operations: 500, progress: false });
   const [row] = rows;

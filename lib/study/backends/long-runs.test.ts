@@ -22,7 +22,7 @@ const run = (long?: { readonly from: number; begins(): number }) =>
     },
   );
 
-test("a run becomes long once, at the first check after so many events, and gives what it gives anyway", () => {
+test("a run switches to long mode once, after the event threshold, without changing its result", () => {
   const short = run();
   assert.ok(short.events > 10_000, `${short.events} events`);
   for (const piece of [1, 500, 1e9]) {
@@ -34,10 +34,10 @@ test("a run becomes long once, at the first check after so many events, and give
     assert.deepEqual(run({ from: 5000, begins }), short);
     assert.equal(times, 1);
   }
-  run({ from: short.events + 1, begins: () => assert.fail("was not so long") });
+  run({ from: short.events + 1, begins: () => assert.fail("the run ended before the threshold") });
 });
 
-test("a thread's compiler is given more where runs are expected to be long, once, and they give what they give anyway", () => {
+test("V8's inlining budget is raised once for long runs, without changing their results", () => {
   const flags: string[] = [];
   const honest = v8.setFlagsFromString;
   v8.setFlagsFromString = (flag) => flags.push(flag);
@@ -55,7 +55,7 @@ test("a thread's compiler is given more where runs are expected to be long, once
     assert.ok(alone.events > 1e6, `${alone.events} events`);
     assert.deepEqual(simulateOneOfMany(...given), alone);
     expectLongRuns();
-    assert.deepEqual(budget(), [], "what the loop takes in is not compiled yet");
+    assert.deepEqual(budget(), [], "the budget is not raised until a run starts");
     assert.deepEqual(simulateOneOfMany(...given), alone);
     assert.equal(budget().length, 3);
     expectLongRuns();
@@ -71,7 +71,7 @@ test("a thread's compiler is given more where runs are expected to be long, once
     flags.length = 0;
     noting(() => {
       noting(() => {});
-      assert.deepEqual(flags, ["--no-lazy-feedback-allocation"], "the inner one ends nothing");
+      assert.deepEqual(flags, ["--no-lazy-feedback-allocation"], "a nested call does not restore the flag");
     });
     assert.equal(flags.length, 2);
   } finally {

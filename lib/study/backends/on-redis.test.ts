@@ -1,4 +1,4 @@
-/** The same study on threads and by a queue in Redis, and what a user is told where that cannot be. */
+/** Tests that the Redis backend gives the same results as threads, and that it reports failures clearly. */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { networks } from "../../core/networks.ts";
@@ -18,7 +18,11 @@ const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.001 }) });
 const load = study({ system, workload: (p) => workload.poisson(p.rate) }).sweep({ rate: [100, 200, 300] });
 const asked = { seed: 7, operations: 300, progress: false } as const;
 
-/** Runs the study; what it gives, and the lines that it says. @param said called with each line */
+/**
+ * Runs the study, and returns its rows and warnings.
+ *
+ * @param said called for each warning
+ */
 async function run(
   on: string,
   more: object = {},
@@ -33,14 +37,14 @@ async function run(
   return { rows: JSON.stringify(rows), lines };
 }
 
-describe("a study by a queue in Redis", { skip: NO_REDIS }, () => {
+describe("a study on the Redis backend", { skip: NO_REDIS }, () => {
   let redis: TestRedis;
   before(async () => {
     redis = await testRedis("sesame");
   });
   after(() => redis.end());
 
-  /** A worker in this process, for as long as something runs. */
+  /** Runs an in-process worker for the duration of `work`. */
   async function withWorker<Result>(work: () => Promise<Result>): Promise<Result> {
     const stop = new AbortController();
     const serving = serveRedis(redis.url, {
@@ -56,7 +60,7 @@ describe("a study by a queue in Redis", { skip: NO_REDIS }, () => {
     }
   }
 
-  test("gives the bytes that threads give, waits for a first worker, and finds again what is done", async () => {
+  test("waits for the first worker, gives the same rows as threads, and reuses finished runs", async () => {
     const { rows } = await run("threads");
     let begun: ReturnType<typeof run> | undefined;
     await new Promise<void>((said) => {
@@ -66,12 +70,13 @@ describe("a study by a queue in Redis", { skip: NO_REDIS }, () => {
     assert.equal(remote, rows);
     const at = redis.url.replace(":sesame@", "");
     assert.deepEqual(lines, [
-      `study: no worker is at ${at}; start some, in a project that has Protolab installed: npx protolab worker --redis ${at}`,
+      `study: no workers are connected to ${at}; to start one, run this in a project that has Protolab installed: npx protolab worker --redis ${at}`,
     ]);
-    assert.equal((await run(redis.url)).rows, rows); // nobody is there to work
+    // No worker is running, so the results must come from Redis.
+    assert.equal((await run(redis.url)).rows, rows);
   });
 
-  test("never goes to a worker of another version, and says so", async () => {
+  test("does not use workers of a different version, and warns about them", async () => {
     const { client, end } = await connectRedis("test", redis.url, redisPackages("test"));
     await announce(client, "old", { codes: ["worker-old"], jobs: 8 });
     const signal = AbortSignal.timeout(1000);
@@ -79,43 +84,44 @@ describe("a study by a queue in Redis", { skip: NO_REDIS }, () => {
     assert.equal(rows, "[]");
     assert.match(
       lines.join("\n"),
-      /^study: all workers at \S+ are of another version; waiting for one of this/,
+      /^study: all workers at \S+ run a different version of Protolab; waiting for one with this version/,
     );
     assert.deepEqual(await client.keys("protolab:*:wait"), []);
     await takeLeave(client, "old");
     end();
   });
 
-  test("says in one line that a password is wrong, or no server there", async () => {
+  test("reports a wrong password or an unreachable server in one line", async () => {
     const wrong = redis.url.replace("sesame", "simsim");
     await assert.rejects(run(wrong), {
       name: "DataError",
-      message: /^study: redis:\/\/127\.0\.0\.1:\d+ must be given the right password \(\S+\), got WRONGPASS$/,
+      message: /^study: redis:\/\/127\.0\.0\.1:\d+ requires a valid password \(\S+\), got WRONGPASS$/,
     });
     const none = await testRedis();
     await none.end();
     await assert.rejects(run(none.url), {
       name: "DataError",
-      message: /^study: redis:\/\/127\.0\.0\.1:\d+ must be a Redis that answers, got ECONNREFUSED$/,
+      message: /^study: redis:\/\/127\.0\.0\.1:\d+ must be a reachable Redis server, got ECONNREFUSED$/,
     });
   });
 
-  test("gives up where Redis stays away", async () => {
+  test("fails if Redis stays unreachable", async () => {
     const lines: string[] = [];
     const place = await onRedis(redis.url, replications, (line) => lines.push(line), 300);
     const task = { kind: "measure", point: "{}", first: 0, seeds: [1] } as unknown as ReplicationTask;
     const lost = assert.rejects(runRetrying(place, replications, task), {
       name: "WorkerError",
-      message: /^study: redis:\/\/127\.0\.0\.1:\d+ must be a Redis that answers, got none for 0\.3 s$/,
+      message: /^study: redis:\/\/127\.0\.0\.1:\d+ did not respond; gave up after 0\.3 s$/,
     });
     await redis.kill();
     await lost;
     await place.close();
     await redis.start();
-    assert.equal(lines.length, 2, lines.join("\n")); // no worker; the connection broke
+    // One warning for the missing worker, and one for the lost connection.
+    assert.equal(lines.length, 2, lines.join("\n"));
   });
 
-  test("goes on after Redis has lost everything", async () => {
+  test("recovers after Redis loses all its data", async () => {
     const { rows } = await run("threads", { seed: 9 });
     let begun: ReturnType<typeof run> | undefined;
     await new Promise<void>((said) => {
@@ -125,11 +131,11 @@ describe("a study by a queue in Redis", { skip: NO_REDIS }, () => {
     await redis.start();
     const { rows: remote, lines } = await withWorker(() => begun as ReturnType<typeof run>);
     assert.equal(remote, rows);
-    assert.match(lines.join("\n"), /connection to \S+ broke; trying again for 60 s\nstudy: connected again/);
+    assert.match(lines.join("\n"), /connection to \S+ lost; retrying for 60 s\nstudy: reconnected/);
   });
 });
 
-test("a place that does not exist is refused with those that do", async () => {
+test("an unknown backend is rejected with a list of valid ones", async () => {
   await assert.rejects(run("moon"), {
     name: "UsageError",
     message: 'study: on must be threads, redis://HOST:PORT or rediss://HOST:PORT, got "moon"',

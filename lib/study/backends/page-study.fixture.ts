@@ -1,4 +1,4 @@
-/** A small study, for the page and for here. */
+/** A small study that runs both in a browser and in Node. */
 import { cpu } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
@@ -8,7 +8,10 @@ import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { runElections } from "../special/elections.ts";
 import { study } from "../study.ts";
 
-/** Rows of Raft beside its formula, of a protocol defined here, and what is shown of them. */
+/**
+ * Returns JSON with the rows of a Raft study, a user-defined protocol, and elections, plus a table and a
+ * chart title.
+ */
 export async function rows(): Promise<string> {
   const load = workload.poisson(500, { reads: 0.3, keys: 9 });
   const warmUp = { rule: "fixed", operations: 100 } as const;

@@ -1,4 +1,4 @@
-/** A Redis that answers, and refuses: what studies and workers say, at the start and later. */
+/** Tests the messages of studies and workers when Redis is reachable but rejects their commands. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
@@ -18,7 +18,7 @@ const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.001 }) });
 const load = study({ system, workload: (p) => workload.poisson(p.rate) }).sweep({ rate: [100, 200] });
 const asked = { seed: 7, operations: 300, progress: false } as const;
 
-/** A server with these settings, and an administrator's connection to it, while something runs. */
+/** Runs `work` with a Redis server that has the given settings, and with an admin connection to it. */
 async function withRedis<Result>(
   settings: readonly string[],
   work: (redis: TestRedis, admin: Connection["client"]) => Promise<Result>,
@@ -33,10 +33,13 @@ async function withRedis<Result>(
   }
 }
 
-/** Both ends refuse to begin, with these words after the address. */
+/** Asserts that both a study and a worker fail at startup with the given message. */
 async function refuseToBegin(url: string, words: string): Promise<void> {
   const shown = url.replace(/\/\/.*@/, "//");
-  const refusal = (who: string) => ({ name: "DataError", message: `${who}: ${shown} refuses: ${words}` });
+  const refusal = (who: string) => ({
+    name: "DataError",
+    message: `${who}: ${shown} rejected a command: ${words}`,
+  });
   await assert.rejects(load.run({ ...asked, on: url, warn: assert.fail }), refusal("study"));
   const options = {
     threads: 1,
@@ -46,53 +49,56 @@ async function refuseToBegin(url: string, words: string): Promise<void> {
   await assert.rejects(serveRedis(url, options), refusal("worker"));
 }
 
-describe("a Redis that refuses", { skip: NO_REDIS }, () => {
-  test("memory full, at the start", () =>
+describe("a Redis server that rejects commands", { skip: NO_REDIS }, () => {
+  test("out of memory at startup", () =>
     withRedis(["--maxmemory", "1mb"], async (redis, admin) => {
       await admin.set("much", "x".repeat(200_000)).catch(() => {});
       const words = "OOM command not allowed when used memory > 'maxmemory'";
-      await refuseToBegin(redis.url, `${words}; free memory there, or raise maxmemory`);
+      await refuseToBegin(redis.url, `${words}; free memory on the server, or raise maxmemory`);
       assert.deepEqual(await admin.keys("protolab:*"), []);
     }));
 
-  test("a replica that only reads", () =>
+  test("a read-only replica", () =>
     withRedis([], (primary) =>
       withRedis(["--replicaof", "127.0.0.1", new URL(primary.url).port], async (redis, admin) => {
         while (!/master_link_status:up/.test(await admin.info("replication"))) await wait(50);
         const words = "READONLY You can't write against a read only replica";
-        await refuseToBegin(redis.url, `${words}; this is a replica: give the address of the primary`);
+        await refuseToBegin(
+          redis.url,
+          `${words}; this server is a replica, so use the address of the primary`,
+        );
       }),
     ));
 
-  test("a Cluster, with and without its slots", () =>
+  test("a Redis Cluster, with and without assigned slots", () =>
     withRedis(["--cluster-enabled", "yes"], async (redis, admin) => {
-      const help = "a Redis Cluster cannot keep the queue: use a Redis without Cluster";
+      const help = "Redis Cluster is not supported, so use a standalone server";
       await refuseToBegin(redis.url, `CLUSTERDOWN Hash slot not served; ${help}`);
       await admin.call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
       while (!/cluster_state:ok/.test(String(await admin.call("CLUSTER", "INFO")))) await wait(50);
       await refuseToBegin(redis.url, `CROSSSLOT Keys in request don't hash to the same slot; ${help}`);
     }));
 
-  test("a user without INFO, and one without the keys", () =>
+  test("a user who lacks permission for INFO or for the keys", () =>
     withRedis([], async (redis, admin) => {
       const as = (user: string): string => redis.url.replace("//", `//${user}:pass@`);
       await admin.call("ACL", "SETUSER", "some", "on", ">pass", "~*", "+@all", "-info");
       await refuseToBegin(
         as("some"),
-        "NOPERM this user has no permissions to run the 'info' command; allow it: ACL SETUSER some +info",
+        "NOPERM this user has no permissions to run the 'info' command; grant the permission: ACL SETUSER some +info",
       );
       await admin.call("ACL", "SETUSER", "other", "on", ">pass", "~other:*", "+@all");
       await refuseToBegin(
         as("other"),
-        "NOPERM this user has no permissions to access one of the keys used as arguments; allow them: ACL SETUSER other ~protolab:*",
+        "NOPERM this user has no permissions to access one of the keys used as arguments; grant access to the keys: ACL SETUSER other ~protolab:*",
       );
       await admin.call("ACL", "SETUSER", "other", "resetkeys", "~protolab:*", "-@admin");
       const lines: string[] = [];
       await (await onRedis(as("other"), replications, (line) => lines.push(line))).close();
-      assert.match(lines.join("\n"), /^study: no worker is at \S+; start some, .*$/);
+      assert.match(lines.join("\n"), /^study: no workers are connected to \S+; to start one, .*$/);
     }));
 
-  test("memory that is full later: said once, over when there is room, else the study ends", () =>
+  test("running out of memory later warns once, and the study either recovers or times out", () =>
     withRedis([], async (redis, admin) => {
       const [lines, said]: [string[], string[]] = [[], []];
       const stop = new AbortController();
@@ -110,7 +116,7 @@ describe("a Redis that refuses", { skip: NO_REDIS }, () => {
       const count = async (): Promise<number> => Number(before.exec(await admin.info())?.[1]);
       const begun = await count();
       await wait(1000);
-      assert.ok((await count()) - begun < 100, "calls in a second while Redis refuses");
+      assert.ok((await count()) - begun < 100, "commands per second while Redis rejects writes");
       await admin.config("SET", "maxmemory", "0");
       while (lines.length < 2) await wait(50);
       await place.close();
@@ -120,23 +126,24 @@ describe("a Redis that refuses", { skip: NO_REDIS }, () => {
       const task = { kind: "measure", point: "{}", first: 0, seeds: [1] } as unknown as ReplicationTask;
       await assert.rejects(runRetrying(brief, replications, task), {
         name: "WorkerError",
-        message: /^study: redis:\S+ refuses: OOM .*; free memory there, or raise maxmemory for 1 s$/,
+        message:
+          /^study: redis:\S+ rejected a command: OOM .*; free memory on the server, or raise maxmemory; gave up after 1 s$/,
       });
       await brief.close();
       stop.abort();
       await serving;
       const at = redis.url;
-      const words = `${at} refuses: OOM command not allowed when used memory > 'maxmemory'; free memory there, or raise maxmemory; trying again`;
-      assert.deepEqual(lines, [`study: ${words} for 60 s`, `study: ${at} accepts work again`]);
+      const words = `${at} rejected a command: OOM command not allowed when used memory > 'maxmemory'; free memory on the server, or raise maxmemory; retrying`;
+      assert.deepEqual(lines, [`study: ${words} for 60 s`, `study: ${at} is accepting jobs again`]);
       assert.deepEqual(last, [`study: ${words} for 1 s`]);
       assert.deepEqual(said.slice(1), [`${words} every 5 s`]);
     }));
 
-  test("a server that may delete queued work is reported", () =>
+  test("an eviction policy that can delete queued work causes a warning", () =>
     withRedis(["--maxmemory-policy", "allkeys-lru"], async ({ url }) => {
       const lines: string[] = [];
       const place = await onRedis(url, replications, (line) => lines.push(line));
       await place.close();
-      assert.match(lines[0], /^study: \S+ deletes data when .* CONFIG SET maxmemory-policy noeviction$/);
+      assert.match(lines[0], /^study: \S+ evicts keys when .* CONFIG SET maxmemory-policy noeviction$/);
     }));
 });

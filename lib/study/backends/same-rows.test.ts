@@ -1,7 +1,7 @@
 /**
- * The same seed gives the same rows as before, for every protocol: what no change of the house may change.
+ * Guards seeded results: no change to Protolab may alter the rows that a seed gives for these protocols.
  *
- * Where a corrected fault changes a protocol's numbers on purpose, its new line replaces the old, and the commit says why.
+ * If a bug fix changes a protocol's results on purpose, update its hashes and explain why in the commit.
  */
 
 import assert from "node:assert/strict";
@@ -19,7 +19,7 @@ import type { AnyProtocol } from "../../simulation/protocol.ts";
 import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
 
-/** Hashes of the rows of seeds 1 and 2, of protocols whose numbers somebody may have kept. */
+/** Hashes of the rows for seeds 1 and 2, for protocols whose results users may have saved. */
 const ROWS: Readonly<Record<string, readonly [string, string]>> = {
   raft: ["85bea93bc4bde682", "b2dca6c5c6751182"],
   "multi-paxos": ["2f410bf9aee11ce1", "acbc20e16a02ba87"],

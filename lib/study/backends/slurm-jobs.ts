@@ -52,7 +52,7 @@ const RETRIES = 2;
  * to the whole array.
  */
 const scriptOf = ({ folder, parts, program }: Submission, offset: number): string => `#!/bin/sh
-# Some parts of a study, ${parts} in all. "protolab sweep" has written this and submits it.
+# Generated and submitted by "protolab sweep". Each array task simulates one of the study's ${parts} parts.
 folder=${quoted(resolve(folder))}
 part=${offset === 0 ? "$SLURM_ARRAY_TASK_ID" : `$((${offset} + SLURM_ARRAY_TASK_ID))`}
 failures="$folder/parts/$part.failures"
@@ -64,7 +64,7 @@ ${quoted(process.execPath)} ${quoted(program)} sweep "$folder/parts/study.mjs" -
   --out "$folder" --workers "\${SLURM_CPUS_ON_NODE:-1}" --quiet && exit
 code=$?
 if [ -n "$stopped" ] || [ "$code" -eq 143 ]; then
-  # Stopped from outside, which is no failure. Slurm requeues it, unless it was cancelled or its time is over.
+  # SIGTERM is not a failure. Slurm requeues the task unless it was canceled or reached its time limit.
   scontrol requeue Incomplete "\${SLURM_ARRAY_JOB_ID}_\${SLURM_ARRAY_TASK_ID}"
   exit $code
 fi
@@ -176,7 +176,7 @@ async function submitBlocks(submission: Submission, size: number): Promise<Parts
       if (jobs.length === 0) throw error;
       const missing = unfinished.filter((part) => part >= parts[0]).length;
       warn(
-        `${(error as Error).message}; ${missing} parts are not submitted: the same line submits them later`,
+        `${(error as Error).message}; ${missing} parts were not submitted, so run the same command again later to submit them`,
       );
       break;
     }

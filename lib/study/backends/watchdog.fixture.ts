@@ -1,4 +1,4 @@
-/** A protocol as a user writes it: whoever first misses the leader's beat leads. */
+/** A user-defined protocol in which the first node to miss the leader's heartbeats becomes the leader. */
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 
 type Message = { kind: "beat"; term: number };
@@ -11,7 +11,7 @@ interface Node {
 export const watchdog = defineProtocol({
   name: "watchdog",
   parameters: {
-    heartbeatInterval: { dimension: "time", above: 0, default: 0.1, meaning: "time between beats" },
+    heartbeatInterval: { dimension: "time", above: 0, default: 0.1, meaning: "time between heartbeats" },
   },
   durable: { empty: () => ({}), store() {} },
   boot(context): Node {

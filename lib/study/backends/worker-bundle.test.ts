@@ -35,7 +35,7 @@ const TASK: ReplicationTask = {
   maxSeconds: null,
 };
 
-test("a bundle computes what its sources compute, to the bit", async () => {
+test("a bundle gives exactly the same results as its sources", async () => {
   const file = workerBundle(WORKER, join(folder, "whole"));
   assert.ok(file !== null);
   const bundle = require(file) as { runTask: typeof runTask };
@@ -51,7 +51,7 @@ test("a bundle computes what its sources compute, to the bit", async () => {
   assert.deepEqual(await inThisThread.run(replications, TASK), expected);
 });
 
-test("a study of many operations is compiled for long runs, and computes the same", async () => {
+test("a large study is compiled for long runs and gives the same results", async () => {
   const file = workerBundle(WORKER, join(folder, "long"));
   assert.ok(file !== null);
   const bundle = require(file) as { runTask: typeof runTask; runLongTask: typeof runTask };
@@ -77,7 +77,7 @@ test("a study of many operations is compiled for long runs, and computes the sam
   assert.deepEqual([...new Set(names)], ["runTask", "runLongTask"]);
 });
 
-/** A source that imports another, both old enough to be kept. */
+/** Writes a module that imports another one. Both are backdated, so that their bundle can be cached. */
 function sources(name: string, value: number): string {
   const [outer, inner] = [`${name}.ts`, `${name}-inner.ts`].map((file) => join(folder, file));
   writeFileSync(
@@ -98,7 +98,10 @@ function change(path: string, value: number): void {
   age(path);
 }
 
-/** What a new process would find: a folder under another name is another key of this process's memory. */
+/**
+ * Loads the bundle's `twice` export. Spelling the cache folder differently bypasses the in-memory cache, as a
+ * new process would.
+ */
 function twice(source: string, kept: string): number {
   const file = workerBundle(source, kept);
   assert.ok(file !== null);
@@ -106,7 +109,7 @@ function twice(source: string, kept: string): number {
   return (require(file) as { twice: number }).twice;
 }
 
-test("a bundle is kept while its sources are the same, and made again when any of them changes", () => {
+test("a bundle is cached until one of its sources changes", () => {
   const source = sources("kept", 21);
   const kept = join(folder, "kept");
   assert.equal(twice(source, kept), 42);
@@ -114,7 +117,7 @@ test("a bundle is kept while its sources are the same, and made again when any o
   const [manifest] = files().filter((name) => name.endsWith(".json"));
   const text = readFileSync(join(kept, manifest), "utf8");
   assert.match(text, /kept-inner\.ts/);
-  // The manifest is believed: a bundle of other content under its name is found again.
+  // The manifest is trusted, so a modified bundle with the same name is still used.
   const bundle = join(kept, JSON.parse(text).file as string);
   writeFileSync(bundle, "exports.twice = 7;\n");
   assert.equal(twice(source, `${kept}/.`), 7);
@@ -122,7 +125,7 @@ test("a bundle is kept while its sources are the same, and made again when any o
   assert.equal(twice(source, `${kept}/./.`), 200);
 });
 
-test("a source that has just been changed is bundled but not kept", () => {
+test("a source that was just modified is bundled but not cached", () => {
   const source = sources("fresh", 1);
   writeFileSync(join(folder, "fresh-inner.ts"), "export const value: number = 3;\n");
   const kept = join(folder, "fresh");
@@ -133,7 +136,7 @@ test("a source that has just been changed is bundled but not kept", () => {
   );
 });
 
-test("where no bundle can be made there is none, and the sources run as they are", () => {
+test("workerBundle returns null if bundling is impossible", () => {
   const source = sources("none", 1);
   writeFileSync(join(folder, "a-file"), "");
   assert.equal(workerBundle(source, join(folder, "a-file", "inside")), null);
@@ -141,7 +144,7 @@ test("where no bundle can be made there is none, and the sources run as they are
   assert.equal(workerBundle(source, join(folder, "meta")), null);
   assert.throws(() => bundledCode("bench", source), {
     name: "DataError",
-    message: "bench: none.ts must bundle, got no file in .protolab/worker",
+    message: "bench: could not bundle none.ts into .protolab/worker",
   });
   assert.equal(workerBundle(join(folder, "nowhere.ts"), join(folder, "nowhere")), null);
 });

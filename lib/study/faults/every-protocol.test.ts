@@ -1,8 +1,8 @@
 /**
- * Every protocol that survives crashes, under a few walks and fault schedules: nothing goes wrong, and all are served again.
+ * Checks safety and liveness of every crash-tolerant protocol under a few random walks and fault schedules.
  *
- * The campaigns beside the protocols try each two hundred thousand times. Here all share one budget, so that another
- * protocol does not make the tests longer.
+ * Each protocol's own long-running test makes 200,000 attempts. Here, all protocols share one budget, so
+ * adding a protocol does not slow the tests.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -16,7 +16,7 @@ const protocols = [...protocolIndex.values()].filter(({ durable }) => durable !=
 const share = (total: number): number => Math.ceil(total / protocols.length);
 
 for (const protocol of protocols)
-  test(`${protocol.name}: no violation, and somebody is served after each schedule`, () => {
+  test(`${protocol.name}: no violation occurs, and clients are served after each fault schedule`, () => {
     const counts = { walks: share(BUDGET.walks), schedules: share(BUDGET.schedules) };
     const { walks, schedules } = campaign(protocol, counts);
     if (walks.first !== null) assert.fail(reportWalk(protocol, walks.first).actions.join("\n"));

@@ -1,4 +1,4 @@
-/** Times from a fault on as measures of a study: beside their formula, swept, in tables and files, and where they never come. */
+/** Tests recovery times as study metrics: model comparison, sweeps, tables, export, and censoring. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,7 +24,7 @@ after(closeWorkers);
 const network = networks.lan({ nodes: 5, rtt: 0.001 });
 const quiet = { seed: 1, progress: false } as const;
 
-/** The crash comes at any moment between two heartbeats, as the formula has it. */
+/** The crash time is uniform between two heartbeats, as the model assumes. */
 const crashed = (timeout: number) =>
   raft({
     network,
@@ -35,7 +35,7 @@ const crashed = (timeout: number) =>
   });
 
 thorough(
-  "until a leader is back takes as long as the formula says, over timeouts: within 5 %, its p90 too",
+  "the mean and p90 of the time to elect a new leader match the model within 5% across timeouts",
   async () => {
     const result = await study({ system: ({ timeout }) => crashed(timeout) })
       .sweep({ timeout: few([0.2, 0.1, 0.4]) })
@@ -56,7 +56,7 @@ thorough(
   },
 );
 
-test("elections are these moments, number for number, with clients and without", () => {
+test("elections() reports exactly the same times as the recovery metrics, with and without clients", () => {
   const system = raft({ network });
   for (const load of [undefined, workload.closed(3, { clients: "LAN", think: 0.01, retry: 0.02 })]) {
     const found = elections({
@@ -82,7 +82,7 @@ test("elections are these moments, number for number, with clients and without",
   }
 });
 
-test("the same with any workers; in table, chart and files", async () => {
+test("recovery times do not depend on the number of workers, and appear in tables, charts, and files", async () => {
   const swept = study({ system: ({ timeout }) => crashed(timeout) }).sweep({ timeout: [0.1, 0.2] });
   const run = (workers: number) => swept.run({ ...quiet, measure: "leaderStandsAfterCrash", workers });
   const [one, two] = [await run(1), await run(2)];
@@ -104,8 +104,9 @@ test("the same with any workers; in table, chart and files", async () => {
   }
 });
 
-test("where it never comes in some runs there is their share and no mean", async () => {
-  // One of four nodes crashes before it has told anybody: the one that knows, in a quarter of the runs.
+test("if some runs never recover, their fraction is reported instead of a mean", async () => {
+  // A random node of four crashes before the first round. In a quarter of the runs, it is the only one with
+  // the update.
   const faults = [fault.crash({ node: "random", at: 0.5 })];
   const system = gossip({ network: networks.lan({ nodes: 4, rtt: 0.001 }), aligned: true, faults });
   const result = await study({ system }).run({
@@ -120,14 +121,14 @@ test("where it never comes in some runs there is their share and no mean", async
   assert.ok(replications === 200 && never !== null && never.low < 0.25 && 0.25 < never.high);
   assert.ok(never.high - never.low < 0.13);
   const table = String(result.table());
-  assert.match(table, /never in \d+ % \(\d+ to \d+ %\)/);
+  assert.match(table, /never in \d+ % of runs \(\d+ to \d+ %\)/);
   assert.match(
     table,
-    /everybody knew: some runs ended before it \(right-censored\), so their share is shown/,
+    /everybody knew: some runs ended before this event \(right-censored\), so the fraction of such runs is shown/,
   );
 });
 
-test("a point whose protocol has no such moment is left without; a moment that no point has is refused", async () => {
+test("a recovery time is omitted where it does not apply, and rejected if it applies nowhere", async () => {
   const faults = [fault.crash({ node: 0, at: 1 })];
   const build = { raft, epaxos };
   const both = study({
@@ -143,9 +144,9 @@ test("a point whose protocol has no such moment is left without; a moment that n
   assert.ok(first.leaderStandsAfterCrash && first.someoneServedAfterCrash && second.someoneServedAfterCrash);
   assert.equal(second.leaderStandsAfterCrash, undefined);
   await assert.rejects(both.run({ ...options, measure: "leaderStandsAfterPause" }), {
-    message: "study: leaderStandsAfterPause must have a pause among the faults of the system, got none",
+    message: "study: leaderStandsAfterPause needs a pause fault, but the system has none",
   });
   await assert.rejects(both.run({ ...options, measure: "someoneServedAfterCrash", horizon: 5 }), {
-    message: "study: horizon must have no workload to have an effect, got one",
+    message: "study: horizon has no effect with a workload; remove it",
   });
 });

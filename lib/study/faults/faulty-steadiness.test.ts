@@ -1,4 +1,4 @@
-/** Whether a load is carried is judged under faults too; what a fault does to latency is no overload. */
+/** Overload is detected under faults too, and a latency spike from a fault is not mistaken for overload. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
@@ -11,7 +11,7 @@ import { raft } from "../../protocols/builders.ts";
 import type { LoadState } from "../diagnosis/state.ts";
 import { study } from "../study.ts";
 
-/** The leader takes in a request and an answer of each follower but the one it need not wait for: some 319 a second. */
+/** Returns the state of a Raft cluster whose leader's CPU sustains about 319 requests per second. */
 async function stateUnder(
   faults: readonly FaultSpec[],
   rate: number,
@@ -40,17 +40,14 @@ const ALL_ALONG = fault.delay({ extra: 1e-6 });
 const ONCE = fault.pause({ node: 1, at: 2, lasts: 1 });
 const AGAIN = fault.slowNode({ node: "leader", factor: 1.5, at: 0.5, lasts: 0.1, every: 1 });
 
-thorough(
-  "more than is served is unstable, whatever else goes wrong: 400 a second where 319 are served",
-  async () => {
-    for (const faults of few([[ALL_ALONG], [ONCE], [AGAIN]]))
-      assert.equal(await stateUnder(faults, 400), "unstable", JSON.stringify(faults));
-    // Clients that give up keep latency in bounds; the leader has no rest all the same.
-    assert.equal(await stateUnder([ONCE], 400, { timeout: 0.5 }), "unstable");
-  },
-);
+thorough("400 requests per second at a capacity of 319 are unstable under any fault", async () => {
+  for (const faults of few([[ALL_ALONG], [ONCE], [AGAIN]]))
+    assert.equal(await stateUnder(faults, 400), "unstable", JSON.stringify(faults));
+  // Timeouts bound the latency, but the leader is still saturated.
+  assert.equal(await stateUnder([ONCE], 400, { timeout: 0.5 }), "unstable");
+});
 
-test("a fault that overloads what was carried is unstable; one that passes is not, nor one that recurs", async () => {
+test("a permanent fault that causes overload is unstable, but a temporary or recurring one is not", async () => {
   const slow = { node: 0, factor: 2 } as const;
   assert.equal(await stateUnder([fault.slowNode({ ...slow, at: 6 })], 220), "unstable");
   assert.equal(await stateUnder([fault.slowNode({ ...slow, at: 6, lasts: 2 })], 220), "steady");

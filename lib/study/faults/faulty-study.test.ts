@@ -1,4 +1,4 @@
-/** Studies of systems in which things go wrong: measured, said beside the numbers, played again, drawn. */
+/** Tests studies with faults: their metrics, notes, replays, and diagrams. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { FaultSpec } from "../../core/fault-types.ts";
@@ -22,8 +22,8 @@ const system = raft({
 });
 const load = workload.poisson(20, { timeout: "10 s", retry: "300 ms", clients: ["node 1", "node 2"] });
 
-test("a crash of the leader shows in the tail, in the notes and in the diagram, and the replay is the same run", async () => {
-  // The crash, at 5 s, is not to be dropped with the warm-up.
+test("a leader crash appears in the tail latency, the notes, and the diagram, and replays are deterministic", async () => {
+  // Keep the warm-up short, so that it ends before the crash at 5 s.
   const warmUp = { rule: "fixed", operations: 10 } as const;
   const options = {
     warmUp,
@@ -37,11 +37,12 @@ test("a crash of the leader shows in the tail, in the notes and in the diagram, 
   const result = await study({ system, workload: load }).run(options);
   const row = result.rows[0];
   assert.equal(row.state, "steady");
-  // Who asks in the gap waits for an election, 0.15 s at least: far above a round trip of 10 ms and a write.
+  // Requests during the outage wait at least 0.15 s for an election, far more than a 10 ms round trip and a
+  // write.
   const { clientLatency } = row.measures;
   assert.ok(clientLatency !== null && clientLatency.quantiles.p99.mean > 0.15, JSON.stringify(clientLatency));
   const shown = result.table().toString();
-  assert.match(shown, /faults: crash of the leader at 5 s for 4 s/);
+  assert.match(shown, /Faults: crash of the leader at 5 s for 4 s/);
   assert.doesNotMatch(shown, /unsafe/);
   const replay = result.point({}).replay({ from: 4.9, to: 10 });
   assert.deepEqual(
@@ -58,7 +59,7 @@ test("a crash of the leader shows in the tail, in the notes and in the diagram, 
   });
 });
 
-test("settings that may break promises are shown on the table, the figure and the diagram", async () => {
+test("unsafe settings are flagged in the table, the chart, and the diagram", async () => {
   const run = (unsafe: boolean) =>
     study({
       system: raft({
@@ -79,11 +80,11 @@ test("settings that may break promises are shown on the table, the figure and th
     return [result.table().toString(), JSON.stringify(figure), diagram.svg(), diagram.html()];
   };
   for (const text of await shown(true))
-    assert.match(text, /unsafe: raft runs with settings that may break its promises/);
+    assert.match(text, /unsafe: raft runs with settings that may violate its guarantees/);
   for (const text of await shown(false)) assert.doesNotMatch(text, /unsafe/);
 });
 
-/** One of each kind, from 0.2 s to 0.8 s where it lasts. */
+/** The faults below last from 0.2 s to 0.8 s. */
 const WHEN = { at: 0.2, lasts: 0.6 } as const;
 const ONE_OF_EACH: Readonly<Record<keyof typeof fault, FaultSpec>> = {
   crash: fault.crash({ node: 1, ...WHEN }),
@@ -103,7 +104,7 @@ const ONE_OF_EACH: Readonly<Record<keyof typeof fault, FaultSpec>> = {
   command: fault.command({ node: 1, command: "transfer", argument: 2, at: 0.2 }),
 };
 
-test("every kind of fault is in the trace and in the diagram, by its word", () => {
+test("every kind of fault is labeled in the trace and the diagram", () => {
   const replayed = (faults: readonly FaultSpec[]): Replay => {
     const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.02 }), disk: disk.fsync(0.001), faults });
     const record = { from: 0, to: 1 };
@@ -122,7 +123,7 @@ test("every kind of fault is in the trace and in the diagram, by its word", () =
   const sound = textsOf(replayed([]));
   for (const name of Object.keys(fault) as (keyof typeof fault)[]) {
     const spec = ONE_OF_EACH[name];
-    assert.ok(spec !== undefined, `fault.${name}: one of it must stand in this test`);
+    assert.ok(spec !== undefined, `fault.${name} needs an entry in this test`);
     const replay = replayed([spec]);
     const names = (text: string): boolean => text.startsWith(spec.fault);
     const { spans, cuts, marks } = replay.trace;
@@ -135,7 +136,7 @@ test("every kind of fault is in the trace and in the diagram, by its word", () =
   }
 });
 
-test("a clock that was set stays wrong until it is set right; a crash ends neither that nor a drift", () => {
+test("a clock offset persists until it is corrected, and a crash does not end clock drift", () => {
   const system = raft({
     network: networks.lan({ nodes: 3, rtt: 0.02 }),
     faults: [
@@ -156,12 +157,12 @@ test("a clock that was set stays wrong until it is set right; a crash ends neith
     [
       [1, 0.1, 0.4, "clock 300 ms ahead"],
       [1, 0.4, 0.7, "clock 200 ms behind"],
-      [2, 0.2, 0.8, "clock 1 % slow"],
+      [2, 0.2, 0.8, "clock 1% slow"],
     ],
   );
 });
 
-test("histories that nobody judged are said on tables; the numbers are the same", async () => {
+test("tables note unchecked histories, and the results are unchanged", async () => {
   const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.01 }) });
   const run = (histories: boolean) =>
     study({ system, workload: workload.poisson(50) }).run({
@@ -173,12 +174,12 @@ test("histories that nobody judged are said on tables; the numbers are the same"
       histories,
     });
   const [judged, unjudged] = [await run(true), await run(false)];
-  assert.match(unjudged.table().toString(), /what clients saw was not judged/);
-  assert.doesNotMatch(judged.table().toString(), /not judged/);
+  assert.match(unjudged.table().toString(), /client histories were not checked/);
+  assert.doesNotMatch(judged.table().toString(), /not checked/);
   assert.deepEqual(unjudged.rows[0].measures, judged.rows[0].measures);
 });
 
-test("clients of a site reach whom most of its nodes reach: only what is cut off is lost to them", () => {
+test("clients at a site can reach the same nodes as most of the site's nodes", () => {
   const worst = (network: SystemSpec["network"], client: string): number => {
     const faults = [fault.isolation({ node: 0, at: 2, lasts: 4 })];
     const load = workload.poisson(50, { clients: client, retry: 0.1 });
@@ -191,28 +192,28 @@ test("clients of a site reach whom most of its nodes reach: only what is cut off
     assert.ok(during.length > 100);
     return Math.max(...during.map(({ invoked, completed }) => completed - invoked));
   };
-  // The others have elected by then, and the clients have turned to the new leader.
+  // By then, the other nodes have elected a new leader and the clients have found it.
   assert.ok(worst(networks.lan({ nodes: 3, rtt: 0.001 }), "LAN") < 0.01);
-  // A site of one node is cut off with it, until the cut is healed.
+  // Clients at a single-node site are isolated along with that node until the fault ends.
   const apart = networks.star({ rtts: [0.001, 0.001] });
   assert.ok(worst(apart, "site 1") < 0.01);
   assert.ok(worst(apart, "site 0") > 2.9);
 });
 
-test("faults in words", () => {
+test("faultText describes faults", () => {
   const told: readonly (readonly [string, string])[] = [
-    [faultText(fault.loss({ probability: 0.05 })), "loss of 5 % of the messages all the time"],
+    [faultText(fault.loss({ probability: 0.05 })), "loss of 5% of the messages throughout the run"],
     [
       faultText(fault.partition({ groups: [[0, 1], [2]], at: 1, lasts: 2, every: 10, until: 60 })),
       "partition {0, 1} | {2} at 1 s for 2 s every 10 s until 60 s",
     ],
     [
       faultText(fault.crash({ node: "each", mttf: 30, mttr: 2 })),
-      "crash of each node at random, mean 30 s apart for 2 s",
+      "crash of each node at random times (MTTF 30 s, MTTR 2 s)",
     ],
     [
       faultText(fault.slowDisk({ node: 1, factor: 10, at: 3, lasts: 1 })),
-      "slow disk of node 1 by a factor of 10 at 3 s for 1 s",
+      "disk slowdown of node 1 by a factor of 10 at 3 s for 1 s",
     ],
   ];
   for (const [got, expected] of told) assert.equal(got, expected);

@@ -1,7 +1,8 @@
 /**
- * After faults that have healed, everybody is whole again: a minority may fail for good, whichever it is, and the others serve.
+ * Checks that every node catches up after faults heal.
  *
- * A node that never catches up goes unnoticed as long as the others are a majority; here they are not without it.
+ * A node that never catches up goes unnoticed while the others form a majority. These tests then crash a
+ * minority permanently, so that every remaining node is needed.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -13,11 +14,13 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { drawSwarm } from "../../simulation/timed/faults/swarm.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 
-/** Seconds: all has healed, a minority fails, and by when somebody must be served. */
+/**
+ * Times in seconds at which all faults have healed, a minority crashes, and a request must have been served.
+ */
 const [HEALED, FAILED, SERVED] = [8, 12, 27];
 const SEEDS = 20;
 
-/** A minority, another one for each seed. */
+/** Returns a minority of the nodes, which varies with the seed. */
 function minority(nodes: number, seed: number): number[] {
   const first = seed % nodes;
   return nodes === 3 ? [first] : [first, (first + 1 + (seed % (nodes - 1))) % nodes];
@@ -33,14 +36,15 @@ for (const name of [
   "mencius",
   "epaxos",
 ])
-  test(`${name}: when all has healed, any minority may fail for good`, () => {
+  test(`${name}: after all faults heal, the cluster tolerates the permanent loss of any minority`, () => {
     const protocol = protocolNamed(name);
     for (const nodes of [3, 5])
       for (let seed = 0; seed < SEEDS; seed++) {
         const draw = new RandomStream(1, 2, 3, 4);
         draw.restart(seed);
         const drawn = drawSwarm(protocol, draw, { nodes, until: HEALED, patience: 0.3 });
-        // An operator may have made the group so small that the minority is of it.
+        // Drop membership changes, which could shrink the cluster until the crashed nodes are no longer a
+        // minority.
         const faults = drawn.filter((spec) => spec.fault !== "command");
         for (const node of minority(nodes, seed)) faults.push(fault.crash({ node, at: FAILED, lasts: 100 }));
         const { history } = simulateRun(

@@ -1,4 +1,7 @@
-/** A latency is of answered requests: what had no answer is shown next to it, and no formula agrees with the few that had one. */
+/**
+ * Latencies cover only successful requests. Results must show the lost fraction, and no model may agree if it
+ * is large.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -12,7 +15,7 @@ import type { StudyResult } from "../results/result.ts";
 import { study } from "../study.ts";
 
 const network = networks.lan({ nodes: 3, rtt: 0.001 });
-/** After 2 s of 10 s: four of five requests find nobody who can answer. */
+/** The faults start 2 s into a 10 s run, so 80% of the requests cannot be served. */
 const CRASHES = [1, 2].map((node) => fault.crash({ node, at: 2 }));
 const PARTITION = [fault.partition({ groups: [[0], [1, 2]], at: 2 })];
 
@@ -35,13 +38,13 @@ async function resultOf(
     })) as unknown as StudyResult;
 }
 
-test("nodes that are away for good: four fifths unanswered, next to the latency, and nothing agrees", async () => {
+test("permanent loss of a quorum shows 80% lost requests next to the latency, and no model agrees", async () => {
   const { leaderCommitLatency, abdCommitLatency, zabCommitLatency, atomicCommitLatency } = models;
   const cases: [string, SystemSpec, ComparableModel][] = [
     ["raft, crashes", raft({ network, faults: CRASHES }), leaderCommitLatency],
     ["raft, partition", raft({ network, faults: PARTITION }), leaderCommitLatency],
     ["abd, partition", abd({ network, faults: PARTITION }), abdCommitLatency],
-    // These refuse instead of keeping silent.
+    // These protocols reject requests instead of letting them time out.
     ["zab, partition", zab({ network, faults: PARTITION }), zabCommitLatency],
     ["atomic-commit, crashes", atomicCommit({ network, faults: CRASHES }), atomicCommitLatency],
   ];
@@ -59,20 +62,20 @@ test("nodes that are away for good: four fifths unanswered, next to the latency,
     assert.ok(row.measures.commitLatency !== null, name);
     const { low, high } = row.measures[unanswered > refused ? "unansweredShare" : "failedShare"] ?? {};
     assert.ok((low ?? 1) < 0.81 && (high ?? 0) > 0.77, `${name}: ${low} to ${high}`);
-    assert.match(result.table().toString(), /commit latency \[\w+\] +(no answer|refused) \[%\]/, name);
-    assert.match(result.comparison().toString(), /(no answer|refused) \[%\]/, name);
+    assert.match(result.table().toString(), /commit latency \[\w+\] +(no reply|rejected) \[%\]/, name);
+    assert.match(result.comparison().toString(), /(no reply|rejected) \[%\]/, name);
   }
 });
 
-test("a fault that leaves all requests answered changes nothing", async () => {
+test("a fault that loses no requests adds no columns or notes about losses", async () => {
   const result = await resultOf(raft({ network, faults: [fault.crash({ node: 2, at: 2 })] }));
   const [row] = result.rows;
   assert.deepEqual([row.state, row.unanswered, row.refused], ["steady", 0, 0]);
   assert.equal(row.comparisons[0].verdict, "agrees");
-  assert.doesNotMatch(result.table().toString(), /no answer|refused|answered/);
+  assert.doesNotMatch(result.table().toString(), /no reply|rejected|answered|successful/);
 });
 
-test("aborts in good health are answers: the formula for what commits still agrees", async () => {
+test("aborts in a healthy system count as normal replies, so the model is still compared", async () => {
   const result = await resultOf(
     atomicCommit({ network, noVotes: 0.2 }),
     "node 0",
@@ -82,10 +85,10 @@ test("aborts in good health are answers: the formula for what commits still agre
   assert.equal(row.state, "steady");
   assert.ok(row.refused > 1000 && row.unanswered === 0);
   assert.notEqual(row.comparisons[0].error, null);
-  assert.match(result.table().toString(), /refused \[%\]/);
+  assert.match(result.table().toString(), /rejected \[%\]/);
 });
 
-test("a chart says itself which share of the requests its latencies are of", async () => {
+test("a chart states the fraction of requests that its latencies exclude", async () => {
   const result = await study({
     system: raft({ network, faults: CRASHES }),
     workload: (p) => workload.poisson(p.rate, { timeout: "200 ms" }),
@@ -102,7 +105,7 @@ test("a chart says itself which share of the requests its latencies are of", asy
   const text = JSON.stringify(result.plot({ x: "rate", title: false, note: false }));
   assert.match(text.replaceAll("<br>", " "), /latencies describe only the successful requests/);
   assert.match(text, /(79|8\d)(\.\d+)?% got no reply/);
-  // No request without an answer meets a target.
+  // A lost request cannot meet a latency target.
   const [knee] = result.knee({ mean: "1 s" });
   assert.equal(knee.simulated.meets, null);
 });

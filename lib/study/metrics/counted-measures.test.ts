@@ -1,4 +1,4 @@
-/** Counted measures of studies: intervals that hold for rare events and for none, in rows, tables and words. */
+/** Tests confidence intervals of counted metrics, including rare events and events that never occur. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { workload } from "../../core/workloads.ts";
@@ -20,7 +20,7 @@ const QUIET: Omit<RunOptions, "seed"> = {
   maxReplications: 5,
 };
 
-test("no stale read in 1,250 leaves up to 0.3 % open, in the row and in its table", async () => {
+test("no stale reads out of 1,250 gives an upper bound of 0.3%, in the row and in the table", async () => {
   const system = quorumStore({
     network: network.lan({ nodes: 3, rtt: "1 ms" }),
     replicas: 3,
@@ -34,12 +34,12 @@ test("no stale read in 1,250 leaves up to 0.3 % open, in the row and in its tabl
   const { staleShare } = result.rows[0].measures;
   assert.ok(staleShare !== null);
   assert.deepEqual([staleShare.mean, staleShare.low, staleShare.n], [0, 0, 5]);
-  // 1 − 0.025^(1/n) of the 1,250 reads, more or less.
+  // The bound is 1 − 0.025^(1/n), with n about 1,250.
   assert.ok(staleShare.high > 0.0027 && staleShare.high < 0.0033, `${staleShare.high}`);
   assert.match(result.table({ measures: ["staleShare"] }).toString(), /none seen; at most 0\.(29|3|31|32) %/);
 });
 
-test("many writes at once: 1.5 % of the reads miss one, by the order in which clients saw them answered", async () => {
+test("with concurrent writes, 1.5% of reads are stale in real-time order", async () => {
   const system = quorumStore({
     network: network.lan({ nodes: 4, rtt: "exponential(mean=20 ms)", order: "datagram" }),
     replicas: 3,
@@ -50,12 +50,13 @@ test("many writes at once: 1.5 % of the reads miss one, by the order in which cl
     system,
     workload: workload.poisson(400, { reads: 0.5, clients: "node 3" }),
   }).run({ ...QUIET, seed: 1, operations: 8000 });
-  // 0.0146 in 400,000 reads, and by an independent calculation; these 20,000 have a standard error of 0.001.
+  // Both 400,000 reads and an independent calculation give 0.0146. These 20,000 reads have a standard error
+  // of 0.001.
   const { staleShare } = result.rows[0].measures;
   assert.ok(Math.abs((staleShare?.mean ?? 0) - 0.0146) < 0.004, `${staleShare?.mean}`);
 });
 
-test("attempts beyond the first, and refusals, have a bound where none was seen", async () => {
+test("retries and rejections get an upper bound if none are observed", async () => {
   const system = balancer({ network: network.lan({ nodes: 3, rtt: 0 }), serviceTime: "1 ms" });
   const [{ measures }] = (
     await study({ system, workload: workload.poisson(100) }).run({ ...QUIET, seed: 1, operations: 1000 })
@@ -68,7 +69,7 @@ test("attempts beyond the first, and refusals, have a bound where none was seen"
   }
 });
 
-test("a common share is estimated as ever: by Student's t over replications", async () => {
+test("a frequent event gets a symmetric Student's t interval over the runs", async () => {
   const system = atomicCommit({ network: network.lan({ nodes: 3, rtt: "1 ms" }), noVotes: 0.5 });
   const [{ measures }] = (
     await study({ system, workload: workload.poisson(5) }).run({ ...QUIET, seed: 1, operations: 500 })
@@ -77,11 +78,11 @@ test("a common share is estimated as ever: by Student's t over replications", as
   assert.ok(Math.abs(low + high - 2 * mean) < 1e-12 && Math.abs(high - mean - halfWidth) < 1e-12);
 });
 
-test("replications of old journals, which have no counts, and runs without a trial", () => {
+test("estimates handle old journals without counts, and runs without trials", () => {
   const of = (own: Record<string, number>, tallies?: Replication["tallies"]): Replication =>
     ({ own, ...(tallies === undefined ? {} : { tallies }) }) as Replication;
   const old = estimateOwn([of({ lag: 0.1 }), of({ lag: 0.9 })], [], 0.95).lag;
-  assert.equal(old.low, 0); // Student's would begin at −4.6
+  assert.equal(old.low, 0); // An unclamped Student's t interval would start at −4.6.
   assert.ok(old.halfWidth > 5);
   const tally = (events: number, among: number) => ({ share: { events, among, isShare: true } });
   const some = estimateOwn(
@@ -92,7 +93,7 @@ test("replications of old journals, which have no counts, and runs without a tri
   assert.ok(Math.abs(some.share.high - (1 - 0.025 ** 0.01)) < 1e-9);
 });
 
-test("intervals in words: none, all, even and lopsided ones", () => {
+test("intervalText formats zero-event, all-event, symmetric, and asymmetric intervals", () => {
   const plain = { unit: "", factor: 1 };
   const of = (mean: number, low: number, high: number) => ({
     mean,

@@ -1,4 +1,7 @@
-/** Moments as measures of a study: without clients, swept, compared and exported like any latency. */
+/**
+ * Times to reach a protocol's conditions can be swept, compared, and exported like latencies, without any
+ * clients.
+ */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,14 +23,14 @@ const systemOf = (nodes: number) =>
 const spreading = study({ system: ({ nodes }) => systemOf(nodes) }).sweep({ nodes: [2, 50] });
 const quiet = { seed: 3, precision: 0.2, progress: false } as const;
 
-test("a study without a load measures the moments of the protocol, the same with any workers", async () => {
+test("a study without a workload measures the protocol's conditions, regardless of the number of workers", async () => {
   const [one, two] = [
     await spreading.run({ ...quiet, workers: 1 }),
     await spreading.run({ ...quiet, workers: 2 }),
   ];
   assert.deepEqual(one.rows, two.rows);
   const [pair, many] = one.rows;
-  // The first node calls the second in the first round, half a round trip away.
+  // The first node contacts the second in the first round, which takes half a round trip.
   assert.ok(Math.abs((pair.measures.untilAllKnow?.mean ?? 0) - 1.0005) < 1e-9);
   assert.ok((many.measures.untilAllKnow?.mean ?? 0) > (many.measures.untilHalfKnow?.mean ?? 0));
   for (const { state, operations, warmUp, measures, precisionReached } of one.rows) {
@@ -40,7 +43,7 @@ test("a study without a load measures the moments of the protocol, the same with
   assert.match(String(one.table()), /time until all know .* runs without clients/s);
 });
 
-test("a moment is compared with a model and exported", async () => {
+test("the time to reach a condition can be compared with a model and exported", async () => {
   const model = {
     id: "one-round",
     title: "one round",
@@ -63,7 +66,7 @@ test("a moment is compared with a model and exported", async () => {
   }
 });
 
-test("with clients a moment is noted, and the run goes on", () => {
+test("with clients, reaching a condition is recorded and does not end the run", () => {
   const run = simulateRun(protocolNamed("gossip"), systemOf(50), workload.poisson(10), {
     seed: 1,
     operations: 500,
@@ -73,12 +76,13 @@ test("with clients a moment is noted, and the run goes on", () => {
   assert.equal(run.operations.ok, 500);
 });
 
-test("who has no moment needs a load, and who has no load needs no operations", async () => {
+test("a protocol without conditions needs a workload, and operations is rejected without one", async () => {
   const group = raft({ network: networks.lan({ nodes: 3, rtt: ms(1) }) });
   await assert.rejects(study({ system: group }).run(quiet), {
-    message: "study: workload or horizon must be given for raft, which measures no moment to wait for",
+    message:
+      "study: raft needs a workload or a horizon, because it has no recovery condition that would end a run",
   });
   await assert.rejects(spreading.run({ ...quiet, operations: 100 }), {
-    message: "study: operations must have a workload to have an effect, got none",
+    message: "study: operations has no effect without a workload; remove it",
   });
 });

@@ -1,4 +1,4 @@
-/** Measures that a protocol observes one by one: between two marks at different nodes, with percentiles like latencies. */
+/** Tests metrics that a protocol records per sample, such as the time between events on different nodes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
@@ -17,7 +17,7 @@ type Message = { readonly kind: "copy"; readonly id: number };
 
 const SERVICE = 0.01;
 
-/** Node 0 serves one request after the other, and then sends a copy to node 1, a tenth of a second away. */
+/** Node 0 serves requests in order, and sends a copy of each to node 1, which is 100 ms away. */
 const copier = defineProtocol({
   name: "copier",
   boot: (): Node => ({ waiting: [] }),
@@ -50,7 +50,7 @@ const copier = defineProtocol({
   bytes: (_message: Message) => 64,
 });
 
-test("time to a copy at another node is M/M/1's response and the way there, in the mean and the 99th percentile", async () => {
+test("the mean and p99 of the time to replicate equal the M/M/1 response time plus the one-way delay", async () => {
   const rate = 50;
   const oneWay = 0.1;
   const { rows } = await study({
@@ -76,7 +76,7 @@ test("time to a copy at another node is M/M/1's response and the way there, in t
   covers(queueLength ?? undefined, 1);
 });
 
-test("a measure that the protocol does not have is refused by name, and one without percentiles says so", async () => {
+test("marking a misspelled metric is rejected with a suggestion", async () => {
   const wrong = defineProtocol({
     name: "wrong-mark",
     boot: (): Node => ({ waiting: [] }),
@@ -92,7 +92,7 @@ test("a measure that the protocol does not have is refused by name, and one with
   });
   await assert.rejects(
     () => asked.run({ seed: 1, progress: false, workers: 1 }),
-    /unknown observed measure "untilCopid" \(known: untilCopied; did you mean untilCopied\?\)/,
+    /unknown observed metric "untilCopid" \(known: untilCopied; did you mean untilCopied\?\)/,
   );
 });
 
@@ -110,7 +110,7 @@ test("marking an undeclared metric is an error even if the protocol declares no 
     const system = undeclared({ network: networks.lan({ nodes: 1, rtt: 0 }) });
     await assert.rejects(
       () => study({ system, workload: workload.poisson(10) }).run({ seed: 1, progress: false, workers: 1 }),
-      /undeclared: unknown observed measure "handOver" \(declare it under measures, with observed\(\)\)/,
+      /undeclared: unknown observed metric "handOver" \(declare it under measures, with observed\(\)\)/,
     );
   }
 });

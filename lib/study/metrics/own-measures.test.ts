@@ -1,4 +1,6 @@
-/** Protocols' own measures through a study: estimated, compared, tabulated, exported, and refused where nobody has them. */
+/**
+ * Tests protocol-specific metrics in studies: estimates, model comparison, tables, charts, and unknown names.
+ */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
@@ -16,7 +18,7 @@ after(closeWorkers);
 const lan = (nodes: number) => network.lan({ nodes, rtt: ms(1) });
 const RUN = { seed: 2, workers: 1, progress: false, operations: 1500, maxReplications: 5 } as const;
 
-test("hits of a cache are estimated with an interval, agree with Che's formula, and stand in table, figure and columns", async () => {
+test("the cache hit rate has a confidence interval, agrees with Che's approximation, and appears in the table and chart", async () => {
   const keys = 200;
   const result = await study({
     title: "front cache",
@@ -38,11 +40,11 @@ test("hits of a cache are estimated with an interval, agree with Che's formula, 
     assert.ok(hitShare !== null && hitShare.halfWidth > 0 && hitShare.n >= 2);
   }
   const table = String(result.table());
-  assert.match(table, /hits of the front cache/);
-  assert.match(JSON.stringify(result.plot({ x: "cache", y: "hitShare" })), /hits of the front cache/);
+  assert.match(table, /front cache hit rate/);
+  assert.match(JSON.stringify(result.plot({ x: "cache", y: "hitShare" })), /front cache hit rate/);
 });
 
-test("points of other protocols have no such measure: nothing is shown there, and nobody is asked for what none has", async () => {
+test("a metric is absent for protocols that lack it, and rejected if no protocol has it", async () => {
   const build = { raft, epaxos };
   const of = (names: readonly (keyof typeof build)[]) =>
     study({
@@ -53,12 +55,9 @@ test("points of other protocols have no such measure: nothing is shown there, an
   const both = await of(["raft", "epaxos"]).run(RUN);
   const [first, second] = both.rows.map((row) => row.measures);
   assert.equal(first.fastPathShare, undefined);
-  assert.equal(second.fastPathShare?.mean, 1, "clients ask one replica, so that it knows of all");
-  assert.equal(first.leaderChanges?.mean, 0, "the first election is before measuring begins");
-  assert.match(
-    String(both.table({ measures: ["fastPathShare", "leaderChanges"] })),
-    /share of the fast path/,
-  );
+  assert.equal(second.fastPathShare?.mean, 1, "all clients use one replica, so it knows every command");
+  assert.equal(first.leaderChanges?.mean, 0, "the first election precedes the measurement");
+  assert.match(String(both.table({ measures: ["fastPathShare", "leaderChanges"] })), /fast-path fraction/);
   await assert.rejects(of(["raft"]).run({ ...RUN, measure: "fastPathShar" }), {
     message:
       /^study: unknown measure "fastPathShar" \(known: commitLatency, .*; did you mean fastPathShare\?\)$/,
@@ -70,13 +69,16 @@ test("points of other protocols have no such measure: nothing is shown there, an
 });
 
 thorough(
-  "EPaxos' share of the fast path is the formula's, with the window that its rule leaves: within 2 %",
+  "the EPaxos fast path fraction matches the model within 2%, given the conflict window of each voting rule",
   async () => {
-    // Two commands that interfere are seen in one order by all but their own leaders: the other's, when it is one of the two
-    // of five that decide, answers otherwise if its command was sent in the one-way delay before this one came. So the window
-    // is half a round trip, and two in five of the commands count: own ones do not, and of four others two are asked.
-    // Where whoever answers first must know of no more than the leader did, all four answer otherwise if the other command was
-    // sent in the one-way delay before, and the other's leader in the one after too: 4/5 and 2/5 of a delay, three times as much.
+    // With "named" votes, replicas see two conflicting commands in the same order, except for the commands'
+    // own leaders. The other leader disagrees if it is one of the two chosen voters and sent its command
+    // within one one-way delay before this one arrived. So the window is half a round trip, and 2/5 of all
+    // commands count.
+    //
+    // With "first" votes, all four replicas disagree if the other command was sent one one-way delay earlier,
+    // and its leader also does so for one delay afterward. That gives 4/5 + 2/5 of a delay, which is three
+    // times as much.
     const keys = 20;
     const clients = [0, 1, 2, 3, 4].map((node) => `node ${node}`);
     const lan = network.lan({ nodes: 5, rtt: ms(20), jitter: 0 });

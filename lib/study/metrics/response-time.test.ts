@@ -1,4 +1,7 @@
-/** Where nothing is committed, people read of a response time; files and programs keep the measure's one name. */
+/**
+ * For protocols that commit nothing, `commitLatency` is displayed as response time, but keeps its name in
+ * data.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
@@ -16,7 +19,7 @@ const queue = station({
 });
 const RUN = { seed: 7, minReplications: 5, maxReplications: 5, progress: false, workers: 1 } as const;
 
-test("a queue's latency is called response time in tables, charts and targets, and found by either name", async () => {
+test("a queue's latency is called response time in tables, charts, and targets, and accepts either name", async () => {
   const result = await study({ system: queue, workload: (p) => workload.poisson(p.rate) })
     .sweep({ rate: [200, 400] })
     .compareWith(models.mm1, {
@@ -32,7 +35,7 @@ test("a queue's latency is called response time in tables, charts and targets, a
     assert.equal(layout.yaxis?.title?.text, "response time [ms]");
     assert.match((layout.title as { text: string }).text, /: response time$/);
   }
-  // What a chart shows of a latency is on its axis where no legend says it.
+  // The axis title names the statistic unless the legend does.
   for (const [quantiles, title] of [
     [["p99"], "99th percentile of response time [ms]"],
     [["p50"], "median of response time [ms]"],
@@ -44,18 +47,18 @@ test("a queue's latency is called response time in tables, charts and targets, a
   assert.equal(result.knee({ p99: "1 s" })[0].target, "p99 of responseTime <= 1 s");
   const shown = [result.table(), result.comparison(), result.kneeTable({ p99: "1 s" })].join("\n");
   assert.doesNotMatch(shown, /commit/i);
-  // What programs read has kept its names.
+  // The data keeps the name `commitLatency`.
   assert.ok(result.rows[0].measures.commitLatency !== null);
   assert.equal(result.rows[0].comparisons[0].measure, "commitLatency");
 });
 
-test("a replicated log commits", async () => {
+test("a replicated log's latency is called commit latency", async () => {
   const system = raft({ network: network.lan({ nodes: 3, rtt: "10 ms" }) });
   const result = await study({ system, workload: workload.poisson(100) }).run({ ...RUN, operations: 500 });
   assert.match(String(result.table()), /commit latency \[ms\]/);
 });
 
-test("utilisation is of the leader only where there is one", () => {
+test("the utilization title mentions a leader only if the protocol has one", () => {
   const titles = ["raft", "balancer", "station"].map((name) => measureTitle("cpuUtilisation", [name]));
   assert.deepEqual(titles, [
     "CPU utilisation of the leader",

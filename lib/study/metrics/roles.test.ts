@@ -1,4 +1,4 @@
-/** Roles of clients: each has its own load, its operations know it, and its latency is a measure. */
+/** Tests client roles, each of which has its own workload and latency metric. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
@@ -11,7 +11,7 @@ import { study } from "../study.ts";
 
 const SERVICE = 0.01;
 
-/** One server with exponential service times; it counts the operations of each role. */
+/** A single server with exponential service times that counts the consumers' operations. */
 const server = defineProtocol({
   name: "one-server",
   answers: "none",
@@ -43,13 +43,13 @@ const server = defineProtocol({
 const system = server({ network: networks.lan({ nodes: 2, rtt: 0.1 }) });
 const quiet = { seed: 3, progress: false, workers: 1 } as const;
 
-/** The mean of an observed measure is summed up in another order: its last digit differs. */
+/** Rounds to 12 digits, because observed metrics are summed in a different order than latencies. */
 const rounded = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value), (_key, part) =>
     typeof part === "number" ? Number(part.toPrecision(12)) : part,
   );
 
-test("one role is the plain load, number for number, and its latency is the client latency", async () => {
+test("a single role gives the same results as the plain workload, and its latency equals the client latency", async () => {
   for (const plain of [
     workload.poisson(50, { reads: 0.3, payload: exponential(1000), clients: ["node 0", "node 1"] }),
     workload.closed(4, { think: "exponential(mean=30 ms)", timeout: "1 s" }),
@@ -63,7 +63,7 @@ test("one role is the plain load, number for number, and its latency is the clie
   }
 });
 
-test("two Poisson roles meet M/M/1 at the sum of their rates, each in the mean and the 99th percentile", async () => {
+test("two Poisson roles each match the mean and p99 of M/M/1 at their combined rate", async () => {
   const calls = { clients: "node 0" };
   const load = workload.roles({
     producers: workload.poisson(20, calls),
@@ -93,7 +93,7 @@ test("two Poisson roles meet M/M/1 at the sum of their rates, each in the mean a
   );
 });
 
-test("roles in open and closed loop run together, each at its place, with its own calls", async () => {
+test("open-loop and closed-loop roles run together, each with its own location and operations", async () => {
   const load = workload.roles({
     producers: workload.poisson(20, { clients: "node 0", timeout: "10 s" }),
     consumers: workload.closed(2, { reads: 1, think: "20 ms", clients: "node 1" }),
@@ -105,18 +105,18 @@ test("roles in open and closed loop run together, each at its place, with its ow
   });
   const { latencyOfProducers: near, latencyOfConsumers: far } = result.rows[0].measures;
   assert.match(result.table().toString(), /latency of producers .*latency of consumers/);
-  // The consumers ask over a round trip of 100 ms.
+  // The consumers are a round trip of 100 ms away.
   assert.ok(near && far && far.mean - near.mean > 0.09 && far.mean - near.mean < 0.11);
 });
 
-test("what no load has roles for, or cannot be one, is refused", async () => {
+test("invalid roles and metrics of unknown roles are rejected", async () => {
   const refused = (roles: object, message: RegExp): void => {
     assert.throws(() => workload.roles(roles as never), message);
   };
   refused({}, /roles must be an object such as/);
   refused({ "slow readers": workload.poisson(1) }, /a role must have a name such as producers/);
-  refused({ a: 5 }, /workload.roles: a must be a load such as workload.poisson\(10\), got 5/);
-  refused({ a: workload.roles({ b: workload.poisson(1) }) }, /a must be a load without roles/);
+  refused({ a: 5 }, /workload.roles: a must be a workload such as workload.poisson\(10\), got 5/);
+  refused({ a: workload.roles({ b: workload.poisson(1) }) }, /a must be a workload without roles/);
   refused(
     { a: workload.poisson(1, { retry: 1 }), b: workload.poisson(1) },
     /retry must be the same in every role/,

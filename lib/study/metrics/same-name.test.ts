@@ -1,4 +1,4 @@
-/** Protocols may mean different things by one name of a measure: each is shown in its own words. */
+/** Protocols may use the same metric name for different quantities. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../core/networks.ts";
@@ -22,7 +22,7 @@ const chain = defineProtocol({
   },
 });
 
-test("a protocol's own measure has its own title, unit and meaning, whatever another calls so", async () => {
+test("a metric uses its own protocol's title and unit, even if another protocol has a metric of that name", async () => {
   const network = networks.lan({ nodes: 3, rtt: 0.001 });
   const run = {
     seed: 1,

@@ -41,7 +41,7 @@ const single = defineProtocol({
   },
 });
 
-/** Each node by itself, so that seats are sold twice. */
+/** Clients use two nodes that do not coordinate, so seats get sold twice. */
 const apart = workload.poisson(500, { semantics: seats, reads: 0.3, clients: ["node 0", "node 1"] });
 const RUN = {
   seed: 3,
@@ -52,7 +52,7 @@ const RUN = {
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 
-test("a user's own semantics: on Raft by two threads, and on a protocol of one's own, which is found out", async () => {
+test("user-defined semantics pass on Raft with two threads, and expose a non-linearizable protocol", async () => {
   const load = workload.poisson(500, { semantics: seats, reads: 0.3 });
   assert.deepEqual(JSON.parse(JSON.stringify(load)), load);
   const system = buildSystem(protocolNamed("raft"), { network: lan });
@@ -64,7 +64,7 @@ test("a user's own semantics: on Raft by two threads, and on a protocol of one's
   );
 });
 
-test("every log serves all semantics under walks and faults; a retry applied twice is found by a counter", () => {
+test("every log supports all semantics under random walks and faults, and a counter detects a retry that is applied twice", () => {
   const logs = [...protocolIndex.values()].filter(({ calls }) => calls === true);
   const kinds = [...semanticsIndex.keys()];
   assert.ok(logs.length >= 7);
@@ -91,8 +91,9 @@ test("every log serves all semantics under walks and faults; a retry applied twi
   assert.match(schedules.violation?.detail ?? "", /wrong answer.*\n.*add\(1\) → \d+/);
 });
 
-thorough("histories of which nobody knows whether they are right are counted, and are no violations", () => {
-  // No payment is ever answered, and any of them may have been made: what two dozen come to has millions of answers.
+thorough("undecided histories are counted, but not as violations", () => {
+  // Payments never get a reply, so any subset may have been applied. Two dozen of them have millions of
+  // possible sums.
   const { spec: semantics } = defineSemantics({
     name: "purse",
     initial: 0,
@@ -110,13 +111,13 @@ thorough("histories of which nobody knows whether they are right are counted, an
       if (operation.kind === "read") context.reply(operation, 0, 0, operation.id < 80 ? 0 : -1);
     },
   });
-  // Walk 4 asks for too little to be hard.
+  // Walk 4 has too few operations to be undecided.
   const { walks, schedules } = campaign(forgetful.protocol, { from: 3, walks: 2, schedules: 1, semantics });
   assert.deepEqual([walks.undecided, walks.violations], [1, 0]);
   assert.deepEqual([schedules.undecided, schedules.violations], [1, 0]);
 });
 
-test("who cannot serve calls refuses them, and names those that can", async () => {
+test("a protocol that lacks support for a semantics rejects it and lists protocols that have it", async () => {
   const run = (name: string, semantics: string, reads = 0) =>
     study({
       system: buildSystem(protocolNamed(name), { network: lan }),
@@ -124,27 +125,27 @@ test("who cannot serve calls refuses them, and names those that can", async () =
     }).run(RUN);
   await assert.rejects(run("epaxos", "lock"), {
     message:
-      /^study: semantics must be reads and writes on epaxos, got lock; raft, multi-paxos, .* serve others$/,
+      /^study: semantics must be reads and writes on epaxos, got lock; protocols that support other semantics: raft, multi-paxos, .*$/,
   });
-  await assert.rejects(run("zab", "lock"), /needs reads that are linearizable, got reads=local on zab$/);
+  await assert.rejects(run("zab", "lock"), /needs linearizable reads, got reads=local on zab$/);
   await assert.rejects(
     run("raft", "queue", 0.5),
-    /reads must be 0 with queue, whose calls all change something, got 0.5/,
+    /reads must be 0 with queue, which has no read-only calls, got 0.5/,
   );
   await assert.rejects(run("raft", "contre"), /unknown semantics "contre" .*did you mean counter\?/);
   const limit = 4;
   const initial = 0;
   assert.throws(
     () => defineSemantics({ name: "limited", initial, calls: { take: { apply: (n) => [n + limit, n] } } }),
-    { message: "limited: take must use what it is given and nothing else, but limit is not defined" },
+    { message: "limited: take must use only its arguments, not outside variables, but limit is not defined" },
   );
 });
 
-test("a call in a script is read as it was written", () => {
+test("a call in a script round-trips through parsing and formatting", () => {
   const line = "write 2 key 0 client 1 cas-register cas(1, 3)";
   assert.equal(formatAction(parseAction(line, "here")), line);
   assert.throws(
     () => parseAction("write 2 counter add(x)", "here"),
-    /add of counter must be given JSON, got "x"/,
+    /arguments of counter add must be JSON, got "x"/,
   );
 });

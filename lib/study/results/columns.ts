@@ -137,31 +137,47 @@ function stateColumns(rows: readonly StudyRow[]): DataColumn[] {
   return [
     text(
       "state",
-      "steady, partly answered, unstable, unsettled, limit or no answers; latencies are null unless one of the first two",
+      "steady, partly answered, unstable, unsettled, limit, or no answers; latencies are null except in the first two states",
       (r) => r.state,
     ),
-    text("reason", "why the state is not steady", (r) => r.reason),
-    count("replications", "independent replications, the n of every interval", (r) => r.replications),
-    count("operations", "operations measured in each replication", (r) => r.operations),
-    count("warmUp", "operations dropped before, in each replication", (r) => r.warmUp),
+    text("reason", "reason that the state is not steady", (r) => r.reason),
+    count(
+      "replications",
+      "number of independent runs, which is the sample size of every confidence interval",
+      (r) => r.replications,
+    ),
+    count("operations", "operations measured per run", (r) => r.operations),
+    count("warmUp", "warm-up operations discarded per run", (r) => r.warmUp),
     {
       name: "precisionReached",
       type: "boolean",
       unit: "",
-      meaning: "whether every interval asked for is within the precision",
+      meaning: "whether the main metrics reached the requested precision",
       values: cellsOf(rows, (row) => row.precisionReached),
     },
-    count("ok", "measured operations that ended ok", (r) => r.ended.ok),
-    count("failed", "measured operations that certainly failed", (r) => r.ended.failed),
-    count("unknown", "measured operations whose client gave up", (r) => r.ended.unknown),
+    count("ok", "measured operations that succeeded", (r) => r.ended.ok),
+    count("failed", "measured operations that definitely failed", (r) => r.ended.failed),
+    count(
+      "unknown",
+      "measured operations that timed out, so their outcome is unknown",
+      (r) => r.ended.unknown,
+    ),
     count("requests", "measured requests: answers + refused + unanswered", (r) => r.requests ?? null),
-    count("answers", "those that were answered; the latencies are theirs", (r) => r.answers ?? null),
-    count("refused", "those that were refused or aborted", (r) => r.refused ?? null),
-    count("unanswered", "those that were given up, or still open at the end", (r) => r.unanswered ?? null),
+    count(
+      "answers",
+      "measured requests that succeeded; latencies cover only these",
+      (r) => r.answers ?? null,
+    ),
+    count("refused", "measured requests that were rejected or aborted", (r) => r.refused ?? null),
+    count(
+      "unanswered",
+      "measured requests that timed out or were still pending when the run ended",
+      (r) => r.unanswered ?? null,
+    ),
     text("bottleneck", "the resource that is closest to its capacity", (r) => r.bottleneck?.resource ?? null),
     text(
       "warnings",
-      "reasons to read the row with care, separated by ' | '",
+      "warnings about the row, separated by ' | '",
       (r) => r.warnings?.map(({ message }) => message).join(" | ") || null,
     ),
   ];
@@ -185,8 +201,8 @@ function intervalColumns(
   });
   return [
     column("mean", estimate, "estimate"),
-    column("low", "low", "lower end of the interval"),
-    column("high", "high", "upper end of the interval"),
+    column("low", "low", "lower bound of the confidence interval"),
+    column("high", "high", "upper bound of the confidence interval"),
   ];
 }
 
@@ -209,7 +225,7 @@ function measureColumns(result: StudyResult, rows: readonly StudyRow[]): DataCol
       ...intervalColumns(
         columnName(name, "transient"),
         "s",
-        `${meaning}; mean over a run without a steady state, which depends on its length`,
+        `${meaning}; mean of runs that have no steady state, so it depends on the run length`,
         rows,
         (row) => row.transient?.[name],
         "mean",
@@ -247,7 +263,7 @@ function measureColumns(result: StudyResult, rows: readonly StudyRow[]): DataCol
 function unadjustedColumns(rows: readonly StudyRow[]): DataColumn[] {
   if (rows.every((row) => row.unadjusted === undefined)) return [];
   return LATENCY_NAMES.flatMap((name) => {
-    const meaning = `${LATENCIES[name].meaning}; as measured, before control variates`;
+    const meaning = `${LATENCIES[name].meaning}; before the control variate adjustment`;
     const column = columnName(name, "unadjusted");
     return intervalColumns(column, "s", meaning, rows, (row) => row.unadjusted?.[name], "mean");
   });
@@ -271,7 +287,7 @@ function comparisonColumns(result: StudyResult, rows: readonly StudyRow[]): Data
           name: columnName(base, "prediction"),
           type: "number",
           unit,
-          meaning: `${text} as ${model.id} predicts it`,
+          meaning: `${text} as predicted by ${model.id}`,
           values: found((c) => c.prediction),
         },
         {
@@ -286,7 +302,7 @@ function comparisonColumns(result: StudyResult, rows: readonly StudyRow[]): Data
           type: "text",
           unit: "",
           meaning:
-            "agrees, differs or undecided, by the tolerance stated before the run; null where the model does not apply",
+            "agrees, differs, or undecided, based on the tolerance set before the run; null if the model does not apply",
           values: found((c) => c.verdict),
         },
       ];
@@ -303,10 +319,14 @@ function comparisonColumns(result: StudyResult, rows: readonly StudyRow[]): Data
     });
     return [
       ...own,
-      text("unstable", `why ${model.id} sees no steady state`, (prediction) => prediction.unstable),
+      text(
+        "unstable",
+        `reason that ${model.id} predicts no steady state`,
+        (prediction) => prediction.unstable,
+      ),
       text(
         "notRepresented",
-        `what the system uses and ${model.id} leaves out`,
+        `features of the system that ${model.id} ignores`,
         (prediction) => ignoredBy(prediction).join(", ") || null,
       ),
     ];
@@ -319,7 +339,7 @@ function attributionColumns(rows: readonly StudyRow[]): DataColumn[] {
     intervalColumns(
       columnName("part", part),
       "s",
-      `mean time of an operation spent in ${part}`,
+      `mean time per operation spent in ${part}`,
       rows,
       (row) => row.attribution?.parts[part],
       "mean",

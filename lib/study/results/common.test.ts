@@ -1,4 +1,4 @@
-/** The contract of `Result`, checked for every kind of result. */
+/** Checks the `Result` contract for every kind of result. */
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -70,11 +70,11 @@ for (const [kind, make] of Object.entries(RESULTS))
     assert.equal(parse(readFileSync(join(into, "rows.csv"))).length, result.rows.length + 1);
     assert.equal(JSON.parse(readFileSync(join(into, "provenance.json"), "utf8")).seed, 1);
     assert.ok(existsSync(join(into, "table.tex")));
-    if (TYPED.includes(kind)) assert.throws(() => result.toCommand(), /need a result of study\(scenario/);
+    if (TYPED.includes(kind)) assert.throws(() => result.toCommand(), /need a result from study\(scenario/);
     else assert.match(`${result.toCommand()}\n${result.toScript()}`, /^npx protolab .* seed=1.*\nimport /);
   });
 
-test("a result says which resources are free, and the defaults of a scenario leave none free", async () => {
+test("a result lists the resources that cost nothing, and scenario defaults leave none", async () => {
   const run = { ...RUN, operations: 100, warmUp: { rule: "fixed", operations: 10 } } as const;
   const typed = await study({ system: raft({ network: lan }), workload: workload.poisson(30_000) }).run(run);
   assert.match(String(typed.table()), /CPU time, link bandwidth, and payloads are free here/);

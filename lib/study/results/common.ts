@@ -125,7 +125,9 @@ export function plotEstimates(input: NamedEstimates, words: FigureWords = {}): C
     one ? [{ x, y: one.mean, low: one.low, high: one.high }] : [],
   );
   if (simulated.length === 0)
-    throw new DomainError(`plot: there is no estimate of the ${metric.name} to draw; table() says why`);
+    throw new DomainError(
+      `plot: there is no estimate of the ${metric.name} to plot; see table() for the reason`,
+    );
   const level = entries.find(([, one]) => one)?.[1]?.level ?? 0.95;
   return dotsFigure({
     title,

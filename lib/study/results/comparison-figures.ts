@@ -51,7 +51,8 @@ interface Chosen {
 
 function chooseComparison(where: string, result: StudyResult, choice: ComparisonChoice): Chosen {
   const { compared } = result.study;
-  if (compared.length === 0) throw new UsageError(`${where} needs compareWith a model, got none`);
+  if (compared.length === 0)
+    throw new UsageError(`${where} needs a model to compare, got none; add one with compareWith`);
   const ids = compared.map((spec) => spec.model.id);
   const spec = compared.find(({ model }) => model.id === (choice.model ?? ids[0]));
   if (spec === undefined) throw unknownName(where, "model", String(choice.model), ids);
@@ -60,7 +61,7 @@ function chooseComparison(where: string, result: StudyResult, choice: Comparison
   const requested =
     choice.measure === undefined ? undefined : referenceText(readMeasure(where, choice.measure));
   const wanted = requested ?? (measures.includes(main) ? main : measures[0]);
-  if (!measures.includes(wanted)) throw unknownName(where, "compared measure", wanted, measures);
+  if (!measures.includes(wanted)) throw unknownName(where, "compared metric", wanted, measures);
   const { tolerance } = spec.map[measures.indexOf(wanted)];
   const relative = typeof tolerance === "number" ? tolerance : (tolerance.relative ?? 0);
   return { model: spec.model.id, reference: readMeasure(where, wanted), tolerance: relative };
@@ -109,7 +110,7 @@ export function errorMap(result: StudyResult, options: ErrorMapOptions): Chart {
     dimension: result.study.unitOf(name),
     scale: scaleOf(rows.map((row) => row.point[name] as number)),
   });
-  const title = `${result.study.title}: error of ${model} on the ${statisticTitle(reference, protocolsOf(rows))}`;
+  const title = `${result.study.title}: error of ${model} in predicting ${statisticTitle(reference, protocolsOf(rows))}`;
   return heatmapFigure({
     ...chartText(result, options, title, fixedText(result, rows, [x, y]), { model }),
     x: axis(x),
@@ -153,7 +154,7 @@ export function comparisonPlot(result: StudyResult, options: ComparisonPlotOptio
   const info = measureInfo(reference.measure, protocolsOf(result.rows));
   const values = points.flatMap((p) => [p.simulated, p.predicted]);
   return comparisonFigure({
-    ...chartText(result, options, `${result.study.title}: ${model} against simulation`, "", { model }),
+    ...chartText(result, options, `${result.study.title}: ${model} versus simulation`, "", { model }),
     quantity: {
       name: statisticTitle(reference, protocolsOf(result.rows)),
       dimension: info.dimension,
@@ -176,13 +177,13 @@ export interface AttributionPlotOptions extends FigureWords {
 /** Legend labels for the latency components in `PARTS`. */
 const COMPONENT_LABELS: Readonly<Record<Part, string>> = {
   clientPropagation: "client to leader and back",
-  ingress: "in ingress ports",
-  cpuWait: "processor wait",
-  cpu: "processor time",
+  ingress: "ingress link",
+  cpuWait: "CPU wait",
+  cpu: "CPU time",
   egressWait: "egress wait",
   egressTransmission: "egress transmission",
   propagation: "nearest follower",
-  quorumWait: "rest of the majority",
+  quorumWait: "rest of the quorum",
   diskWait: "disk wait",
   disk: "disk write",
   batchWait: "batch or pipeline wait",
@@ -199,10 +200,11 @@ export function attributionPlot(result: StudyResult, options: AttributionPlotOpt
     (row) => row.attribution !== null && hasMeans(row.state),
   );
   if (rows.length === 0)
-    throw new UsageError(`${where} needs a steady point of a run with attribution: true, got none`);
+    throw new UsageError(`${where} needs a steady point from a study run with attribution: true, got none`);
   const ids = [...new Set(rows.flatMap((row) => Object.keys(row.attribution?.model ?? {})))];
   const model = options.model ?? ids[0];
-  if (model !== undefined && !ids.includes(model)) throw unknownName(where, "model with terms", model, ids);
+  if (model !== undefined && !ids.includes(model))
+    throw unknownName(where, "model with latency components", model, ids);
   const terms = (row: StudyRow): Readonly<Partial<Record<Part, number>>> | undefined =>
     model === undefined ? undefined : row.attribution?.model[model];
   const size = (part: Part): number =>
@@ -226,7 +228,7 @@ export function attributionPlot(result: StudyResult, options: AttributionPlotOpt
     ...chartText(
       result,
       options,
-      `${result.study.title}: where the time goes`,
+      `${result.study.title}: latency breakdown`,
       fixedText(result, rows, varying),
     ),
     y: { name: "client latency", dimension: "time" },

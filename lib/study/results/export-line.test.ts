@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { mm1Study } from "../study.fixture.ts";
 
-test("an export says in one line where it wrote, unless its caller follows the files", async (t) => {
+test("an export prints a one-line summary unless onFile is given", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-export-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const lines: string[] = [];

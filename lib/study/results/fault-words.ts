@@ -8,15 +8,15 @@ import { formatQuantity } from "../../core/units.ts";
 import type { StudyRow } from "./row.ts";
 
 const time = (seconds: number): string => formatQuantity(seconds, "time");
-const percent = (value: number): string => `${Number((100 * value).toPrecision(3))} %`;
+const percent = (value: number): string => `${Number((100 * value).toPrecision(3))}%`;
 
 function timesText(when: FaultTimes): string {
   const until = when.until === null ? "" : ` until ${time(when.until)}`;
   if (when.times === "random") {
     const mean = (spec: typeof when.mttf): string => time(distributionFrom(spec).mean);
-    return `at random, mean ${mean(when.mttf)} apart for ${mean(when.mttr)}${until}`;
+    return `at random times (MTTF ${mean(when.mttf)}, MTTR ${mean(when.mttr)})${until}`;
   }
-  if (when.at === 0 && when.lasts === null) return "all the time";
+  if (when.at === 0 && when.lasts === null) return "throughout the run";
   const lasts = when.lasts === null || when.lasts === 0 ? "" : ` for ${time(when.lasts)}`;
   return `at ${time(when.at)}${lasts}${when.every === null ? "" : ` every ${time(when.every)}`}${until}`;
 }
@@ -42,38 +42,40 @@ export function faultText(spec: FaultSpec): string {
   }
   if (spec.fault === "loss" || spec.fault === "duplication" || spec.fault === "reordering")
     return `${spec.fault} of ${percent(spec.probability)} of the messages ${when}`;
-  if (spec.fault === "cut") return `cut of ${spec.links.map(([a, b]) => `${a}→${b}`).join(", ")} ${when}`;
-  if (spec.fault === "delay")
-    return `delay by ${time(distributionFrom(spec.extra).mean)} in the mean ${when}`;
+  if (spec.fault === "cut")
+    return `link failure ${spec.links.map(([a, b]) => `${a}→${b}`).join(", ")} ${when}`;
+  if (spec.fault === "delay") return `mean extra delay of ${time(distributionFrom(spec.extra).mean)} ${when}`;
   const target = targetText(spec);
   if (spec.fault === "slow node" || spec.fault === "slow disk")
-    return `${spec.fault} ${target} by a factor of ${spec.factor} ${when}`;
+    return `${spec.fault === "slow disk" ? "disk " : ""}slowdown ${target} by a factor of ${spec.factor} ${when}`;
   if (spec.fault === "clock") {
     const drift = spec.drift === 0 ? "" : `drifting ${percent(spec.drift)}`;
     const offset = spec.offset === 0 && drift !== "" ? "" : `off by ${time(spec.offset)}`;
     return `clock ${target} ${[offset, drift].filter((text) => text !== "").join(", ")} ${when}`;
   }
-  if (spec.fault === "command") return `command ${spec.command} ${spec.argument} ${target} ${when}`;
+  if (spec.fault === "command")
+    return `command ${spec.command} ${spec.argument} ${target.replace(/^of/, "to")} ${when}`;
+  if (spec.fault === "lying") return `Byzantine behavior ${target} ${when}`;
   const isKilled = spec.fault === "crash" && spec.killed === true;
   return `${spec.fault} ${target} ${isKilled ? "(process killed) " : ""}${when}`;
 }
 
-const TARGET_NODE = /of node (\d+)/;
+const TARGET_NODE = /(?<=(?:of|to) )node (\d+)/;
 
 /** Describes faults, merging those that differ only in their target node. */
 function faultTexts(faults: readonly FaultSpec[]): string[] {
   const nodesOf = new Map<string, Set<number>>();
   for (const text of faults.map(faultText)) {
-    const alike = text.replace(TARGET_NODE, "of node 0");
+    const alike = text.replace(TARGET_NODE, "node 0");
     const nodes = nodesOf.get(alike) ?? new Set();
     nodesOf.set(alike, nodes.add(Number(TARGET_NODE.exec(text)?.[1] ?? 0)));
   }
   return [...nodesOf].map(([text, set]) => {
     const nodes = [...set].sort((a, b) => a - b);
     const [first, last] = [nodes[0], nodes[nodes.length - 1]];
-    if (first === last) return text.replace(TARGET_NODE, `of node ${first}`);
+    if (first === last) return text.replace(TARGET_NODE, `node ${first}`);
     const isRange = nodes.length > 2 && last - first === nodes.length - 1;
-    return text.replace(TARGET_NODE, `of nodes ${isRange ? `${first} to ${last}` : nodes.join(", ")}`);
+    return text.replace(TARGET_NODE, `nodes ${isRange ? `${first} to ${last}` : nodes.join(", ")}`);
   });
 }
 
@@ -81,7 +83,7 @@ function faultTexts(faults: readonly FaultSpec[]): string[] {
 export function faultNotes(rows: readonly StudyRow[]): string[] {
   const all = faultTexts(rows.flatMap((row) => row.system.faults ?? []));
   if (all.length === 0) return [];
-  return [`faults: ${all.join("; ")}; latencies are of runs of this length, faults and all`];
+  return [`Faults: ${all.join("; ")}. Latencies include the faults, so they can depend on the run length`];
 }
 
 /** Returns notes about `unsafe` settings and unchecked histories. Every table and chart shows them. */
@@ -89,7 +91,9 @@ export function unsafeNotes(rows: readonly StudyRow[]): string[] {
   const unsafe = new Set(
     rows.filter(({ system }) => system.settings.unsafe === true).map(({ system }) => system.protocol),
   );
-  const notes = [...unsafe].map((name) => `unsafe: ${name} runs with settings that may break its promises`);
-  if (rows.some(({ judged }) => !judged)) notes.push("what clients saw was not judged");
+  const notes = [...unsafe].map(
+    (name) => `unsafe: ${name} runs with settings that may violate its guarantees`,
+  );
+  if (rows.some(({ judged }) => !judged)) notes.push("client histories were not checked for consistency");
   return notes;
 }

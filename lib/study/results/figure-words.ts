@@ -35,7 +35,9 @@ export function requireNumbers(where: string, rows: readonly StudyRow[], name: u
   const known = requireParameter(where, rows, name);
   const odd = rows.find((row) => typeof row.point[known] !== "number");
   if (odd !== undefined)
-    throw new DomainError(`${where}: ${known} must be a number along an axis, got ${show(odd.point[known])}`);
+    throw new DomainError(
+      `${where}: ${known} must be numeric to be used as an axis, got ${show(odd.point[known])}`,
+    );
   return known;
 }
 
@@ -47,7 +49,7 @@ export function rowsAt(where: string, result: StudyResult, at: FixedValues = {})
   );
   if (rows.length === 0)
     throw new UsageError(
-      `${where}: at must leave at least 1 finished point, got 0 for ${show(canonicalJson(at))}`,
+      `${where}: at must match at least 1 finished point, got 0 for ${show(canonicalJson(at))}`,
     );
   return rows;
 }
@@ -106,7 +108,7 @@ export function chartText(
   ];
   const count = result.rows.length;
   const isPart = result.complete && count < result.facts.points;
-  const drawn = isPart ? [`${count} of ${result.facts.points} points are drawn`] : [];
+  const drawn = isPart ? [`${count} of ${result.facts.points} points are shown`] : [];
   const own: FigureText = {
     title: fallback,
     ...(fixed === "" ? {} : { subtitle: fixed }),

@@ -1,4 +1,4 @@
-/** Up to which load, and from how many servers on, a target is met: simulated, modelled, and in words. */
+/** Tests simulated and predicted capacity limits, and their summaries. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../core/networks.ts";
@@ -12,14 +12,14 @@ const network = networks.lan({ nodes: 1, rtt: 0 });
 const RATE = 900;
 const SERVICE = 0.01;
 
-/** Servers that a target takes, counted up one by one. */
+/** Returns the fewest servers that meet a target, by linear search. */
 function needed(limit: number): number {
   for (let servers = 10; ; servers++)
     if (models.mmc({ arrivalRate: RATE, serviceTime: SERVICE, servers }).responseTime <= limit)
       return servers;
 }
 
-test("a target is met from a number of servers on: whole numbers, between the points tried", async () => {
+test("the minimum number of servers is an integer between the swept values", async () => {
   const limit = 0.0108;
   const result = await study({
     system: (p) => station({ network, serviceTime: SERVICE, servers: p.servers }),
@@ -47,8 +47,8 @@ test("a target is met from a number of servers on: whole numbers, between the po
     ),
   );
   const table = result.kneeTable({ mean: limit, along: "servers" }).toString();
-  assert.match(table, /servers: enough from +about +too few up to +mmc/);
-  // Nothing is fast enough, and everything is.
+  assert.match(table, /servers: met from +estimate +missed up to +mmc/);
+  // No number of servers can meet a target below the service time.
   const [never] = result.knee({ mean: 0.001, along: "servers" });
   assert.deepEqual(
     [never.simulated.meets, never.simulated.note],
@@ -57,7 +57,7 @@ test("a target is met from a number of servers on: whole numbers, between the po
   assert.equal(never.modelled[0].note, "the highest value of servers does not meet the target");
 });
 
-test("a load is met up to a value, in plain words", async () => {
+test("the maximum rate is bracketed and summarized", async () => {
   const result = await study({
     system: station({ network, serviceTime: SERVICE }),
     workload: (p) => workload.poisson(p.rate),
@@ -66,14 +66,14 @@ test("a load is met up to a value, in plain words", async () => {
     .run({ seed: 3, operations: 5000, minReplications: 5, maxReplications: 5, workers: 1 });
   const [knee] = result.knee({ mean: 0.03 });
   assert.deepEqual([knee.side, knee.simulated.meets, knee.simulated.misses], ["up to", 50, 80]);
-  assert.match(result.kneeTable({ mean: 0.03 }).toString(), /rate: safe up to +about +too much from/);
+  assert.match(result.kneeTable({ mean: 0.03 }).toString(), /rate: met up to +estimate +missed from/);
   // M/M/1: 10 ms / (1 - 10 ms · rate) is 30 ms at 66.7/s.
   assert.match(knee.text, /^rate \[1\/s\]: about 6\d(\.\d)?, certainly between 50 and 80$/);
 });
 
-test("a target that only values in the middle meet has a knee on either side", async () => {
+test("a target that only intermediate values meet has two limits", async () => {
   const result = await study({
-    // Too small costs time, and so does too large.
+    // The service time is lowest at a batch size of 5.
     system: (p) => station({ network, serviceTime: (1 + (p.batch - 5) ** 2) / 1000, serviceScv: 0 }),
     workload: workload.deterministic(1),
   })
@@ -89,7 +89,7 @@ test("a target that only values in the middle meet has a knee on either side", a
   );
 });
 
-test("a knee reads as an estimate with its bounds, whatever is known of it", () => {
+test("the summary shows whichever of the estimate and the bounds are known", () => {
   const text = (
     side: "from" | "up to",
     [meets, misses, value]: readonly (number | null)[],
@@ -105,7 +105,7 @@ test("a knee reads as an estimate with its bounds, whatever is known of it", () 
   assert.equal(text("up to", [500, null, null]), "x: 500, perhaps more");
   assert.equal(text("from", [11, 10, 11], true), "x: 11 or more");
   assert.equal(text("from", [14, 10, 12], true), "x: about 12 or more, certainly between 11 and 14");
-  assert.equal(text("from", [12, null, 11], true), "x: about 11 or more, certainly with 12");
+  assert.equal(text("from", [12, null, 11], true), "x: about 11 or more, certainly met from 12");
   assert.equal(text("from", [null, 16, null], true), "x: more than 16");
   assert.equal(text("from", [null, null, null]), "x: undecided at the values tried");
 });

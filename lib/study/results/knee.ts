@@ -156,7 +156,7 @@ function readTarget(where: string, result: StudyResult, request: KneeRequest): T
   const known = result.rows.some((row) => simulatedAt(row as StudyRow, reference) !== undefined);
   if (!known && result.rows.some((row) => row.state === "steady"))
     throw new UsageError(
-      `${where}: ${referenceText(reference)} must be measured; run with quantiles: [${quantileOfLabel(statistic)}]`,
+      `${where}: ${referenceText(reference)} was not measured; run the study with quantiles: [${quantileOfLabel(statistic)}]`,
     );
   const shown = shownReference({ measure: name, statistic: "mean" }, protocolsOf(result.rows));
   return { reference, limit, text: `${statistic} of ${shown} <= ${formatQuantity(limit, "time")}` };
@@ -268,7 +268,7 @@ function noteOf(last: number, first: number, group: readonly StudyRow[], search:
   if (last < 0) return first === 0 ? `${near} does not meet the target` : `undecided at ${near}`;
   if (first < 0) {
     if (last === group.length - 1) return `${far} still meets the target`;
-    return "no point certainly misses the target";
+    return "no point clearly misses the target";
   }
   return group[first].state === "unstable" ? "the first point that misses the target is unstable" : null;
 }
@@ -318,7 +318,7 @@ function modelledKnee(
     return {
       model,
       value: null,
-      note: `predicts no ${shownReference(target.reference, protocolsOf(group))}`,
+      note: `does not predict ${shownReference(target.reference, protocolsOf(group))}`,
     };
   /**
    * Returns whether the model is stable and meets the target at `x`, or the reason that it does not apply
@@ -351,7 +351,7 @@ function modelledKnee(
     const middle = isWhole ? Math.trunc((good + bad) / 2) : good + (bad - good) / 2;
     const outcome = meets(middle);
     if (typeof outcome === "string")
-      return { model, value: good, note: `no answer between points: ${outcome}` };
+      return { model, value: good, note: `cannot be evaluated between the swept values: ${outcome}` };
     if (outcome) good = middle;
     else bad = middle;
   }

@@ -1,4 +1,4 @@
-/** Tables for papers: hard names print as they are, and numbers keep their signs. */
+/** LaTeX tables preserve special characters and minus signs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import katex from "katex";
@@ -7,7 +7,7 @@ import { TextTable } from "./result-table.ts";
 
 const HARD = "50 % of a_b & #1 ~ x^2 \\ {$} <1 µs, m², ≤ 3 ± 0.5, −4 “q” λ·τ";
 
-/** The signs that a formula shows, as KaTeX sets it. */
+/** Returns the characters that KaTeX renders for a formula. */
 function shown(formula: string): string {
   const signs = katex
     .renderToString(formula, { output: "mathml", strict: "error" })
@@ -17,7 +17,7 @@ function shown(formula: string): string {
   return formula.startsWith("^") ? `^${signs}` : signs;
 }
 
-/** What LaTeX prints of an escaped text; a sign that would be a command fails. */
+/** Returns the text that LaTeX would print. Fails on an unescaped special character. */
 function printed(tex: string): string {
   const commands: Readonly<Record<string, string>> = { backslash: "\\", asciicircum: "^", asciitilde: "~" };
   return tex
@@ -33,17 +33,17 @@ function printed(tex: string): string {
     .join("");
 }
 
-test("hard names print as they are", () => {
+test("special characters survive escaping", () => {
   const alike = HARD.replace("µ", "μ").replace("²", "^2").replace("“q”", "``q''").replace("·", "⋅");
   assert.equal(printed(latexText(HARD)), alike);
 });
 
-test("a negative number has a minus, a range and a name their hyphens", () => {
+test("negative numbers get a minus sign, while ranges and names keep their hyphens", () => {
   assert.equal(latexText("-3.2 %"), "$-$3.2 \\%");
   assert.equal(latexText("multi-paxos 1-2 (-1)"), "multi-paxos 1-2 ($-$1)");
 });
 
-test("a table has a line per row, its notes as comments, and no row that begins with an option", () => {
+test("a table has one line per row, turns notes into comments, and guards a leading bracket", () => {
   const columns = [{ heading: "system", align: "left" }, { heading: "latency [ms]" }] as const;
   const table = new TextTable(columns, [["[a]", "1.2 ± 0.1"]], [], ["5 runs\nseed 1"]);
   assert.deepEqual(table.latex().split("\n"), [

@@ -69,6 +69,6 @@ export function sourceOf(result: object): Source {
   const source = sources.get(result);
   if (source !== undefined) return source;
   throw new UsageError(
-    "result: toCommand and toScript need a result of study(scenario(…)), got one of typed builders",
+    "result: toCommand and toScript need a result from study(scenario(…)), got one from a system that was built in code",
   );
 }

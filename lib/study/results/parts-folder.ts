@@ -99,7 +99,9 @@ function prepared({ study, run }: StudyFile, asked: PartsManifest): StudyInParts
 export async function openParts(folder: string): Promise<StudyInParts> {
   const asked = readManifest(folder);
   if (asked === undefined)
-    throw new DataError(`${folder}: must hold a study in parts, got no ${inParts(folder, "asked.json")}`);
+    throw new DataError(
+      `${folder}: must contain a study in parts, but ${inParts(folder, "asked.json")} is missing`,
+    );
   return prepared(await loadStudyFile(inParts(folder, "study.mjs")), asked);
 }
 
@@ -131,14 +133,17 @@ export async function layParts(folder: string, file: string, wanted: Wanted): Pr
     const text = await copyOfStudy(path);
     if (found === undefined) await writeAtomic(copy, text);
     else if (text !== readFileSync(copy, "utf8"))
-      rejectMismatch(folder, `${found.file} as it was when they began`);
+      rejectMismatch(folder, `a different study, or an earlier version of ${found.file}`);
     return copy;
   });
   const { seed, parts } = wanted;
   for (const [name, value] of Object.entries({ seed, ...overridesOf(wanted), parts })) {
     const there = found?.[name as "seed"];
     if (found !== undefined && value !== undefined && value !== there)
-      rejectMismatch(folder, `${name} ${there === undefined ? "of the file" : show(there)}`);
+      rejectMismatch(
+        folder,
+        `a study with ${there === undefined ? `the study file's own ${name}` : `${name} ${show(there)}`}`,
+      );
   }
   if (found !== undefined) {
     await writeManifest(folder, found);
@@ -178,6 +183,6 @@ function withPartCount(
 
 function rejectMismatch(folder: string, description: string): never {
   throw new DataError(
-    `${folder}: must hold parts of this study, got those of ${description}; name another folder, or delete ${join(folder, "parts")}`,
+    `${folder}: already contains parts of ${description}; choose another folder, or delete ${join(folder, "parts")}`,
   );
 }

@@ -79,8 +79,8 @@ export class Inventory {
     const why =
       foreign === 0
         ? this.logHint(unfinished[0])
-        : `; ${foreign} are of another version of the simulator, whose numbers may differ (Protolab ${protolab} began)`;
-    return `${folder}: ${missing.size} of ${plans.length} points lack at least ${count} replications, in ${named}${why}; "npx protolab collect ${folder} --finish" simulates them here`;
+        : `; ${foreign} recorded runs come from a different simulator version, whose results may differ (the study was started with Protolab ${protolab})`;
+    return `${folder}: ${missing.size} of ${plans.length} points are missing at least ${count} runs, in ${named}${why}; run "npx protolab collect ${folder} --finish" to simulate them on this machine`;
   }
 
   /**
@@ -92,7 +92,7 @@ export class Inventory {
     const last = lines.filter((line) => /\S/.test(line)).at(-1);
     if (last !== undefined) return `; part ${part} ended with "${last.trim()}"`;
     return existsSync(job)
-      ? `; part ${part} has no log: it did not run, or its node does not see the folder`
+      ? `; part ${part} has no log, so it either did not run or its node cannot access the folder`
       : "";
   }
 }

@@ -1,4 +1,4 @@
-/** References: what formulas, protocols and tables cite has an entry, and it is the work that was meant. */
+/** Every citation in a model, protocol, or table resolves to the intended BibTeX entry. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { publishedNames, publishedTable } from "../../input/published-table.ts";
@@ -10,7 +10,7 @@ const keysIn = (text: string): string[] =>
   [...text.matchAll(/^@\w+\{([^,]+),/gm)].map(([, key]) => key).filter((key) => key !== "protolab");
 const keysOf = (text: string): string[] => keysIn(worksIn(text).join("\n"));
 
-test("a surname and a year name one work, whoever else wrote in that year", () => {
+test("surnames and a year identify exactly one work", () => {
   assert.deepEqual(keysOf("Ongaro 2014, §10.2"), ["ongaro2014"]);
   assert.deepEqual(keysOf("Ongaro, Ousterhout 2014, §7"), ["ongaro2014raft"]);
   assert.deepEqual(keysOf("Gray, Lamport 2006, §3"), ["gray2006"]);
@@ -20,14 +20,14 @@ test("a surname and a year name one work, whoever else wrote in that year", () =
   assert.deepEqual(keysOf("Dadgar, Phillips, Currey arXiv 1707.00788 Table V"), []);
 });
 
-test("every work that the code cites by a year has an entry", () => {
+test("every citation with a year has an entry", () => {
   const cited = [
     ...[...modelIndex.values()].flatMap(({ id, cites }) => cites.map((text) => [id, text])),
     ...[...protocolIndex.values()].flatMap(({ name, source }) =>
       source.split("; ").map((text) => [name, text]),
     ),
   ];
-  // A standard has no authors.
+  // RFCs are cited without authors.
   const lacking = cited.filter(
     ([, text]) => /\b(19|20)\d\d\b/.test(text) && !/^RFC/.test(text) && keysOf(text).length === 0,
   );
@@ -35,7 +35,7 @@ test("every work that the code cites by a year has an entry", () => {
   assert.ok(cited.length > 250);
 });
 
-test("entries of several names come once, below what each of them cites", () => {
+test("each entry appears once, after comments that list each name's citations", () => {
   const text = bibtex(["mmc", "mm1", "raft", "queue_erlang_c"]);
   const keys = keysIn(text);
   assert.equal(new Set(keys).size, keys.length);
@@ -43,12 +43,12 @@ test("entries of several names come once, below what each of them cites", () => 
   assert.match(text, /^% mmc: Erlang 1917; Kleinrock 1975, §3\.5; /);
   assert.throws(
     () => bibtex(["raftt"]),
-    /cite: unknown formula, protocol or table "raftt".*did you mean raft/,
+    /cite: unknown model, protocol, or table "raftt".*did you mean raft/,
   );
   assert.match(bibtex([]), /^@misc\{protolab,[^@]*\}$/);
 });
 
-test("most published tables that come from papers name one that has an entry", () => {
+test("every published table that cites a paper has an entry for it", () => {
   const tables = publishedNames().map(publishedTable);
   const papers = tables.filter(({ source }) =>
     /^[A-Z][\w-]+(, [A-Z]| et al| &).*\b(19|20)\d\d\b/.test(source),

@@ -79,7 +79,7 @@ function sourcesOf(name: string): readonly string[] {
   const tables = publishedNames();
   if (tables.includes(name)) return [publishedTable(name).source];
   const known = [...modelIndex.keys(), ...protocolIndex.keys(), ...tables];
-  throw unknownName("cite", "formula, protocol or table", name, known);
+  throw unknownName("cite", "model, protocol, or table", name, known);
 }
 
 /** Returns whether a name is a built-in model or protocol. User-defined ones have no bibliography entries. */

@@ -102,7 +102,7 @@ export class Replay {
 
   /** @param warning warnings to show on the diagram */
   constructor(run: RunResult, title: string, warning: readonly string[] = []) {
-    if (run.trace === null) throw new UsageError("replay: run must have been recorded, got none");
+    if (run.trace === null) throw new UsageError("replay: run must have a recorded trace, got none");
     this.run = run;
     this.trace = { ...run.trace, title, ...(warning.length === 0 ? {} : { warning }) };
   }

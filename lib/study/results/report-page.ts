@@ -47,12 +47,12 @@ export function reportPage(result: StudyResult, figures: Readonly<Record<string,
   const drawn = Object.values(figures).map((figure, i) => figureHtml(figure, { id: `figure-${i + 1}` }));
   const table =
     rows.length === 0
-      ? "<p>No point was finished.</p>"
-      : `<div class="scroll">${result.table({ first: MAX_ROWS }).html()}</div>${rows.length > MAX_ROWS ? `<p class="note">The first ${MAX_ROWS} of ${rows.length} points; rows.csv holds all.</p>` : ""}`;
+      ? "<p>No points finished.</p>"
+      : `<div class="scroll">${result.table({ first: MAX_ROWS }).html()}</div>${rows.length > MAX_ROWS ? `<p class="note">Showing the first ${MAX_ROWS} of ${rows.length} points. See rows.csv for all of them.</p>` : ""}`;
   const traced = rows.some((row) => row.attribution !== null && hasMeans(row.state));
   const stopped = facts.complete
     ? ""
-    : `<p><b>Stopped: ${rows.length} of ${facts.points} points are finished.</b></p>`;
+    : `<p><b>Stopped early: ${rows.length} of ${facts.points} points finished.</b></p>`;
   return [
     "<!DOCTYPE html>",
     '<html lang="en">',
@@ -69,17 +69,17 @@ export function reportPage(result: StudyResult, figures: Readonly<Record<string,
     section("Results", table),
     drawn.length === 0 ? "" : section("Figures", drawn.join("\n")),
     traced
-      ? section("Where the time goes", `<div class="scroll">${result.attributionTable().html()}</div>`)
+      ? section("Latency breakdown", `<div class="scroll">${result.attributionTable().html()}</div>`)
       : "",
     modelList(result),
     section(
-      "How it was made",
+      "Reproducibility",
       [
         details("Provenance", resultProvenance(facts, rows)),
-        details("Settings of the run", (result.toJSON() as { settings: object }).settings),
+        details("Run settings", (result.toJSON() as { settings: object }).settings),
         rows.length === 0
           ? ""
-          : details("System and load of the first point", {
+          : details("System and workload of the first point", {
               system: rows[0].system,
               workload: rows[0].workload,
             }),

@@ -70,7 +70,7 @@ export async function exportResult(
   try {
     const drawn = await writeAll(result, into, formats, options);
     const skipped = drawn.skipped.map((path) => relative(into.place, path));
-    for (const name of skipped) into.forget(name);
+    for (const name of skipped) into.markStale(name);
     const files = into.finish(result.complete);
     if (options.onFile === undefined) printExportSummary(folder, files);
     const { hint } = drawn;
@@ -81,7 +81,7 @@ export async function exportResult(
       ...(hint === undefined ? {} : { hint }),
     };
   } catch (error) {
-    if (options.signal?.aborted) into.leave();
+    if (options.signal?.aborted) into.reportStaged();
     throw error;
   }
 }
@@ -107,7 +107,7 @@ async function writeAll(
   if (wanted.length === 0 && !wants("html")) return { skipped: [] };
   const onDrawFailure = (name: string, error: unknown): void => {
     into.recordFailure(join("figures", name), `cannot be drawn (${messageOf(error)})`);
-    for (const format of FIGURES) into.forget(join("figures", `${name}.${format}`));
+    for (const format of FIGURES) into.markStale(join("figures", `${name}.${format}`));
   };
   const figures = options.figures ?? (result.rows.length > 0 ? defaultFigures(result, onDrawFailure) : {});
   if (wants("html")) await into.write("report.html", () => reportPage(result, figures));
@@ -141,7 +141,7 @@ function readOptions(folder: string, options: ExportOptions): readonly ResultFor
   for (const name of Object.keys(options.figures ?? {})) {
     if (!/^[\w][\w.-]*$/.test(name))
       throw new DomainError(
-        `export: name of a figure must be letters, digits, dots and dashes, got ${show(name)}`,
+        `export: figure name must contain only letters, digits, dots, and dashes, got ${show(name)}`,
       );
   }
   return formats;

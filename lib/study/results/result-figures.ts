@@ -121,7 +121,9 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   );
   const drawn = lines.filter((line) => (line.simulated?.length ?? 0) + (line.model?.length ?? 0) > 0);
   if (drawn.length === 0)
-    throw new UsageError(`${where}: ${referenceText(references[0])} must be known at some point, got none`);
+    throw new UsageError(
+      `${where}: ${referenceText(references[0])} must have a value for at least 1 point, got none`,
+    );
   const { dimension } = measureInfo(base.measure, protocolsOf(rows));
   const title = titleOf(references, protocolsOf(rows));
   const level = Number((100 * result.facts.settings.level).toPrecision(6));
@@ -134,7 +136,7 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
       notes: unsteadyNotes(rows, transient),
       warning:
         transient && rows.some((row) => !hasMeans(row.state))
-          ? ["points without a steady state are shown: their height depends on the length of the run"]
+          ? ["the chart includes points without a steady state, whose values depend on the run length"]
           : [],
     },
   );
@@ -191,7 +193,7 @@ function categoriesOf(
   for (const name of ["xScale", "knees", "target"] as const)
     if (options[name] !== undefined)
       throw new UsageError(
-        `${where}: ${name} needs numbers along the axis, got ${options.x} ${valueText(result, options.x, values[0])}`,
+        `${where}: ${name} needs a numeric x axis, got ${options.x} ${valueText(result, options.x, values[0])}`,
       );
   return [...new Set(values)];
 }
@@ -222,7 +224,7 @@ function unsteadyNotes(rows: readonly StudyRow[], shown: boolean): string[] {
     (state) => `${unsteady.filter((row) => row.state === state).length} ${state}`,
   );
   return [
-    `Simulated without a steady state${shown ? "" : ", and not shown"}: ${states.join(", ")} of ${rows.length} points`,
+    `No steady state at ${unsteady.length} of ${rows.length} points (${states.join(", ")})${shown ? "" : ", so their simulated values are not shown"}`,
   ];
 }
 

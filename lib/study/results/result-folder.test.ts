@@ -1,4 +1,7 @@
-/** What a sweep leaves in its folder: all that can be written, and the last whole result until a new one is whole. */
+/**
+ * An export writes every file that it can, and keeps the previous complete result until the new one is
+ * complete.
+ */
 import assert from "node:assert/strict";
 import {
   existsSync,
@@ -31,7 +34,7 @@ const small = {
 } as const;
 const one = (await mm1Study([100]).run(small)) as unknown as StudyResult;
 
-/** The same numbers at other points. */
+/** Returns a result that repeats one row at the given points. */
 function at(points: readonly PointShape[], complete = true): StudyResult {
   const rows = points.map((point) => ({ ...one.rows[0], point, key: JSON.stringify(point) }));
   return new StudyResult(one.study, rows, { ...one.facts, complete, points: points.length });
@@ -39,21 +42,21 @@ function at(points: readonly PointShape[], complete = true): StudyResult {
 
 const quiet = { warn: () => {}, onFile: () => {} };
 
-test("two axes of nine values are drawn in as many charts as colours need", () => {
+test("series are split over several charts if there are too few colors", () => {
   const nine = Array.from({ length: 9 }, (_, i) => i + 1);
   const figures = defaultFigures(at(nine.flatMap((rate) => nine.map((nodes) => ({ rate, nodes })))));
   assert.deepEqual(Object.keys(figures).slice(0, 2), ["clientLatency-1", "clientLatency-2"]);
 });
 
-test("of a fine grid some values are drawn, and the figure says so", () => {
+test("a fine grid is downsampled, and the chart says so", () => {
   const points = Array.from({ length: 6000 }, (_, i) => ({ rate: 1 + (i >> 1), nodes: 1 + (i & 1) }));
   const { data, layout } = defaultFigures(at(points))["clientLatency"];
   const sizes = (data as { x: unknown[] }[]).map(({ x }) => x.length);
-  assert.equal(Math.max(...sizes), 500, "an interval's band has two edges of 250 points");
-  assert.match(JSON.stringify(layout.annotations), /500 of 6000 points are drawn/);
+  assert.equal(Math.max(...sizes), 500, "a confidence band has two edges of 250 points each");
+  assert.match(JSON.stringify(layout.annotations), /500 of 6000 points are shown/);
 });
 
-test("a sweep over names has dots with intervals over them", () => {
+test("a sweep over strings gives a dot plot with confidence intervals", () => {
   const points = ["random", "round-robin", "join-shortest-queue"].map((policy) => ({ policy }));
   const figure = defaultFigures(at(points))["clientLatency"];
   const { ticktext } = figure.layout.yaxis as { ticktext: string[] };
@@ -72,11 +75,11 @@ test("a sweep over names has dots with intervals over them", () => {
     [low, high],
   );
   assert.throws(() => at(points).plot({ x: "policy", xScale: "log" }), {
-    message: "study: plot: xScale needs numbers along the axis, got policy random",
+    message: "study: plot: xScale needs a numeric x axis, got policy random",
   });
 });
 
-test("what cannot be written or drawn is named, and all else stands", async () => {
+test("files that fail are listed in the error, and the others are still written", async () => {
   const into = join(folder, "blocked");
   mkdirSync(join(into, "rows.parquet", "x"), { recursive: true });
   const figures = { good: defaultFigures(at([{ rate: 1 }, { rate: 2 }]))["clientLatency"], bad: {} as never };
@@ -96,7 +99,7 @@ test("what cannot be written or drawn is named, and all else stands", async () =
   assert.ok(files.every((file) => existsSync(file)));
 });
 
-test("a whole result stays until a new one is whole", async () => {
+test("a complete result is kept until a new one is complete", async () => {
   const into = join(folder, "kept");
   const formats = ["csv", "json", "svg"] as const;
   await at([{ rate: 1 }, { rate: 2 }, { rate: 3 }]).export(into, { ...quiet, formats });
@@ -117,14 +120,14 @@ test("a whole result stays until a new one is whole", async () => {
   assert.deepEqual(contents(), before);
   const unfinished = join(into, "unfinished");
   assert.deepEqual(said, [
-    `${into} keeps its last whole result; what there is of this one is in ${unfinished}`,
+    `${into} keeps its previous complete result; the new, partial result is in ${unfinished}`,
   ]);
   assert.ok(
     stopped.files.length >= 4 &&
       stopped.files.every((file) => file.startsWith(unfinished) && existsSync(file)),
   );
 
-  // A disk that does not take one of the files: nothing of the new result among the old.
+  // If one write fails, no new file may be mixed in with the old ones.
   rmSync(unfinished, { recursive: true });
   mkdirSync(join(unfinished, "result.json", "x"), { recursive: true });
   await assert.rejects(at([{ rate: 7 }]).export(into, { ...quiet, formats }), { name: "DataError" });
@@ -133,7 +136,7 @@ test("a whole result stays until a new one is whole", async () => {
   rmSync(unfinished, { recursive: true });
   await at([{ rate: 9 }, { rate: 8 }]).export(into, { ...quiet, formats });
   assert.match(contents()["rows.csv"], /\r\n9,/);
-  assert.ok(!existsSync(unfinished), "nothing is left of the way there");
+  assert.ok(!existsSync(unfinished), "the staging folder is removed");
   writeFileSync(join(into, "rows.csv"), "edited");
   assert.deepEqual(
     readdirSync(into).sort((a, b) => (a < b ? -1 : 1)),

@@ -65,7 +65,7 @@ export class ResultFolder {
     try {
       content = await make();
     } catch (error) {
-      this.recordFailure(name, `cannot be made (${messageOf(error)})`);
+      this.recordFailure(name, `cannot be generated (${messageOf(error)})`);
       return;
     }
     const path = join(this.place, name);
@@ -102,12 +102,12 @@ export class ResultFolder {
    * Marks a file for deletion because this result lacks it. A copy from an earlier export would be
    * misleading.
    */
-  forget(name: string): void {
+  markStale(name: string): void {
     this.stale.push(name);
   }
 
   /** Reports the staged files to `onFile` when they will not be published, such as after an abort. */
-  leave(): void {
+  reportStaged(): void {
     if (this.place !== this.folder) for (const file of this.files) this.options.onFile?.(file);
   }
 
@@ -120,12 +120,12 @@ export class ResultFolder {
    */
   finish(complete: boolean): readonly string[] {
     const keeps = this.place !== this.folder && !(complete && this.allWritten);
-    if (keeps) this.leave();
+    if (keeps) this.reportStaged();
     else {
       if (this.place !== this.folder) this.publish();
       for (const name of this.stale) rmSync(join(this.folder, name), { force: true });
     }
-    const kept = `${this.folder} keeps its last whole result; what there is of this one is in ${this.place}`;
+    const kept = `${this.folder} keeps its previous complete result; the new, partial result is in ${this.place}`;
     if (this.missing.size > 0) {
       const lines = [...this.missing].map(
         ([reason, names]) => `${join(keeps ? this.place : this.folder, names[0])}${others(names)}: ${reason}`,

@@ -148,7 +148,7 @@ function missingEstimateText({ state, measures }: StudyRow, { measure }: Measure
   const never = readMomentName(measure) === undefined ? null : measures[neverName(measure)];
   if (never == null || never.mean === 0) return hasMeans(state) ? EMPTY : state;
   const [mean, low, high] = [never.mean, never.low, never.high].map((share) => digits(100 * share, 2));
-  return `never in ${mean} % (${low} to ${high} %)`;
+  return `never in ${mean} % of runs (${low} to ${high} %)`;
 }
 
 /**
@@ -165,7 +165,7 @@ function shareColumns(rows: readonly StudyRow[]): Column[] {
   });
 }
 
-const SHARE_HEADINGS = { unansweredShare: "no answer", failedShare: "refused" } as const;
+const SHARE_HEADINGS = { unansweredShare: "no reply", failedShare: "rejected" } as const;
 
 function measureColumns(
   rows: readonly StudyRow[],
@@ -255,7 +255,7 @@ const tableNotes = (result: StudyResult): string[] => [
   ...notesOf(result),
   ...warningSentences(warningsOf(result)),
   ...result.assumptions,
-  ...networkNotes(result.rows).map((note) => `network's file: ${note}`),
+  ...networkNotes(result.rows).map((note) => `Network file: ${note}`),
   ...measuredNotes(result.rows),
 ];
 
@@ -266,18 +266,18 @@ const tableNotes = (result: StudyResult): string[] => [
 export function notesOf(result: StudyResult, shown?: string): string[] {
   const { rows, facts } = result;
   const { settings } = facts;
-  const level = `${Number((100 * settings.level).toPrecision(4))} %`;
+  const level = `${Number((100 * settings.level).toPrecision(4))}%`;
   const rule = settings.warmUp?.rule === "mser-5" ? "MSER-5" : "fixed";
   const lengths = rows.every((row) => !hasClients(row.workload))
-    ? "without clients, each until the events measured had happened"
+    ? "without clients, each lasting until the measured events occurred"
     : `of ${range(rows.map((row) => row.operations))} operations after a warm-up of ${range(rows.map((row) => row.warmUp))} (${rule})`;
   const notes = [
-    `± ${level} intervals over ${range(rows.map((row) => row.replications))} runs ${lengths}; seed ${settings.seed}`,
+    `± ${level} confidence intervals over ${range(rows.map((row) => row.replications))} runs ${lengths}; seed ${settings.seed}`,
   ];
   const controlled = rows.filter((row) => row.unadjusted !== undefined).length;
   if (controlled > 0)
     notes.push(
-      `mean latencies of ${controlled} of ${rows.length} points are adjusted by control variates (arrivals, service and disk writes, whose means are known); the rows have the plain means, too`,
+      `Control variates reduce the noise in the mean latencies of ${controlled} of ${rows.length} points; the rows also contain the unadjusted means`,
     );
   for (const spec of result.study.compared) {
     const { model, tolerance, map } = spec;
@@ -289,16 +289,16 @@ export function notesOf(result: StudyResult, shown?: string): string[] {
       .filter((entry) => entry.tolerance !== tolerance)
       .map(
         (entry) =>
-          `, of ${shownReference(entry.reference, protocolsOf(rows))} ${toleranceText(entry.tolerance)}`,
+          `, ${toleranceText(entry.tolerance)} for ${shownReference(entry.reference, protocolsOf(rows))}`,
       );
     const stated = `${toleranceText(tolerance)}${own.join("")}`;
-    const ignored = missing.size === 0 ? "" : `; the formula ignores ${[...missing].join(", ")}`;
+    const ignored = missing.size === 0 ? "" : `; the model ignores ${[...missing].join(", ")}`;
     notes.push(`${model.id}: tolerance ${stated}${ignored}`);
   }
   if (rows.some((row) => row.unanswered + row.refused > 0))
-    notes.push("latencies are of answered requests only");
+    notes.push("Latencies cover only successful requests");
   notes.push(...censoringNotes(rows), ...faultNotes(rows), ...unsafeNotes(rows));
-  if (!facts.complete) notes.push(`stopped: ${rows.length} of ${facts.points} points are finished`);
+  if (!facts.complete) notes.push(`Stopped early: ${rows.length} of ${facts.points} points finished`);
   return notes;
 }
 
@@ -310,7 +310,7 @@ function censoringNotes(rows: readonly StudyRow[]): string[] {
   );
   return censored.map(
     (name) =>
-      `${measureInfo(timeName(name)).title}: some runs ended before it (right-censored), so their share is shown instead of a mean`,
+      `${measureInfo(timeName(name)).title}: some runs ended before this event (right-censored), so the fraction of such runs is shown instead of a mean`,
   );
 }
 
@@ -320,7 +320,8 @@ export function comparisonTable(result: StudyResult): TextTable {
   const lines = rows.flatMap((row) =>
     row.comparisons.map((comparison) => ({ row, comparison, point: row.point })),
   );
-  if (lines.length === 0) throw new UsageError("study: comparison needs compareWith a model, got none");
+  if (lines.length === 0)
+    throw new UsageError("study: comparison needs a model to compare, got none; add one with compareWith");
   const references = lines.map(({ comparison }) => readMeasure("study", comparison.measure));
   const quantity = (value: number | null | undefined, i: number): string =>
     value == null
@@ -330,7 +331,7 @@ export function comparisonTable(result: StudyResult): TextTable {
   const columns: Column[] = [
     ...parameterColumns(result, lines),
     {
-      heading: "measure",
+      heading: "metric",
       align: "left",
       cells: lines.map(({ row }, i) => shownReference(references[i], [row.system.protocol])),
     },
@@ -351,7 +352,7 @@ export function comparisonTable(result: StudyResult): TextTable {
     },
     { heading: "verdict", align: "left", cells: lines.map((l) => l.comparison.verdict ?? "does not apply") },
     {
-      heading: "not represented",
+      heading: "not modeled",
       align: "left",
       cells: lines.map(({ row, comparison }) =>
         ignoredBy(row.predictions.find(({ model }) => model === comparison.model)).join(", "),
@@ -372,7 +373,7 @@ export function attributionTable(result: StudyResult): TextTable {
   const rows = result.rows.filter((row) => row.attribution !== null && hasMeans(row.state));
   if (rows.length === 0)
     throw new UsageError(
-      "study: attributionTable needs a steady point of a run with attribution: true, got none",
+      "study: attributionTable needs a steady point from a study run with attribution: true, got none",
     );
   const parts = PARTS.filter((part) => rows.some((row) => (row.attribution?.parts[part].mean ?? 0) !== 0));
   const all = rows.flatMap((row) => parts.map((part) => row.attribution?.parts[part].mean ?? 0));
@@ -403,13 +404,13 @@ export function kneeTable(result: StudyResult, knees: readonly KneeRow[]): TextT
     sides.size > 1
       ? ["met at", "missed at"]
       : first.side === "from"
-        ? ["enough from", "too few up to"]
-        : ["safe up to", "too much from"];
+        ? ["met from", "missed up to"]
+        : ["met up to", "missed from"];
   const columns: Column[] = [
     ...parameterColumns(result, knees),
     { heading: "target", align: "left", cells: knees.map((knee) => knee.target) },
     { heading: `${first.parameter}: ${meets}`, cells: knees.map((knee) => quantity(knee.simulated.meets)) },
-    { heading: "about", cells: knees.map((knee) => quantity(knee.simulated.value)) },
+    { heading: "estimate", cells: knees.map((knee) => quantity(knee.simulated.value)) },
     { heading: misses, cells: knees.map((knee) => quantity(knee.simulated.misses)) },
     ...models.map((model) => ({
       heading: model,
@@ -431,4 +432,4 @@ export function kneeTable(result: StudyResult, knees: readonly KneeRow[]): TextT
 const steadyRows = ({ rows }: StudyResult): StudyRow[] => rows.filter(({ state }) => hasMeans(state));
 
 const toleranceText = (tolerance: Tolerance): string =>
-  typeof tolerance === "number" ? `${Number((100 * tolerance).toPrecision(4))} %` : JSON.stringify(tolerance);
+  typeof tolerance === "number" ? `${Number((100 * tolerance).toPrecision(4))}%` : JSON.stringify(tolerance);

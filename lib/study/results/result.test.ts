@@ -42,16 +42,16 @@ before(async () => {
     .run({ ...OPTIONS, attribution: true })) as unknown as StudyResult;
 });
 
-test("a table has simulated ± interval, model, error, verdict and state", () => {
+test("a table shows the estimate, confidence interval, prediction, error, verdict, and state", () => {
   const lines = queue.table().toString().split("\n");
   assert.match(lines[0], /^rate \[1\/s\] +client latency \[ms\] +mm1 +error +verdict +state +n$/);
   assert.match(lines[2], /^ +400 +\d\.\d+ ± \d\.\d+ +1\.667 +[+-]\d.* % +(agrees|undecided) +\d+$/);
   assert.match(lines[4], /^ +1500 +unstable +unstable +agrees +unstable +5$/);
   assert.match(
     lines[6],
-    /^± 95 % intervals over 5 runs of 500 operations after a warm-up of 100 \(fixed\); seed 1$/,
+    /^± 95% confidence intervals over 5 runs of 500 operations after a warm-up of 100 \(fixed\); seed 1$/,
   );
-  assert.equal(lines[7], "mm1: tolerance 5 %");
+  assert.equal(lines[7], "mm1: tolerance 5%");
   assert.match(queue.table().html(), /^<table class="protolab-table">/);
   const [first] = JSON.parse(JSON.stringify(queue.table())) as {
     measures: { clientLatency: { n: number } };
@@ -63,13 +63,13 @@ test("a table has simulated ± interval, model, error, verdict and state", () =>
   });
 });
 
-test("an error has three digits, and none below a hundredth of a per cent", () => {
+test("a relative error has three significant digits and at most two decimals", () => {
   const shares = [0.012345, -0.12345, 0.000538, -5.41e-7, 0, 1.9234, 47.4];
   const texts = ["+1.23 %", "-12.3 %", "+0.05 %", "0 %", "0 %", "+192 %", "+4.7e+3 %"];
   assert.deepEqual(shares.map(signedPercent), texts);
 });
 
-test("what the model leaves out stands beside every comparison", async () => {
+test("every comparison lists the features that the model ignores", async () => {
   const twin = await study({ system: raftSystem(), workload: workload.poisson(10) })
     .compareWith(
       {
@@ -83,19 +83,19 @@ test("what the model leaves out stands beside every comparison", async () => {
       { tolerance: 0.05, map: { commitLatency: "latency" } },
     )
     .run(OPTIONS);
-  // Batching is off in this system, so it is not named.
+  // Batching is off in this system, so it is not listed.
   assert.deepEqual(twin.rows[0].predictions[0].notRepresented, ["disk", "cpu"]);
   assert.match(twin.comparison().toString(), /differs +disk, cpu/);
-  assert.match(twin.table().toString(), /roundTrip: tolerance 5 %; the formula ignores disk, cpu/);
+  assert.match(twin.table().toString(), /roundTrip: tolerance 5%; the model ignores disk, cpu/);
 });
 
-test("figures are drawn from the rows and refuse what they cannot draw", () => {
+test("charts are drawn from the rows, and invalid requests are rejected", () => {
   const figure = queue.plot({ x: "rate", y: "clientLatency", quantiles: ["p50", "p99"] });
   assert.ok(figure.data.length > 0);
   assert.match(JSON.stringify(figure.layout.xaxis), /rate \[1\/s\]/);
   assert.match(
     JSON.stringify(figure.layout),
-    /Simulated without a steady state, and not shown: 1 unstable of 3 points/,
+    /No steady state at 1 of 3 points \(1 unstable\), so their simulated values are not shown/,
   );
   const named = group.plot({ x: "rate", series: "payload", at: { nodes: 5 }, title: "Found" });
   assert.match(JSON.stringify(named.layout), /"text":"Found"/);
@@ -112,13 +112,13 @@ test("figures are drawn from the rows and refuse what they cannot draw", () => {
   });
   assert.throws(() => group.errorMap({ x: "rate", y: "payload" }), { message: /at must fix nodes/ });
   assert.throws(() => group.errorMap({ x: "rate", y: "payload", at: { nodes: 3 } }), {
-    message: "study: errorMap needs compareWith a model, got none",
+    message: "study: errorMap needs a model to compare, got none; add one with compareWith",
   });
   assert.throws(() => queue.attributionPlot(), {
-    message: "study: attributionPlot needs a steady point of a run with attribution: true, got none",
+    message: "study: attributionPlot needs a steady point from a study run with attribution: true, got none",
   });
   assert.throws(() => queue.at({ rate: 5 }), {
-    message: 'study: point must name one row, got 0 for {"rate":5}',
+    message: 'study: point must match exactly one row, got 0 for {"rate":5}',
   });
 });
 
@@ -139,12 +139,12 @@ test("an error map has a cell for every point, with its error and verdict", asyn
   const [map] = figure.data as unknown as { type: string; z: (number | null)[][] }[];
   assert.equal(map.type, "heatmap");
   assert.deepEqual([map.z.length, map.z[0].length], [2, 3]);
-  // 1600/s of 1 ms is unstable in both: a cell without an error.
+  // At 1600/s and 1 ms, both the model and the simulation are unstable, so the cell has no error.
   assert.equal(grid.at({ rate: 1600, service: 0.001 }).comparisons[0].verdict, "agrees");
   assert.match(JSON.stringify(figure), /unstable/);
 });
 
-test("knees of a grid are one for each combination of the other parameters", () => {
+test("a grid has one capacity limit for each combination of the other parameters", () => {
   const knees = group.knee({ mean: "1 s" });
   assert.deepEqual(
     knees.map(({ point }) => point),
@@ -161,17 +161,17 @@ test("knees of a grid are one for each combination of the other parameters", () 
     [{ mean: 1, p99: 1 }, "study: knee needs exactly one target such as { p99: ms(200) }, got 2"],
     [{ p99: "200" }, 'study: knee: p99 needs a unit (s, ms, us, µs, μs, ns), got "200"'],
     [{ p99: -1 }, "study: knee: p99 must be > 0 s, got -1"],
-    [{ p95: 1 }, "study: knee: commitLatency.p95 must be measured; run with quantiles: [0.95]"],
+    [{ p95: 1 }, "study: knee: commitLatency.p95 was not measured; run the study with quantiles: [0.95]"],
     [{ mean: 1, along: "speed" }, 'study: knee: unknown parameter "speed" (known: nodes, rate, payload)'],
   ];
   for (const [request, message] of cases) {
     assert.throws(() => group.knee(request), { message });
     assert.throws(() => group.capacity(request), { message: message.replace("knee", "capacity") });
   }
-  assert.deepEqual(group.capacity({ mean: "1 s" }), knees, "capacity is another name");
+  assert.deepEqual(group.capacity({ mean: "1 s" }), knees, "capacity and knee are aliases");
 });
 
-test("an export holds the same numbers in CSV, JSON and the rows", async () => {
+test("exported CSV and JSON contain the same numbers as the rows", async () => {
   const into = join(folder, "a name with spaces, Ä");
   const { files, skipped } = await group.export(into, { formats: ["csv", "parquet", "json", "html", "tex"] });
   assert.deepEqual(skipped, []);
@@ -227,7 +227,7 @@ test("an export holds the same numbers in CSV, JSON and the rows", async () => {
   assert.ok(!/(?:src|href)="https?:/.test(page), "the report loads nothing from a network");
 });
 
-test("an export that cannot be written names the file and keeps the rest", async () => {
+test("a failed export names the file and leaves existing files alone", async () => {
   const blocked = join(folder, "blocked");
   mkdirSync(join(blocked, "rows.csv", "x"), { recursive: true });
   await assert.rejects(group.export(blocked, { formats: ["csv"] }), (error: Error) => {
@@ -242,7 +242,7 @@ test("an export that cannot be written names the file and keeps the rest", async
   });
 });
 
-test("a sweep file is loaded with its study and options, and refused when it has none", async () => {
+test("a study file yields its study and options, and is rejected if it exports no study", async () => {
   const fixture = fileURLToPath(new URL("../study.fixture.ts", import.meta.url));
   const write = (name: string, body: string): string => {
     const path = join(folder, name);
@@ -265,12 +265,12 @@ test("a sweep file is loaded with its study and options, and refused when it has
   const none = write("none.mts", "export const x = 1;\n");
   await assert.rejects(loadStudyFile(none), {
     name: "UsageError",
-    message: `${none}: must export one study, or one named study, got x`,
+    message: `${none}: must export exactly one study, or one named "study", got x`,
   });
   const silent = write("silent.mts", 'const mine = study({});\nthrow new Error("it ran");\n');
   await assert.rejects(loadStudyFile(silent), {
     name: "UsageError",
-    message: `${silent}: must export its study, got no export: write "export const mine = study(…)", or run the file itself with npx tsx ${silent}`,
+    message: `${silent}: must export its study, got no exports; write "export const mine = study(…)", or run the file directly with npx tsx ${silent}`,
   });
   const broken = write("broken.mts", 'export const x = 1;\nthrow new Error("oops");\n');
   await assert.rejects(loadStudyFile(broken), {

@@ -133,7 +133,7 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
     const found = this.rows.filter((row) => wanted.every(([name, value]) => row.point[name] === value));
     if (found.length === 1) return found[0];
     throw new UsageError(
-      `study: point must name one row, got ${found.length} for ${pointKey(point as PointShape)}`,
+      `study: point must match exactly one row, got ${found.length} for ${pointKey(point as PointShape)}`,
     );
   }
 
@@ -164,7 +164,7 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
   attribution(point: Partial<P>): RowAttribution {
     const { attribution } = this.at(point);
     if (attribution !== null) return attribution;
-    throw new UsageError("study: attribution needs a run with attribution: true, got none");
+    throw new UsageError("study: attribution needs a study run with attribution: true, got one without it");
   }
 
   /** Returns the latency breakdown of every steady point as a table. */

@@ -85,7 +85,7 @@ export async function exportRows(
     if (onFile === undefined) printExportSummary(folder, files);
     return { folder, files, skipped: [] };
   } catch (error) {
-    if (options.signal?.aborted) into.leave();
+    if (options.signal?.aborted) into.reportStaged();
     throw error;
   }
 }

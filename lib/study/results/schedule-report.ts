@@ -53,7 +53,7 @@ export function reportSchedule(
   const clients = workload.clients.map((_, client) => client);
   return {
     seed,
-    hash: steps.with(violation),
+    hash: steps.digest(violation),
     faults: (system.faults ?? []).map(faultText),
     clients: describeClients(workload),
     violation,
@@ -95,7 +95,7 @@ class StepHash {
   }
 
   /** Adds the violation, if any, and returns the final hash. */
-  with(violation: Violation | null): string {
+  digest(violation: Violation | null): string {
     this.add(violation === null ? "" : `${violation.name} ${violation.detail}`);
     return (this.hash >>> 0).toString(16).padStart(8, "0");
   }
@@ -107,13 +107,13 @@ class StepHash {
 
 function describeClients(load: WorkloadSpec): string[] {
   const { arrivals, clients, reads, keys, timeout, retry } = load;
-  const rate = arrivals.process === "poisson" ? `${arrivals.rate} operations a second, ` : "";
+  const rate = arrivals.process === "poisson" ? `${arrivals.rate} operations per second, ` : "";
   return [
     `${clients.length}, at ${clients.map(({ at }) => at).join(", ")}`,
-    `${rate}${100 * reads} % of them reads, on ${keys} keys`,
+    `${rate}${100 * reads}% reads, on ${keys} keys`,
     retry === undefined
-      ? "each stays at its node, and all must be served"
-      : `without an answer for ${formatQuantity(retry, "time")} they ask the next node`,
-    ...(timeout === null ? [] : [`they give up after ${formatQuantity(timeout, "time")}`]),
+      ? "each client stays with one node, and all clients must be served"
+      : `clients retry at the next node after ${formatQuantity(retry, "time")} without a reply`,
+    ...(timeout === null ? [] : [`clients time out after ${formatQuantity(timeout, "time")}`]),
   ];
 }

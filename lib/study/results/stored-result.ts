@@ -85,7 +85,7 @@ export function readStoredResult(path: string): StudyResult {
   const missing = stored === null ? "study" : missingField(stored, FORMAT_1);
   if (missing !== undefined)
     throw new DataError(
-      `${path}:1: must be the result of a study with ${missing || "study"}, got ${show(stored)}`,
+      `${path}:1: must be a study result with the field ${missing || "study"}, got ${show(stored)}`,
     );
   const folder = dirname(path);
   checkColumns(join(folder, "columns.json"));
@@ -127,7 +127,7 @@ function studyOf(stored: Stored): Study<StudyRow["point"]> {
       id: model,
       title,
       outputs: Object.fromEntries(outputs),
-      evaluate: () => ({ stable: false, reason: "stored: not evaluated again" }),
+      evaluate: () => ({ stable: false, reason: "models are not evaluated for a stored result" }),
     };
     const predicted = Object.entries(map).map(([measure, output]) => [
       measure,

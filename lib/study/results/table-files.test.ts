@@ -12,7 +12,7 @@ import { csvText, jsonText, parquetBytes } from "./table-files.ts";
 const folder = mkdtempSync(join(tmpdir(), "protolab-table-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Doubles of all sizes and signs, from a fixed linear congruential generator. */
+/** Returns doubles of all magnitudes and signs, from a linear congruential generator with a fixed seed. */
 function doubles(count: number): number[] {
   const words = new Uint32Array(2);
   const view = new Float64Array(words.buffer);
@@ -54,7 +54,7 @@ const column = (name: string, type: DataColumn["type"], values: DataColumn["valu
 const texts = ["", "a,b", 'say "hi"', "two\nlines", "Größe µs", null];
 const columns = [
   column("number", "number", numbers),
-  // Few values, many times: what a dictionary would be made of.
+  // A column with few distinct values, which Parquet would normally dictionary-encode.
   column(
     "sign",
     "number",
@@ -77,12 +77,12 @@ const columns = [
   ),
 ];
 
-/** The values of each column, by their row. */
+/** The expected values of each column. */
 const known = columns.map(({ name, values }) => [name, values.slice()] as const);
 
 const sameBits = (a: unknown, b: unknown): boolean => Object.is(a, b);
 
-test("numbers come back from CSV bit for bit", () => {
+test("numbers round-trip exactly through CSV", () => {
   const path = join(folder, "rows.csv");
   const plain = columns.filter(({ name }) => name !== "text");
   writeFileSync(path, csvText(plain));
@@ -95,12 +95,12 @@ test("numbers come back from CSV bit for bit", () => {
   }
 });
 
-test("texts are quoted by RFC 4180, and null is not an empty text", () => {
+test("strings are quoted per RFC 4180, and null differs from an empty string", () => {
   const text = csvText([column("t", "text", texts), column("n", "number", [1, 2, 3, 4, 5, 6])]);
   assert.equal(text, 't,n\r\n"",1\r\n"a,b",2\r\n"say ""hi""",3\r\n"two\nlines",4\r\nGröße µs,5\r\n,6\r\n');
 });
 
-test("a spreadsheet takes no text for a formula, and signs of numbers stay", () => {
+test("strings that look like spreadsheet formulas are escaped, but signed numbers are not", () => {
   const formulas = ["=1+2", "@SUM(A1)", "+cmd|' /C x'!A0", "-2+3", '=HYPERLINK("a","b")', "\t=1"];
   const harmless = ["-5", "+1e3", "-", "a=b", "'=1"];
   const text = csvText([column("=t", "text", [...formulas, ...harmless])]);
@@ -110,7 +110,7 @@ test("a spreadsheet takes no text for a formula, and signs of numbers stay", () 
   );
 });
 
-test("Parquet has the same columns and gives every value back bit for bit", async () => {
+test("Parquet has the same columns, and every value round-trips exactly", async () => {
   const bytes = await parquetBytes(columns);
   assert.deepEqual(await parquetBytes(columns), bytes, "the same table gives the same bytes");
   const file = bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + bytes.byteLength) as ArrayBuffer;
@@ -126,7 +126,7 @@ test("Parquet has the same columns and gives every value back bit for bit", asyn
   }
 });
 
-test("numbers come back from JSON bit for bit, and no other value is let in", () => {
+test("numbers round-trip exactly through JSON, and NaN is rejected", () => {
   const back = JSON.parse(jsonText({ list: numbers, text: "-0", none: null })) as {
     list: number[];
     text: string;
@@ -139,7 +139,7 @@ test("numbers come back from JSON bit for bit, and no other value is let in", ()
   });
 });
 
-test("NaN and infinities are refused in result columns", () => {
+test("NaN and infinities are rejected in result columns", () => {
   for (const bad of [Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY]) {
     assert.throws(() => checkColumn(column("x", "number", [1, bad])), {
       name: "DomainError",
@@ -151,7 +151,7 @@ test("NaN and infinities are refused in result columns", () => {
   });
 });
 
-test("a table of more rows than a call can have arguments is printed", () => {
+test("a table prints even if it has more rows than a call can take arguments", () => {
   const cells = Array.from({ length: 200_000 }, (_, i) => [String(i)]);
   const lines = new TextTable([{ heading: "n" }], cells, []).toString().split("\n");
   assert.deepEqual([lines.length, lines[0], lines[200_001]], [200_002, "     n", "199999"]);
