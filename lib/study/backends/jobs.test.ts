@@ -139,7 +139,8 @@ test("rows are exported with their column descriptions, inputs, and provenance",
   );
   const { rows, ...head } = json("rows.json");
   const { system, workload: load } = group;
-  assert.deepEqual(head, { measured: "elections", seed: 4, system, workload: load });
+  const { warnings, assumptions } = found;
+  assert.deepEqual(head, { measured: "elections", seed: 4, system, workload: load, warnings, assumptions });
   assert.deepEqual(rows, found.rows);
   assert.deepEqual([json("provenance.json").seed, json("provenance.json").workers], [4, 1]);
   const quick = simulateQueues({ arrivalRate: 1, serviceTime: 0.5 }, { seed: 1, customers: 100 });
