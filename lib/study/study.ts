@@ -15,6 +15,7 @@ import { type Executor, inThisThread } from "../runs/executor.ts";
 import { openPlace } from "../runs/places.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { atOnce, inTurns } from "../runs/turns.ts";
+import { StudyAnalyses } from "./analyses.ts";
 import type { DayAnswer } from "./day/day-answer.ts";
 import type { DayOptions } from "./day/day-setup.ts";
 import {
@@ -67,7 +68,6 @@ import {
   zipFactor,
 } from "./points.ts";
 import type { StudyPresets } from "./presets.ts";
-import { StudyAnalyses } from "./questions.ts";
 import { withSource } from "./results/origin.ts";
 import { StudyResult } from "./results/result.ts";
 import { runPlans } from "./schedule.ts";

@@ -5,7 +5,7 @@ import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { models } from "../../models/index.ts";
 import { station } from "../../protocols/builders.ts";
-import { kneeText } from "../knee-words.ts";
+import { kneeText } from "../knee-text.ts";
 import { study } from "../study.ts";
 
 const network = networks.lan({ nodes: 1, rtt: 0 });

@@ -22,7 +22,7 @@ import {
   referenceText,
   shownReference,
 } from "../estimation/measures.ts";
-import { kneeText } from "../knee-words.ts";
+import { kneeText } from "../knee-text.ts";
 import type { PointShape } from "../points.ts";
 import { isIncomplete, unservedShare } from "../requests.ts";
 import type { StudyResult } from "./result.ts";
