@@ -86,7 +86,7 @@ test("unsafe settings are flagged in the table, the chart, and the diagram", asy
 
 /** The faults below last from 0.2 s to 0.8 s. */
 const WHEN = { at: 0.2, lasts: 0.6 } as const;
-const ONE_OF_EACH: Readonly<Record<keyof typeof fault, FaultSpec>> = {
+const ONE_OF_EACH: Readonly<Record<Exclude<keyof typeof fault, "byzantine">, FaultSpec>> = {
   crash: fault.crash({ node: 1, ...WHEN }),
   pause: fault.pause({ node: 1, ...WHEN }),
   slowNode: fault.slowNode({ node: 1, factor: 2, ...WHEN }),
