@@ -8,8 +8,8 @@ import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { arrayOf, wordsOf } from "../lib/runs/slurm.ts";
 import {
-  notedJobs,
   type PartsJob,
+  recordedJobs,
   type Submission,
   stateOfJobs,
   submitParts,
@@ -253,7 +253,7 @@ test("parts that exceed the array size limit are split across several job arrays
 
   slurm = playSlurm({ listed: { 41: [["1|RUNNING|None"]], 1040: [["2|PENDING|Resources"]] } });
   const jobs = await submit("2001", 2001, { atOnce: 5 });
-  assert.deepEqual(jobs, notedJobs(at("2001")));
+  assert.deepEqual(jobs, recordedJobs(at("2001")));
   assert.deepEqual(arrays(slurm.lines("calls").slice(1)), [
     "--array=1-999%5 %a.log slurm.sh",
     "--array=0-999%5 1%3a.log --dependency=afterany:41 slurm-1000.sh",

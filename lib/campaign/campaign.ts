@@ -20,7 +20,7 @@ import type { SemanticsSpec, SystemSpec } from "../core/system.ts";
 import type { SpaceTime } from "../core/trace.ts";
 import { requireCalls } from "../protocols/require-calls.ts";
 import { buildSystem } from "../protocols/system.ts";
-import { type AnyProtocol, answersOf, isolationOf } from "../simulation/protocol.ts";
+import { type AnyProtocol, isolationOf, replySemanticsOf } from "../simulation/protocol.ts";
 import { runSchedule } from "../simulation/timed/faults/fault-schedule.ts";
 import { hasSlowDisk, shrink } from "../simulation/untimed/shrink.ts";
 import { recordWalk, Walker } from "../simulation/untimed/walk.ts";
@@ -273,7 +273,7 @@ export function rowsJudge(
   semantics?: CampaignOptions["semantics"],
   judged?: VerdictListener,
 ) {
-  const answers = answersOf(protocol, settings);
+  const answers = replySemanticsOf(protocol, settings);
   if (semantics === "transaction") {
     const level = isolationOf(protocol, settings);
     return (history: readonly CheckedOperation[]) => isolationViolation(history, level);

@@ -6,7 +6,7 @@
  */
 import { inspect } from "./display-symbols.ts";
 import type { Figure } from "./figure.ts";
-import { changed, checkInput, type FigureText, type Framed } from "./figure-text.ts";
+import { checkInput, type FigureText, type Framed, withOverrides } from "./figure-text.ts";
 import { type SaveOptions, saveEdited, saveFigure } from "./save-figure.ts";
 import { escapeText, plainLines } from "./text.ts";
 
@@ -38,7 +38,7 @@ export function chart<Input extends FigureText>(
   const text = checkInput(where, input, keys);
   const { title, subtitle, note, warning, xLabel, yLabel, width, height, ...own } = input;
   const figure = withAxisLabels(draw(where, { ...own, ...text } as Framed<Input>), xLabel, yLabel);
-  const redraw = (changes: FigureText): Figure => chart(where, keys, changed(input, changes), draw);
+  const redraw = (changes: FigureText): Figure => chart(where, keys, withOverrides(input, changes), draw);
   // The methods are non-enumerable, so the figure is plain JSON when copied, compared, or stored.
   return Object.defineProperties(figure, {
     save: {

@@ -92,7 +92,7 @@ export function checkInput(where: string, input: FigureText, keys: readonly stri
 /**
  * Applies overrides to text options. Removing the title also removes the subtitle, unless a new one is given.
  */
-export function changed<Text extends FigureText>(text: Text, changes: FigureText): Text {
+export function withOverrides<Text extends FigureText>(text: Text, changes: FigureText): Text {
   const below = changes.title === false && changes.subtitle === undefined ? { subtitle: false } : {};
   return { ...text, ...below, ...changes };
 }

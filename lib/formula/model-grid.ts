@@ -3,7 +3,7 @@ import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts"
 import { buildWherePossible } from "./model-code.ts";
 import { type GridFunction, gridSource } from "./model-loop.ts";
 import {
-  comma,
+  asClause,
   evaluateValues,
   type Given,
   missingInputError,
@@ -156,7 +156,7 @@ function rowError(
       if (columns.has(name)) readInput(id, name, point[i], inputs[name]);
     }
     const answer = evaluateValues(w, point);
-    return answer.stable ? null : new DomainError(`${id}: ${comma(answer.reason)} (row ${row})`);
+    return answer.stable ? null : new DomainError(`${id}: ${asClause(answer.reason)} (row ${row})`);
   } catch (error) {
     if (error instanceof DomainError) return new DomainError(`${error.message} (row ${row})`);
     throw error;

@@ -27,7 +27,7 @@ export interface Workings {
 }
 
 /** Rewrites "unstable:" as "unstable," so that the reason can follow a model's name and colon. */
-export function comma(reason: string): string {
+export function asClause(reason: string): string {
   return reason.replace("unstable:", "unstable,");
 }
 

@@ -10,7 +10,7 @@ import { DomainError, show } from "../core/errors.ts";
 import { rejectUnknownFields } from "./definition-fields.ts";
 import { pointSource } from "./model-code.ts";
 import { tableOf } from "./model-grid.ts";
-import { comma, evaluate, type Given, type Workings } from "./model-point.ts";
+import { asClause, evaluate, type Given, type Workings } from "./model-point.ts";
 import { latex, symbolRows } from "./model-print.ts";
 import type { AnyDefinition } from "./model-program.ts";
 import { derivativeOf, sensitivityOf } from "./model-slope.ts";
@@ -46,7 +46,7 @@ export function defineModel<const I extends InputTable, O extends Readonly<Recor
   const call = (given: Given): Readonly<Record<string, number>> => {
     const answer = evaluate(workings(), given);
     if (answer.stable) return answer.outputs;
-    throw new DomainError(`${own.id}: ${comma(answer.reason)}`);
+    throw new DomainError(`${own.id}: ${asClause(answer.reason)}`);
   };
   const methods: Omit<AnyModel, keyof AnyDefinition | "source"> = {
     evaluate: (given: Given) => evaluate(workings(), given),

@@ -6,7 +6,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { createRequire } from "node:module";
-import { lineBy, onTerminal } from "../study/progress-line.ts";
+import { onTerminal, throttledLine } from "../study/progress-line.ts";
 import { figureBundle, type MimeBundle, type PlotlyFigure } from "./mime.ts";
 
 type WriteDisplay = (
@@ -86,7 +86,7 @@ export interface ProgressDisplay {
  * Outside a notebook, it prints nothing if stderr is not a terminal, such as a pipe or a log file.
  */
 export function progressDisplay(): ProgressDisplay {
-  return lineBy(notebookWriter() === undefined ? onTerminal : notebookLine());
+  return throttledLine(notebookWriter() === undefined ? onTerminal : notebookLine());
 }
 
 function notebookLine(): (text: string) => void {

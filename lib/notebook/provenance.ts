@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { askGit } from "../study/git-commit.ts";
+import { runGit } from "../study/git-commit.ts";
 import { protolabVersion } from "../study/version.ts";
 import { joined, type Notebook } from "./notebook-file.ts";
 import type { ParameterValue } from "./notebook-parameters.ts";
@@ -94,7 +94,7 @@ function versionOf(packageFile: string): string {
  * repository.
  */
 function commitOf(folder: string): { commit?: string; modified?: boolean } {
-  const commit = askGit(folder, "rev-parse", "HEAD");
-  const changes = askGit(folder, "status", "--porcelain", "--untracked-files=no");
+  const commit = runGit(folder, "rev-parse", "HEAD");
+  const changes = runGit(folder, "status", "--porcelain", "--untracked-files=no");
   return commit === undefined || changes === undefined ? {} : { commit, modified: changes !== "" };
 }

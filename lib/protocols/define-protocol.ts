@@ -18,7 +18,7 @@ import type { HandlerContext, MessageShape, NodeId, Operation, Protocol } from "
 import { roleOfMeasure } from "../simulation/role-names.ts";
 import { SHARED_SETTINGS } from "../simulation/usual-settings.ts";
 import { completeProtocol } from "./complete-protocol.ts";
-import { definedAt, type Place } from "./defined-at.ts";
+import { definedAt, type SourceLocation } from "./defined-at.ts";
 import { protocolIndex } from "./index.ts";
 import { type OwnProtocol, registerProtocol } from "./registry.ts";
 import { buildSystem, type Machines } from "./system.ts";
@@ -368,7 +368,7 @@ function mutantsOf(definition: AnyDefinition): Mutant[] {
 }
 
 /** Validates a definition and builds the protocol and its mutants, without registering them. */
-export function makeProtocol(definition: AnyDefinition, place?: Place): OwnProtocol {
+export function makeProtocol(definition: AnyDefinition, place?: SourceLocation): OwnProtocol {
   checkDefinition(definition);
   const mutants = mutantsOf(definition);
   const bugs = Object.fromEntries(mutants.map(({ id, protocol }) => [id, protocol]));
@@ -384,7 +384,7 @@ export const builderOf = (own: OwnProtocol): OwnSystemBuilder =>
   ) as unknown as OwnSystemBuilder;
 
 /** Returns the source location of the top-level statement that called `defineProtocol`. */
-function callerLocation(): Place | undefined {
+function callerLocation(): SourceLocation | undefined {
   const savedLimit = Error.stackTraceLimit;
   Error.stackTraceLimit = 100;
   const { stack } = new Error();

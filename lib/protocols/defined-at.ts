@@ -1,7 +1,7 @@
 /** Uses a stack trace to find the source location at which a value was defined. */
 
 /** A source location. `file` is a path or a `file:` URL, as it appears in stack traces. */
-export interface Place {
+export interface SourceLocation {
   readonly file: string;
   readonly line: number;
   readonly column: number;
@@ -18,8 +18,8 @@ const LOADER = /node:internal|Module\._compile|evalmachine/;
  * @param stack the stack of an error created during that call
  * @returns undefined if there is no source file, as in a notebook cell or a browser
  */
-export function definedAt(stack = ""): Place | undefined {
-  let place: Place | undefined;
+export function definedAt(stack = ""): SourceLocation | undefined {
+  let place: SourceLocation | undefined;
   for (const frame of stack.split("\n").slice(1)) {
     if (LOADER.test(frame)) return /evalmachine/.test(frame) ? undefined : place;
     const [, , file = "", line, column] = STACK_FRAME.exec(frame) ?? [];

@@ -59,7 +59,7 @@ type Table = Readonly<Record<string, Handler>>;
  * Wraps a protocol's handlers so that unexpected errors end with their origin: `… (messages.put,
  * my-store.ts:23)`.
  */
-export function tellingPlaces(protocol: AnyProtocol, file: string): AnyProtocol {
+export function withErrorLocations(protocol: AnyProtocol, file: string): AnyProtocol {
   const annotating =
     (handler: Handler): Handler =>
     (...given) => {
@@ -91,7 +91,7 @@ export function tellingPlaces(protocol: AnyProtocol, file: string): AnyProtocol 
  *
  * @param place maps a line and column in `code` to a source location
  */
-export function placed(
+export function mapLocations(
   message: string,
   code: string,
   place: (line: number, column: number) => string,

@@ -1,7 +1,7 @@
 /** The registry of protocols that `defineProtocol` has defined in this process. */
 import type { Mutant } from "../simulation/mutant.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import type { Place } from "./defined-at.ts";
+import type { SourceLocation } from "./defined-at.ts";
 
 /** A user-defined protocol. Its system builder exposes these fields. */
 export interface OwnProtocol {
@@ -10,7 +10,7 @@ export interface OwnProtocol {
   /** The known bugs listed in its definition. */
   readonly mutants: readonly Mutant[];
   /** Where it was defined, or undefined if that was in a notebook cell. */
-  readonly place: Place | undefined;
+  readonly place: SourceLocation | undefined;
 }
 
 const defined = new Map<string, OwnProtocol>();

@@ -3,14 +3,14 @@
  */
 import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { type AskedFor, checkCalls } from "../simulation/who-serves.ts";
+import { type CallMix, checkCalls } from "../simulation/who-serves.ts";
 import { protocolIndex } from "./index.ts";
 
 export function requireCalls(
   where: string,
   protocol: AnyProtocol,
   settings: ValuesOf<ParameterTable>,
-  asked: AskedFor,
+  asked: CallMix,
 ): void {
   const supporting = [...protocolIndex.values()]
     .filter(({ calls }) => calls === true)

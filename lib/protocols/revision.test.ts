@@ -122,7 +122,7 @@ const READ: Readonly<Record<string, (node: object) => Read>> = {
     return { state: `${state} ${(node as LockNode).isViolated}`, log };
   },
   services(node) {
-    const { taken, queue } = node as ServiceNode;
+    const { busyWorkers: taken, queue } = node as ServiceNode;
     return { state: `${taken} ${queue.length}`, log: new Map() };
   },
   "two-phase-commit": ofParts,

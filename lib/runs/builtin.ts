@@ -20,7 +20,7 @@ export function setEngineFlags(...flags: readonly string[]): void {
 }
 
 /** Lifts the listener limit on a signal. Otherwise, Node warns of a leak once more than ten tasks listen. */
-export function letManyListen(signal: AbortSignal | undefined): void {
+export function allowManyListeners(signal: AbortSignal | undefined): void {
   if (signal !== undefined) builtin("node:events")?.setMaxListeners(0, signal);
 }
 

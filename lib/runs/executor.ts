@@ -2,7 +2,7 @@
  * The `Executor` interface that every backend implements, executors for the current thread, and helpers for
  * running tasks.
  */
-import { letManyListen } from "./builtin.ts";
+import { allowManyListeners } from "./builtin.ts";
 import { inLanes } from "./lanes.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
 import { nextTurn } from "./turns.ts";
@@ -142,7 +142,7 @@ export async function runAll<Given extends Task, Value>(
   { signal, finished = () => {} }: RunAllOptions<Value> = {},
 ): Promise<(Outcomes<Value> | undefined)[]> {
   const results = new Array<Outcomes<Value> | undefined>(tasks.length).fill(undefined);
-  letManyListen(signal);
+  allowManyListeners(signal);
   let next = 0;
   const run = async (index: number): Promise<void> => {
     const outcomes = await runRetrying(executor, work, tasks[index], signal);

@@ -50,7 +50,7 @@ let exercised = false;
  * for a while. If optimized code then hits a path without feedback, V8 deoptimizes it, and recompiling the
  * event loop takes a third of a second.
  */
-export function noting<Result>(run: () => Result): Result {
+export function withEagerFeedback<Result>(run: () => Result): Result {
   if (isCollectingFeedback) return run();
   isCollectingFeedback = true;
   setEngineFlags("--no-lazy-feedback-allocation");
@@ -84,7 +84,7 @@ export function simulateOneOfMany(
 ): RunResult {
   if (!exercised) {
     raiseUsualBudget();
-    noting(exercise);
+    withEagerFeedback(exercise);
   }
   // During warm-up, use the long-run loop, so that it has type feedback before the first long run.
   const long = isCollectingFeedback

@@ -43,7 +43,7 @@ export async function announce(client: Redis, id: string, presence: Presence): P
 }
 
 /** Removes a worker's registration. */
-export async function takeLeave(client: Redis, id: string): Promise<void> {
+export async function deregister(client: Redis, id: string): Promise<void> {
   await client.del(workerKey(id));
   await client.srem(WORKERS, id);
 }

@@ -7,6 +7,7 @@ import { connectRedis, redisPackages, shownUrl } from "./redis-client.ts";
 import { checkRedis, isRefusal, refusalText } from "./redis-errors.ts";
 import {
   announce,
+  deregister,
   HEARTBEAT,
   type JobData,
   PREFIX,
@@ -14,7 +15,6 @@ import {
   packed,
   RESULT_TTL,
   resultKey,
-  takeLeave,
   unpacked,
 } from "./redis-keys.ts";
 import type { Task } from "./task.ts";
@@ -161,7 +161,7 @@ class Registration {
   async end(): Promise<void> {
     clearInterval(this.timer);
     this.client.removeAllListeners("close");
-    await takeLeave(this.client, this.id);
+    await deregister(this.client, this.id);
   }
 
   /** Retries a write until Redis accepts it, because a result can represent hours of work. */

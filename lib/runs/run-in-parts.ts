@@ -2,7 +2,7 @@
  * Splits a task with many short runs into batches. Batch sizes adapt to the measured speed and do not affect
  * results.
  */
-import { letManyListen } from "./builtin.ts";
+import { allowManyListeners } from "./builtin.ts";
 import { type Executor, runRetrying } from "./executor.ts";
 import { inLanes } from "./lanes.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
@@ -35,7 +35,7 @@ export async function runInParts<Given extends Task, Value>(
 ): Promise<Outcomes<Value>> {
   const { signal, finished } = options;
   const { seeds } = task;
-  letManyListen(signal);
+  allowManyListeners(signal);
   const parts: Outcomes<Value>[] = [];
   let [begun, ended, size, isOver] = [0, 0, 1, false];
   const run = async (from: number, count: number): Promise<void> => {

@@ -10,7 +10,7 @@ import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { usualOf } from "../simulation/usual-settings.ts";
-import { MOST_OPERATIONS, type RunOptions, type WarmUp } from "../study/options.ts";
+import { MAX_OPERATIONS, type RunOptions, type WarmUp } from "../study/options.ts";
 import { readFaults } from "./fault-text.ts";
 import { fileExists, fileText } from "./files.ts";
 import { readLoad } from "./load.ts";
@@ -175,7 +175,7 @@ function readRun(reader: SettingReader, decision: number | null, withClients: bo
   const fraction = { dimension: "one", above: 0, below: 1 } as const;
   const precision = replications === null ? (reader.number("precision", fraction) ?? null) : null;
   if (decision !== null) reader.rejectIfSet(["measure", "horizon"], "for a protocol that decides only once");
-  const length = { dimension: "one", integer: true, min: 1, max: MOST_OPERATIONS } as const;
+  const length = { dimension: "one", integer: true, min: 1, max: MAX_OPERATIONS } as const;
   // A run with clients ends after its operations, and one without at its horizon. A protocol's default for the
   // other kind of run is dropped. An explicit value is passed on, and the study rejects it.
   const applies = (key: SharedKey): boolean => reader.has(key) || withClients === (key !== "horizon");
@@ -217,7 +217,7 @@ function readWarmUp(where: string, text: string | undefined): WarmUp | null {
     dimension: "one",
     integer: true,
     min: 0,
-    max: MOST_OPERATIONS,
+    max: MAX_OPERATIONS,
     meaning: "warm-up",
   } as const;
   return { rule: "fixed", operations: readParameter(where, "warmUp", text, rule, true) as number };

@@ -30,11 +30,11 @@ export interface Asker {
   /** Simulation time in seconds or, in an untimed walk, the action number. */
   readonly time: number;
   /** Key selection for multi-key calls. */
-  readonly keys?: KeysAskedFor;
+  readonly keys?: KeySelection;
 }
 
 /** Describes how a multi-key call selects its keys. */
-export interface KeysAskedFor {
+export interface KeySelection {
   /** Number of keys per call. */
   readonly size: number;
   /** Fraction of the keys that are read but not written. */

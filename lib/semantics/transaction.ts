@@ -7,7 +7,7 @@
  */
 import { type Access, NO_VALUE } from "../core/history-types.ts";
 import type { RandomStream } from "../core/random.ts";
-import type { KeysAskedFor, Plain, SemanticsDefinition } from "./semantics.ts";
+import type { KeySelection, Plain, SemanticsDefinition } from "./semantics.ts";
 import { SharedArray } from "./shared-array.ts";
 
 /** A transaction step. `["r", 3]` reads key 3, and `["w", 3, 17]` reads it and then writes 17. */
@@ -22,7 +22,7 @@ export interface TransactionAnswer {
 }
 
 /** Generates a transaction's steps on distinct random keys. */
-function drawSteps(random: RandomStream, id: number, { size, reads, key }: KeysAskedFor): Step[] {
+function drawSteps(random: RandomStream, id: number, { size, reads, key }: KeySelection): Step[] {
   const keys = new Set<number>();
   while (keys.size < size) keys.add(key());
   return Array.from(keys, (one) => (random.uniform() < reads ? ["r", one] : ["w", one, id]));

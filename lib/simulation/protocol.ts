@@ -426,7 +426,7 @@ export interface Protocol<
 export type AnyProtocol = Protocol<ParameterTable, object, MessageShape>;
 
 /** Resolves `Protocol.answers` for the given settings. */
-export function answersOf(
+export function replySemanticsOf(
   { answers = "register" }: AnyProtocol,
   settings: ValuesOf<ParameterTable>,
 ): Answers {
@@ -434,7 +434,7 @@ export function answersOf(
 }
 
 /** Returns whether retrying a write is unsafe under the given settings. */
-export const isAskedOnce = ({ asksOnce }: AnyProtocol, settings: ValuesOf<ParameterTable>): boolean =>
+export const forbidsWriteRetry = ({ asksOnce }: AnyProtocol, settings: ValuesOf<ParameterTable>): boolean =>
   typeof asksOnce === "function" ? asksOnce(settings) : asksOnce === true;
 
 /** Resolves `Protocol.isolation` for the given settings. */
@@ -464,7 +464,7 @@ export function timersOf(
 ): AnyProtocol["timers"] {
   const sets = Array.from({ length: timerSets?.(settings) ?? 1 }, (_, set) =>
     Object.entries(timers).map(([name, fire]): [string, typeof fire] => [
-      timerIn(set, name),
+      timerName(set, name),
       set === 0 ? fire : (node, context) => fire(node, context, set),
     ]),
   );
@@ -472,4 +472,4 @@ export function timersOf(
 }
 
 /** Returns the name of a timer instance: `election` for set 0, `election/3` for set 3. */
-export const timerIn = (set: number, name: string): string => (set === 0 ? name : `${name}/${set}`);
+export const timerName = (set: number, name: string): string => (set === 0 ? name : `${name}/${set}`);

@@ -8,7 +8,7 @@
 import type { SystemSpec } from "../core/system.ts";
 import type { SpaceTime, TraceMark, TraceMessage, TraceSpan } from "../core/trace.ts";
 import { nodeNames } from "./node-names.ts";
-import { type AnyProtocol, type MessageShape, type Operation, timerIn } from "./protocol.ts";
+import { type AnyProtocol, type MessageShape, type Operation, timerName } from "./protocol.ts";
 import type { Clients } from "./timed/clients.ts";
 import type { TimedEngine } from "./timed/engine.ts";
 import { FaultEngine } from "./timed/faults/fault-engine.ts";
@@ -70,7 +70,7 @@ export class Recorder {
     const timers = Object.entries(protocol.timers).map(([name, handler]) => [
       name,
       (node: object, ctx: never, set = 0): void => {
-        this.mark("timer", timerIn(set, name));
+        this.mark("timer", timerName(set, name));
         handler(node, ctx, set);
         this.endHandling(node);
       },

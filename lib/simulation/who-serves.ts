@@ -3,10 +3,10 @@ import { UsageError } from "../core/errors.ts";
 import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 import type { SemanticsSpec } from "../core/system.ts";
 import { semanticsOf } from "../semantics/index.ts";
-import { type AnyProtocol, answersOf } from "./protocol.ts";
+import { type AnyProtocol, replySemanticsOf } from "./protocol.ts";
 
 /** The kind of calls that clients make, and the fraction that are read-only. */
-export interface AskedFor {
+export interface CallMix {
   readonly semantics?: SemanticsSpec | undefined;
   readonly reads?: number;
 }
@@ -22,7 +22,7 @@ export function checkCalls(
   where: string,
   protocol: AnyProtocol,
   settings: ValuesOf<ParameterTable>,
-  { semantics, reads = 0 }: AskedFor,
+  { semantics, reads = 0 }: CallMix,
   others: readonly string[] = [],
 ): void {
   if (semantics === undefined) return;
@@ -36,7 +36,7 @@ export function checkCalls(
       `${where}: semantics must be ${["reads and writes", ...served].join(", ")} on ${protocol.name}, got ${name}${instead}`,
     );
   }
-  if (calls === true && answersOf(protocol, settings) !== "register")
+  if (calls === true && replySemanticsOf(protocol, settings) !== "register")
     throw new UsageError(
       `${where}: semantics ${name} needs linearizable reads, got reads=${settings.reads} on ${protocol.name}`,
     );

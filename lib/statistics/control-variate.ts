@@ -78,11 +78,11 @@ const meanOf = (values: Series): number => {
 };
 
 /** Returns each control's deviation from its known mean, averaged over a whole run. */
-export const luckOf = ({ controls }: Pick<ControlledParts, "controls">): number[] =>
+export const controlDeviations = ({ controls }: Pick<ControlledParts, "controls">): number[] =>
   Array.from(controls[0], (_, i) => meanOf(controls.map((part) => part[i])));
 
 /** Returns the part of a metric's value that the regression attributes to the given control deviations. */
-export const owedBy = ({ slopes }: ControlLine, deviations: Series): number =>
+export const controlAdjustment = ({ slopes }: ControlLine, deviations: Series): number =>
   slopes.reduce((sum, slope, i) => sum + slope * deviations[i], 0);
 
 /** Fits the regression to the parts of all runs. */
@@ -112,11 +112,13 @@ export function controlledValues(values: Series, replications: readonly Controll
   const origin = meanOf(values);
   const products = replications.map((one) => productsOf(one, origin));
   const all = products.reduce((a, b) => combined(a, b, 1));
-  const deviations = replications.map(luckOf);
+  const deviations = replications.map(controlDeviations);
   const total = deviations[0].map((_, i) => deviations.reduce((sum, one) => sum + one[i], 0));
-  const adjustment = owedBy(solveRegression(all), total);
+  const adjustment = controlAdjustment(solveRegression(all), total);
   return deviations.map((one, i) => {
     const others = total.map((sum, control) => sum - one[control]);
-    return values[i] - adjustment + owedBy(solveRegression(combined(all, products[i], -1)), others);
+    return (
+      values[i] - adjustment + controlAdjustment(solveRegression(combined(all, products[i], -1)), others)
+    );
   });
 }

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { askGit } from "./git-commit.ts";
+import { runGit } from "./git-commit.ts";
 
 const folders = ["here", "elsewhere"].map((name) => mkdtempSync(join(tmpdir(), `protolab-git-${name}-`)));
 after(() => {
@@ -12,14 +12,14 @@ after(() => {
 
 test("Git uses the folder's own repository even if GIT_DIR points to another one", () => {
   const [here, elsewhere] = folders;
-  for (const folder of folders) askGit(folder, "init", "--quiet");
-  const top = askGit(here, "rev-parse", "--absolute-git-dir");
+  for (const folder of folders) runGit(folder, "init", "--quiet");
+  const top = runGit(here, "rev-parse", "--absolute-git-dir");
   process.env["GIT_DIR"] = join(elsewhere, ".git");
   try {
     assert.ok(top?.includes("protolab-git-here-"));
-    assert.equal(askGit(here, "rev-parse", "--absolute-git-dir"), top);
+    assert.equal(runGit(here, "rev-parse", "--absolute-git-dir"), top);
   } finally {
     delete process.env["GIT_DIR"];
   }
-  assert.equal(askGit(here, "rev-parse", "HEAD"), undefined);
+  assert.equal(runGit(here, "rev-parse", "HEAD"), undefined);
 });

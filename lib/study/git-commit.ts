@@ -17,7 +17,7 @@ function environment(): NodeJS.ProcessEnv {
  *
  * @returns the trimmed output, or undefined if Git is missing, fails, or times out
  */
-export function askGit(folder: string, ...args: readonly string[]): string | undefined {
+export function runGit(folder: string, ...args: readonly string[]): string | undefined {
   try {
     return execFileSync("git", args, {
       cwd: folder,

@@ -1,7 +1,7 @@
 /** Runs one task with many seeds in parallel. The election, availability, and queue runners build on this. */
 import { UsageError } from "../core/errors.ts";
 import type { SystemSpec } from "../core/system.ts";
-import { placed } from "../protocols/handler-error.ts";
+import { mapLocations } from "../protocols/handler-error.ts";
 import { protocolCodes } from "../runs/code/protocol-code.ts";
 import { inThisThread } from "../runs/executor.ts";
 import { openPlace } from "../runs/places.ts";
@@ -20,7 +20,7 @@ export interface JobFacts {
 }
 
 /** Returns the metadata of a job that ran on the current thread and ends now. */
-export const hereSince = (started: Date): Omit<JobFacts, "seed"> => ({
+export const localJobFacts = (started: Date): Omit<JobFacts, "seed"> => ({
   workers: 1,
   started,
   ended: new Date(),
@@ -75,7 +75,7 @@ export async function runJob<G extends JobTask, Value>(
       if (outcome.is !== "error" || code === undefined) return valueIn(outcome);
       const { name, message } = outcome;
       const suffix = ` (run ${run}, seed ${task.seeds[run]})`;
-      throw errorOf({ name, message: placed(message, code.text, code.place) }, suffix);
+      throw errorOf({ name, message: mapLocations(message, code.text, code.place) }, suffix);
     });
     return { values, workers: backend.executor.workers, started, ended: new Date() };
   } finally {

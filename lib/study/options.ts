@@ -201,7 +201,7 @@ const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
 /** Minimum number of samples beyond a quantile in each run, as `sectionedQuantile` requires. */
 const MIN_TAIL_SAMPLES = 5;
 /** Maximum number of operations per run. Pilot runs store every latency, at eight bytes each. */
-export const MOST_OPERATIONS = 1e8;
+export const MAX_OPERATIONS = 1e8;
 
 function number(name: string, value: unknown, rule: Omit<NumberParameter, "dimension" | "meaning">): number {
   return checkNumber(WHERE, name, value, { dimension: "one", meaning: name, ...rule });
@@ -226,10 +226,10 @@ export function readRunOptions(given: RunOptions): RunSettings {
   const operations =
     given.operations === undefined
       ? null
-      : number("operations", given.operations, { integer: true, min: 1, max: MOST_OPERATIONS });
+      : number("operations", given.operations, { integer: true, min: 1, max: MAX_OPERATIONS });
   const { minOperations } = given;
   if (minOperations !== undefined)
-    number("minOperations", minOperations, { integer: true, min: 100, max: operations ?? MOST_OPERATIONS });
+    number("minOperations", minOperations, { integer: true, min: 100, max: operations ?? MAX_OPERATIONS });
   return {
     seed: checkSeed(given.seed),
     precision: number("precision", given.precision ?? 0.05, { above: 0, below: 1 }),
@@ -278,10 +278,10 @@ function usedOptionName<K extends keyof RunOptions>(given: RunOptions, usual: K,
  * Minimum number of operations in a steady-state run. A shorter run is treated as a one-time event, such as a
  * single job that hits a single fault.
  */
-export const LEAST_STEADY = 10;
+export const MIN_STEADY_OPERATIONS = 10;
 
 const defaultWarmUp = (operations: number | null): WarmUp | null =>
-  operations === null || operations >= LEAST_STEADY ? null : { rule: "fixed", operations: 0 };
+  operations === null || operations >= MIN_STEADY_OPERATIONS ? null : { rule: "fixed", operations: 0 };
 
 function readHorizon(given: TimeInput): number {
   const seconds = parseQuantity(`${WHERE}: horizon`, given, "time");
@@ -306,7 +306,7 @@ function readWarmUp(given: WarmUp): WarmUp {
     operations: number("operations of warmUp", given.operations, {
       integer: true,
       min: 0,
-      max: MOST_OPERATIONS,
+      max: MAX_OPERATIONS,
     }),
   };
 }

@@ -17,7 +17,7 @@ const PROTOLAB_ERRORS = [UsageError, DataError, DomainError];
  * Wraps an error that a user's function threw, and adds the point to its message. Protolab's own errors keep
  * their class. Any other error becomes a DomainError.
  */
-export function thrownAt(what: string, point: PointShape, error: unknown): Error {
+export function errorAtPoint(what: string, point: PointShape, error: unknown): Error {
   const Kind = PROTOLAB_ERRORS.find((kind) => error instanceof kind);
   if (Kind !== undefined) return new Kind(`${(error as Error).message}${pointText(point)}`, { cause: error });
   const { name, message } = error instanceof Error ? error : { name: "Error", message: show(error) };
@@ -32,7 +32,7 @@ export function callAtPoint<Given>(what: string, point: PointShape, call: () => 
   try {
     return call();
   } catch (error) {
-    throw thrownAt(what, point, error);
+    throw errorAtPoint(what, point, error);
   }
 }
 

@@ -15,7 +15,7 @@ import { checkMoment } from "../simulation/moment-names.ts";
 import { momentsOf } from "./estimation/measures.ts";
 import { coveringFaults } from "./fault-cycles.ts";
 import { IdleError } from "./idle-machines.ts";
-import { LEAST_STEADY, MOST_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
+import { MAX_OPERATIONS, MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
 import { pointText } from "./own-function.ts";
 import { type PointShape, type PointValue, pointKey, valuesOfParameter } from "./points.ts";
 import { isPermanent } from "./requests.ts";
@@ -54,7 +54,7 @@ export interface PointBuilder {
   workload(point: PointShape): WorkloadSpec;
 }
 
-export const LEAST_OPERATIONS = 5000;
+export const MIN_OPERATIONS = 5000;
 const MIN_WARM_UP = 1000;
 /**
  * Warm-up operations per parallel queue, so that each queue can leave its empty initial state. If this is not
@@ -136,13 +136,13 @@ function rejectOverlongRun(
   { arrivals }: WorkloadSpec,
   point: PointShape,
 ): void {
-  if (operations <= 2 * MOST_OPERATIONS) return;
+  if (operations <= 2 * MAX_OPERATIONS) return;
   const load =
     arrivals.process === "closed" ? `${arrivals.clients} clients` : formatQuantity(arrivals.rate, "rate");
   const over = formatQuantity(longestRtt(system.network, "sites"), "time");
   const length = `${operations.toPrecision(3)} for ${load} with round trips of ${over}`;
   throw new DomainError(
-    `study: a run must have <= ${2 * MOST_OPERATIONS} operations including its warm-up, got ${length}${pointText(point)}; set operations and warmUp to shorten it`,
+    `study: a run must have <= ${2 * MAX_OPERATIONS} operations including its warm-up, got ${length}${pointText(point)}; set operations and warmUp to shorten it`,
   );
 }
 
@@ -161,7 +161,7 @@ function recoveryMetricError(moment: string, system: SystemSpec, workload: Workl
  *
  * @throws UsageError with the reason that applies to the first point
  */
-export function refuseStrangeMoments(requested: readonly string[], plans: readonly PointPlan[]): void {
+export function checkRecoveryMetrics(requested: readonly string[], plans: readonly PointPlan[]): void {
   for (const moment of requested) {
     if (plans.length === 0 || plans.some(({ moments }) => moments.includes(moment))) continue;
     throw recoveryMetricError(moment, plans[0].system, plans[0].workload);
@@ -251,7 +251,7 @@ export function defaultLengths(
   quantiles: readonly number[] = [],
 ): { readonly warmUp: number; readonly operations: number } {
   const { arrivals } = workload;
-  let [warmUp, operations] = [MIN_WARM_UP, LEAST_OPERATIONS];
+  let [warmUp, operations] = [MIN_WARM_UP, MIN_OPERATIONS];
   if (!hasClients(workload)) return { warmUp: 0, operations: system.network.placement.length };
   // Measure a recorded trace or a load schedule exactly once, in full.
   if (arrivals.process === "replay") return { warmUp: 0, operations: arrivals.instants.length };
@@ -317,12 +317,12 @@ export function startUpOf(
  * service time. An operation that is unfinished by then is stuck in a growing queue. Without the limit, an
  * overloaded run would keep generating arrivals until the last measured operation was served.
  */
-export function longestRun(
+export function runTimeLimit(
   { system, workload, operations }: Pick<PointPlan, "system" | "workload" | "operations">,
   warmUp: number,
 ): number | null {
   const { arrivals } = workload;
-  if (arrivals.process === "closed" || operations < LEAST_STEADY) return null;
+  if (arrivals.process === "closed" || operations < MIN_STEADY_OPERATIONS) return null;
   const count = warmUp + operations;
   const most = count + 6 * Math.sqrt(count) + 10;
   // A schedule's rate can be far below its mean, such as at night, so use the schedule itself.
@@ -388,7 +388,7 @@ const MAX_SAMPLES = 24;
  * Rejects a swept parameter if changing its value alters neither the system nor the workload at any sampled
  * point.
  */
-export function refuseIdleParameters(points: readonly PointShape[], builder: PointBuilder): void {
+export function rejectUnusedParameters(points: readonly PointShape[], builder: PointBuilder): void {
   for (const name of Object.keys(points[0])) {
     const values = valuesOfParameter(points, name);
     if (values.length > 1 && !hasEffect(name, values, points, builder))

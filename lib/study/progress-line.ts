@@ -11,7 +11,7 @@ export interface ProgressLine {
 /** Minimum time between updates, in milliseconds. */
 const UPDATE_EVERY = 100;
 
-let makeLine: () => ProgressLine = () => lineBy(onTerminal);
+let makeLine: () => ProgressLine = () => throttledLine(onTerminal);
 
 /** Redirects progress lines from the terminal to another display, such as a notebook's. */
 export function useProgressLines(make: () => ProgressLine): void {
@@ -25,7 +25,7 @@ export const progressLine = (): ProgressLine => makeLine();
  * Creates a throttled progress line that renders through `show`. Its `last` argument is true for the final
  * text.
  */
-export function lineBy(show: (text: string, last: boolean) => void): ProgressLine {
+export function throttledLine(show: (text: string, last: boolean) => void): ProgressLine {
   let shown = Number.NEGATIVE_INFINITY;
   return {
     update(text) {

@@ -71,7 +71,7 @@ export class ProgressMeter {
     this.replications += replications;
   }
 
-  looked(plan: PointPlan, precision: number, expected: number): void {
+  checked(plan: PointPlan, precision: number, expected: number): void {
     this.expect(plan, expected);
     this.current = { point: plan.key, measure: this.measure, precision };
   }

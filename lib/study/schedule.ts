@@ -3,7 +3,7 @@
  * canceled.
  */
 
-import { letManyListen } from "../runs/builtin.ts";
+import { allowManyListeners } from "../runs/builtin.ts";
 import type { ProtocolCode } from "../runs/code/protocol-code.ts";
 import { type Executor, NotDoneError, WorkerError } from "../runs/executor.ts";
 import { inLanes } from "../runs/lanes.ts";
@@ -65,7 +65,7 @@ const POINTS_PER_WORKER = 3;
 export async function runPlans(plans: readonly PointPlan[], schedule: Schedule): Promise<Scheduled> {
   const signal = stopSignal(schedule.options.signal);
   const stop = new AbortController();
-  letManyListen(stop.signal);
+  allowManyListeners(stop.signal);
   const abort = (): void => stop.abort(signal?.reason);
   if (signal?.aborted) abort();
   signal?.addEventListener("abort", abort, { once: true });
@@ -84,7 +84,7 @@ export async function runPlans(plans: readonly PointPlan[], schedule: Schedule):
       meter.finished(operations, replications);
       listener.update(meter.report());
     },
-    looked: (plan, precision, expected) => meter.looked(plan, precision, expected),
+    looked: (plan, precision, expected) => meter.checked(plan, precision, expected),
   };
   const queue = [...plans].sort((a, b) => costOf(b) - costOf(a) || a.index - b.index);
   const lost: WorkerError[] = [];

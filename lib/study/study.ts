@@ -49,11 +49,11 @@ import type { DesignComparison } from "./paired/design-answer.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
 import { partOf, splitIntoParts } from "./part.ts";
 import {
+  checkRecoveryMetrics,
   type PointBuilder,
   type PointPlan,
   planPoints,
-  refuseIdleParameters,
-  refuseStrangeMoments,
+  rejectUnusedParameters,
 } from "./plan.ts";
 import {
   type Axes,
@@ -340,7 +340,7 @@ export class Study<P extends PointShape = NumericPoint> {
     };
     const { predictions } = planned;
     refuseForeign("study", references, planned.plans);
-    refuseStrangeMoments(moments, planned.plans);
+    checkRecoveryMetrics(moments, planned.plans);
     const plans = part === null ? planned.plans : splitIntoParts(planned.plans, part.of)[part.number - 1];
     const { warn } = options;
     const protocols = new Set(plans.map((plan) => plan.protocol));
@@ -452,7 +452,7 @@ export class Study<P extends PointShape = NumericPoint> {
       const points = await inTurns(expandPoints(this.parts.factors, this.parts.filters), signal);
       // Validate the points first. The checks for unused parameters would hide an invalid point's error.
       const plans = await inTurns(planPoints(points, builder, settings, settings.quantiles, moments), signal);
-      refuseIdleParameters(points, builder);
+      rejectUnusedParameters(points, builder);
       rejectIdleSettings(plans);
       return { plans, predictions: await inTurns(predictAll(plans, this.compared), signal) };
     } catch (error) {

@@ -10,12 +10,12 @@ import { readParameter } from "../../lib/core/parameters.ts";
 import { type ArrayState, wordsOf } from "../../lib/runs/slurm.ts";
 import {
   commandFor,
-  notedJobs,
   type PartsJob,
+  recordedJobs,
   stateOfJobs,
   submitParts,
 } from "../../lib/study/backends/slurm-jobs.ts";
-import { layParts, type StudyInParts, type Wanted } from "../../lib/study/results/parts-folder.ts";
+import { initParts, type PartsRequest, type StudyInParts } from "../../lib/study/results/parts-folder.ts";
 import { type Inventory, takeInventory } from "../../lib/study/results/parts-inventory.ts";
 import { type CollectFlags, collect } from "./collect.ts";
 import { PROGRAM } from "./program-path.ts";
@@ -28,7 +28,7 @@ export interface SlurmRun {
   readonly file: string;
   /** Output folder. The compute nodes must see it at the same path. */
   readonly folder: string;
-  readonly wanted: Wanted;
+  readonly wanted: PartsRequest;
   /** Options for `sbatch`. */
   readonly words: readonly string[];
   /** Maximum number of parts that run at once, or undefined for no limit. */
@@ -93,7 +93,7 @@ export function slurmRun(file: string, flags: SweepFlags, stated: RunArguments):
       ...(precision === undefined ? {} : { precision }),
       ...(controlVariate ? { controlVariate } : {}),
       ...(parts === undefined ? {} : { parts }),
-      canDealAgain: () => notedJobs(folder).length === 0,
+      canDealAgain: () => recordedJobs(folder).length === 0,
       chooseSeed: () => randomInt(2 ** 47),
     },
     words: [
@@ -113,7 +113,7 @@ export async function sweepOnSlurm(terminal: Terminal, run: SlurmRun): Promise<n
   const { file, folder, wanted, flags } = run;
   const { endingAtOnce = (work) => work() } = terminal;
   const progress = progressOf(terminal, flags.quiet ?? false);
-  const parts = await endingAtOnce(() => layParts(folder, file, wanted));
+  const parts = await endingAtOnce(() => initParts(folder, file, wanted));
   const inventory = await takeInventory(folder, parts, terminal.signal);
   const jobs =
     inventory.unfinished.length === 0 ? [] : await findOrSubmitJobs(terminal, run, parts, inventory);
@@ -137,7 +137,7 @@ async function findOrSubmitJobs(
   { study, asked }: StudyInParts,
   { unfinished }: Inventory,
 ): Promise<readonly PartsJob[]> {
-  const noted = notedJobs(folder);
+  const noted = recordedJobs(folder);
   const { running, waiting } = await stateOfJobs(noted);
   if (running.length + waiting.length > 0) return noted;
   const jobs = await submitParts({

@@ -11,7 +11,7 @@ import { readSeed } from "../../lib/scenario/input.ts";
 import { studyOf, withSettings } from "../../lib/scenario/sweep-plan.ts";
 import type { RunOptions } from "../../lib/study/options.ts";
 import { readPart } from "../../lib/study/part.ts";
-import { journalOf, layParts } from "../../lib/study/results/parts-folder.ts";
+import { initParts, journalOf } from "../../lib/study/results/parts-folder.ts";
 import { isStudy, loadStudyFile, loadUserModule, type StudyFile } from "../../lib/study/study-file.ts";
 import { checkOutputFolder } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
@@ -180,7 +180,7 @@ async function preparePart(
     );
   const { number, of } = readPart("sweep", flags.part);
   const { study, options: savedOptions } = await endingAtOnce(() =>
-    layParts(folder, file, {
+    initParts(folder, file, {
       parts: of,
       ...(seed === null ? {} : { seed }),
       ...(options.precision === undefined ? {} : { precision: options.precision }),

@@ -10,7 +10,7 @@
  */
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
-import { comma } from "../../formula/model-point.ts";
+import { asClause } from "../../formula/model-point.ts";
 
 const formula = defineModel({
   id: "mg1",
@@ -104,7 +104,7 @@ export const mg1: typeof formula = Object.assign(
   (given: Parameters<typeof formula>[0]) => {
     const result = evaluate(given);
     if (result.stable) return result.outputs;
-    throw new DomainError(`mg1: ${comma(result.reason)}`);
+    throw new DomainError(`mg1: ${asClause(result.reason)}`);
   },
   formula,
   { evaluate },

@@ -11,7 +11,7 @@
  * target for a scale-down, and as idle for a scale-up.
  */
 import type { BalancerSettings } from "./balancer-settings.ts";
-import type { Knowledge } from "./knowledge.ts";
+import type { ServerView } from "./knowledge.ts";
 import { type Scaler, ScalingCounts, type Usage } from "./scaling-counts.ts";
 import type { BalancerContext } from "./server-node.ts";
 
@@ -45,7 +45,7 @@ export class Autoscaler implements Scaler {
    * Starts a round of metrics collection. The decision is made once all servers have reported or the next
    * round starts.
    */
-  look(know: Knowledge, context: BalancerContext): void {
+  look(know: ServerView, context: BalancerContext): void {
     this.decide(know, context);
     this.measured.clear();
     this.isCollecting = true;
@@ -53,7 +53,7 @@ export class Autoscaler implements Scaler {
     context.setTimer("scale", this.settings.scaleInterval);
   }
 
-  handleUsage(server: number, usage: Usage, know: Knowledge, context: BalancerContext): void {
+  handleUsage(server: number, usage: Usage, know: ServerView, context: BalancerContext): void {
     const before = this.last.get(server) ?? AT_START;
     this.last.set(server, usage);
     const [busy, time] = [usage.busy - before.busy, usage.at - before.at];
@@ -64,7 +64,7 @@ export class Autoscaler implements Scaler {
   }
 
   /** Adds the new servers once they are ready, and takes a baseline reading of their usage. */
-  arrive(know: Knowledge, context: BalancerContext): void {
+  arrive(know: ServerView, context: BalancerContext): void {
     for (let server = 0; server < this.settings.servers && this.inUse.size < this.target; server++) {
       if (this.inUse.has(server)) continue;
       this.inUse.add(server);
@@ -77,7 +77,7 @@ export class Autoscaler implements Scaler {
     context.send(this.settings.dispatchers + server, { kind: "measure" });
   }
 
-  private decide(know: Knowledge, context: BalancerContext): void {
+  private decide(know: ServerView, context: BalancerContext): void {
     const { servers, scaleTarget, scaleDelay, scaleTolerance, scaleInterval } = this.settings;
     const { size } = this.inUse;
     if (!this.isCollecting) return;
@@ -96,7 +96,7 @@ export class Autoscaler implements Scaler {
   }
 
   /** Removes surplus servers. Ejected ones go first, so that at least one usable server remains. */
-  private remove(know: Knowledge): void {
+  private remove(know: ServerView): void {
     const order = [...this.inUse].sort(
       (a, b) => Number(know.isMember(a)) - Number(know.isMember(b)) || b - a,
     );

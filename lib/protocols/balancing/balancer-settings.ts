@@ -3,7 +3,7 @@ import { DomainError } from "../../core/errors.ts";
 import { lawOfSetting, type ValuesOf } from "../../core/parameters.ts";
 import type { SystemFacts } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
-import { refuseOtherNodes } from "../parts/role-counts.ts";
+import { checkRoleCounts } from "../parts/role-counts.ts";
 import { countSetting, serviceScvSetting, timeSetting } from "../setting-shapes.ts";
 import { policies, policyNamed } from "./policies/index.ts";
 
@@ -242,7 +242,7 @@ function requireSetting(holds: boolean, rule: string, got: unknown): void {
 
 /** Rejects invalid settings, and settings that would have no effect on the result. */
 export function checkBalancer(s: BalancerSettings, nodes: number): void {
-  refuseOtherNodes("balancer", ["dispatchers", s.dispatchers], s.servers, nodes);
+  checkRoleCounts("balancer", ["dispatchers", s.dispatchers], s.servers, nodes);
   requireSetting(s.fastServers <= s.servers, `fastServers must be <= servers ${s.servers}`, s.fastServers);
   requireSetting(s.fanOut <= s.servers, `fanOut must be <= servers ${s.servers}`, s.fanOut);
   requireSetting(s.scaleFrom <= s.servers, `scaleFrom must be <= servers ${s.servers}`, s.scaleFrom);

@@ -29,7 +29,7 @@ import {
 } from "./balancer-settings.ts";
 import { COUNTS } from "./dispatcher-attempts.ts";
 import { DispatcherNode, streamsOf } from "./dispatcher-node.ts";
-import type { Knowledge } from "./knowledge.ts";
+import type { ServerView } from "./knowledge.ts";
 import { type Scaler, scalingMeasures, scalingTime } from "./scaling-counts.ts";
 import { type BalancerContext, ServerNode } from "./server-node.ts";
 
@@ -43,7 +43,7 @@ function atDispatcher(node: BalancerNode, handle: (node: DispatcherNode) => void
 function atScaler(
   node: BalancerNode,
   context: BalancerContext,
-  handle: (scaler: Scaler, know: Knowledge) => void,
+  handle: (scaler: Scaler, know: ServerView) => void,
 ): void {
   if (node.role !== "dispatcher" || node.scaler === null) return;
   node.know.time = context.localTime();

@@ -9,9 +9,9 @@ import type { BalancerSettings } from "./balancer-settings.ts";
 import { type Attempt, COUNTS, type Part, type Request, sizesOf } from "./dispatcher-attempts.ts";
 import { Fifo } from "./fifo.ts";
 import { HealthChecks } from "./health-checks.ts";
-import { Knowledge } from "./knowledge.ts";
+import { ServerView } from "./knowledge.ts";
 import { scalerOf } from "./kubernetes-autoscaler.ts";
-import { Pauses } from "./pauses.ts";
+import { DelayQueue } from "./pauses.ts";
 import type { Scaler } from "./scaling-counts.ts";
 import type { BalancerContext } from "./server-node.ts";
 
@@ -37,7 +37,7 @@ export const streamsOf = (protocol: RandomStream): RandomStreams => randomStream
 export class DispatcherNode {
   readonly role = "dispatcher";
   readonly counts = { ...COUNTS };
-  readonly know: Knowledge;
+  readonly know: ServerView;
   readonly attempts = new Map<number, Attempt>();
   readonly scaler: Scaler | null;
   private readonly checks: HealthChecks | null;
@@ -56,7 +56,7 @@ export class DispatcherNode {
   private readonly jitters: RandomStream;
   private readonly patience = new Fifo<Deadline>();
   private readonly hedges = new Fifo<Deadline>();
-  private readonly pauses = new Pauses<Part>();
+  private readonly pauses = new DelayQueue<Part>();
   private readonly ejected = new Fifo<{ readonly server: number; readonly at: number }>();
   private readonly consecutiveTimeouts: Int32Array;
   private readonly mayUseSeveralServers: boolean;
@@ -78,7 +78,7 @@ export class DispatcherNode {
     const { fanOut, hedgeDelay, tied, retries, redispatch } = settings;
     this.mayUseSeveralServers = fanOut > 1 || hedgeDelay > 0 || tied || retries > 0 || redispatch;
     this.scaler = settings.scaleInterval > 0 ? scalerOf(settings) : null;
-    this.know = new Knowledge(settings, streams.stream("policy"), this.scaler?.target ?? settings.servers);
+    this.know = new ServerView(settings, streams.stream("policy"), this.scaler?.target ?? settings.servers);
     this.checks = settings.checkInterval > 0 ? new HealthChecks(settings) : null;
     this.checks?.look(this.know, context);
     if (this.scaler !== null) context.setTimer("scale", settings.scaleInterval);

@@ -9,7 +9,7 @@
  * intervals.
  */
 import type { BalancerSettings } from "./balancer-settings.ts";
-import type { Knowledge } from "./knowledge.ts";
+import type { ServerView } from "./knowledge.ts";
 import type { BalancerContext } from "./server-node.ts";
 
 export class HealthChecks {
@@ -30,7 +30,7 @@ export class HealthChecks {
    * Runs once per interval. Fails the checks that are still outstanding, and sends new checks to the other
    * servers.
    */
-  look(know: Knowledge, context: BalancerContext): void {
+  look(know: ServerView, context: BalancerContext): void {
     const { servers, dispatchers, checkInterval } = this.settings;
     for (let server = 0; server < servers; server++) {
       if (this.isOutstanding[server] === 1) {
@@ -52,13 +52,13 @@ export class HealthChecks {
   }
 
   /** Fails the outstanding check, if any, because the server's host refused the connection. */
-  refused(server: number, know: Knowledge): void {
+  refused(server: number, know: ServerView): void {
     if (this.isOutstanding[server] === 0) return;
     this.isOutstanding[server] = 0;
     this.failed(server, know);
   }
 
-  private failed(server: number, know: Knowledge): void {
+  private failed(server: number, know: ServerView): void {
     const needed = this.streak[server] === 0 ? 1 : this.settings.checkFall;
     this.streak[server] = Math.min(0, this.streak[server]) - 1;
     // Never remove the last server, or every request would be rejected.

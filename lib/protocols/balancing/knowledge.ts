@@ -10,7 +10,7 @@ import { speedOf } from "./server-node.ts";
 /** Number of picks after which a server is accepted even though it is in slow start. */
 const SLOW_START_TRIES = 8;
 
-export class Knowledge implements View {
+export class ServerView implements View {
   readonly settings: BalancerSettings;
   readonly random: RandomStream;
   readonly servers: number;

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { networks } from "../../core/networks.ts";
 import { balancer } from "../builders.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
-import type { Knowledge } from "./knowledge.ts";
+import type { ServerView } from "./knowledge.ts";
 import { KubernetesAutoscaler } from "./kubernetes-autoscaler.ts";
 import type { BalancerContext } from "./server-node.ts";
 
@@ -21,7 +21,7 @@ function decisions(given: Partial<BalancerSettings>, utilizations: readonly numb
   const network = networks.lan({ nodes: SERVERS + 1, rtt: 0 });
   const defaults = balancer({ network, autoscaler: "kubernetes", scaleTarget: 0.1, metricAge: 0 }).settings;
   const scaler = new KubernetesAutoscaler({ ...(defaults as BalancerSettings), scaleDelay: 3600, ...given });
-  const know = { time: 0, join() {}, leave() {}, isMember: () => true } as unknown as Knowledge;
+  const know = { time: 0, join() {}, leave() {}, isMember: () => true } as unknown as ServerView;
   const context = { send() {}, setTimer() {} } as unknown as BalancerContext;
   know.time = INTERVAL;
   scaler.look(know, context);

@@ -14,7 +14,7 @@
 import { Autoscaler } from "./autoscaler.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 import { Fifo } from "./fifo.ts";
-import type { Knowledge } from "./knowledge.ts";
+import type { ServerView } from "./knowledge.ts";
 import { type Scaler, ScalingCounts, type Usage } from "./scaling-counts.ts";
 import type { BalancerContext } from "./server-node.ts";
 
@@ -66,7 +66,7 @@ export class KubernetesAutoscaler implements Scaler {
     return this.ready.has(server);
   }
 
-  look(know: Knowledge, context: BalancerContext): void {
+  look(know: ServerView, context: BalancerContext): void {
     const now = know.time;
     const { scaleInterval, metricAge } = this.settings;
     const { byServer } = this.collected;
@@ -103,7 +103,7 @@ export class KubernetesAutoscaler implements Scaler {
     this.collected.byServer.set(server, busy / time);
   }
 
-  arrive(know: Knowledge, context: BalancerContext): void {
+  arrive(know: ServerView, context: BalancerContext): void {
     while (this.starting.length > 0 && this.starting[0].at <= know.time + SLACK) {
       const [{ server }] = this.starting.splice(0, 1);
       this.ready.add(server);
@@ -135,7 +135,7 @@ export class KubernetesAutoscaler implements Scaler {
     return Math.min(highest, servers, Math.max(2 * this.target, SCALE_UP_LIMIT_MINIMUM));
   }
 
-  private add(count: number, know: Knowledge, context: BalancerContext): void {
+  private add(count: number, know: ServerView, context: BalancerContext): void {
     const { servers, scaleDelay } = this.settings;
     const taken = new Set([...this.ready, ...this.starting.map(({ server }) => server)]);
     const wasEmpty = this.starting.length === 0;
@@ -149,7 +149,7 @@ export class KubernetesAutoscaler implements Scaler {
   }
 
   /** Removes servers in this order: starting ones (newest first), ejected ones, and then the rest. */
-  private remove(count: number, know: Knowledge): void {
+  private remove(count: number, know: ServerView): void {
     const order = [...this.ready].sort(
       (a, b) => Number(know.isMember(a)) - Number(know.isMember(b)) || b - a,
     );

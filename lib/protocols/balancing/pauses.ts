@@ -13,7 +13,7 @@ const isBefore = <T>(a: Entry<T>, b: Entry<T>): boolean =>
  * A binary min-heap. A FIFO queue would not do, because with jitter a later backoff can end before an earlier
  * one.
  */
-export class Pauses<T> {
+export class DelayQueue<T> {
   private readonly heap: Entry<T>[] = [];
   private nextOrder = 0;
 

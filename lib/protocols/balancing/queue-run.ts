@@ -16,7 +16,7 @@ import { type RandomStream, randomStreams } from "../../core/random.ts";
 import type { Operation } from "../../simulation/protocol.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 import { Fifo } from "./fifo.ts";
-import { Knowledge } from "./knowledge.ts";
+import { ServerView } from "./knowledge.ts";
 import { policyNamed } from "./policies/index.ts";
 
 /** The inputs of one simulation run. */
@@ -55,7 +55,7 @@ const LITTLES_LAW_TOLERANCE = 1e-9;
 /** The state of the queues during one run. */
 class Queues {
   private readonly run: QueueRun;
-  private readonly view: Knowledge;
+  private readonly view: ServerView;
   /**
    * Whether queue lengths are reported after every change, and the interval between periodic reports or
    * controller updates (0 if none).
@@ -97,7 +97,7 @@ class Queues {
     const { settings, workers } = run;
     const streams = randomStreams(run.seed).child(run.replication);
     this.run = run;
-    this.view = new Knowledge(settings, streams.stream("policy"), settings.servers);
+    this.view = new ServerView(settings, streams.stream("policy"), settings.servers);
     const reported = settings.information === "reported";
     this.reportsEveryChange = reported && settings.reportInterval === 0;
     this.interval = reported

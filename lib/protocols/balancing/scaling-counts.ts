@@ -3,7 +3,7 @@ import type { OwnMeasure } from "../../simulation/own-measures.ts";
 import type { LoadHistory } from "../../simulation/settling.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 import { fleetAfter } from "./fleet-history.ts";
-import type { Knowledge } from "./knowledge.ts";
+import type { ServerView } from "./knowledge.ts";
 import type { BalancerContext } from "./server-node.ts";
 
 /** A server's usage report: its total busy seconds since it started, and its local time. */
@@ -20,10 +20,10 @@ export interface Scaler {
   /** Whether a server is ready and part of the fleet. It may still be ejected. */
   uses(server: number): boolean;
   /** Called at the end of each `scaleInterval`. */
-  look(know: Knowledge, context: BalancerContext): void;
-  handleUsage(server: number, usage: Usage, know: Knowledge, context: BalancerContext): void;
+  look(know: ServerView, context: BalancerContext): void;
+  handleUsage(server: number, usage: Usage, know: ServerView, context: BalancerContext): void;
   /** Called when new servers finish starting up. */
-  arrive(know: Knowledge, context: BalancerContext): void;
+  arrive(know: ServerView, context: BalancerContext): void;
 }
 
 export class ScalingCounts {

@@ -48,7 +48,7 @@ export function leastChecks(least: number, interval: number, link: Link): number
 }
 
 /** A retransmission timer for work that completes in order, such as the slots of a log. */
-export class Patience {
+export class RetransmitTimer {
   private readonly least: number;
   private settled = 0;
   private stalledChecks = 0;

@@ -14,7 +14,7 @@ import {
   type MessageShape,
   type NodeId,
   type Operation,
-  timerIn,
+  timerName,
 } from "../../simulation/protocol.ts";
 import { lotsOf } from "../lots.ts";
 
@@ -250,7 +250,7 @@ export class Part implements HandlerContext<Settings, MessageShape> {
     if (!this.isOneOfSeveral || this.group === 0) return name;
     const known = this.timers.get(name);
     if (known !== undefined) return known;
-    const timer = timerIn(this.group, name);
+    const timer = timerName(this.group, name);
     this.timers.set(name, timer);
     return timer;
   }

@@ -2,7 +2,7 @@
 import { DomainError } from "../../core/errors.ts";
 
 /** Throws a `DomainError` unless `nodes` is `count` plus `servers`, with at least one server. */
-export function refuseOtherNodes(
+export function checkRoleCounts(
   where: string,
   [role, count]: readonly [role: string, count: number],
   servers: number,

@@ -6,7 +6,7 @@
 import type { ServiceCall } from "../../core/service-graph.ts";
 import type { NodeId } from "../../simulation/protocol.ts";
 import { Fifo } from "../balancing/fifo.ts";
-import { Pauses } from "../balancing/pauses.ts";
+import { DelayQueue } from "../balancing/pauses.ts";
 import { CircuitBreaker } from "./circuit-breaker.ts";
 import { NO_REPLY } from "./message-ledger.ts";
 import { type Callee, ServerPicker } from "./server-picker.ts";
@@ -108,7 +108,7 @@ export type Ended = (under: ActiveCall, spent: LatencyBreakdown | null, context:
 export class ServiceCalls {
   readonly counts = { ...CALL_COUNTS };
   private readonly pending = new Map<number, ActiveCall>();
-  private readonly due = new Pauses<Due>();
+  private readonly due = new DelayQueue<Due>();
   private readonly sites = new Map<number, CallSite>();
   private nextTicket: number;
   private readonly ended: Ended;

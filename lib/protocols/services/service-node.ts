@@ -45,7 +45,7 @@ export class ServiceNode {
   readonly ledger: MessageLedger | undefined;
   readonly queue = new Fifo<Task>();
   /** Number of requests that hold a worker. */
-  taken = 0;
+  busyWorkers = 0;
   private readonly services: readonly Service[];
   private readonly workers: Workers;
   private readonly workTimes: readonly (Distribution | null)[];
@@ -92,7 +92,7 @@ export class ServiceNode {
 
   /** Returns the total worker-seconds held up to `now`. */
   heldSeconds(now: number): number {
-    return this.held + this.taken * (now - this.since);
+    return this.held + this.busyWorkers * (now - this.since);
   }
 
   /** Returns the state of this server's worker and connection pools, for bottleneck diagnosis. */
@@ -157,7 +157,7 @@ export class ServiceNode {
   }
 
   private hasFreeWorker(): boolean {
-    return this.taken < this.service.workers && this.queue.length === 0;
+    return this.busyWorkers < this.service.workers && this.queue.length === 0;
   }
 
   private enqueue(task: Task, context: ServicesContext): void {
@@ -203,7 +203,7 @@ export class ServiceNode {
     // request.
     if (this.isDraining) return;
     this.isDraining = true;
-    while (this.taken < this.service.workers && this.queue.length > 0) {
+    while (this.busyWorkers < this.service.workers && this.queue.length > 0) {
       const next = this.queue.shift();
       if (next.step === 0) this.start(next, context);
       else this.run(next, context);
@@ -214,7 +214,7 @@ export class ServiceNode {
   private hold(change: number, now: number): void {
     this.held = this.heldSeconds(now);
     this.since = now;
-    this.taken += change;
+    this.busyWorkers += change;
   }
 
   /** Runs steps until one has to wait, or replies if none are left. */

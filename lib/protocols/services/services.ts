@@ -250,13 +250,13 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
   bytes: (_message, settings) => settings.headerBytes,
   always: {
     noRequestWaitsForAFreeWorker: (nodes) =>
-      nodes.every(({ taken, service, queue }) => taken >= service.workers || queue.length === 0),
+      nodes.every(({ busyWorkers: taken, service, queue }) => taken >= service.workers || queue.length === 0),
   },
-  revision: ({ taken, queue }) => taken * 2 ** 20 + queue.length,
+  revision: ({ busyWorkers: taken, queue }) => taken * 2 ** 20 + queue.length,
   role: serviceAt,
   isBilled: (node) => node > 0,
   sometimes: { somethingAnswered: (nodes) => nodes.some(({ counts }) => counts.answered > 0) },
-  describe: ({ service, taken, queue, calls }) =>
+  describe: ({ service, busyWorkers: taken, queue, calls }) =>
     `${service.name}, ${taken} workers busy, ${queue.length} queued, ${calls.length} calls in flight`,
   counts: (node, at) =>
     node.service === CLIENTS

@@ -11,7 +11,7 @@ import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type ts from "typescript";
 import { DataError, UsageError } from "../../core/errors.ts";
-import type { Place } from "../../protocols/defined-at.ts";
+import type { SourceLocation } from "../../protocols/defined-at.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 import { ANEW, loadProtocols } from "../../protocols/load-protocol.ts";
 import { type OwnProtocol, ownProtocol } from "../../protocols/registry.ts";
@@ -50,7 +50,7 @@ export function protocolCode(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
 
 async function bundleFromFile(
   own: OwnProtocol,
-  { file: path, line, column }: Place,
+  { file: path, line, column }: SourceLocation,
 ): Promise<ProtocolCode | NoCode> {
   const file = path.startsWith("file:") ? fileURLToPath(path) : path;
   const compiler = loadCompiler();

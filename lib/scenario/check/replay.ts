@@ -2,7 +2,7 @@
 
 import { type CampaignResult, campaignSystem, walkJudge } from "../../campaign/campaign.ts";
 import type { CampaignTask } from "../../campaign/run-campaigns.ts";
-import { tellingPlaces } from "../../protocols/handler-error.ts";
+import { withErrorLocations } from "../../protocols/handler-error.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";
 import { ownProtocol } from "../../protocols/registry.ts";
@@ -20,7 +20,7 @@ export function systemUnderTest(task: CampaignTask): {
   const protocol = mutant?.protocol ?? protocolNamed(task.protocol);
   const file = ownProtocol(task.protocol)?.place?.file;
   return {
-    protocol: file === undefined ? protocol : tellingPlaces(protocol, file),
+    protocol: file === undefined ? protocol : withErrorLocations(protocol, file),
     system: {
       nodes: mutant?.nodes ?? task.nodes,
       settings: { ...mutant?.settings, ...task.settings },

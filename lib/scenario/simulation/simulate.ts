@@ -24,7 +24,7 @@ import {
   quantileLabel,
 } from "../../study/estimation/measures.ts";
 import { type RunOptions, readRunOptions } from "../../study/options.ts";
-import { horizonOf, longestRun } from "../../study/plan.ts";
+import { horizonOf, runTimeLimit } from "../../study/plan.ts";
 import { pointKey } from "../../study/points.ts";
 import { countRequests, type EndedRequests, lossMessage, type RequestCounts } from "../../study/requests.ts";
 import type { StudyRow } from "../../study/results/row.ts";
@@ -132,7 +132,7 @@ async function runSteady(
   // Apply the study's time limit. Without it, a run that serves no client would continue up to the event
   // limit.
   const maxSeconds = withClients
-    ? longestRun({ system, workload, operations: row.operations }, row.warmUp)
+    ? runTimeLimit({ system, workload, operations: row.operations }, row.warmUp)
     : horizonOf(system, moments, horizon);
   const first = simulateRun(protocol, system, withClients ? workload : null, {
     seed: replicationSeed(seed, KEY, 0),

@@ -15,7 +15,7 @@ import { checkMoment } from "../moment-names.ts";
 import { MomentWatch } from "../moments.ts";
 import type { Observation } from "../observations.ts";
 import type { Tally } from "../own-measures.ts";
-import { type AnyProtocol, isAskedOnce } from "../protocol.ts";
+import { type AnyProtocol, forbidsWriteRetry } from "../protocol.ts";
 import { Recorder, type Window } from "../recorder.ts";
 import { checkCalls } from "../who-serves.ts";
 import { type Audit, auditsOf } from "./audits.ts";
@@ -269,7 +269,7 @@ function checkLoad(where: string, protocol: AnyProtocol, system: SystemSpec, wor
     throw new UsageError(
       `${where}: popularity must not be a scan, because the protocol reads only one key at a time`,
     );
-  if (isAskedOnce(protocol, system.settings) && workload.retry !== undefined && workload.reads < 1)
+  if (forbidsWriteRetry(protocol, system.settings) && workload.retry !== undefined && workload.reads < 1)
     throw new UsageError(
       `${where}: workload must not set retry if it has writes, because this protocol could apply a retried write twice`,
     );

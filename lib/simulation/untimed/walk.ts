@@ -9,9 +9,9 @@
 import { RandomStream } from "../../core/random.ts";
 import type { SemanticsSpec } from "../../core/system.ts";
 import { semanticsOf } from "../../semantics/index.ts";
-import type { KeysAskedFor, Semantics } from "../../semantics/semantics.ts";
+import type { KeySelection, Semantics } from "../../semantics/semantics.ts";
 import { drawPart, drawSet } from "../node-sets.ts";
-import { type AnyProtocol, isAskedOnce } from "../protocol.ts";
+import { type AnyProtocol, forbidsWriteRetry } from "../protocol.ts";
 import { formatAction, messageAction, type WalkAction } from "./walk-action.ts";
 import type { WalkOperation } from "./walk-operations.ts";
 import { type Violation, WalkWorld } from "./walk-world.ts";
@@ -82,7 +82,7 @@ function drawProfile(random: RandomStream, world: WalkWorld): WalkProfile {
     crash: world.protocol.durable === undefined ? 0 : pick(random, 0, 0.01, 0.03, 0.1),
     restart: pick(random, 0.03, 0.2),
     request: pick(random, 0.05, 0.15),
-    ask: isAskedOnce(world.protocol, world.settings) ? 0 : pick(random, 0, 0, 0.03),
+    ask: forbidsWriteRetry(world.protocol, world.settings) ? 0 : pick(random, 0, 0, 0.03),
     command: world.protocol.commands === undefined ? 0 : pick(random, 0, 0.01, 0.04),
     reads: pick(random, 0, 0.5),
     slowDisk: random.integer(2) === 0,
@@ -354,7 +354,7 @@ export class Walker {
   /**
    * Chooses a transaction's keys from a small set, so that transactions conflict. `reads` makes it read-only.
    */
-  private transactionKeys(reads: boolean): KeysAskedFor {
+  private transactionKeys(reads: boolean): KeySelection {
     const { choice } = this;
     const key = () => choice.integer(TRANSACTION_KEYS);
     return { size: 1 + choice.integer(TRANSACTION_KEYS), reads: reads ? 1 : 0.5, key };

@@ -6,7 +6,7 @@ import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { raft } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { expectLongRuns, noting, simulateOneOfMany } from "../../runs/long-runs.ts";
+import { expectLongRuns, simulateOneOfMany, withEagerFeedback } from "../../runs/long-runs.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 
 const run = (long?: { readonly from: number; begins(): number }) =>
@@ -63,14 +63,14 @@ test("V8's inlining budget is raised once for long runs, without changing their 
     assert.equal(budget().length, 3);
     flags.length = 0;
     assert.throws(() =>
-      noting(() => {
+      withEagerFeedback(() => {
         throw new Error("a run that fails");
       }),
     );
     assert.deepEqual(flags, ["--no-lazy-feedback-allocation", "--lazy-feedback-allocation"]);
     flags.length = 0;
-    noting(() => {
-      noting(() => {});
+    withEagerFeedback(() => {
+      withEagerFeedback(() => {});
       assert.deepEqual(flags, ["--no-lazy-feedback-allocation"], "a nested call does not restore the flag");
     });
     assert.equal(flags.length, 2);

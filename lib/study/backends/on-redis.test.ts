@@ -8,7 +8,7 @@ import { runRetrying } from "../../runs/executor.ts";
 import { NO_REDIS, type TestRedis, testRedis } from "../../runs/redis.fixture.ts";
 import { onRedis } from "../../runs/redis.ts";
 import { connectRedis, redisPackages } from "../../runs/redis-client.ts";
-import { announce, takeLeave } from "../../runs/redis-keys.ts";
+import { announce, deregister } from "../../runs/redis-keys.ts";
 import { serveRedis } from "../../runs/redis-worker.ts";
 import { replications } from "../estimation/replication.ts";
 import type { ReplicationTask } from "../estimation/task.ts";
@@ -87,7 +87,7 @@ describe("a study on the Redis backend", { skip: NO_REDIS }, () => {
       /^study: all workers at \S+ run a different version of Protolab; waiting for one with this version/,
     );
     assert.deepEqual(await client.keys("protolab:*:wait"), []);
-    await takeLeave(client, "old");
+    await deregister(client, "old");
     end();
   });
 

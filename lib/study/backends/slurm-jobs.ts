@@ -83,7 +83,7 @@ exit $code
 const JOBS_FILE = "job";
 
 /** Returns the jobs that were most recently submitted for a folder. */
-export function notedJobs(folder: string): PartsJob[] {
+export function recordedJobs(folder: string): PartsJob[] {
   const note = inParts(folder, JOBS_FILE);
   if (!existsSync(note)) return [];
   return readFileSync(note, "utf8")

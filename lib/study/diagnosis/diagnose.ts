@@ -8,7 +8,7 @@ import { hasClients } from "../../core/no-clients.ts";
 import type { Warning, WarningKind } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Replication } from "../estimation/task.ts";
-import { LEAST_STEADY } from "../options.ts";
+import { MIN_STEADY_OPERATIONS } from "../options.ts";
 import { countRequests, isIncomplete, isPermanent, lossMessage, unservedShare } from "../requests.ts";
 import { hardwareWarnings } from "../run-cost.ts";
 import { demandsOf, overloadText, provenOverload } from "./demand.ts";
@@ -122,7 +122,7 @@ function stateOf(
   proven: string | null,
   limit: string | null,
 ): Steadiness {
-  const isOneOff = runs.operations < LEAST_STEADY;
+  const isOneOff = runs.operations < MIN_STEADY_OPERATIONS;
   if (proven !== null && (!isOneOff || runs.replications.length < 2 || limit !== null))
     return unstable(proven);
   if (limit !== null) return { state: "limit", reason: limit };
@@ -318,7 +318,7 @@ function runWarnings(
     for (const resource of overloaded.slice(0, 1)) warn("overload", backlogText(resource));
     if (!isStationary(runs)) warn("overload", metrics.growingMetric(runs));
   }
-  if (hasMeans(state) && isStationary(runs) && runs.operations >= LEAST_STEADY)
+  if (hasMeans(state) && isStationary(runs) && runs.operations >= MIN_STEADY_OPERATIONS)
     warn("short-run", shortWarmUp(runs) ?? tooShort(runs, measuredResources(runs))?.reason);
   const { requests, answers } = countRequests(runs.replications);
   if (state !== "no answers" && requests - answers > NOTABLE_LOSS * requests) warn("losses", lossText(runs));

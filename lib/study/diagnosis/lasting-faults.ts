@@ -8,7 +8,7 @@ import { hasClients } from "../../core/no-clients.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { momentsAmong } from "../estimation/measures.ts";
-import { LEAST_STEADY } from "../options.ts";
+import { MIN_STEADY_OPERATIONS } from "../options.ts";
 import { neverEnds } from "../requests.ts";
 import type { Runs } from "./state.ts";
 
@@ -24,7 +24,7 @@ const timeAt = ({ replications }: Runs, fraction: number): number =>
  */
 function lastingFaults(runs: Runs): FaultSpec[] {
   const { system, workload, measures, operations } = runs;
-  if (!hasClients(workload) || changes(workload) || operations < LEAST_STEADY) return [];
+  if (!hasClients(workload) || changes(workload) || operations < MIN_STEADY_OPERATIONS) return [];
   if (momentsAmong(measures).length > 0) return [];
   const end = timeAt(runs, 1);
   return (system.faults ?? []).filter((fault) => neverEnds(fault) && startOf(fault) < end);

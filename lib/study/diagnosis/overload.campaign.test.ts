@@ -7,7 +7,7 @@ import { workload } from "../../core/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { OK } from "../../simulation/timed/history.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import { LEAST_OPERATIONS } from "../plan.ts";
+import { MIN_OPERATIONS } from "../plan.ts";
 import type { StudyRow } from "../results/row.ts";
 import {
   type Configuration,
@@ -77,7 +77,7 @@ for (const protocol of SERVING)
         }
         if (isSustained(configuration, fraction * capacity.rate, row)) continue;
         // A metastable collapse can take longer than these short runs. Runs of the default length must then show it.
-        const usual = await studyAt(configuration, capacity, fraction, LEAST_OPERATIONS);
+        const usual = await studyAt(configuration, capacity, fraction, MIN_OPERATIONS);
         t.diagnostic(`seed ${seed}: collapses only in longer runs`);
         assert.ok(isReported(usual) || usual.state === "limit", `${at}: ${where}`);
         break;

@@ -7,7 +7,7 @@ import type { Warning } from "../../core/warning.ts";
 import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
 import { momentsAmong } from "../estimation/measures.ts";
 import { type FaultCycle, faultCycles, secondsFor } from "../fault-cycles.ts";
-import { LEAST_STEADY } from "../options.ts";
+import { MIN_STEADY_OPERATIONS } from "../options.ts";
 import { percent, type Runs } from "./state.ts";
 
 /** Relative error in the time spent under a scheduled fault above which a warning is given. */
@@ -21,7 +21,7 @@ const sum = (values: readonly number[]): number => values.reduce((all, value) =>
 export function unrepresentedFaults(runs: Runs): Warning[] {
   const { system, workload, measures, operations, replications } = runs;
   const loads = replications.flatMap(({ load }) => load ?? []);
-  if (loads.length === 0 || operations < LEAST_STEADY || changes(workload)) return [];
+  if (loads.length === 0 || operations < MIN_STEADY_OPERATIONS || changes(workload)) return [];
   if (momentsAmong(measures).length > 0) return [];
   const seconds = sum(loads.map(({ from, to }) => to - from)) / loads.length;
   return faultCycles(system).flatMap((cycle): Warning[] => {

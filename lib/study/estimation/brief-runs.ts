@@ -6,7 +6,7 @@ import { changes } from "../../core/features.ts";
 import { hasClients } from "../../core/no-clients.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
-import { defaultLengths, LEAST_OPERATIONS, type PointPlan } from "../plan.ts";
+import { defaultLengths, MIN_OPERATIONS, type PointPlan } from "../plan.ts";
 import { intervalOf, partsOf } from "./estimates.ts";
 import type { MeasureReference } from "./measures.ts";
 import type { Replication } from "./task.ts";
@@ -31,7 +31,7 @@ export function canBeBrief({ system, workload }: PointPlan, measures: readonly M
 export function briefLength(plan: PointPlan, least: number, quantiles: readonly number[]): number {
   const { operations } = defaultLengths(plan.system, plan.workload);
   const beyond = quantiles.map((p) => 5 / Math.min(p, 1 - p) - 1e-9);
-  return Math.ceil(Math.max((least * operations) / LEAST_OPERATIONS, ...beyond));
+  return Math.ceil(Math.max((least * operations) / MIN_OPERATIONS, ...beyond));
 }
 
 /**

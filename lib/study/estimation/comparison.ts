@@ -10,7 +10,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { Quantity } from "../../formula/model-types.ts";
 import { relativeError, type Tolerance, type Verdict, verdict } from "../../statistics/verdict.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
-import { thrownAt } from "../own-function.ts";
+import { errorAtPoint } from "../own-function.ts";
 import type { PointPlan } from "../plan.ts";
 import type { PointShape } from "../points.ts";
 import { isIncomplete } from "../requests.ts";
@@ -220,7 +220,7 @@ export function predict(
     return { ...known, outputs, notRepresented: unrepresented(model, system, workload, busiest) };
   } catch (error) {
     if (error instanceof DomainError) return { ...empty, inapplicable: error.message };
-    throw thrownAt(`inputs of ${model.id}`, point, error);
+    throw errorAtPoint(`inputs of ${model.id}`, point, error);
   }
 }
 

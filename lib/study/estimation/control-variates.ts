@@ -23,10 +23,10 @@ import { diskSpecs } from "../../simulation/timed/node-machines.ts";
 import {
   type ControlLine,
   type ControlledParts,
+  controlAdjustment,
+  controlDeviations,
   controlLine,
   controlledValues,
-  luckOf,
-  owedBy,
 } from "../../statistics/control-variate.ts";
 import { criticalValue } from "../../statistics/critical-value.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
@@ -115,7 +115,7 @@ export class ControlVariates {
     const parts = this.partsOf(replications);
     const line = this.line as ControlLine;
     const unexplained = parts.map(({ values, controls }) =>
-      Array.from(values, (value, i) => value - owedBy(line, controls[i])),
+      Array.from(values, (value, i) => value - controlAdjustment(line, controls[i])),
     );
     const plain = replicationInterval(controlledValues(means, parts), level);
     const isSeen = partsOf(replications, measure) !== null;
@@ -137,7 +137,7 @@ export class ControlVariates {
     const interval = this.intervalOf(replications, measure, level);
     if (interval === null || replications.length >= PILOT_RUNS) return interval;
     const adjustments = Array.from({ length: PILOT_RUNS }, (_, i) =>
-      owedBy(this.line as ControlLine, luckOf({ controls: this.controlsOfRun(i) })),
+      controlAdjustment(this.line as ControlLine, controlDeviations({ controls: this.controlsOfRun(i) })),
     );
     const { variance } = Moments.of(adjustments);
     const controlsHalfWidth = criticalValue(level, interval.n - 1) * Math.sqrt(variance / interval.n);

@@ -6,7 +6,7 @@
  * identical for any number of workers.
  */
 import { hasClients } from "../../core/no-clients.ts";
-import { placed } from "../../protocols/handler-error.ts";
+import { mapLocations } from "../../protocols/handler-error.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
 import { type Executor, runRetrying } from "../../runs/executor.ts";
 import { replicationSeed, type SeedPurpose } from "../../runs/seeds.ts";
@@ -19,7 +19,7 @@ import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
 import type { IdleMachines } from "../idle-machines.ts";
 import type { RunSettings } from "../options.ts";
-import { longestRun, type PointPlan, queuesOf } from "../plan.ts";
+import { type PointPlan, queuesOf, runTimeLimit } from "../plan.ts";
 import { operationsForTails } from "../rare-tails.ts";
 import { briefLength, canBeBrief, cautiousInterval } from "./brief-runs.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "./control-variates.ts";
@@ -326,7 +326,7 @@ function taskOf(plan: PointPlan, context: RunContext, round: Round, purpose: See
     histories: settings.histories,
     ...(plan.moments.length === 0 || purpose === "pilot" ? {} : { moments: plan.moments }),
     maxEvents: settings.maxEvents,
-    maxSeconds: hasClients(plan.workload) ? longestRun(plan, round.warmUp) : plan.horizon,
+    maxSeconds: hasClients(plan.workload) ? runTimeLimit(plan, round.warmUp) : plan.horizon,
   };
 }
 
@@ -340,7 +340,7 @@ function runError(
 ): Error {
   const seed = seedOf(plan, context, replication, purpose);
   const code = context.codes.get(plan.protocol);
-  const message = code === undefined ? outcome.message : placed(outcome.message, code.text, code.place);
+  const message = code === undefined ? outcome.message : mapLocations(outcome.message, code.text, code.place);
   const { name } = outcome;
   return errorOf({ name, message }, ` (point ${plan.key}, ${purpose} ${replication}, seed ${seed})`);
 }

@@ -6,7 +6,7 @@
  * and costs about half a second. The tiny runs trigger that change before anything is optimized. Results are
  * unaffected, because each run has its own objects and random streams.
  */
-import { noting } from "../../runs/long-runs.ts";
+import { withEagerFeedback } from "../../runs/long-runs.ts";
 import type { ReplicationTask } from "./task.ts";
 
 const OPERATIONS = 50;
@@ -28,7 +28,7 @@ export function rehearse(task: ReplicationTask, run: (task: ReplicationTask, see
   rehearsed.add(protocol);
   const operations = Math.min(task.operations, OPERATIONS);
   const maxEvents = Math.min(task.maxEvents, MAX_EVENTS);
-  noting(() => {
+  withEagerFeedback(() => {
     for (const seed of [1, 2]) run({ ...task, operations, warmUp: 0, maxEvents }, seed);
   });
 }

@@ -16,7 +16,7 @@ import { hasClients } from "../../core/no-clients.ts";
 import { simulateOneOfMany } from "../../runs/long-runs.ts";
 import { type Outcome, runSeeds, type Work } from "../../runs/task.ts";
 import { type Counts, talliesOf } from "../../simulation/own-measures.ts";
-import { type AnyProtocol, answersOf, isolationOf } from "../../simulation/protocol.ts";
+import { type AnyProtocol, isolationOf, replySemanticsOf } from "../../simulation/protocol.ts";
 import { OK } from "../../simulation/timed/history.ts";
 import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
 import { type Attribution, PARTS } from "../../simulation/timed/tracer.ts";
@@ -170,7 +170,7 @@ function historyChecker(
   protocol: AnyProtocol,
   { system, workload, warmUp }: ReplicationTask,
 ): HistoryChecker {
-  const answers = answersOf(protocol, system.settings);
+  const answers = replySemanticsOf(protocol, system.settings);
   if (answers === "eventual" && workload.semantics !== undefined) {
     const calls = new CallStaleness(warmUp);
     return {
@@ -223,7 +223,7 @@ function monitorOf(
     const level = isolationOf(protocol, settings);
     return [new TransactionMonitor(level), `be ${level}`] as const;
   }
-  if (answersOf(protocol, settings) === "sessions")
+  if (replySemanticsOf(protocol, settings) === "sessions")
     return [new SessionMonitor(), "satisfy the session guarantees"] as const;
   const monitor = semantics === undefined ? new LinearizabilityMonitor() : new CallMonitor();
   return [monitor, "be linearizable"] as const;

@@ -7,10 +7,10 @@
  */
 import {
   type ControlledParts,
+  controlAdjustment,
+  controlDeviations,
   controlLine,
   controlledValues,
-  luckOf,
-  owedBy,
 } from "../../statistics/control-variate.ts";
 import { MIN_EXPLAINED_VARIANCE } from "../estimation/control-variates.ts";
 import { partsOf } from "../estimation/estimates.ts";
@@ -53,7 +53,9 @@ export function adjustDifferences(
   if (line.unexplained >= 1 - MIN_EXPLAINED_VARIANCE) return null;
   return {
     values: controlledValues(differences, parts),
-    parts: parts.map(({ values, controls }) => values.map((value, i) => value - owedBy(line, controls[i]))),
+    parts: parts.map(({ values, controls }) =>
+      values.map((value, i) => value - controlAdjustment(line, controls[i])),
+    ),
   };
 }
 
@@ -81,7 +83,7 @@ function adjustQuantile(
   if (differences.length < MIN_RUNS_FOR_QUANTILE) return null;
   const [adjustmentsBefore, adjustmentsAfter] = [before, after].map((parts) => {
     const line = controlLine(parts);
-    return parts.map((one) => owedBy(line, luckOf(one)));
+    return parts.map((one) => controlAdjustment(line, controlDeviations(one)));
   });
   const single = differences.map((value, i) => ({
     values: [value],

@@ -16,7 +16,7 @@ import type { Replication } from "../estimation/task.ts";
 import { IdleMachines } from "../idle-machines.ts";
 import { JOB_KEYS, type JobOptions, readJournal, readOn } from "../job-options.ts";
 import { quantilesWith, type RunSettings, readRunOptions } from "../options.ts";
-import { type PointPlan, planPoints, refuseStrangeMoments } from "../plan.ts";
+import { checkRecoveryMetrics, type PointPlan, planPoints } from "../plan.ts";
 import type { PointShape } from "../points.ts";
 import { ProgressMeter, progressListener } from "../progress.ts";
 import { stopSignal } from "../stop-signal.ts";
@@ -144,7 +144,7 @@ export class Session {
     const plans = plansOf(from, points, difference);
     const protocols = protocolsOf(plans);
     refuseForeign(where, references, plans);
-    refuseStrangeMoments(momentsAmong(references), plans);
+    checkRecoveryMetrics(momentsAmong(references), plans);
     rejectRecoveryQuantiles(where, references);
     const { warn } = options;
     const [journal, on] = [readJournal(where, options), readOn(where, options)];
@@ -214,7 +214,7 @@ export class Session {
           meter.finished(operations, replications);
           listener.update(meter.report());
         },
-        looked: (plan, precision, expected) => meter.looked(plan, precision, expected),
+        looked: (plan, precision, expected) => meter.checked(plan, precision, expected),
       });
     } finally {
       listener.done(`${this.where}: ${plans.length} points`);

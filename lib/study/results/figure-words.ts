@@ -1,5 +1,5 @@
 /** Helpers that all charts of a result share: titles and notes, axis scales, and row selection. */
-import { changed, type FigureText, TEXT_KEYS } from "../../charts/figure-text.ts";
+import { type FigureText, TEXT_KEYS, withOverrides } from "../../charts/figure-text.ts";
 import { extent } from "../../charts/ticks.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/system.ts";
@@ -116,7 +116,7 @@ export function chartText(
     ...(warnings.length > 0 ? { warning: warnings } : {}),
   };
   const words = WORD_KEYS.filter((key) => given[key as keyof FigureWords] !== undefined);
-  return changed(own, Object.fromEntries(words.map((key) => [key, given[key as keyof FigureWords]])));
+  return withOverrides(own, Object.fromEntries(words.map((key) => [key, given[key as keyof FigureWords]])));
 }
 
 /** Parameters that are the same at all rows shown, in words. */

@@ -106,7 +106,7 @@ export async function openParts(folder: string): Promise<StudyInParts> {
 }
 
 /** The requested settings. They initialize a new folder, and must match the manifest of an existing one. */
-export interface Wanted
+export interface PartsRequest
   extends Partial<Pick<PartsManifest, "seed" | "precision" | "controlVariate" | "parts">> {
   /**
    * Returns whether the number of parts may change, provided that no part has simulated anything yet. This
@@ -125,7 +125,7 @@ export interface Wanted
  * @throws DataError if the folder holds a different study, or the same study with a different seed,
  *   precision, or number of parts
  */
-export async function layParts(folder: string, file: string, wanted: Wanted): Promise<StudyInParts> {
+export async function initParts(folder: string, file: string, wanted: PartsRequest): Promise<StudyInParts> {
   const copy = resolve(inParts(folder, "study.mjs"));
   const found = withPartCount(folder, readManifest(folder), wanted);
   const loaded = await loadStudyFile(file, async (path) => {
@@ -174,7 +174,7 @@ async function writeManifest(folder: string, asked: PartsManifest): Promise<void
 function withPartCount(
   folder: string,
   found: PartsManifest | undefined,
-  wanted: Wanted,
+  wanted: PartsRequest,
 ): PartsManifest | undefined {
   const { parts, canDealAgain = () => false } = wanted;
   if (found === undefined || parts === undefined || parts === found.parts || !canDealAgain()) return found;

@@ -5,7 +5,7 @@
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { measuredNotes, networkNotes } from "../../input/file-notes.ts";
-import { askGit } from "../git-commit.ts";
+import { runGit } from "../git-commit.ts";
 import { protolabVersion } from "../version.ts";
 import type { RunFacts } from "./result.ts";
 import type { StudyRow } from "./row.ts";
@@ -52,7 +52,7 @@ export function provenanceOf(
     protolab: protolabVersion(),
     node: process.version,
     platform: `${process.platform} ${process.arch}`,
-    commit: askGit(dirname(fileURLToPath(import.meta.url)), "rev-parse", "HEAD") ?? null,
+    commit: runGit(dirname(fileURLToPath(import.meta.url)), "rev-parse", "HEAD") ?? null,
     seed,
     workers,
     complete,

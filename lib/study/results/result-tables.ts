@@ -29,7 +29,7 @@ import {
   SHARE_NAMES,
   shownReference,
 } from "../estimation/measures.ts";
-import { LEAST_STEADY } from "../options.ts";
+import { MIN_STEADY_OPERATIONS } from "../options.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { faultNotes, unsafeNotes } from "./fault-words.ts";
 import type { KneeRow } from "./knee.ts";
@@ -111,7 +111,7 @@ function shownMeasures(result: StudyResult, requested: readonly string[] | undef
   const { measure } = result.mainMeasure;
   const p99 = { measure, statistic: "p99" };
   const tail = result.rows.some((row) => simulatedAt(row, p99) !== undefined) ? [referenceText(p99)] : [];
-  const served = result.rows.some((row) => row.operations >= LEAST_STEADY) ? ["throughput"] : [];
+  const served = result.rows.some((row) => row.operations >= MIN_STEADY_OPERATIONS) ? ["throughput"] : [];
   return [...new Set([...main, ...tail, ...served])].map((text) => readMeasure("study: table", text));
 }
 

@@ -7,7 +7,7 @@ import type { Interval } from "../../statistics/interval.ts";
 import { SAMPLE_SIZES } from "../../statistics/variance-shares.ts";
 import { type CompareSpec, inputsOf } from "../estimation/comparison.ts";
 import { type MeasureReference, referenceText } from "../estimation/measures.ts";
-import { thrownAt } from "../own-function.ts";
+import { errorAtPoint } from "../own-function.ts";
 import type { Difference, PairedSystems } from "../paired/session.ts";
 import type { PointShape } from "../points.ts";
 import { formulasFor } from "../sizing/formula.ts";
@@ -72,7 +72,7 @@ function findModel(
         return answer.stable ? answer.outputs[outputs[0]] : answer.reason.replace(/^unstable: /, "");
       } catch (error) {
         if (error instanceof DomainError) return error.message;
-        throw thrownAt(`inputs of ${model.id}`, point, error);
+        throw errorAtPoint(`inputs of ${model.id}`, point, error);
       }
     },
   };

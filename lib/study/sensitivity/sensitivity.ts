@@ -17,7 +17,7 @@ import {
   readDifference,
   Session,
 } from "../paired/session.ts";
-import { refuseIdleParameters } from "../plan.ts";
+import { rejectUnusedParameters } from "../plan.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { SensitivityAnswer } from "./answer.ts";
@@ -162,7 +162,7 @@ function swingsOf(outcomes: Outcomes, parameters: number, precision: number): Pr
  * misspelled.
  */
 function refuseIdle(from: SensitivitySource, uncertain: UncertainPoint): void {
-  refuseIdleParameters(pointsOf(uncertain), {
+  rejectUnusedParameters(pointsOf(uncertain), {
     system: (point) => from.systemAt(point),
     workload: (point) => from.workloadAt(point),
   });

@@ -9,7 +9,7 @@ import { hasClients } from "../../core/no-clients.ts";
 import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { isAskedOnce } from "../../simulation/protocol.ts";
+import { forbidsWriteRetry } from "../../simulation/protocol.ts";
 import { placeOf } from "../../simulation/timed/clients.ts";
 import { defaultLengths } from "../plan.ts";
 import { scaled } from "./loads.ts";
@@ -116,7 +116,7 @@ function withClientFailover(
     protocol.entry === "leader"
       ? stated.timeout === null || stranded.length > 0
       : stranded.some(({ colocated, target }) => colocated < 0 && peerOf(system, target, down) !== null);
-  if (mustRetry && (stated.reads === 1 || !isAskedOnce(protocol, system.settings))) {
+  if (mustRetry && (stated.reads === 1 || !forbidsWriteRetry(protocol, system.settings))) {
     const retry = Math.min(seconds, (stated.timeout ?? Number.POSITIVE_INFINITY) / 2);
     const retries = `client retries after ${timeText(retry)}`;
     if (stated.timeout !== null) return { workload: { ...stated, retry }, added: [retries] };

@@ -17,7 +17,7 @@ import { checkSeed, replicationSeed } from "../../runs/seeds.ts";
 import { countedInterval } from "../../statistics/counted.ts";
 import { DEFAULT_LEVEL, type Interval } from "../../statistics/interval.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
-import { hereSince, type JobFacts, runJob } from "../job.ts";
+import { type JobFacts, localJobFacts, runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
 import { BaseResult, type Result } from "../results/common.ts";
 import type { FigureWords } from "../results/figure-words.ts";
@@ -83,7 +83,7 @@ export class AvailabilityResult extends BaseResult implements Result<Availabilit
     system: SystemSpec,
     runs: readonly RunAvailability[],
     span: number,
-    facts: JobFacts = { ...hereSince(new Date()), seed: Number.NaN },
+    facts: JobFacts = { ...localJobFacts(new Date()), seed: Number.NaN },
   ) {
     super();
     this.system = system;
@@ -168,7 +168,7 @@ export function availability(options: AvailabilityOptions): AvailabilityResult {
   const task = taskOf(options);
   const runs = task.seeds.map((seed) => simulateAvailability(task, seed));
   return new AvailabilityResult(options.system, runs, task.span, {
-    ...hereSince(started),
+    ...localJobFacts(started),
     seed: options.seed,
   });
 }

@@ -22,7 +22,7 @@ import { shareOfRuns } from "../../statistics/counted.ts";
 import { DEFAULT_LEVEL, type Interval, momentsInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
-import { hereSince, type JobFacts, runJob } from "../job.ts";
+import { type JobFacts, localJobFacts, runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
 import { BaseResult, type Result } from "../results/common.ts";
 import type { FigureWords } from "../results/figure-words.ts";
@@ -109,7 +109,7 @@ export class ElectionResult extends BaseResult implements Result<ElectionRow> {
     seed: number,
     elections: readonly Election[],
     withClients: boolean,
-    facts: ElectionFacts = hereSince(new Date()),
+    facts: ElectionFacts = localJobFacts(new Date()),
   ) {
     super();
     this.system = system;
@@ -185,7 +185,7 @@ export function elections(options: ElectionOptions): ElectionResult {
   const started = new Date();
   const { protocol, task } = planElections(options);
   const measured = task.seeds.map((seed) => runElection(protocol, task, seed));
-  return resultOf(options, measured, hereSince(started));
+  return resultOf(options, measured, localJobFacts(started));
 }
 
 /**

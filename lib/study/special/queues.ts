@@ -22,7 +22,7 @@ import type { QueueTotals } from "../../protocols/balancing/queue-run.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { valueIn } from "../../runs/task.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { hereSince, type JobFacts, runJob } from "../job.ts";
+import { type JobFacts, localJobFacts, runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
 import { asResult, type Result } from "../results/common.ts";
 import type { FigureWords } from "../results/figure-words.ts";
@@ -129,7 +129,7 @@ export function simulateQueues(given: QueueGroup, options: QueueOptions): QueueR
   refuseUnknown(WHERE, "option", Object.getOwnPropertyNames(options), OPTION_KEYS);
   const task = taskOf(given, options);
   const runs = runQueueTask(task).map(valueIn);
-  return resultOf(task, runs, hereSince(started));
+  return resultOf(task, runs, localJobFacts(started));
 }
 
 /**

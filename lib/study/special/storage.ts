@@ -20,7 +20,7 @@ import { valueIn } from "../../runs/task.ts";
 import { rateInterval, shareInterval } from "../../statistics/counted.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
-import { hereSince, type JobFacts, runJob } from "../job.ts";
+import { type JobFacts, localJobFacts, runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
 import { asResult, type Result } from "../results/common.ts";
 import type { FigureWords } from "../results/figure-words.ts";
@@ -141,7 +141,7 @@ export function simulateStorage(given: StorageGiven, options: StorageOptions): S
   const started = new Date();
   refuseUnknown(WHERE, "option", Object.getOwnPropertyNames(options), OPTION_KEYS);
   const task = taskOf(given, options);
-  return resultOf(task, runStorageTask(task).map(valueIn), hereSince(started));
+  return resultOf(task, runStorageTask(task).map(valueIn), localJobFacts(started));
 }
 
 /**

@@ -8,21 +8,21 @@
 import { networks } from "../../../lib/core/networks.ts";
 import { randomStreams } from "../../../lib/core/random.ts";
 import type { BalancerSettings } from "../../../lib/protocols/balancing/balancer-settings.ts";
-import { Knowledge } from "../../../lib/protocols/balancing/knowledge.ts";
+import { ServerView } from "../../../lib/protocols/balancing/knowledge.ts";
 import { balancer } from "../../../lib/protocols/builders.ts";
 import { childArguments, report } from "../child.ts";
 
 const KEYS = 2 ** 30;
 
 class Dispatcher {
-  private readonly knowledge: Knowledge;
+  private readonly knowledge: ServerView;
   private readonly reportsLoad: boolean;
   private readonly open: Int32Array;
   private readonly request = { id: 0, kind: "write", key: 0, bytes: 0, client: 0, handle: 0 } as const;
   private next = 0;
 
   constructor(settings: BalancerSettings, seed: number) {
-    this.knowledge = new Knowledge(settings, randomStreams(seed).stream("policy"), settings.servers);
+    this.knowledge = new ServerView(settings, randomStreams(seed).stream("policy"), settings.servers);
     this.reportsLoad = settings.information === "reported";
     this.open = new Int32Array(settings.servers).fill(-1);
     for (let server = 0; server < settings.servers; server++) this.knowledge.policy.idle?.(server);

@@ -1,5 +1,5 @@
 /** The producer role of the replicated log. It runs on every node that receives client requests. */
-import { type NodeId, type Operation, timerIn } from "../../../simulation/protocol.ts";
+import { type NodeId, type Operation, timerName } from "../../../simulation/protocol.ts";
 import type { Batch, Ctx, LogNode, Message, Outbox, Unacknowledged } from "./state.ts";
 
 /** A send queue backlog below this many seconds is a rounding error and counts as empty. */
@@ -23,7 +23,7 @@ export function request(node: LogNode, operation: Operation, ctx: Ctx): void {
   outbox.operations.push(operation);
   outbox.bytes += operation.bytes;
   if (linger === 0 || outbox.bytes >= batchSize) outbox.isDue = true;
-  else if (outbox.operations.length === 1) ctx.setTimer(timerIn(partition, "linger"), linger);
+  else if (outbox.operations.length === 1) ctx.setTimer(timerName(partition, "linger"), linger);
   sendBatches(node, partition, ctx);
 }
 
@@ -44,14 +44,14 @@ export function sendBatches(node: LogNode, partition: number, ctx: Ctx): void {
     if (acks !== "none" && inFlightTo(node, leader) >= inFlight) return;
     // Without acknowledgments, the socket is the only source of backpressure.
     if (acks === "none" && leader !== node.id && ctx.backlog() > DRAINED) {
-      ctx.setTimer(timerIn(partition, "linger"), ctx.backlog());
+      ctx.setTimer(timerName(partition, "linger"), ctx.backlog());
       return;
     }
     const batch = takeBatch(node, outbox, batchSize);
     const isFull = outbox.bytes >= batchSize;
     outbox.isDue = outbox.operations.length > 0 && (linger === 0 || isFull);
-    ctx.clearTimer(timerIn(partition, "linger"));
-    if (outbox.operations.length > 0 && !outbox.isDue) ctx.setTimer(timerIn(partition, "linger"), linger);
+    ctx.clearTimer(timerName(partition, "linger"));
+    if (outbox.operations.length > 0 && !outbox.isDue) ctx.setTimer(timerName(partition, "linger"), linger);
     node.counts.records += batch.operations.length * recordsPerRequest;
     node.counts.batches++;
     node.audit.sent(batch, partition);

@@ -8,14 +8,14 @@ import type { Operation } from "../../../simulation/protocol.ts";
 import { balancer } from "../../builders.ts";
 import type { BalancerSettings } from "../balancer-settings.ts";
 import { Fifo } from "../fifo.ts";
-import { Knowledge } from "../knowledge.ts";
+import { ServerView } from "../knowledge.ts";
 import { bestShares } from "./split.ts";
 
 type Given = Omit<Parameters<typeof balancer>[0], "network">;
 
-function knowing(servers: number, given: Given): Knowledge {
+function knowing(servers: number, given: Given): ServerView {
   const { settings } = balancer({ network: networks.lan({ nodes: servers + 1, rtt: 0 }), ...given });
-  return new Knowledge(settings as unknown as BalancerSettings, randomStreams(3).stream("policy"), servers);
+  return new ServerView(settings as unknown as BalancerSettings, randomStreams(3).stream("policy"), servers);
 }
 
 const operation = (key: number): Operation => ({
@@ -26,8 +26,8 @@ const operation = (key: number): Operation => ({
   client: 0,
   handle: 0,
 });
-const choose = (know: Knowledge, key = 0): number => know.policy.choose(operation(key));
-const counts = (know: Knowledge, draws: number, done?: (server: number) => void): number[] => {
+const choose = (know: ServerView, key = 0): number => know.policy.choose(operation(key));
+const counts = (know: ServerView, draws: number, done?: (server: number) => void): number[] => {
   const list = new Array<number>(know.servers).fill(0);
   for (let i = 0; i < draws; i++) {
     const server = choose(know, i);

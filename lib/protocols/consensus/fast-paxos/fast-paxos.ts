@@ -32,7 +32,7 @@ import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { fastPathMeasures, leaderMeasures } from "../../measure-shapes.ts";
 import { greatestIn, leaderIn } from "../in-the-end.ts";
-import { Patience } from "../patience.ts";
+import { RetransmitTimer } from "../patience.ts";
 import { deriveCommon } from "../settings.ts";
 import * as coordinator from "./coordinator.ts";
 import * as member from "./member.ts";
@@ -131,7 +131,7 @@ function newNode(disk: FastPaxosDurable | null, ctx: Ctx): FastPaxosNode {
     fastBallot: -1,
     fastFrom: 0,
     applied: disk?.base ?? 0,
-    resends: new Patience(2),
+    resends: new RetransmitTimer(2),
     known: 0,
     held: disk?.base ?? 0,
     machine: disk?.machine.copy() ?? emptyMachine(),

@@ -10,7 +10,7 @@ import { SlidingLog } from "../../../core/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { parameters as multiPaxosParameters } from "../multi-paxos/state.ts";
-import type { Patience } from "../patience.ts";
+import type { RetransmitTimer } from "../patience.ts";
 import { headerBytesSetting, heartbeatIntervalSetting, initialLeaderSetting } from "../settings.ts";
 import type { NodeSet } from "../vote-sets.ts";
 import type { FastPaxosRules } from "./rules.ts";
@@ -163,7 +163,7 @@ export interface FastPaxosNode {
   /** The first slot that has not been applied. */
   applied: number;
   /** Schedules catch-up requests. */
-  readonly resends: Patience;
+  readonly resends: RetransmitTimer;
   /** As last reported, all slots below `known` are chosen, and every node has applied those below `held`. */
   known: number;
   held: number;

@@ -11,7 +11,7 @@ import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
-import { Patience } from "../patience.ts";
+import { RetransmitTimer } from "../patience.ts";
 import { headerBytesSetting, quorumSetting } from "../settings.ts";
 import { type NodeSet, singleton } from "../vote-sets.ts";
 import type { MenciusRules } from "./rules.ts";
@@ -183,7 +183,7 @@ export interface MenciusNode {
   settled: number;
   /** The value of `next` at the last heartbeat. */
   nextAtLastBeat: number;
-  readonly resends: Patience;
+  readonly resends: RetransmitTimer;
   /** True if this server must revoke its own open slots, usually because a suggestion was rejected. */
   mustRevokeOwnSlots: boolean;
   /**
@@ -361,7 +361,7 @@ export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: 
     silence: new Array<number>(group).fill(0),
     settled: 0,
     nextAtLastBeat: 0,
-    resends: new Patience(2),
+    resends: new RetransmitTimer(2),
     mustRevokeOwnSlots: false,
     blockingSlot: -1,
     waited: 0,

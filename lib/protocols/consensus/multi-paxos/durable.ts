@@ -8,7 +8,7 @@
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { DurableState } from "../../../simulation/protocol.ts";
-import { Patience } from "../patience.ts";
+import { RetransmitTimer } from "../patience.ts";
 import { firstNodes, type NodeSet } from "../vote-sets.ts";
 import { configuration, type MultiPaxosRules, withNewConfiguration } from "./rules.ts";
 import {
@@ -153,7 +153,7 @@ export function newNode(disk: MultiPaxosDurable | null, ctx: Ctx): MultiPaxosNod
     pending: [],
     isBatching: false,
     chosen: disk?.base ?? 0,
-    resends: new Patience(1),
+    resends: new RetransmitTimer(1),
     chosenBefore: 0,
     told: 0,
     held: disk?.held ?? 0,

@@ -8,7 +8,7 @@
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { leastChecks, Patience } from "../patience.ts";
+import { leastChecks, RetransmitTimer } from "../patience.ts";
 import {
   countVotes,
   except,
@@ -115,7 +115,7 @@ function becomeLeader(node: MultiPaxosNode, ctx: Ctx): void {
   node.silent = 0;
   node.answered = 0;
   node.answeredAt = ctx.localTime();
-  node.resends = new Patience(CHECKS_BEFORE_RETRY);
+  node.resends = new RetransmitTimer(CHECKS_BEFORE_RETRY);
   node.lastBroadcastAt = Number.NEGATIVE_INFINITY;
   node.lastCheckAt = ctx.localTime();
   ctx.clearTimer("election");

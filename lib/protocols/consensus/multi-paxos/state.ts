@@ -3,7 +3,7 @@ import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { SlidingLog } from "../../../core/sliding-log.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
-import type { Patience } from "../patience.ts";
+import type { RetransmitTimer } from "../patience.ts";
 import {
   batchDelaySetting,
   batchMaxSetting,
@@ -229,7 +229,7 @@ export interface MultiPaxosNode {
   /** All slots below this one are chosen and applied. */
   chosen: number;
   /** Schedules the leader's retransmissions. */
-  resends: Patience;
+  resends: RetransmitTimer;
   /** The value of `chosen` when the election timer last fired. */
   chosenBefore: number;
   /** The highest commit point that a leader has reported to this node. */

@@ -9,7 +9,7 @@ import { SlidingLog } from "../../../core/sliding-log.ts";
 import { ValueStore } from "../../../core/value-store.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { isBusy, Patience } from "../../consensus/patience.ts";
+import { isBusy, RetransmitTimer } from "../../consensus/patience.ts";
 import { rerouteReads } from "./queries.ts";
 import {
   type Chain,
@@ -56,7 +56,7 @@ export function newCopy(chain: Chain, self: NodeId, disk: DiskCopy | null): Copy
     // After a restart, it must sync with that server before committing anything more.
     waitsFrom: disk === null ? UNSET : Number.POSITIVE_INFINITY,
     missing: UNSET,
-    patience: new Patience(2),
+    patience: new RetransmitTimer(2),
   };
 }
 

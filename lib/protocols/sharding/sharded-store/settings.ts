@@ -3,7 +3,7 @@ import { DomainError } from "../../../core/errors.ts";
 import { lawOfSetting, type ValuesOf } from "../../../core/parameters.ts";
 import type { ServedLoad, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { refuseOtherNodes } from "../../parts/role-counts.ts";
+import { checkRoleCounts } from "../../parts/role-counts.ts";
 import { countSetting, serviceScvSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const shardedStoreParameters = {
@@ -109,7 +109,7 @@ function requireSetting(holds: boolean, rule: string, got: unknown): void {
 
 /** Rejects invalid settings, and settings that would have no effect on the result. */
 export function checkShardedStore(s: ShardedStoreSettings, nodes: number): void {
-  refuseOtherNodes("sharded-store", ["routers", s.routers], s.servers, nodes);
+  checkRoleCounts("sharded-store", ["routers", s.routers], s.servers, nodes);
   requireSetting(s.startServers <= s.servers, `startServers must be <= servers ${s.servers}`, s.startServers);
   const positions = s.placement === "range" ? s.keySpace : s.slots;
   const named = s.placement === "range" ? "keySpace" : "slots";

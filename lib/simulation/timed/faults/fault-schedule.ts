@@ -15,7 +15,7 @@ import { DomainError } from "../../../core/errors.ts";
 import { RandomStream } from "../../../core/random.ts";
 import type { SemanticsSpec, SystemSpec, WorkloadSpec } from "../../../core/system.ts";
 import { semanticsOf } from "../../../semantics/index.ts";
-import { type AnyProtocol, isAskedOnce } from "../../protocol.ts";
+import { type AnyProtocol, forbidsWriteRetry } from "../../protocol.ts";
 import type { Violation } from "../../untimed/walk-world.ts";
 import type { HistoryRow } from "../history.ts";
 import { type RunResult, simulateRun } from "../run.ts";
@@ -84,7 +84,8 @@ export function runSchedule(
   });
   const faulty = { ...system, faults };
   const stay =
-    isAskedOnce(protocol, system.settings) || (protocol.entry === "any" && seed % PIN_CLIENTS_EVERY === 0);
+    forbidsWriteRetry(protocol, system.settings) ||
+    (protocol.entry === "any" && seed % PIN_CLIENTS_EVERY === 0);
   const load = loadOf(nodes, stay, semantics);
   const first = attempt(protocol, faulty, load, seed, LENGTH, judge);
   if (first.violation !== null || first.progressed) return first;

@@ -11,7 +11,7 @@ import { randomStreams } from "../../../core/random.ts";
 import { workload } from "../../../core/workloads.ts";
 import { network } from "../../../input/rtt-matrix.ts";
 import { models } from "../../../models/index.ts";
-import { Pauses } from "../../../protocols/balancing/pauses.ts";
+import { DelayQueue } from "../../../protocols/balancing/pauses.ts";
 import { balancer } from "../../../protocols/builders.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
@@ -232,7 +232,7 @@ test("the backoff heap returns items in the order of a stable sort", () => {
   const random = randomStreams(5).stream("pauses");
   for (let round = 0; round < 200; round++) {
     const items = Array.from({ length: random.integer(60) }, (_, i) => ({ i, at: random.integer(10) }));
-    const pauses = new Pauses<number>();
+    const pauses = new DelayQueue<number>();
     for (const { i, at } of items) pauses.push(at, i);
     const sorted = [...items].sort((a, b) => a.at - b.at || a.i - b.i).map(({ i }) => i);
     assert.deepEqual(
