@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Command } from "commander";
-import { asMeant } from "./as-meant.ts";
+import { asMeant } from "./normalize-arguments.ts";
 
 const program = new Command("protolab");
 program.command("simulate").option("--set <key=value>").option("--json").option("--workers <count>");

@@ -88,11 +88,11 @@ test("every command has help with an example, and help loads nothing heavy", asy
   assert.match(nothing.err, /Usage: protolab/);
   assert.deepEqual(closure(join(here, "cli.ts")), [
     "lib/core/errors.ts",
-    "lib/core/guesses.ts",
+    "lib/core/name-hints.ts",
     "lib/runs/file-error.ts",
     "lib/scenario/names.ts",
     "lib/study/version.ts",
-    "scripts/as-meant.ts",
+    "scripts/normalize-arguments.ts",
     "scripts/cli.ts",
     "scripts/commands/command-errors.ts",
     "scripts/commands/describe-error.ts",

@@ -8,7 +8,6 @@ import { Command, CommanderError, Help, type Option } from "commander";
 import { DataError, UsageError } from "../lib/core/errors.ts";
 import type { ModelQuery } from "../lib/scenario/model-query.ts";
 import { protolabVersion } from "../lib/study/version.ts";
-import { asMeant } from "./as-meant.ts";
 import type { CheckFlags } from "./commands/check.ts";
 import { toUsageError } from "./commands/command-errors.ts";
 import type { CoverageFlags } from "./commands/coverage.ts";
@@ -33,6 +32,7 @@ import type { SiteFlags } from "./commands/site.ts";
 import { addSweeps } from "./commands/sweep-commands.ts";
 import { interruptionCode, processTerminal, type Terminal } from "./commands/terminal.ts";
 import type { McpFlags } from "./mcp/server.ts";
+import { asMeant } from "./normalize-arguments.ts";
 
 /** Runs the command line of this process and sets its exit code. */
 export async function main(): Promise<void> {

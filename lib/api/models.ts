@@ -26,7 +26,7 @@ export type {
 } from "../formula/model-types.ts";
 export { optimalSplit } from "../models/balancing/static-split.ts";
 export type { ElectionLaw } from "../models/consensus/election-law.ts";
-export { type ElectionInputs, electionTimeLaw } from "../models/consensus/election-time-law.ts";
+export { type ElectionInputs, electionTimeLaw } from "../models/consensus/election-time-distribution.ts";
 export { defineFlowModel, type FlowDefinition } from "../models/flow/flow-model.ts";
 export {
   type Action,

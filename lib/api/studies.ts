@@ -60,7 +60,7 @@ export type {
   ComparisonPlotOptions,
   ErrorMapOptions,
 } from "../study/results/comparison-figures.ts";
-export { faultText } from "../study/results/fault-words.ts";
+export { faultText } from "../study/results/fault-text.ts";
 export type { KneeRequest, KneeRow, ModelledKnee } from "../study/results/knee.ts";
 export { bibtex } from "../study/results/references.ts";
 export { PointResult, Replay, type ReplayOptions } from "../study/results/replay.ts";

@@ -6,7 +6,7 @@
  * `DataError`, and with code 2 on `UsageError`.
  */
 
-import { belongsTo, synonym } from "./guesses.ts";
+import { belongsTo, synonym } from "./name-hints.ts";
 
 /** Removes floating-point noise from a message, so that 3 · 0.05 prints as 0.15, not 0.15000000000000002. */
 const withPlainNumbers = (message: string): string =>

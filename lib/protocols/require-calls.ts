@@ -3,7 +3,7 @@
  */
 import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { type CallMix, checkCalls } from "../simulation/who-serves.ts";
+import { type CallMix, checkCalls } from "../simulation/supported-calls.ts";
 import { protocolIndex } from "./index.ts";
 
 export function requireCalls(

@@ -1,6 +1,6 @@
 /** Options of the timed engine, and the type in which it reports busy time. */
 import type { Observation } from "./observations.ts";
-import type { Deviants } from "./timed/faults/deviants.ts";
+import type { Deviants } from "./timed/faults/byzantine-nodes.ts";
 import type { Tracer } from "./timed/tracer.ts";
 
 /**

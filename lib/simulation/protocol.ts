@@ -76,7 +76,7 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   /**
    * Returns a shared random stream for a numbered item, such as a transaction. Every call with that number,
    * on any node, yields the same sequence. The sequence depends on the run's seed. The stream is valid only
-   * until the next call. See `lotsOf` in `lib/protocols/lots.ts`.
+   * until the next call. See `lotsOf` in `lib/protocols/shared-random.ts`.
    */
   lots?(thing: number): RandomStream;
   /**

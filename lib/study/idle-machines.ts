@@ -5,8 +5,8 @@
 import { DomainError } from "../core/errors.ts";
 import { formatQuantity } from "../core/units.ts";
 import type { Replication } from "./estimation/task.ts";
-import { pointText } from "./own-function.ts";
 import type { PointPlan } from "./plan.ts";
+import { pointText } from "./point-function.ts";
 
 /** A setting that may turn out to have no effect. */
 export type IdlePart = keyof Replication["used"] | "payload";

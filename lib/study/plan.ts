@@ -16,7 +16,7 @@ import { momentsOf } from "./estimation/measures.ts";
 import { coveringFaults } from "./fault-cycles.ts";
 import { IdleError } from "./idle-machines.ts";
 import { MAX_OPERATIONS, MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
-import { pointText } from "./own-function.ts";
+import { pointText } from "./point-function.ts";
 import { type PointShape, type PointValue, pointKey, valuesOfParameter } from "./points.ts";
 import { isPermanent } from "./requests.ts";
 

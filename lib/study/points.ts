@@ -8,7 +8,7 @@
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { canonicalJson } from "../core/system.ts";
 import { type Dimension, parseQuantity } from "../core/units.ts";
-import { callAtPoint } from "./own-function.ts";
+import { callAtPoint } from "./point-function.ts";
 
 /** The value of a swept parameter: a number in SI units, a string, or a boolean. */
 export type PointValue = number | string | boolean;

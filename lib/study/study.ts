@@ -44,7 +44,6 @@ import {
   type RunSettings,
   readRunOptions,
 } from "./options.ts";
-import { callAtPoint, requireSpec } from "./own-function.ts";
 import type { DesignComparison } from "./paired/design-answer.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
 import { partOf, splitIntoParts } from "./part.ts";
@@ -55,6 +54,7 @@ import {
   planPoints,
   rejectUnusedParameters,
 } from "./plan.ts";
+import { callAtPoint, requireSpec } from "./point-function.ts";
 import {
   type Axes,
   expandPoints,

@@ -18,7 +18,7 @@
 import { deterministic, exponential } from "../../core/distributions.ts";
 import { disk } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
-import { electionTimeLaw } from "../../models/consensus/election-time-law.ts";
+import { electionTimeLaw } from "../../models/consensus/election-time-distribution.ts";
 import { models } from "../../models/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { THREADS } from "../../runs/place-name.ts";

@@ -12,7 +12,7 @@ import { joinIdleQueue } from "./join-idle-queue.ts";
 import { joinShortestQueue } from "./join-shortest-queue.ts";
 import { exactTime } from "./sorted-queues.fixture.ts";
 import { supermarket } from "./supermarket.ts";
-import { correction, limitSurvival, limitTime } from "./supermarket-law.ts";
+import { correction, limitSurvival, limitTime } from "./supermarket-distribution.ts";
 
 const near = (actual: number, expected: number, relative = 1e-9): void =>
   assert.ok(

@@ -10,7 +10,7 @@
  */
 import { DomainError } from "../../core/errors.ts";
 import { erlangC } from "../queueing/station-wait.ts";
-import { correction, limitTime } from "./supermarket-law.ts";
+import { correction, limitTime } from "./supermarket-distribution.ts";
 
 /**
  * Coefficients of a polynomial in ρ for (1/2 − lost time)/(ρ(1 − ρ)). They were fitted to the exact chain at

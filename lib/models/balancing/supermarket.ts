@@ -9,7 +9,7 @@
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVICE_TIME, UTILISATION } from "../queueing/queue-symbols.ts";
 import { smallClusterCorrection } from "./few-servers.ts";
-import { correction, limitQuantile, limitTime } from "./supermarket-law.ts";
+import { correction, limitQuantile, limitTime } from "./supermarket-distribution.ts";
 
 /**
  * Predicts response times under the power of d choices. The mean is given for n servers and for n → ∞. The

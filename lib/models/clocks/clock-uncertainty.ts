@@ -5,7 +5,7 @@ import type { DelayFault, FaultSpec } from "../../core/fault-types.ts";
 import { allFeaturesBut } from "../../core/features.ts";
 import type { SystemSpec } from "../../core/system.ts";
 import { defineModel } from "../../formula/model.ts";
-import { meanBestRoundTrip, meanDistance, meanShortest } from "./exchange-law.ts";
+import { meanBestRoundTrip, meanDistance, meanShortest } from "./exchange-distribution.ts";
 
 /** Number of samples in NTP's clock filter (RFC 5905, §10). */
 const NTP_FILTER_SAMPLES = 8;

@@ -7,7 +7,7 @@ import { ms, us } from "../../core/units.ts";
 import { clockSkewLimit } from "./clock-skew-limit.ts";
 import { clockUncertainty } from "./clock-uncertainty.ts";
 import { commitWait } from "./commit-wait.ts";
-import { meanBestRoundTrip, meanDistance, meanShortest } from "./exchange-law.ts";
+import { meanBestRoundTrip, meanDistance, meanShortest } from "./exchange-distribution.ts";
 import { hybridClock } from "./hybrid-clock.ts";
 
 const near = (value: number, expected: number, tolerance = 1e-12): void =>

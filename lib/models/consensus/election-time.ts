@@ -12,7 +12,7 @@ import type { Distribution } from "../../core/distributions.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 import { type ElectionLaw, electionLaw, voteCollectionTimes } from "./election-law.ts";
 import { type Term, TermLaw } from "./election-split.ts";
-import { firstTimeout, termOf, votesOf } from "./election-time-law.ts";
+import { firstTimeout, termOf, votesOf } from "./election-time-distribution.ts";
 import { delayInput, ELECTION_REQUIREMENTS, RIVALS, SERVERS } from "./split-vote-variable.ts";
 
 const timed = (tex: string, meaning: string) =>

@@ -13,7 +13,7 @@ import {
 import { RandomStream } from "../../core/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { electionTime } from "./election-time.ts";
-import { electionTimeLaw } from "./election-time-law.ts";
+import { electionTimeLaw } from "./election-time-distribution.ts";
 import { splitVote } from "./split-vote.ts";
 import { splitVoteVariable } from "./split-vote-variable.ts";
 

@@ -5,7 +5,7 @@ import { RandomStream } from "../../core/random.ts";
 import { models } from "../index.ts";
 import { meanDelay } from "./atoms.ts";
 import { EPaxosPairs } from "./epaxos-pair.ts";
-import { lawAmong } from "./epaxos-wan-law.ts";
+import { lawAmong } from "./epaxos-wan-distribution.ts";
 import { epaxosFastQuorum } from "./fast-path.ts";
 import { keyGroupsOf } from "./key-groups.ts";
 import { beside, equal } from "./regions.fixture.ts";

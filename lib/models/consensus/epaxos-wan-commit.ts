@@ -11,7 +11,7 @@ import { type ClientPlace, type Delays, FLOW_INPUTS, readFlowInputs } from "../f
 import { type Atoms, meanDelay } from "./atoms.ts";
 import { COMMIT_FUNCTIONS } from "./commit-functions.ts";
 import { EPaxosPairs, FAST_VOTES } from "./epaxos-pair.ts";
-import { type ConflictClass, lawAmong, type ReplicaLaw } from "./epaxos-wan-law.ts";
+import { type ConflictClass, lawAmong, type ReplicaLaw } from "./epaxos-wan-distribution.ts";
 import { epaxosFastQuorum } from "./fast-path.ts";
 import { type KeyGroup, keyGroups, keyGroupsOf } from "./key-groups.ts";
 import { lawOverAll, sharesOf, TO_CLIENTS } from "./wan-places.ts";

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { deterministic } from "../../core/distributions.ts";
 import { models } from "../index.ts";
 import { meanDelay } from "./atoms.ts";
-import { MenciusWan } from "./mencius-wan-law.ts";
+import { MenciusWan } from "./mencius-wan-distribution.ts";
 import { beside, equal } from "./regions.fixture.ts";
 
 const close = (a: number, b: number, tolerance: number): void =>

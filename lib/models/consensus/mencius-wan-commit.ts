@@ -16,7 +16,7 @@ import {
 } from "../flow/flow-inputs.ts";
 import { type Atoms, meanDelay } from "./atoms.ts";
 import { COMMIT_FUNCTIONS } from "./commit-functions.ts";
-import { MenciusWan } from "./mencius-wan-law.ts";
+import { MenciusWan } from "./mencius-wan-distribution.ts";
 import { lawOverAll, sharesOf, TO_CLIENTS } from "./wan-places.ts";
 
 /** Lower bound, in seconds, on the default `skipDelay`, which is otherwise the longest round trip. */

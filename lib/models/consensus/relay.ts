@@ -8,7 +8,7 @@
  * 1)/(n − 1) + 2.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
-import { relayedMean } from "./relay-law.ts";
+import { relayedMean } from "./relay-distribution.ts";
 import { delayInput } from "./split-vote-variable.ts";
 
 const message = {

@@ -9,7 +9,7 @@
 import type { Atoms } from "../consensus/atoms.ts";
 import { decidingVote, kthInStep, kthTimes, type Voter } from "../consensus/decision.ts";
 import { bytesOf, type FlowCosts, receiveTime, replyBytes, requestBytes, sendTime } from "./flow-load.ts";
-import type { Delay, Passed } from "./link-law.ts";
+import type { Delay, Passed } from "./link-distribution.ts";
 import type { Action, Flow, Quorum } from "./message-flow.ts";
 import {
   afterWork,

@@ -23,7 +23,7 @@ import { Bursts } from "./bursts.ts";
 import type { Delays } from "./flow-inputs.ts";
 import { type FlowClass, type FlowCosts, type FlowLoad, flowLoad } from "./flow-load.ts";
 import { type Branch, cpuQueue, FlowPath, portQueue, type Stations, type Turn } from "./flow-path.ts";
-import { type Delay, LinkLaw, type Passed } from "./link-law.ts";
+import { type Delay, LinkLaw, type Passed } from "./link-distribution.ts";
 import { lawOfDelays, type Moment } from "./moment.ts";
 
 /** Number of fixed-point iterations. Waits and the arrival times of turns depend on each other. */

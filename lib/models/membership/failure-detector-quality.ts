@@ -12,7 +12,7 @@ import {
   type DetectorQuality,
   freshnessQuality,
   timeoutQuality,
-} from "./heartbeat-law.ts";
+} from "./heartbeat-distribution.ts";
 
 const DETECTORS = ["fixed-timeout", "nfd-s", "nfd-e", "phi-accrual"] as const;
 

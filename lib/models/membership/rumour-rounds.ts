@@ -1,6 +1,6 @@
 /** Number of synchronous rounds that push, pull, and push-pull gossip need to reach all nodes. */
 import { defineModel } from "../../formula/model.ts";
-import { meanRounds, type RumourMode } from "./rumour-round-law.ts";
+import { meanRounds, type RumourMode } from "./rumour-round-distribution.ts";
 
 const roundsOf = (mode: RumourMode, tex: string, meaning: string) =>
   ({

@@ -2,7 +2,7 @@
 import { DomainError, show } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/system.ts";
 import { defineModel } from "../../formula/model.ts";
-import { meanInformedFraction } from "./spread-law.ts";
+import { meanInformedFraction } from "./spread-distribution.ts";
 
 /**
  * Returns the harmonic number 1 + 1/2 + … + 1/n. Above 1,000 terms, it uses the Euler–Maclaurin expansion,

@@ -5,7 +5,7 @@ import { allFeaturesBut } from "../../core/features.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
 import { RESPONSE } from "../balancing/delay-input.ts";
 import { PROBABILITY } from "../queueing/queue-symbols.ts";
-import { StalenessLaw } from "./staleness-law.ts";
+import { StalenessLaw } from "./staleness-distribution.ts";
 
 const delayInput = (tex: string, meaning: string): typeof RESPONSE => ({ ...RESPONSE, tex, meaning });
 /** Declares an optional message delay that defaults to the `send` delay. */

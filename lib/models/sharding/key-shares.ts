@@ -6,7 +6,7 @@
  * Veach 2014, figure 2.
  */
 import { defineModel } from "../../formula/model.ts";
-import { largestLoad, loadQuantile } from "./key-share-law.ts";
+import { largestLoad, loadQuantile } from "./key-share-distribution.ts";
 
 /**
  * Predicts the load imbalance on a hash ring with virtual nodes: the standard deviation, a quantile, and the

@@ -18,7 +18,7 @@
 import { DomainError } from "../../core/errors.ts";
 import type { ValuesOf } from "../../core/parameters.ts";
 import type { Context, NodeId, Protocol, TimeInterval } from "../../simulation/protocol.ts";
-import { clockMeasures } from "../../simulation/timed/clock-judge.ts";
+import { clockMeasures } from "../../simulation/timed/clock-checker.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { messageRateMeasure } from "../measure-shapes.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";

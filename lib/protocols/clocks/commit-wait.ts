@@ -27,7 +27,7 @@ import {
   type SystemFacts,
   type TimeInterval,
 } from "../../simulation/protocol.ts";
-import { clockMeasures } from "../../simulation/timed/clock-judge.ts";
+import { clockMeasures } from "../../simulation/timed/clock-checker.ts";
 import { headerBytesSetting, heartbeatIntervalSetting } from "../consensus/settings.ts";
 import { LOGS, logOf, logSetting } from "../parts/logs.ts";
 import type { Part, PartAnswer } from "../parts/part.ts";

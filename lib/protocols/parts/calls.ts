@@ -5,7 +5,7 @@
  * timeout, it tries the next member, with exponential backoff (see `consensus/patience.ts`).
  */
 import type { Context, MessageShape, NodeId } from "../../simulation/protocol.ts";
-import { isBusy, isDue } from "../consensus/patience.ts";
+import { isBusy, isDue } from "../consensus/retransmission.ts";
 
 /** Number of timer ticks before the first retry, which therefore comes after one to two timeout periods. */
 const TICKS_BEFORE_RETRY = 2;

@@ -16,7 +16,7 @@ import {
   type Operation,
   timerName,
 } from "../../simulation/protocol.ts";
-import { lotsOf } from "../lots.ts";
+import { lotsOf } from "../shared-random.ts";
 
 type Settings = ValuesOf<ParameterTable>;
 

@@ -13,7 +13,7 @@ import { type AnyProtocol, type MessageShape, timersOf } from "../protocol.ts";
 import { addKind, type ByKind, messagesInFlight } from "../sent-messages.ts";
 import { Sightings } from "../sightings.ts";
 import type { Clients } from "./clients.ts";
-import { ClockChecker } from "./clock-judge.ts";
+import { ClockChecker } from "./clock-checker.ts";
 import { Cores } from "./cores.ts";
 import type { Disk, Held } from "./disk.ts";
 import { Dispatcher } from "./dispatcher.ts";

@@ -7,7 +7,7 @@
 import type { Operation } from "../protocol.ts";
 import type { ArrivalProcess } from "./arrivals.ts";
 import type { Clients } from "./clients.ts";
-import type { ClockChecker } from "./clock-judge.ts";
+import type { ClockChecker } from "./clock-checker.ts";
 import { EngineContext } from "./engine-context.ts";
 import * as slotColumns from "./event-slots.ts";
 import { FAILED, OK, UNKNOWN } from "./history.ts";

@@ -6,7 +6,7 @@
  * worst case.
  */
 import { RandomStream } from "../../core/random.ts";
-import { holds } from "../timed/clock-judge.ts";
+import { holds } from "../timed/clock-checker.ts";
 import type { WalkWorld } from "./walk-world.ts";
 
 /**

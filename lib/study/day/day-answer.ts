@@ -10,7 +10,7 @@ import type { Interval } from "../../statistics/interval.ts";
 import { percent } from "../diagnosis/state.ts";
 import { warningMessages, warningSentences } from "../diagnosis/warning-text.ts";
 import { asResult, type Result } from "../results/common.ts";
-import { type FigureWords, WORD_KEYS } from "../results/figure-words.ts";
+import { type FigureWords, WORD_KEYS } from "../results/figure-text.ts";
 import type { ExportedFiles } from "../results/result-export.ts";
 import {
   type ColumnUnit,

@@ -5,7 +5,7 @@
  * backlog has drained. The first piece of the day is always required, and is extended until the caches are
  * warm. The run then samples one piece from each stratum.
  */
-import { clockMeasures } from "../../simulation/timed/clock-judge.ts";
+import { clockMeasures } from "../../simulation/timed/clock-checker.ts";
 import type { SteppedRun } from "../../simulation/timed/stepped-run.ts";
 import type { DayPiece } from "./day-parts.ts";
 import type { DayPlan } from "./day-plan.ts";

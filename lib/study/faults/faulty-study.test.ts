@@ -10,7 +10,7 @@ import { workload } from "../../core/workloads.ts";
 import { raft } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import { faultText } from "../results/fault-words.ts";
+import { faultText } from "../results/fault-text.ts";
 import { Replay } from "../results/replay.ts";
 import { study } from "../study.ts";
 

@@ -14,7 +14,7 @@ import {
 } from "../estimation/measures.ts";
 import { isRequestLoss } from "../requests.ts";
 import { BaseResult, plotEstimates, type Result } from "../results/common.ts";
-import type { FigureWords } from "../results/figure-words.ts";
+import type { FigureWords } from "../results/figure-text.ts";
 import { notesOf } from "../results/metric-table.ts";
 import { columnUnit, digits, headed, plusMinus, TextTable, withTable } from "../results/result-table.ts";
 import { spanText } from "../span-text.ts";

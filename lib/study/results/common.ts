@@ -8,7 +8,7 @@ import { DomainError, refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
-import { type FigureWords, WORD_KEYS } from "./figure-words.ts";
+import { type FigureWords, WORD_KEYS } from "./figure-text.ts";
 import { originOf, sourceOf } from "./origin.ts";
 import type { ExportedFiles } from "./result-export.ts";
 import type { TextTable } from "./result-table.ts";

@@ -27,7 +27,7 @@ import {
   scaleOf,
   valueText,
   WORD_KEYS,
-} from "./figure-words.ts";
+} from "./figure-text.ts";
 import type { StudyResult } from "./result.ts";
 import { parameterNames, simulatedAt } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";

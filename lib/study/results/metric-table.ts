@@ -4,7 +4,7 @@ import type { Dimension } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
 import { plotEstimates, type Result } from "./common.ts";
-import type { FigureWords } from "./figure-words.ts";
+import type { FigureWords } from "./figure-text.ts";
 import { columnUnit, headed, intervalText, TextTable } from "./result-table.ts";
 
 /** A metric and its estimate, which is null if the metric could not be measured. */

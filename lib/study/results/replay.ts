@@ -10,7 +10,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import type { PointShape } from "../points.ts";
-import { unsafeNotes } from "./fault-words.ts";
+import { unsafeNotes } from "./fault-text.ts";
 import type { StudyResult } from "./result.ts";
 import type { StudyRow } from "./row.ts";
 

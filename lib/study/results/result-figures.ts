@@ -34,7 +34,7 @@ import {
   scaleOf,
   valueText,
   WORD_KEYS,
-} from "./figure-words.ts";
+} from "./figure-text.ts";
 import type { StudyResult } from "./result.ts";
 import { parameterNames, simulatedAt, simulatedOrTransient } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";

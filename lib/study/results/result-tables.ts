@@ -31,7 +31,7 @@ import {
 } from "../estimation/measures.ts";
 import { MIN_STEADY_OPERATIONS } from "../options.ts";
 import type { PointShape, PointValue } from "../points.ts";
-import { faultNotes, unsafeNotes } from "./fault-words.ts";
+import { faultNotes, unsafeNotes } from "./fault-text.ts";
 import type { KneeRow } from "./knee.ts";
 import type { StudyResult } from "./result.ts";
 import {

@@ -9,7 +9,7 @@ import { formatQuantity } from "../../core/units.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { HEALED, runSchedule } from "../../simulation/timed/faults/fault-schedule.ts";
 import type { Violation } from "../../simulation/untimed/walk-world.ts";
-import { faultText } from "./fault-words.ts";
+import { faultText } from "./fault-text.ts";
 
 /** A description of a fault schedule, with enough information to reproduce it. */
 export interface ScheduleReport {

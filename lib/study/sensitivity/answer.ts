@@ -12,7 +12,7 @@ import { warningMessages, warningSentences } from "../diagnosis/warning-text.ts"
 import { measureInfo, measureTitle, readMeasure, shownReference } from "../estimation/measures.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { BaseResult, type Result } from "../results/common.ts";
-import { type FigureWords, WORD_KEYS } from "../results/figure-words.ts";
+import { type FigureWords, WORD_KEYS } from "../results/figure-text.ts";
 import { columnUnit, digits, plusMinus, TextTable, withTable } from "../results/result-table.ts";
 import { spanText } from "../span-text.ts";
 import type { ParameterEffect, RangeEnd } from "./effects.ts";

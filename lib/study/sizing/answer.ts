@@ -10,7 +10,7 @@ import { referenceText } from "../estimation/measures.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { isRequestLoss } from "../requests.ts";
 import { BaseResult, type Result } from "../results/common.ts";
-import type { FigureWords } from "../results/figure-words.ts";
+import type { FigureWords } from "../results/figure-text.ts";
 import { originOf } from "../results/origin.ts";
 import { TextTable, withTable } from "../results/result-table.ts";
 import type { SearchFindings } from "./facts.ts";
@@ -25,7 +25,7 @@ import {
   uncertaintyText,
 } from "./sentences.ts";
 import type { Trial } from "./trials.ts";
-import { type SizedParameter, valueText } from "./value-words.ts";
+import { type SizedParameter, valueText } from "./value-text.ts";
 
 /** The cost of a sized system. It includes machines, and also traffic and requests if they have prices. */
 export interface SizingCost {

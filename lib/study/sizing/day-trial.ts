@@ -6,10 +6,16 @@ import { simulateStaged, stageDay } from "../day/simulate-day.ts";
 import { quantileOfLabel, referenceText } from "../estimation/measures.ts";
 import type { PointShape } from "../points.ts";
 import { SECONDS_PER_MONTH } from "../run-cost.ts";
-import { checkInterval, compare, LOST, MAX_LOSS_WITH_MEAN_LATENCY, type TargetVerdict } from "./judgement.ts";
 import type { Requirement } from "./requirements.ts";
 import type { Scenario } from "./scenarios.ts";
 import type { SizingOptions } from "./smallest.ts";
+import {
+  checkInterval,
+  compare,
+  LOST,
+  MAX_LOSS_WITH_MEAN_LATENCY,
+  type TargetVerdict,
+} from "./target-verdict.ts";
 import { combineVerdicts, overloaded, type Trial, type TrialSystem } from "./trials.ts";
 
 const DEFAULT_LOSS_TARGET: Requirement = {

@@ -3,7 +3,7 @@ import type { PointShape } from "../points.ts";
 import type { SizingCost } from "./answer.ts";
 import type { FormulaAnswer } from "./formula.ts";
 import type { Trial } from "./trials.ts";
-import type { SizedParameter } from "./value-words.ts";
+import type { SizedParameter } from "./value-text.ts";
 
 /** The size that one scenario requires on its own. */
 export interface ScenarioRequirement {

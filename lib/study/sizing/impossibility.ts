@@ -5,7 +5,7 @@ import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { quantileOfLabel } from "../estimation/measures.ts";
 import type { SizingProblem } from "./decide.ts";
-import { allowsRejections, isLatency } from "./judgement.ts";
+import { allowsRejections, isLatency } from "./target-verdict.ts";
 
 /**
  * A target is infeasible only if slow requests exceed the allowed fraction by this factor, to allow for

@@ -6,7 +6,7 @@ import type { Warning } from "../../core/warning.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
 import { statisticTitle } from "../estimation/measures.ts";
 import { plotEstimates } from "../results/common.ts";
-import { type FigureWords, WORD_KEYS } from "../results/figure-words.ts";
+import { type FigureWords, WORD_KEYS } from "../results/figure-text.ts";
 import type { SearchFindings } from "./facts.ts";
 
 /** Number of colors in the chart palette. */

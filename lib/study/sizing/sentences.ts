@@ -6,9 +6,9 @@ import type { PointValue } from "../points.ts";
 import { percentSpan, spanText } from "../span-text.ts";
 import type { SearchFindings } from "./facts.ts";
 import type { FormulaAnswer } from "./formula.ts";
-import { LOST, type TargetVerdict } from "./judgement.ts";
+import { LOST, type TargetVerdict } from "./target-verdict.ts";
 import type { Trial } from "./trials.ts";
-import { isEnoughText, isNotEnoughText, shortText, valueText, verb } from "./value-words.ts";
+import { isEnoughText, isNotEnoughText, shortText, valueText, verb } from "./value-text.ts";
 
 /** Formats a dollar amount without the sign: `12.50` below 100, and `1,203` from 100 up. */
 export const moneyText = (dollars: number): string =>

@@ -37,7 +37,7 @@ import { type RunTrial, Search, type SizingProblem, type SizingSource } from "./
 import { atPeak } from "./loads.ts";
 import { readRequirements, type Targets } from "./requirements.ts";
 import { readFailures } from "./scenarios.ts";
-import { ServiceTimeControl } from "./service-luck.ts";
+import { ServiceTimeControl } from "./service-control.ts";
 import { runTrial, type TrialContext } from "./trials.ts";
 
 /**

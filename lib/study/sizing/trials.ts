@@ -16,11 +16,11 @@ import { type RunSettings, readRunOptions } from "../options.ts";
 import { type PointPlan, planPoints } from "../plan.ts";
 import type { PointShape } from "../points.ts";
 import { countRequests, lostShare } from "../requests.ts";
-import { checkTargets, MAX_INTERIM_CHECKS, type TargetVerdict } from "./judgement.ts";
 import type { Requirement } from "./requirements.ts";
 import type { Scenario } from "./scenarios.ts";
-import type { ServiceTimeControl } from "./service-luck.ts";
+import type { ServiceTimeControl } from "./service-control.ts";
 import { rateOf, type Staged, stage } from "./staging.ts";
+import { checkTargets, MAX_INTERIM_CHECKS, type TargetVerdict } from "./target-verdict.ts";
 
 /** The result of one candidate in one scenario. */
 export interface Trial {

@@ -20,7 +20,7 @@ import { settingWarnings } from "../diagnosis/setup.ts";
 import { type JobFacts, localJobFacts, runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
 import { BaseResult, type Result } from "../results/common.ts";
-import type { FigureWords } from "../results/figure-words.ts";
+import type { FigureWords } from "../results/figure-text.ts";
 import { type Metric, metricPlot, metricTable, notesOf } from "../results/metric-table.ts";
 import { withOrigin } from "../results/origin.ts";
 import type { TextTable } from "../results/result-table.ts";

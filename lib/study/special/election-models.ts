@@ -2,7 +2,7 @@
 import { type Distribution, deterministic, distributionFrom, empirical } from "../../core/distributions.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/system.ts";
-import type { ElectionInputs } from "../../models/consensus/election-time-law.ts";
+import type { ElectionInputs } from "../../models/consensus/election-time-distribution.ts";
 import { models } from "../../models/index.ts";
 import { DEFAULT_LEVEL, type Interval } from "../../statistics/interval.ts";
 import { relativeError } from "../../statistics/verdict.ts";

@@ -24,7 +24,7 @@ import { meanInterval } from "../estimation/estimates.ts";
 import { runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
 import { BaseResult, plotEstimates, type Result } from "../results/common.ts";
-import type { FigureWords } from "../results/figure-words.ts";
+import type { FigureWords } from "../results/figure-text.ts";
 import { notesOf } from "../results/metric-table.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { columnUnit, headed, intervalText, type TableColumn, TextTable } from "../results/result-table.ts";

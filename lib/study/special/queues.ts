@@ -25,7 +25,7 @@ import { type Interval, replicationInterval } from "../../statistics/interval.ts
 import { type JobFacts, localJobFacts, runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
 import { asResult, type Result } from "../results/common.ts";
-import type { FigureWords } from "../results/figure-words.ts";
+import type { FigureWords } from "../results/figure-text.ts";
 import { type Metric, metricPlot, metricTable } from "../results/metric-table.ts";
 import { withOrigin } from "../results/origin.ts";
 import type { ExportedFiles } from "../results/result-export.ts";

@@ -4,7 +4,7 @@
  */
 import { drawFrom } from "../../../core/data-settings.ts";
 import { Fifo } from "../../balancing/fifo.ts";
-import { lotsOf } from "../../lots.ts";
+import { lotsOf } from "../../shared-random.ts";
 import type { JobContext, JobMessage } from "./job-scheduler.ts";
 
 type Run = Extract<JobMessage, { kind: "run" }>;

@@ -4,7 +4,7 @@
  */
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { isBusy } from "../patience.ts";
+import { isBusy } from "../retransmission.ts";
 import { countVotes, includes } from "../vote-sets.ts";
 import { checkpoint } from "./checkpoints.ts";
 import { startRecovery } from "./recovery.ts";

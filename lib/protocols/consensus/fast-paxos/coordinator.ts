@@ -8,7 +8,7 @@
  */
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { isBusy, isDue, leastChecks } from "../patience.ts";
+import { isBusy, isDue, leastChecks } from "../retransmission.ts";
 import {
   countVotes,
   except,

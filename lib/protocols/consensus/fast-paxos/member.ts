@@ -4,7 +4,7 @@
  * slot.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { isBusy, isDue, leastChecks } from "../patience.ts";
+import { isBusy, isDue, leastChecks } from "../retransmission.ts";
 import { countVotes } from "../vote-sets.ts";
 import type { Ctx, FastPaxosMessage, FastPaxosNode, OwnProposal, Vote, Voted } from "./state.ts";
 import {

@@ -10,7 +10,7 @@ import { SlidingLog } from "../../../core/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { parameters as multiPaxosParameters } from "../multi-paxos/state.ts";
-import type { RetransmitTimer } from "../patience.ts";
+import type { RetransmitTimer } from "../retransmission.ts";
 import { headerBytesSetting, heartbeatIntervalSetting, initialLeaderSetting } from "../settings.ts";
 import type { NodeSet } from "../vote-sets.ts";
 import type { FastPaxosRules } from "./rules.ts";

@@ -27,7 +27,7 @@ import { DomainError } from "../../../core/errors.ts";
 import { majority } from "../../../core/system.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
-import { greatestIn } from "../in-the-end.ts";
+import { greatestIn } from "../final-state.ts";
 import { everyPair } from "../pairs.ts";
 import { checkGroup } from "../settings.ts";
 import {

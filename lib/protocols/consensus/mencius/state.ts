@@ -11,7 +11,7 @@ import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
-import { RetransmitTimer } from "../patience.ts";
+import { RetransmitTimer } from "../retransmission.ts";
 import { headerBytesSetting, quorumSetting } from "../settings.ts";
 import { type NodeSet, singleton } from "../vote-sets.ts";
 import type { MenciusRules } from "./rules.ts";

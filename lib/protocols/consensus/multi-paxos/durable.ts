@@ -8,7 +8,7 @@
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { DurableState } from "../../../simulation/protocol.ts";
-import { RetransmitTimer } from "../patience.ts";
+import { RetransmitTimer } from "../retransmission.ts";
 import { firstNodes, type NodeSet } from "../vote-sets.ts";
 import { configuration, type MultiPaxosRules, withNewConfiguration } from "./rules.ts";
 import {

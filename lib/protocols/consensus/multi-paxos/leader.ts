@@ -8,7 +8,7 @@
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { leastChecks, RetransmitTimer } from "../patience.ts";
+import { leastChecks, RetransmitTimer } from "../retransmission.ts";
 import {
   countVotes,
   except,

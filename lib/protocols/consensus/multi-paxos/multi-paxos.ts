@@ -24,7 +24,7 @@ import { DomainError } from "../../../core/errors.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { leaderMeasures } from "../../measure-shapes.ts";
-import { greatestIn, leaderIn } from "../in-the-end.ts";
+import { greatestIn, leaderIn } from "../final-state.ts";
 import { checkGroup, deriveCommon } from "../settings.ts";
 import { firstNodes, fromMask, intersection } from "../vote-sets.ts";
 import { durable, type MultiPaxosDurable, newNode, recordBytes } from "./durable.ts";

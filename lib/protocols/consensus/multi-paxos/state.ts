@@ -3,7 +3,7 @@ import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { SlidingLog } from "../../../core/sliding-log.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
-import type { RetransmitTimer } from "../patience.ts";
+import type { RetransmitTimer } from "../retransmission.ts";
 import {
   batchDelaySetting,
   batchMaxSetting,

@@ -31,7 +31,7 @@ import { SlidingLog } from "../../../core/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { NodeId, Operation, Protocol, RunEnd } from "../../../simulation/protocol.ts";
 import { leaderMeasures } from "../../measure-shapes.ts";
-import { greatestIn, leaderIn } from "../in-the-end.ts";
+import { greatestIn, leaderIn } from "../final-state.ts";
 import { including } from "../vote-sets.ts";
 import { handleAppend, handleAppendReply, updateMatchIndex } from "./commit.ts";
 import { applyConfiguration, initialConfiguration } from "./config.ts";

@@ -27,7 +27,7 @@
 import { DomainError } from "../../../core/errors.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { leaderMeasures } from "../../measure-shapes.ts";
-import { greatestIn, leaderIn } from "../in-the-end.ts";
+import { greatestIn, leaderIn } from "../final-state.ts";
 import { everyPair } from "../pairs.ts";
 import { checkGroup, deriveCommon } from "../settings.ts";
 import { countVotes, includes, including } from "../vote-sets.ts";

@@ -4,7 +4,7 @@
  * Systems Made Robust", OPODIS 2021). In other rounds, each sends conflicting blocks at random.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { lotsOf } from "../../lots.ts";
+import { lotsOf } from "../../shared-random.ts";
 import { byzantineQuorum } from "../ledger.ts";
 import type { Block, Graph, Ref } from "./graph.ts";
 import { type Ctx, newBlock } from "./state.ts";

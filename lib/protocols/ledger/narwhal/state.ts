@@ -2,8 +2,8 @@
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
-import { lotsOf } from "../../lots.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
+import { lotsOf } from "../../shared-random.ts";
 import { DIGEST_BYTES, type Ledger, maxFaulty, SIGNED_BYTES, signatureSettings } from "../ledger.ts";
 import { type Batch, type Bits, countBits, type Dag, type Header } from "./dag.ts";
 

@@ -1,6 +1,6 @@
 /** A proof-of-stake validator, with LMD-GHOST fork choice and Casper FFG finality. */
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
-import { lotsOf } from "../../lots.ts";
+import { lotsOf } from "../../shared-random.ts";
 import type { StakeSettings } from "./settings.ts";
 
 export interface SlotBlock {

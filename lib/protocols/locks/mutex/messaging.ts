@@ -1,6 +1,6 @@
 /** Reliable FIFO messaging for mutual exclusion. Lost messages are resent when a node has waited too long. */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { isBusy, isDue } from "../../consensus/patience.ts";
+import { isBusy, isDue } from "../../consensus/retransmission.ts";
 import { dropAcknowledged, linkTo } from "../ordered-links.ts";
 import type { Algorithm, Ctx, MutexMessage, MutexNode, Token } from "./state.ts";
 

@@ -23,7 +23,7 @@ import type { ValuesOf } from "../../../core/parameters.ts";
 import { majority } from "../../../core/system.ts";
 import { partOf } from "../../../simulation/own-measures.ts";
 import type { Context, NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
-import { isBusy, isDue } from "../../consensus/patience.ts";
+import { isBusy, isDue } from "../../consensus/retransmission.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { countSetting, rpcTimeoutSetting } from "../../setting-shapes.ts";
 

@@ -9,7 +9,7 @@ import { SlidingLog } from "../../../core/sliding-log.ts";
 import { ValueStore } from "../../../core/value-store.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { isBusy, RetransmitTimer } from "../../consensus/patience.ts";
+import { isBusy, RetransmitTimer } from "../../consensus/retransmission.ts";
 import { rerouteReads } from "./queries.ts";
 import {
   type Chain,

@@ -5,7 +5,7 @@ import { SlidingLog } from "../../../core/sliding-log.ts";
 import type { ValueStore } from "../../../core/value-store.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation, ServedLoad, SystemFacts } from "../../../simulation/protocol.ts";
-import type { RetransmitTimer } from "../../consensus/patience.ts";
+import type { RetransmitTimer } from "../../consensus/retransmission.ts";
 import { headerBytesSetting, heartbeatIntervalSetting } from "../../consensus/settings.ts";
 import { countSetting, timeSetting } from "../../setting-shapes.ts";
 

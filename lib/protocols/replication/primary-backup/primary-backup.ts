@@ -26,7 +26,7 @@ import { IdSet } from "../../../core/id-set.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import { type OwnMeasure, partOf } from "../../../simulation/own-measures.ts";
 import type { NodeId, Operation, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
-import { leaderIn } from "../../consensus/in-the-end.ts";
+import { leaderIn } from "../../consensus/final-state.ts";
 import { checkGroup, deriveCommon } from "../../consensus/settings.ts";
 import { leaderMeasures, stalenessMeasures } from "../../measure-shapes.ts";
 import { deriveDetector, hear, newWatch } from "../../membership/heartbeat-watch.ts";

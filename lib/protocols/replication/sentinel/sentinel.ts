@@ -21,7 +21,7 @@ import { DomainError } from "../../../core/errors.ts";
 import { majority } from "../../../core/system.ts";
 import { partOf } from "../../../simulation/own-measures.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
-import { leaderIn } from "../../consensus/in-the-end.ts";
+import { leaderIn } from "../../consensus/final-state.ts";
 import { leaderMeasures, stalenessMeasures } from "../../measure-shapes.ts";
 import {
   copy,

@@ -22,7 +22,7 @@
 import { IdSet } from "../../../core/id-set.ts";
 import { counted } from "../../../simulation/own-measures.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
-import { isBusy } from "../../consensus/patience.ts";
+import { isBusy } from "../../consensus/retransmission.ts";
 import { blockingMeasures } from "../../measure-shapes.ts";
 import { Group } from "../../parts/calls.ts";
 import { beginBallot, phase1a, phase1b, phase2a, phase2b, recordVote, resolveInquiry } from "./acceptor.ts";

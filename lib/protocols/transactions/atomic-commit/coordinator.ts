@@ -1,6 +1,6 @@
 /** The coordinator in two-phase commit, its presumed-abort and presumed-commit variants, and 3PC. */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { isDue } from "../../consensus/patience.ts";
+import { isDue } from "../../consensus/retransmission.ts";
 import {
   armTimeoutCheck,
   type CommitNode,

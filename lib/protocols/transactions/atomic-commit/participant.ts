@@ -1,7 +1,7 @@
 /** The atomic commit participant: voting, applying decisions, and inquiring about in-doubt transactions. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { isDue } from "../../consensus/patience.ts";
-import { lotsOf } from "../../lots.ts";
+import { isDue } from "../../consensus/retransmission.ts";
+import { lotsOf } from "../../shared-random.ts";
 import { begin } from "./coordinator.ts";
 import { isSettled, settle, settleAlone } from "./outcome.ts";
 import {

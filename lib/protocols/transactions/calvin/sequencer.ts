@@ -1,7 +1,7 @@
 /** Calvin's sequencer, which runs on each node. It batches, logs, and distributes client requests. */
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { isBusy } from "../../consensus/patience.ts";
+import { isBusy } from "../../consensus/retransmission.ts";
 import { serverOf, stepsOf } from "../stores.ts";
 import { schedule } from "./scheduler.ts";
 import {

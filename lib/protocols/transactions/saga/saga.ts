@@ -15,7 +15,7 @@
  */
 import { perOther, shareOf } from "../../../simulation/own-measures.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
-import { isBusy } from "../../consensus/patience.ts";
+import { isBusy } from "../../consensus/retransmission.ts";
 import { waitsSince } from "../../overdue.ts";
 import { act, finish } from "./service.ts";
 import {

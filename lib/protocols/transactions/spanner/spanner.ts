@@ -20,7 +20,7 @@
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import { perOther } from "../../../simulation/own-measures.ts";
 import { erased, type Protocol, type SystemFacts } from "../../../simulation/protocol.ts";
-import { clockMeasures } from "../../../simulation/timed/clock-judge.ts";
+import { clockMeasures } from "../../../simulation/timed/clock-checker.ts";
 import { clockSync } from "../../clocks/clock-sync.ts";
 import { restartsMeasure } from "../../measure-shapes.ts";
 import { overdue } from "../../overdue.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { isBusy } from "../../consensus/patience.ts";
+import { isBusy } from "../../consensus/retransmission.ts";
 import { restartFirst, scheduleRestart } from "../restarts.ts";
 import { adaptiveTimeouts, replyToClient, serverOf, stepsOf } from "../stores.ts";
 import {

@@ -7,9 +7,9 @@
  */
 import type { CountedAt, Counts } from "../../../simulation/own-measures.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { lotsOf } from "../../lots.ts";
 import { waitsSince } from "../../overdue.ts";
 import { Group } from "../../parts/calls.ts";
+import { lotsOf } from "../../shared-random.ts";
 import { begin } from "./coordinator.ts";
 import {
   type Ctx,

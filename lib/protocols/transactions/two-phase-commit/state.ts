@@ -4,12 +4,12 @@ import { IdSet } from "../../../core/id-set.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting, heartbeatIntervalSetting } from "../../consensus/settings.ts";
-import { lotsOf } from "../../lots.ts";
 import type { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
 import type { PartAnswer } from "../../parts/part.ts";
 import type { Holder } from "../../parts/with-parts.ts";
 import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";
+import { lotsOf } from "../../shared-random.ts";
 
 export const parameters = {
   coordinator: {

@@ -1,7 +1,7 @@
 /** Tests retransmission timing: exponential backoff, suspended while the send queue is backed up. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RetransmitTimer } from "./patience.ts";
+import { RetransmitTimer } from "./retransmission.ts";
 
 const IDLE = { backlog: () => 0 };
 

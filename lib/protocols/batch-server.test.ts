@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networks } from "../../core/networks.ts";
-import { workload } from "../../core/workloads.ts";
-import { simulateRun } from "../../simulation/timed/run.ts";
+import { networks } from "../core/networks.ts";
+import { workload } from "../core/workloads.ts";
+import { simulateRun } from "../simulation/timed/run.ts";
 import { batchServer } from "./batch-server.fixture.ts";
 
 const network = networks.lan({ nodes: 1, rtt: 0 });

@@ -6,7 +6,7 @@ import { canonicalJson } from "../../core/system.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
 import type { PointValue } from "../points.ts";
-import { unsafeNotes } from "./fault-words.ts";
+import { unsafeNotes } from "./fault-text.ts";
 import type { StudyResult } from "./result.ts";
 import { notesOf, parameterNames } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
