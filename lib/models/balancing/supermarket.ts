@@ -4,7 +4,7 @@
  *
  * Source: Vvedenskaya, Dobrushin, and Karpelevich, Problems of Information Transmission 32(1), 1996;
  * Mitzenmacher, "The power of two choices in randomized load balancing", IEEE TPDS 12(10), 2001, §3, table 1.
- * The correction for n servers follows Gast and Van Houdt 2017 (see `supermarket-law.ts`).
+ * The correction for n servers follows Gast and Van Houdt 2017 (see `supermarket-distribution.ts`).
  */
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, SERVICE_TIME, UTILISATION } from "../queueing/queue-symbols.ts";

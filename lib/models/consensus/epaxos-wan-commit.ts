@@ -2,7 +2,7 @@
  * Commit latency of EPaxos across regions, with interfering commands.
  *
  * See Moraru, Andersen, and Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4.3.
- * The calculation is in `epaxos-pair.ts` and `epaxos-wan-law.ts`.
+ * The calculation is in `epaxos-pair.ts` and `epaxos-wan-distribution.ts`.
  */
 import { DomainError } from "../../core/errors.ts";
 import { allFeaturesBut } from "../../core/features.ts";
@@ -158,7 +158,7 @@ export const epaxosWanCommit = defineModel({
       arguments: ["delays", "places", "rate", "keys", "one", "one", "choice"],
       result: "latencies",
       meaning:
-        "latency distribution: a fast-quorum round, a majority round after a conflict, and the wait for dependencies (epaxos-wan-law.ts)",
+        "latency distribution: a fast-quorum round, a majority round after a conflict, and the wait for dependencies (epaxos-wan-distribution.ts)",
       compute: latenciesOf,
     },
     mean: {

@@ -2,7 +2,7 @@
  * Commit latency of Mencius across regions, with several servers proposing concurrently.
  *
  * See "delayed commit" in Mao, Junqueira, and Marzullo, "Mencius: Building Efficient Replicated State
- * Machines for WANs", OSDI 2008, §4. The calculation is in `mencius-wan-law.ts`.
+ * Machines for WANs", OSDI 2008, §4. The calculation is in `mencius-wan-distribution.ts`.
  */
 import { allFeaturesBut } from "../../core/features.ts";
 import { majority } from "../../core/system.ts";
@@ -123,7 +123,7 @@ export const menciusWanCommit = defineModel({
       arguments: ["delays", "places", "rate", "one", "time"],
       result: "law",
       meaning:
-        "latency distribution: the wait for a majority, for every server's skips, and for concurrent proposals in earlier slots (mencius-wan-law.ts)",
+        "latency distribution: the wait for a majority, for every server's skips, and for concurrent proposals in earlier slots (mencius-wan-distribution.ts)",
       compute: lawOf,
     },
     mean: {

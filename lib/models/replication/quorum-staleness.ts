@@ -1,4 +1,4 @@
-/** Latency and staleness of a quorum store, given its message delay distributions. See `staleness-law.ts`. */
+/** Latency and staleness of a quorum store, given its message delay distributions. See `staleness-distribution.ts`. */
 import { type Distribution, type DistributionInput, distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import { allFeaturesBut } from "../../core/features.ts";
@@ -23,7 +23,7 @@ const law = (tex: string, compute: (of: StalenessLaw, value: number) => number, 
   tex,
   arguments: ["law", result === "one" ? "time" : "one"],
   result,
-  meaning: "computed by quadrature on the exact distribution (staleness-law.ts)",
+  meaning: "computed by quadrature on the exact distribution (staleness-distribution.ts)",
   compute,
 });
 

@@ -1,5 +1,5 @@
 /**
- * Load balance of consistent hashing with k virtual nodes per node. See `key-share-law.ts` for the
+ * Load balance of consistent hashing with k virtual nodes per node. See `key-share-distribution.ts` for the
  * distributions.
  *
  * The relative standard deviation of a node's load, √((n − 1)/(kn + 1)), is the standard error in Lamping and

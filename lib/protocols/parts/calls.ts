@@ -2,7 +2,7 @@
  * Requests to other nodes, with retries and leader discovery.
  *
  * A request goes to a group in which one member, the leader, replies. The caller follows redirects. After a
- * timeout, it tries the next member, with exponential backoff (see `consensus/patience.ts`).
+ * timeout, it tries the next member, with exponential backoff (see `consensus/retransmission.ts`).
  */
 import type { Context, MessageShape, NodeId } from "../../simulation/protocol.ts";
 import { isBusy, isDue } from "../consensus/retransmission.ts";

@@ -3,7 +3,7 @@
  * TCP (Mao, Junqueira & Marzullo, OSDI 2008, §2).
  *
  * A message is resent only when it is certainly lost or long overdue. Values can be large, so resending one
- * that is merely delayed would add to the congestion (see `patience.ts`).
+ * that is merely delayed would add to the congestion (see `retransmission.ts`).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { revoke } from "./revocation.ts";
