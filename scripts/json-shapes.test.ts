@@ -93,7 +93,7 @@ test("day prints JSON and text, and rejects invalid settings", async () => {
   const [code, text] = await told(...words);
   assert.equal(code, 0);
   assert.match(text, /^balancer: 2,000,000 requests in 24 h\n\d+ of 720 pieces of 2 min simulated in 6 runs/);
-  assert.match(text, /\nhighest load +7\.\d %/);
+  assert.match(text, /\nhighest load +7\.\d%/);
   assert.deepEqual(await told("balancer"), [
     2,
     "protolab: day: schedule is missing: the load of the day, such as schedule=load_llm_day#chat\n",

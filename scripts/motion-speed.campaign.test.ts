@@ -21,7 +21,7 @@ const MEASURE = `(async () => {
     const arrived = sent + flight;
     const receiver = (i * 7 + 1 + (i % 49)) % nodes;
     const handled = arrived + (i % 5 === 0 ? flight / 10 : 0);
-    return { from: (i * 7) % nodes, to: receiver, kind: "kind " + (i % 6), bytes: 1, sent, left: sent, arrived, handled };
+    return { from: (i * 7)% nodes, to: receiver, kind: "kind " + (i % 6), bytes: 1, sent, left: sent, arrived, handled };
   });
   const spans = Array.from({ length: 5000 }, (_, i) => ({ process: i % nodes, kind: i % 50 === 0 ? "leads" : "writes", from: i / 1000, to: i / 1000 + 1, label: "" }));
   const processes = Array.from({ length: nodes }, (_, i) => "node " + i);

@@ -249,13 +249,13 @@ test("parts that exceed the array size limit are split across several job arrays
     );
   let slurm = playSlurm({});
   assert.deepEqual(await submit("1000", 1000), [{ id: "41", offset: 0 }]);
-  assert.deepEqual(arrays(slurm.lines("calls")), ["--array=1-1000 %a.log slurm.sh"]);
+  assert.deepEqual(arrays(slurm.lines("calls")), ["--array=1-1000%a.log slurm.sh"]);
 
   slurm = playSlurm({ listed: { 41: [["1|RUNNING|None"]], 1040: [["2|PENDING|Resources"]] } });
   const jobs = await submit("2001", 2001, { atOnce: 5 });
   assert.deepEqual(jobs, recordedJobs(at("2001")));
   assert.deepEqual(arrays(slurm.lines("calls").slice(1)), [
-    "--array=1-999%5 %a.log slurm.sh",
+    "--array=1-999%5%a.log slurm.sh",
     "--array=0-999%5 1%3a.log --dependency=afterany:41 slurm-1000.sh",
     "--array=0-1%5 2%3a.log --dependency=afterany:1040 slurm-2000.sh",
   ]);

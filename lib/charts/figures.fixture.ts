@@ -153,7 +153,7 @@ export function mapFigure(scale: "linear" | "log" = "log"): Chart {
   const bandwidths = [10e6, 30e6, 100e6, 300e6, 1e9, 3e9, 10e9];
   return heatmapFigure({
     title: '"Round trip + fsync" holds only where the payload is small for the link',
-    subtitle: "3 nodes, 20 requests per second; error of the formula against simulation, tolerance 5 %",
+    subtitle: "3 nodes, 20 requests per second; error of the formula against simulation, tolerance 5%",
     note: NOTE,
     x: { name: "egress bandwidth", dimension: "bandwidth", scale: "log" },
     y: { name: "payload", dimension: "size", scale: "log" },
@@ -240,7 +240,7 @@ export function agreementFigure(view: "scatter" | "error", extra: { warning?: st
     }),
   );
   return comparisonFigure({
-    title: "The model is within 5 % up to a utilisation of 0.8 and too low beyond",
+    title: "The model is within 5% up to a utilisation of 0.8 and too low beyond",
     note: NOTE,
     quantity: { name: "commit latency", dimension: "time", scale: "log" },
     points,

@@ -54,7 +54,7 @@ test("arranges cells in rows of y regardless of input order, with labels and bou
   ]);
   assert.deepEqual(map.x, [2, 4, 6]);
   const texts = traces.find((trace) => trace.mode === "text");
-  assert.deepEqual(texts?.text, ["−10 %", "+20 %", "unstable", "+50 %"]);
+  assert.deepEqual(texts?.text, ["−10%", "+20%", "unstable", "+50%"]);
 });
 
 test("linear and log error scales are symmetric around zero error", () => {
@@ -82,12 +82,12 @@ test("linear and log error scales are symmetric around zero error", () => {
 
 test("formats relative errors as percentages or factors", () => {
   assert.deepEqual([0.042, -0.37, 11, 0.0001, -0.999, 1.5].map(errorText), [
-    "+4.2 %",
-    "−37 %",
+    "+4.2%",
+    "−37%",
     "×12",
-    "0.0 %",
-    "−100 %",
-    "+150 %",
+    "0.0%",
+    "−100%",
+    "+150%",
   ]);
 });
 

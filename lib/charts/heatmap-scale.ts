@@ -36,13 +36,13 @@ export function colourScale(where: string, value: HeatmapValue, values: readonly
   };
 }
 
-/** Formats a relative error, such as `+4.2 %`, `−37 %`, or `×12`. */
+/** Formats a relative error, such as `+4.2%`, `−37%`, or `×12`. */
 export function errorText(error: number): string {
   if (error >= 9.95) return `×${tickText(Number((1 + error).toPrecision(2)))}`;
   const percent = Math.abs(error) * 100;
   const digits = percent < 9.95 ? percent.toFixed(1) : percent.toFixed(0);
   const sign = Number(digits) === 0 ? "" : error < 0 ? "−" : "+";
-  return `${sign}${digits} %`;
+  return `${sign}${digits}%`;
 }
 
 /** Minimum half-range of an error scale, so that small errors stay pale. */

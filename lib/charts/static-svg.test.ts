@@ -92,7 +92,7 @@ test("a heatmap has a label for each cell", () => {
   const values = (mapFigure().data[0] as unknown as { z: (number | null)[][] }).z
     .flat()
     .filter((z) => z !== null).length;
-  assert.equal(svg.match(/"middle">[+−]?[\d.]+ %<\/text>/g)?.length, values);
+  assert.equal(svg.match(/"middle">[+−]?[\d.]+%<\/text>/g)?.length, values);
   assert.equal(svg.match(/>unstable<\/text>/g)?.length, 42 - values);
 });
 

@@ -23,7 +23,7 @@ test("readParameters fills in defaults and parses strings with units", () => {
   const text = readParameters(
     "demo",
     table,
-    { rate: "5 1/s", nodes: "7", fast: "true", mode: "closed", share: "20 %" },
+    { rate: "5 1/s", nodes: "7", fast: "true", mode: "closed", share: "20%" },
     { text: true },
   );
   assert.deepEqual([text.rate, text.nodes, text.fast, text.mode, text.share], [5, 7, true, "closed", 0.2]);

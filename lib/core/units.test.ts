@@ -50,7 +50,7 @@ test("strings with units parse to SI numbers", () => {
     ["20 kop/s", "rate", 20_000],
     ["1e3 1/s", "rate", 1000],
     ["2 ns/B", "timePerByte", 2e-9],
-    ["25 %", "one", 0.25],
+    ["25%", "one", 0.25],
     ["-3", "one", -3],
   ];
   for (const [text, dimension, value] of cases) {

@@ -15,7 +15,7 @@ import {
 } from "../protocols/builders.ts";
 
 /** Approximate event frequencies: 1 in 20,000, 1,000, 100, and 2. */
-export const LEVELS = ["0.005 %", "0.1 %", "1 %", "50 %"] as const;
+export const LEVELS = ["0.005%", "0.1%", "1%", "50%"] as const;
 
 /** One metric at one event frequency. */
 export interface CountedCase {

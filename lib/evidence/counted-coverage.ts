@@ -32,10 +32,10 @@ export interface CountedCoverageOptions extends SeedOptions {
 const RUNS = 20;
 /** Operations per run at each level. Rare events need longer runs to occur at all. */
 const OPERATIONS: Readonly<Record<(typeof LEVELS)[number], number>> = {
-  "0.005 %": 1250,
-  "0.1 %": 500,
-  "1 %": 250,
-  "50 %": 250,
+  "0.005%": 1250,
+  "0.1%": 500,
+  "1%": 250,
+  "50%": 250,
 };
 const WARM_UP = 20;
 

@@ -30,7 +30,7 @@ function domainCode(name: string, p: NumberInput): string {
     p.above === undefined ? "" : `${name} > ${p.above}`,
     p.max === undefined ? "" : `${name} <= ${p.max}`,
     p.below === undefined ? "" : `${name} < ${p.below}`,
-    p.integer ? `${name} % 1 === 0` : "",
+    p.integer ? `${name}% 1 === 0` : "",
   ];
   return tests.filter((test) => test !== "").join(" && ");
 }

@@ -15,17 +15,17 @@ test("merges consecutive messages of one stream into one output", () => {
   for (const [name, text] of [
     ["stdout", "a\nb"],
     ["stdout", "c\n\n"],
-    ["stderr", "x\r50 %\r"],
+    ["stderr", "x\r50%\r"],
     ["stdout", "\n"],
   ])
     send(collector, "r", "stream", { name, text });
   send(collector, "another request", "stream", { name: "stdout", text: "not of this cell" });
   assert.deepEqual(cell.outputs, [
     { output_type: "stream", name: "stdout", text: "a\nbc\n\n" },
-    { output_type: "stream", name: "stderr", text: "x\r50 %\r" },
+    { output_type: "stream", name: "stderr", text: "x\r50%\r" },
     { output_type: "stream", name: "stdout", text: "\n" },
   ]);
-  assert.deepEqual(told, ["b", "c", "50 %"], "the last non-blank line of each message");
+  assert.deepEqual(told, ["b", "c", "50%"], "the last non-blank line of each message");
 });
 
 test("updates a display in every cell that shows it, and supports deferred clearing", () => {

@@ -294,7 +294,7 @@ test("a run with other parameters warns that the text was written for the defaul
       text("## Parameters\n\nTry 40000."),
       code("let nodes = 5;\nlet after = ms(10);\nlet reportFolder = 'r';", [], ["parameters"]),
       text("The verdict says whether they agree."),
-      text("Here the formula is within 1.5 %."),
+      text("Here the formula is within 1.5%."),
       text("## Sources\n\nA. Author: *Title*. JACM 27(2), 1998."),
     ],
   };
@@ -325,7 +325,7 @@ test("marks stale outputs and adds a notice at the top of the page", () => {
 
 test("shows text as a terminal would, and reports errors at the top of the page", () => {
   const outputs: Output[] = [
-    { output_type: "stream", name: "stdout", text: "10 %\r50 %\r100 %\r\n\u001b[31mred\u001b[0m <x>\n\n" },
+    { output_type: "stream", name: "stdout", text: "10%\r50%\r100%\r\n\u001b[31mred\u001b[0m <x>\n\n" },
     { output_type: "stream", name: "stderr", text: ["w\n"] },
     { output_type: "stream", name: "stdout", text: " \n" },
     {
@@ -338,7 +338,7 @@ test("shows text as a terminal would, and reports errors at the top of the page"
   const html = main(report([text("# T"), code("", outputs)]));
   assert.match(
     html,
-    /<pre class="stdout">100 %\nred &lt;x&gt;<\/pre>\n<pre class="stderr">w<\/pre>\n<pre class="error">RangeError: n &lt; 1\n {4}at f<\/pre>/,
+    /<pre class="stdout">100%\nred &lt;x&gt;<\/pre>\n<pre class="stderr">w<\/pre>\n<pre class="error">RangeError: n &lt; 1\n {4}at f<\/pre>/,
   );
   assert.match(
     html,

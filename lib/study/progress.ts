@@ -23,7 +23,7 @@ function duration(seconds: number): string {
 
 /**
  * Formats a report, such as `study: 12 of 36 points, 410,000 operations/s, 9 s left; {"rate":100}: commit
- * latency ± 7.1 %`.
+ * latency ± 7.1%`.
  */
 export function progressText(report: ProgressReport, name: string): string {
   const { points, rate, secondsLeft, current } = report;
@@ -31,7 +31,7 @@ export function progressText(report: ProgressReport, name: string): string {
   const at =
     current === null
       ? ""
-      : `; ${current.point}: ${current.measure} ± ${Number((100 * current.precision).toPrecision(2))} %`;
+      : `; ${current.point}: ${current.measure} ± ${Number((100 * current.precision).toPrecision(2))}%`;
   const perSecond = Math.round(rate).toLocaleString("en-US");
   return `${name}: ${points.done} of ${points.total} points, ${perSecond} operations/s${left}${at}`;
 }

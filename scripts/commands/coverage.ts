@@ -89,7 +89,7 @@ async function eventCoverage(options: Omit<CoverageOptions, "loads">): Promise<M
   return rows.length === 0 ? null : { lines: eventLines(rows), csv: countedCoverageTable(rows) };
 }
 
-const percent = (share: number): string => `${significant(100 * share, 3)} %`;
+const percent = (share: number): string => `${significant(100 * share, 3)}%`;
 
 const latencyLines = (rows: readonly Coverage[]): string[] => [
   "Coverage of 95% confidence intervals for M/M/1 response time, with default study settings",

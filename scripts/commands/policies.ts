@@ -126,8 +126,8 @@ function theoryCells({ theory, simulated, tolerance }: GridRow): string[] {
   if (theory.kind === "orders") return ["", "", "", ""];
   if (theory.kind === "bounds")
     return [`${significant(theory.low, 5)} to ${significant(theory.high, 5)}`, theory.what, "none", ""];
-  const error = `${(100 * (simulated.mean / theory.time - 1)).toFixed(1)} %`;
-  return [significant(theory.time, 5), theory.what, `${100 * tolerance} %`, error];
+  const error = `${(100 * (simulated.mean / theory.time - 1)).toFixed(1)}%`;
+  return [significant(theory.time, 5), theory.what, `${100 * tolerance}%`, error];
 }
 
 function summary(rows: readonly GridRow[], orders: readonly OrderRow[]): string[] {

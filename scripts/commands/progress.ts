@@ -66,5 +66,5 @@ function loggedProgress(terminal: Terminal): Progress {
 }
 
 function percent(fraction: number): string {
-  return `${String(Math.floor(100 * Math.min(1, Math.max(0, fraction)) + 1e-9)).padStart(3)} %`;
+  return `${String(Math.floor(100 * Math.min(1, Math.max(0, fraction)) + 1e-9)).padStart(3)}%`;
 }

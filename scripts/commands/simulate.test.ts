@@ -22,7 +22,7 @@ test("a missed precision target is reported in text and JSON, and a met one only
   const missed = await simulated("rate=0.5 1/s", "precision=0.001", "operations=400", "warmUp=100");
   assert.match(
     missed.text,
-    /^precision not reached: the mean [a-z ]+ may be off by [1-9](\.\d)? %, and the target is 0\.1 %; increase operations$/m,
+    /^precision not reached: the mean [a-z ]+ may be off by [1-9](\.\d)?%, and the target is 0\.1%; increase operations$/m,
   );
   assert.equal(missed.reached, false);
   const reached = await simulated("rate=0.1 1/s", "precision=0.1", "operations=400");
@@ -57,15 +57,15 @@ test("an upper bound is printed when no stale reads, reordered commits, or anoma
     assert.equal(await runCli(["simulate", ...words, ...load], said), 0, said.written.err);
     return said.written.out;
   };
-  assert.match(await shown("commit-wait"), /^out-of-order commits +none seen; at most 0\.\d+ % +5$/m);
+  assert.match(await shown("commit-wait"), /^out-of-order commits +none seen; at most 0\.\d+% +5$/m);
   const store = await shown("quorum-store", "readShare=0.5");
-  assert.match(store, /^stale reads +none seen; at most 0\.\d+ % +5$/m);
+  assert.match(store, /^stale reads +none seen; at most 0\.\d+% +5$/m);
   assert.doesNotMatch(store, /disk utili[sz]ation/, "there is no disk");
   // This relies on the protocol's default workload. With a single key on the clients' node, no messages would
   // be sent.
   assert.match(
     await shown("transaction-store"),
-    /^transactions with an anomaly +none seen; at most 0\.\d+ % +5$/m,
+    /^transactions with an anomaly +none seen; at most 0\.\d+% +5$/m,
   );
 });
 

@@ -118,11 +118,11 @@ test("a percentile target tolerates timeouts beyond that percentile", async () =
 thorough("a target on lost requests permits losses up to that target", async () => {
   const timeouts = `${MM1} | rate=500/s | timeout=60ms | --find servers=1:40`;
   assert.deepEqual((await size(`${timeouts} | --meet clientLatency.p90 <= 50 ms`)).answer, { servers: 10 });
-  assert.deepEqual((await size(`${timeouts} | --meet unansweredShare <= 10 %`)).answer, { servers: 9 });
+  assert.deepEqual((await size(`${timeouts} | --meet unansweredShare <= 10%`)).answer, { servers: 9 });
   // M/M/1/5 rejects 27.1% with 8 servers and 21.3% with 9.
   const bounded = `${MM1} | queueLimit=5 | rate=1000/s | --find servers=1:40`;
-  assert.deepEqual((await size(`${bounded} | --meet refusedShare <= 25 %`)).answer, { servers: 9 });
-  const both = await size(`${bounded} | --meet refusedShare <= 25 % | --meet clientLatency.p99 <= 1 s`);
+  assert.deepEqual((await size(`${bounded} | --meet refusedShare <= 25%`)).answer, { servers: 9 });
+  const both = await size(`${bounded} | --meet refusedShare <= 25% | --meet clientLatency.p99 <= 1 s`);
   assert.deepEqual(both.answer, { servers: 9 });
 });
 

@@ -63,7 +63,7 @@ test("difference, sensitivity, and check accept a product", async () => {
   const quick = ["seed=1", "operations=300", "precision=0.5", "--workers", "1", "--quiet"];
   const slower = await run("difference", "etcd", "--design", "nodes=3", "--design", "nodes=9", ...quick);
   assert.match(slower.out, /^nodes=9 is .* slower than nodes=3/);
-  const varied = await run("sensitivity", "etcd", "--vary", "rtt=±20 %", "--no-simulate", ...quick);
+  const varied = await run("sensitivity", "etcd", "--vary", "rtt=±20%", "--no-simulate", ...quick);
   assert.match(varied.out, /rtt/, varied.err);
   const checked = await run(
     "check",

@@ -36,12 +36,7 @@ export async function serveCommands(paths: readonly string[]): Promise<number> {
       if (!text.startsWith(CLEAR_LINE)) recording.err(text);
       // `size` does not know its total and always reports 0%.
       else if (text !== CLEAR_LINE)
-        port.postMessage(
-          text
-            .slice(CLEAR_LINE.length)
-            .replace(/^ *0 %/, "")
-            .trim(),
-        );
+        port.postMessage(text.slice(CLEAR_LINE.length).replace(/^ *0%/, "").trim());
     };
     const code = await withOnlyFiles(paths, () => runCli(words, { ...recording, interactive: true, err }));
     port.postMessage({ code, ...recording.written } satisfies ThreadMessage);

@@ -25,7 +25,7 @@ export const rateText = (rate: number): string => `${rate.toLocaleString("en")} 
 
 function percent(fraction: number): string {
   const rounded = Math.round(1000 * fraction) / 10;
-  return `${rounded > 0 ? "+" : ""}${rounded === 0 ? "0" : rounded.toFixed(1)} %`;
+  return `${rounded > 0 ? "+" : ""}${rounded === 0 ? "0" : rounded.toFixed(1)}%`;
 }
 
 /**

@@ -255,7 +255,7 @@ test("retryAmplification: reduces to M/M/1 without retries, respects the budget,
   near(none.timeoutProbability, Math.exp(-1), 1e-12);
   near(none.success, 1 - Math.exp(-1), 1e-12);
   assert.equal(none.utilisation, 0.8);
-  // The Site Reliability Engineering book, ch. 21: with a budget of 10 % "the load grows to just 1.1x".
+  // The Site Reliability Engineering book, ch. 21: with a budget of 10% "the load grows to just 1.1x".
   const limited = retryAmplification({ ...given, budget: 0.1 });
   near(limited.amplification, 1.1, 1e-12);
   assert.equal(retryAmplification.evaluate(given).stable, false);

@@ -27,7 +27,7 @@ const runOf = (system: System, rate: number, operations = 400) =>
   });
 
 function near(found: number, right: number, within: number): void {
-  assert.ok(Math.abs(found / right - 1) <= within, `${found}, expected ${right} within ${100 * within} %`);
+  assert.ok(Math.abs(found / right - 1) <= within, `${found}, expected ${right} within ${100 * within}%`);
 }
 
 const NAMES = { pbft: ["batchTime", "signaturesPerBatch"], others: ["blockTime", "signaturesPerBlock"] };

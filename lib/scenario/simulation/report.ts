@@ -157,9 +157,9 @@ function precisionLines(outcome: SimulateOutcome): string[] {
     ];
   // Precision is relative to the true mean, which may be a half-width below the estimate.
   const off =
-    halfWidth < mean / 2 ? `${significant((100 * halfWidth) / (mean - halfWidth), 2)} %` : "100 % or more";
+    halfWidth < mean / 2 ? `${significant((100 * halfWidth) / (mean - halfWidth), 2)}%` : "100% or more";
   return [
-    `precision not reached: the mean ${asked.title} may be off by ${off}, and the target is ${significant(100 * precision, 3)} %; ${operations === 0 ? "increase runs" : "increase operations"}`,
+    `precision not reached: the mean ${asked.title} may be off by ${off}, and the target is ${significant(100 * precision, 3)}%; ${operations === 0 ? "increase runs" : "increase operations"}`,
   ];
 }
 
@@ -223,7 +223,7 @@ function bottleneckLines({ bottleneck }: SimulateOutcome): string[] {
 const MAX_NODES_LISTED = 16;
 
 function utilizationLines({ utilisation }: SimulateOutcome["first"]): string[] {
-  const percent = (share: number): string => `${significant(100 * share, 3)} %`;
+  const percent = (share: number): string => `${significant(100 * share, 3)}%`;
   const describe = (shares: readonly number[]): string => {
     if (shares.length <= MAX_NODES_LISTED) return shares.map(percent).join("  ");
     const busiest = shares.reduce((most, share, node) => (share > shares[most] ? node : most), 0);

@@ -189,6 +189,6 @@ test("progress reports count all points and estimate the remaining time", async 
   );
   assert.equal(
     text,
-    'load: 1 of 4 points, 123,457 operations/s, 30 s left; {"rate":100}: commit latency ± 7.1 %',
+    'load: 1 of 4 points, 123,457 operations/s, 30 s left; {"rate":100}: commit latency ± 7.1%',
   );
 });

@@ -40,12 +40,12 @@ function partLines(parts: readonly DayPartAnswer[]): string[] {
   );
   const rows = parts.map((part) => [
     part.name,
-    `${significant(100 * part.share, 2)} %`,
+    `${significant(100 * part.share, 2)}%`,
     `${part.simulated} of ${part.pieces}`,
     significant(part.rate, 4),
     boundedText(part.clientLatency, latency),
     Number.isNaN(part.p99) ? "" : significant(part.p99 / latency.factor, 3),
-    part.lostShare > 0 ? `${significant(100 * part.lostShare, 2)} %` : "none",
+    part.lostShare > 0 ? `${significant(100 * part.lostShare, 2)}%` : "none",
     clockText(part.busiestAt),
   ]);
   const latencies = [headed("mean", latency), headed("p99", latency)];

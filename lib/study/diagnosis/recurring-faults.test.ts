@@ -48,7 +48,7 @@ test("sizing is uncertain if its runs are too short to contain a random crash", 
   const answer = await study({
     system: ({ servers }) => balancer({ network: lan(servers + 1), serviceTime: "2 ms", faults }),
     workload: workload.poisson(300, { timeout: 1 }),
-  }).smallest({ servers: [1, 2] }, { ...QUIET, meet: ["unansweredShare <= 0.1 %"] });
+  }).smallest({ servers: [1, 2] }, { ...QUIET, meet: ["unansweredShare <= 0.1%"] });
   assert.ok(answer.confidence <= 0.5);
   assert.match(String(answer), /too short, so the verdict is uncertain/);
 });

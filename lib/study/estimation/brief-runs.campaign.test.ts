@@ -27,7 +27,7 @@ async function assertCovers(system: SystemSpec, rate: number, truth: number): Pr
     if (operations < 5000) short++;
   }
   const share = covered / SEEDS;
-  assert.ok(share >= 0.92 && share <= 0.98, `${100 * share} % cover ${truth}, ${short} of them short`);
+  assert.ok(share >= 0.92 && share <= 0.98, `${100 * share}% cover ${truth}, ${short} of them short`);
 }
 
 for (const load of [0.1, 0.2, 0.3, 0.5])

@@ -40,7 +40,7 @@ async function intervalsOf(system: SystemSpec, rate: number, operations: number)
 
 function assertCovers(intervals: readonly Interval[], truth: number): void {
   const covered = intervals.filter(({ low, high }) => low <= truth && truth <= high).length / SEEDS;
-  assert.ok(covered >= 0.92 && covered <= 0.98, `${100 * covered} % cover ${truth}`);
+  assert.ok(covered >= 0.92 && covered <= 0.98, `${100 * covered}% cover ${truth}`);
 }
 
 for (const load of [0.9, 0.95])

@@ -121,7 +121,7 @@ test("if some runs never recover, their fraction is reported instead of a mean",
   assert.ok(replications === 200 && never !== null && never.low < 0.25 && 0.25 < never.high);
   assert.ok(never.high - never.low < 0.13);
   const table = String(result.table());
-  assert.match(table, /never in \d+ % of runs \(\d+ to \d+ %\)/);
+  assert.match(table, /never in \d+% of runs \(\d+ to \d+%\)/);
   assert.match(
     table,
     /everybody knew: some runs ended before this event \(right-censored\), so the fraction of such runs is shown/,

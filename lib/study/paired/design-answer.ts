@@ -152,7 +152,7 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
         own === undefined ? state : text(own),
         ...(isLossy ? [percent(lost)] : []),
         difference === null ? "" : text(difference),
-        difference === null || !base ? "" : `${digits((100 * difference.mean) / base, 3)} %`,
+        difference === null || !base ? "" : `${digits((100 * difference.mean) / base, 3)}%`,
       ];
     });
     const columns = [

@@ -31,7 +31,7 @@ function numberText(interval: Interval, dimension: Dimension, isShare: boolean):
   const size = Number(interval.mean.toPrecision(6));
   const unit = isShare ? { unit: "%", factor: 0.01 } : columnUnit(dimension, [size]);
   const text = intervalText(interval, unit, isShare);
-  // A bound such as `at most 0.03 %` already ends with its unit.
+  // A bound such as `at most 0.03%` already ends with its unit.
   const whole = unit.unit === "" || text.endsWith(unit.unit) ? text : `${text}\u00a0${unit.unit}`;
   return latexText(whole.replaceAll(" ± ", "\u00a0±\u00a0"));
 }

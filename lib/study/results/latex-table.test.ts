@@ -5,7 +5,7 @@ import katex from "katex";
 import { latexText } from "./latex-table.ts";
 import { TextTable } from "./result-table.ts";
 
-const HARD = "50 % of a_b & #1 ~ x^2 \\ {$} <1 µs, m², ≤ 3 ± 0.5, −4 “q” λ·τ";
+const HARD = "50% of a_b & #1 ~ x^2 \\ {$} <1 µs, m², ≤ 3 ± 0.5, −4 “q” λ·τ";
 
 /** Returns the characters that KaTeX renders for a formula. */
 function shown(formula: string): string {
@@ -39,7 +39,7 @@ test("special characters survive escaping", () => {
 });
 
 test("negative numbers get a minus sign, while ranges and names keep their hyphens", () => {
-  assert.equal(latexText("-3.2 %"), "$-$3.2 \\%");
+  assert.equal(latexText("-3.2%"), "$-$3.2 \\%");
   assert.equal(latexText("multi-paxos 1-2 (-1)"), "multi-paxos 1-2 ($-$1)");
 });
 

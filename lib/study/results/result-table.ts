@@ -191,8 +191,8 @@ const MAX_ASYMMETRY = 0.1;
  *
  * - `12.34 ± 0.56` if the interval is roughly symmetric.
  * - `2.4 (0.4 to 8.4)` if it is not.
- * - `none seen; at most 0.03 %` if no event was observed.
- * - `all; at least 99.97 %` if the event occurred in every trial.
+ * - `none seen; at most 0.03%` if no event was observed.
+ * - `all; at least 99.97%` if the event occurred in every trial.
  *
  * @param isShare whether the estimate is a fraction of trials, whose one-sided bounds are shown as
  *   percentages
@@ -203,11 +203,11 @@ export function intervalText(
   isShare = false,
 ): string {
   if (mean === 0 && low === 0 && high > 0) {
-    const bound = isShare ? `${roundedUp(100 * high)} %` : `${roundedUp(high / unit.factor)} ${unit.unit}`;
+    const bound = isShare ? `${roundedUp(100 * high)}%` : `${roundedUp(high / unit.factor)} ${unit.unit}`;
     return `none seen; at most ${bound.trimEnd()}`;
   }
   if (isShare && mean === 1 && high === 1 && low < 1)
-    return `all; at least ${digits(100 - Number(roundedUp(100 * (1 - low))), 12)} %`;
+    return `all; at least ${digits(100 - Number(roundedUp(100 * (1 - low))), 12)}%`;
   if (Math.abs(low + high - 2 * mean) <= 2 * MAX_ASYMMETRY * halfWidth)
     return plusMinus(mean, halfWidth, unit);
   const [value, from, to] = [mean, low, high].map((end) => digits(end / unit.factor, 3));
@@ -221,10 +221,10 @@ function roundedUp(value: number): string {
 }
 
 /**
- * Formats a fraction as a signed percentage, such as `+1.2 %`. Shows three significant digits but at most two
+ * Formats a fraction as a signed percentage, such as `+1.2%`. Shows three significant digits but at most two
  * decimals, because simulations are no more precise than that.
  */
 export function signedPercent(share: number): string {
   const value = Math.round(100 * Number((100 * share).toPrecision(3))) / 100;
-  return `${value > 0 ? "+" : ""}${Math.abs(value) >= 1000 ? value.toExponential(1) : value} %`;
+  return `${value > 0 ? "+" : ""}${Math.abs(value) >= 1000 ? value.toExponential(1) : value}%`;
 }

@@ -148,7 +148,7 @@ function missingEstimateText({ state, measures }: StudyRow, { measure }: Measure
   const never = readMomentName(measure) === undefined ? null : measures[neverName(measure)];
   if (never == null || never.mean === 0) return hasMeans(state) ? EMPTY : state;
   const [mean, low, high] = [never.mean, never.low, never.high].map((share) => digits(100 * share, 2));
-  return `never in ${mean} % of runs (${low} to ${high} %)`;
+  return `never in ${mean}% of runs (${low} to ${high}%)`;
 }
 
 /**

@@ -1,11 +1,11 @@
-/** Parses the ranges of uncertain parameters, such as `[800, 1200]` or `"±20 %"`. */
+/** Parses the ranges of uncertain parameters, such as `[800, 1200]` or `"±20%"`. */
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import type { PointShape, PointValue } from "../points.ts";
 
 /**
  * The range of an uncertain parameter. Give either both ends, as in `[800, 1200]` or `["8 ms", "12 ms"]`, or
- * a distance from the base value, as in `"±20 %"` or `"±2 ms"`.
+ * a distance from the base value, as in `"±20%"` or `"±2 ms"`.
  */
 export type UncertainRange = string | readonly [from: number | string, to: number | string];
 
@@ -33,7 +33,7 @@ const PERCENT = /^(\d+(?:\.\d+)?|\.\d+)\s*%$/;
 
 /**
  * Parses the ranges and determines the base point.
- * @param at base values. Relative ranges such as `"±20 %"` refer to them, and parameters without a range keep
+ * @param at base values. Relative ranges such as `"±20%"` refer to them, and parameters without a range keep
  *   them.
  * @param unitOf returns the dimension that a parameter's name implies
  */
@@ -78,7 +78,7 @@ function endsOf(
   const of = `${where}: ${name}`;
   if (typeof range === "string") return around(of, name, range, value, dimension);
   if (!Array.isArray(range) || range.length !== 2)
-    throw new UsageError(`${of} must be a range such as [800, 1200] or "±20 %", got ${show(range)}`);
+    throw new UsageError(`${of} must be a range such as [800, 1200] or "±20%", got ${show(range)}`);
   const [from, to] = range.map((end) => quantityOf(of, end, dimension));
   if (typeof from !== "number" || typeof to !== "number")
     throw new UsageError(
@@ -101,7 +101,7 @@ function around(
 ): { readonly from: number; readonly to: number } {
   const distance = AROUND.exec(text)?.[1];
   if (distance === undefined)
-    throw new UsageError(`${of} must be a range such as [800, 1200] or "±20 %", got ${show(text)}`);
+    throw new UsageError(`${of} must be a range such as [800, 1200] or "±20%", got ${show(text)}`);
   if (typeof value === "string")
     throw new DomainError(`${of} must have a number as its base value (option at), got ${show(value)}`);
   if (typeof value !== "number")

@@ -30,7 +30,7 @@ test("simulated and modeled swings match the M/M/1 formula", async () => {
     serviceTime: time(50, 0.011) - time(50, 0.009),
     rate: time(55, 0.01) - time(45, 0.01),
   };
-  const ranges = { rate: "±10 %", serviceTime: ["9 ms", "11 ms"] } as const;
+  const ranges = { rate: "±10%", serviceTime: ["9 ms", "11 ms"] } as const;
   for (const simulate of [true, false]) {
     const found = await queue.sensitivity(ranges, { ...QUIET, at: AT, simulate });
     assert.deepEqual(
@@ -53,7 +53,7 @@ test("the swing is positive even if the metric falls as the parameter grows", as
   const truth = 1 / 0.009 - 1 / 0.011;
   const busy = study({ system: ({ serviceTime }) => queueOf(serviceTime), workload: workload.closed(1) });
   const found = await busy.sensitivity(
-    { serviceTime: "±10 %" },
+    { serviceTime: "±10%" },
     { ...QUIET, at: { serviceTime: 0.01 }, measure: "throughput" },
   );
   const { swing } = found.effects[0];
@@ -62,7 +62,7 @@ test("the swing is positive even if the metric falls as the parameter grows", as
 });
 
 test("for small ranges the swing is the derivative times the range", async () => {
-  const found = await queue.sensitivity({ rate: "±0.1 %" }, { ...QUIET, at: AT, simulate: false });
+  const found = await queue.sensitivity({ rate: "±0.1%" }, { ...QUIET, at: AT, simulate: false });
   const derivative = time(50, 0.01) ** 2; // Derivative of 1/(µ − λ) with respect to λ.
   const swing = found.effects[0].swing?.mean ?? 0;
   assert.ok(Math.abs(swing / (derivative * 0.1) - 1) < 1e-5, `${swing}`);
@@ -99,7 +99,7 @@ test("Sobol' indices match the known values of the Ishigami function", async () 
 });
 
 test("a parameter with no steady state at one end of its range ranks first", async () => {
-  const found = await queue.sensitivity({ serviceTime: "±10 %", rate: [20, 110] }, { ...QUIET, at: AT });
+  const found = await queue.sensitivity({ serviceTime: "±10%", rate: [20, 110] }, { ...QUIET, at: AT });
   assert.match(found.headline, /^Measure the rate first, because at 110 1\/s there is no steady state: /);
   assert.equal(found.effects[0].swing, null);
   assert.ok((found.effects[1].swing?.low ?? 0) > 0);
@@ -112,17 +112,17 @@ test("ranges are rounded to integers where required, and invalid ranges are reje
     workload: ({ rate }) => workload.poisson(rate),
   });
   const options = { ...QUIET, at: { rate: 200, servers: 4 }, measure: "cpuUtilisation" };
-  const { effects } = await pool.sensitivity({ servers: "±20 %" }, options);
+  const { effects } = await pool.sensitivity({ servers: "±20%" }, options);
   assert.deepEqual([effects[0].from.at, effects[0].to.at], [3, 5]);
   const refused = (ranges: object, message: RegExp, more: object = {}): Promise<void> =>
     assert.rejects(() => queue.sensitivity(ranges as never, { ...QUIET, ...more }), { message });
   await refused({}, /needs a range for each uncertain parameter, such as \{ rate: \[800, 1200\] \}/);
-  await refused({ rate: "20 %" }, /rate must be a range such as \[800, 1200\] or "±20 %", got "20 %"/, {
+  await refused({ rate: "20%" }, /rate must be a range such as \[800, 1200\] or "±20%", got "20%"/, {
     at: AT,
   });
   await refused(
-    { rate: "±20 %" },
-    /rate has the range "±20 %" but no base value\. Set one with \{ at: \{ rate: … \} \}/,
+    { rate: "±20%" },
+    /rate has the range "±20%" but no base value\. Set one with \{ at: \{ rate: … \} \}/,
   );
   await refused({ rate: [60, 40] }, /rate must go from low to high, got 60 to 40/);
   await refused({ rate: [60, 70] }, /rate must have its base value \(option at\) between 60 and 70, got 50/, {

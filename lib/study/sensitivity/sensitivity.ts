@@ -31,7 +31,7 @@ import { readRanges, type UncertainParameter, type UncertainPoint, type Uncertai
 /** Options of a sensitivity analysis. */
 export interface SensitivityOptions extends DifferenceOptions {
   /**
-   * Base values of the parameters, to which ranges such as `"±20 %"` refer. Each defaults to the middle of
+   * Base values of the parameters, to which ranges such as `"±20%"` refer. Each defaults to the middle of
    * its range.
    */
   readonly at?: Readonly<Record<string, PointValue>>;

@@ -43,7 +43,7 @@ function hitsOf(frontCache: "lru" | "perfect", frontKeys: number, reads: number)
 /** Asserts that the whole 95% confidence interval lies within the tolerance of the prediction. */
 function agrees(values: readonly number[], predicted: number, tolerance: number, what: string): void {
   const { low, high } = replicationInterval(values);
-  const told = `${what}: ${low} to ${high}, predicted ${predicted} ± ${100 * tolerance} %`;
+  const told = `${what}: ${low} to ${high}, predicted ${predicted} ± ${100 * tolerance}%`;
   assert.ok(low >= predicted * (1 - tolerance) && high <= predicted * (1 + tolerance), told);
 }
 
