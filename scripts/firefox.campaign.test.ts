@@ -19,7 +19,7 @@ const LONG = 180_000;
 
 /** For each page, a selector and the text that its element must eventually contain. */
 const LOOKS = {
-  "explore.html#system=raft&nodes=3": [".verdict", "Formula and simulation agree at"],
+  "explore.html#system=raft&nodes=3": [".verdict", "Model and simulation agree at"],
   "explore.html#system=balancer&policy=random": [".points tbody", "agrees"],
   "notebooks/start-here.html#rate=3000": [
     '[data-cell="c09"] .outputs',

@@ -51,7 +51,7 @@ test(
       writeFileSync(join(lab.folder, "rows.csv"), "10\n2\n");
       await page.waitForSelector('[data-cell="reads"].old');
       assert.deepEqual(await old(), ["reads", "sum", "appends"]);
-      await page.click("text=Run what is out of date");
+      await page.click("text=Run out-of-date cells");
       await shows("appends", "12,24");
       assert.deepEqual(await old(), []);
       const counts = await textOf(page, '[data-cell="apart"] .count');
