@@ -92,7 +92,6 @@ test("every command has help with an example, and help loads nothing heavy", asy
     "lib/runs/file-error.ts",
     "lib/scenario/names.ts",
     "lib/study/version.ts",
-    "scripts/normalize-arguments.ts",
     "scripts/cli.ts",
     "scripts/commands/command-errors.ts",
     "scripts/commands/describe-error.ts",
@@ -102,6 +101,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
     "scripts/commands/simulate-commands.ts",
     "scripts/commands/sweep-commands.ts",
     "scripts/commands/terminal.ts",
+    "scripts/normalize-arguments.ts",
   ]);
 });
 

@@ -53,7 +53,7 @@ test("parts that are killed and restarted give the same bytes as an unsplit swee
   for (const part of [1, 2])
     assert.equal((await ran("sweep", copy, "--part", `${part}/3`, "--out", parts)).code, 0);
   const missing = await ran("collect", parts);
-  assert.match(missing.err, /: 10 of 30 points lack at least 50 replications, in part 3 of 3; /);
+  assert.match(missing.err, /: 10 of 30 points are missing at least 50 runs, in part 3 of 3; /);
 
   const home = at("at home");
   cpSync(parts, home, { recursive: true });

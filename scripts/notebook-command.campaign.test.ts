@@ -57,7 +57,7 @@ test("notebook: --in-place saves only successful runs, and without it the comman
   assert.equal(lost.code, 0, lost.err);
   assert.match(
     lost.out,
-    /^Finding 1: seven\n.*finished after [\d.]+ s\n\nOutputs were not kept: --in-place writes .*--out FILE/,
+    /^Finding 1: seven\n.*finished after [\d.]+ s\n\nOutputs were not saved\. Use --in-place .*--out FILE/,
   );
   const kept = await run("notebook", whole, failing, "--in-place");
   assert.equal(kept.code, 1);

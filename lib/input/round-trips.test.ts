@@ -414,7 +414,7 @@ test("a study's provenance includes the notes on its network file", async () => 
     maxReplications: 5,
     operations: 20,
   });
-  assert.match(String(result.table()), /network's file: decimal commas/);
+  assert.match(String(result.table()), /Network file: decimal commas/);
   await result.export(join(folder, "out"), { formats: ["json", "html"] });
   const read = (name: string): string => readFileSync(join(folder, "out", name), "utf8");
   const { notes } = JSON.parse(read("provenance.json")) as { notes: unknown };

@@ -323,15 +323,13 @@ export class Study<P extends PointShape = NumericPoint> {
     const moments = momentsAmong(references);
     const planned = await this.plan(known.settings, moments, options.signal);
     if (planned === null) {
-      const points = gridSize(this.parts.factors);
-      return new StudyResult<P>(this, [], {
-        ...known,
-        measures: baseMetrics,
+      const stopped = {
         complete: false,
-        points,
+        points: gridSize(this.parts.factors),
         workers: 1,
         ended: new Date(),
-      });
+      };
+      return new StudyResult<P>(this, [], { ...known, measures: baseMetrics, ...stopped });
     }
     onPlanned(planned.plans);
     const facts = {

@@ -134,7 +134,7 @@ thorough("a mean latency target cannot be met by dropping requests", async () =>
   assert.deepEqual(found.answer, { servers: 6 });
   assert.match(
     said(found),
-    /5 are not enough \([\d.% to]+ of the requests lost, and no target allows more than 0\.5%\)/,
+    /5 are not enough \([\d.% to]+ of the requests lost, against a default limit of 0\.5%\)/,
   );
 });
 

@@ -64,6 +64,6 @@ test("hover help starts with a sentence and an example, and its type is short", 
   const completion = service.getCompletionEntryDetails(file, at, "quorum", {}, undefined, {}, undefined);
   assert.match(
     ts.displayPartsToString(completion?.documentation),
-    /^Nodes that must hold an entry.* Default 0, an integer/,
+    /^Number of nodes, including the leader, that must store an entry.* Default 0, an integer/,
   );
 });

@@ -81,5 +81,5 @@ test("defining a new model where code generation is disabled gives a one-line er
     const one = { tex: "x", dimension: "one", meaning: "x" };
     const given = { id: "own", title: "", cites: [], assumes: [], inputs: { x: one }, outputs: { y: one } };
     try { defineModel({ ...given, equations: ["y = 2 * x"] }); } catch (error) { console.log(String(error)); }`;
-  assert.match(run(text), /^UsageError: own: a new formula becomes JavaScript .* forbids code from text\n$/);
+  assert.match(run(text), /^UsageError: own: cannot compile a new model, .* from strings\n$/);
 });

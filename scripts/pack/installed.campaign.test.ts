@@ -123,14 +123,17 @@ test("every command is available except bench", () => {
   assert.equal(status, 2);
   assert.equal(
     stderr,
-    "protolab: bench: must run in a checkout of Protolab, which has the other engines' sources\n",
+    "protolab: bench: must run in a source checkout of Protolab, because the package omits the other engines\n",
   );
 });
 
 test("the worker command names the extra packages that Redis needs", () => {
   const { status, stderr } = run(app, "npx", "protolab", "worker", "--redis", "redis://127.0.0.1:1");
   assert.equal(status, 1);
-  assert.equal(stderr, "protolab: worker: Redis needs two packages more: npm install bullmq ioredis\n");
+  assert.equal(
+    stderr,
+    "protolab: worker: the Redis backend needs two more packages: npm install bullmq ioredis\n",
+  );
 });
 
 test("the workbench serves its pages and lists the bundled notebooks", async () => {
@@ -215,5 +218,5 @@ test("a new project runs without changes", () => {
   assert.match(protolab("notebook", "mine/latency.ipynb", "--report", "mine/page"), /holds: the model/);
   const again = run(app, "npx", "--no-install", "protolab", "new", "mine");
   assert.equal(again.status, 1);
-  assert.match(again.stderr, /^protolab: mine: must be a new or an empty folder, has README\.md\n$/);
+  assert.match(again.stderr, /^protolab: mine: must be a new or empty folder, but it contains README\.md\n$/);
 });

@@ -68,7 +68,7 @@ test("an overloaded consumer makes the log unstable, and its lag has no mean", a
   const row = await rowOf(system, workload.poisson(800, { clients: "node 3" }));
   assert.deepEqual([row.state, row.bottleneck?.demand, row.measures.untilConsumed], ["unstable", 1.6, null]);
   assert.ok(row.unfinished.untilConsumed > 5 * 1500 * (1 - 1 / 1.6));
-  assert.match(warningsOf(row, "unfinished"), /measurements of the time until consumed never finished/);
+  assert.match(warningsOf(row, "unfinished"), /measurements of the end-to-end latency never finished/);
 });
 
 test("growing consumer lag is detected from the runs when only one partition is overloaded", async () => {
@@ -77,7 +77,7 @@ test("growing consumer lag is detected from the runs when only one partition is 
   const load = workload.poisson(950, { clients: "node 3", popularity: popularity.zipf(50, 1) });
   const row = await rowOf(system, load, {});
   assert.deepEqual([row.state, row.bottleneck?.demand], ["unstable", null]);
-  assert.match(row.reason ?? "", /^the time until consumed grows through the run/);
+  assert.match(row.reason ?? "", /^the end-to-end latency grows through the run/);
 });
 
 test("a backlog that no client waits for is still an overload", async () => {

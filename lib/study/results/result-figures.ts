@@ -127,19 +127,14 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   const { dimension } = measureInfo(base.measure, protocolsOf(rows));
   const title = titleOf(references, protocolsOf(rows));
   const level = Number((100 * result.facts.settings.level).toPrecision(6));
-  const words = chartText(
-    result,
-    options,
-    `${result.study.title}: ${title}`,
-    fixedText(result, rows, [x, series]),
-    {
-      notes: unsteadyNotes(rows, transient),
-      warning:
-        transient && rows.some((row) => !hasMeans(row.state))
-          ? ["the chart includes points without a steady state, whose values depend on the run length"]
-          : [],
-    },
-  );
+  const fixed = fixedText(result, rows, [x, series]);
+  const words = chartText(result, options, `${result.study.title}: ${title}`, fixed, {
+    notes: unsteadyNotes(rows, transient),
+    warning:
+      transient && rows.some((row) => !hasMeans(row.state))
+        ? ["the chart includes points without a steady state, whose values depend on the run length"]
+        : [],
+  });
   const heading = series === null ? {} : { seriesName: series };
   if (names !== null) {
     const measure = { name: title, dimension, scale: options.yScale ?? "linear" } as const;
