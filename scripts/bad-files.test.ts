@@ -28,7 +28,7 @@ const FILES: readonly (readonly [name: string, content: string | Uint8Array, mes
   [
     "column.csv",
     "from,to,colour\nA,B,1\n",
-    ':1: columns must be from, to, rtt_ms, or a matrix of places, got "from", "to", "colour"; a line looks like Oslo,Lima,183',
+    ':1: columns must be from, to, rtt_ms, or a matrix of sites, got "from", "to", "colour"; a line looks like Oslo,Lima,183',
   ],
   ["no-rows.csv", HEAD, ":2: table must have at least 1 row, got none"],
   ["twice.csv", "from,to,rtt_ms,to\nA,B,1,2\n", ':1: column "to" must occur once, got it twice'],
@@ -53,7 +53,11 @@ test("malformed data files are rejected", async () => {
       ([name, , message]): Case => [read(join(folder, name)), 1, `${join(folder, name)}${message}`],
     ),
     [read(folder), 1, `${folder}: cannot be read (EISDIR: illegal operation on a directory)`],
-    [simulate("raft", matrix, "place=Tokyo"), 2, 'simulate: place: each part must be key=value, got "Tokyo"'],
+    [
+      simulate("raft", matrix, "place=Tokyo"),
+      2,
+      'simulate: place: each entry must be key=value, got "Tokyo"',
+    ],
     [
       simulate("raft", matrix, "place=Tokyo=1,Tokyo=2"),
       2,
@@ -73,12 +77,12 @@ test("malformed data files are rejected", async () => {
     [
       simulate("raft", matrix, "place=Tokyo=3"),
       1,
-      'network.fromRttMatrix: within must be given where nodes share a place (Tokyo: 3): a time such as "0.8 ms", or the path of a file of zones',
+      'network.fromRttMatrix: within must be given if a site has several nodes (Tokyo: 3): a time such as "0.8 ms", or the path of a file of availability zones',
     ],
     [
       simulate("raft", matrix),
       2,
-      'simulate: place is missing (nodes at each place of the matrix, such as "Frankfurt=2,Tokyo=1")',
+      'simulate: place is missing (the number of nodes at each site of rttMatrix, such as "Frankfurt=2,Tokyo=1")',
     ],
   ]);
 });
@@ -105,7 +109,7 @@ test("every reader names the actual format of a file of the wrong type", async (
     [
       ["sweep", study, "--journal", parquet],
       1,
-      `${parquet}:1: journal must be a journal of a study; name another file, or delete it`,
+      `${parquet}:1: file is not a Protolab journal; choose another path or delete the file`,
     ],
   ]);
 });
@@ -148,7 +152,7 @@ const NOTEBOOKS: readonly (readonly [name: string, content: string, message: str
   [
     "truncated.ipynb",
     '{"cells": [], "metad',
-    ":1: must be JSON: expected a name in quotes, got a text that does not end",
+    ":1: must be JSON: expected a quoted property name, got an unterminated string",
   ],
   ["three.ipynb", '{"nbformat": 3, "worksheets": []}', ":1: nbformat must be 4, got 3"],
   [
@@ -185,7 +189,7 @@ test("unknown or invalid notebook parameters are rejected", async () => {
     [
       ["notebook", none, "-p", "nodes=5"],
       2,
-      `${none}: a cell must be tagged "parameters" to set parameter nodes, got none`,
+      `${none}: cannot set parameter nodes, because no cell is tagged "parameters"`,
     ],
     [
       ["notebook", one, "-p", "node=5"],
@@ -200,8 +204,8 @@ test("unknown or invalid notebook parameters are rejected", async () => {
       "notebook: nodes must be set once, got it twice",
     ],
     [["notebook", one, "--timeout", "0 s"], 1, "notebook: --timeout must be > 0 s, got 0"],
-    [["notebook", two, "-p", "nodes=5"], 2, `${two}: one cell may be tagged "parameters", got 2`],
-    [["notebook", odd], 2, `${odd}:1: cell 1: cell_type must be "code", "markdown" or "raw", got "kode"`],
+    [["notebook", two, "-p", "nodes=5"], 2, `${two}: at most one cell may be tagged "parameters", got 2`],
+    [["notebook", odd], 2, `${odd}:1: cell 1: cell_type must be "code", "markdown", or "raw", got "kode"`],
   ]);
 });
 
@@ -219,37 +223,37 @@ test("invalid notebooks, study files, and result files are rejected", async () =
     [
       ["notebook", "a.ipynb", "b/a.ipynb", "--report", "c"],
       2,
-      "notebook: --report must be for notebooks of different names, got a twice",
+      "notebook: --report needs notebooks with distinct names, got a twice",
     ],
     [
       ["notebook", "a.ipynb", "b.ipynb", "--out", "c.ipynb"],
       2,
-      "notebook: --out must be for one notebook, got 2",
+      "notebook: --out needs exactly one notebook, got 2",
     ],
     [
       ["notebook", "a.ipynb", "--in-place", "--out", "c.ipynb"],
       2,
-      "notebook: --in-place must be without --out",
+      "notebook: --in-place cannot be combined with --out",
     ],
     [
       ["notebook", "a.ipynb", "--in-place", "-p", "nodes=5"],
       2,
-      "notebook: --in-place must be without -p, got nodes=5; --out FILE keeps a run with other values",
+      "notebook: --in-place cannot be combined with -p, got nodes=5; use --out FILE to save a run with other values",
     ],
     [["sweep", folder], 1, `${folder}: must be a file, got a folder`],
     [["sweep", at("no.ts")], 1, `${at("no.ts")}: cannot be read (ENOENT: no such file or directory)`],
     [
       ["sweep", at("no-study.ts")],
       2,
-      `${at("no-study.ts")}: must export one study, or one named study, got x`,
+      `${at("no-study.ts")}: must export exactly one study, or one named "study", got x`,
     ],
     [["sweep", at("throws.ts")], 1, `${at("throws.ts")}: cannot be loaded (not today)`],
     [["export", at("no")], 1, `${at("no")}: cannot be read (ENOENT: no such file or directory)`],
-    [["export", at("torn.json")], 1, `${at("torn.json")}:2: must be JSON (a name in quotes, got ",}")`],
+    [["export", at("torn.json")], 1, `${at("torn.json")}:2: must be JSON (a quoted property name, got ",}")`],
     [
       ["export", at("result.json")],
       1,
-      `${at("result.json")}:1: must be the result of a study with study, got {}`,
+      `${at("result.json")}:1: must be a study result with the field study, got {}`,
     ],
   ]);
 });

@@ -71,12 +71,12 @@ test("unknown and duplicate names are rejected", async () => {
     [
       simulate("raft", "popularity=hot"),
       2,
-      'simulate: popularity must be uniform, zipf:EXPONENT or hot:SHARE:KEYS, got "hot"',
+      'simulate: popularity must be uniform, zipf:EXPONENT, or hot:FRACTION:KEYS, got "hot"',
     ],
     [
       simulate("raft", "clients=node 7"),
       2,
-      'simulate: unknown client place "node 7" (known: leader, every node, node 0, node 1, node 2, LAN; did you mean node 0?)',
+      'simulate: unknown client location "node 7" (known: leader, every node, node 0, node 1, node 2, LAN; did you mean node 0?)',
     ],
     [
       ["models", "mn1"],
@@ -106,7 +106,7 @@ test("unknown and duplicate names are rejected", async () => {
     [
       ["simulate", "raft", "--sett", "a=1"],
       2,
-      'simulate: unknown option "--sett" (known: --set, --fault, --control-variate, --workers, --quiet, --json, --help; did you mean --set?)',
+      'simulate: unknown option "--sett" (known: --control-variate, --set, --fault, --print-script, --workers, --quiet, --json, --help; did you mean --set?)',
     ],
     [["simulate", "raft", "--set"], 2, "simulate: --set <key=value> needs a value"],
     [["simulate", "raft", "nodes=3", "nodes=4"], 2, "simulate: nodes must be set once, got it twice"],
@@ -119,7 +119,7 @@ test("unknown and duplicate names are rejected", async () => {
         "arrivalRate=1 1/s:2 1/s:3",
       ],
       2,
-      "mm1: arrivalRate must be set or a grid, got both",
+      "mm1: arrivalRate must be either set or swept, got both",
     ],
     [["kernel", "remove"], 2, 'kernel: unknown command "remove" (known: install, uninstall, spec)'],
     [["simulate"], 2, "simulate: protocol is missing (see: npx protolab simulate --help)"],
@@ -152,22 +152,22 @@ test("settings that would have no effect are rejected", async () => {
     [
       simulate("raft", "jitter=0.5", "rtt=exponential(mean=1 ms)"),
       2,
-      "simulate: jitter has no effect where rtt is a distribution",
+      "simulate: jitter has no effect when rtt is a distribution",
     ],
     [
       simulate("raft", "diskBandwidth=1 Gbit/s"),
       2,
-      "simulate: diskBandwidth has no effect without fsync: there is no disk",
+      "simulate: diskBandwidth has no effect without fsync, because the nodes then have no disk",
     ],
     [
       simulate("raft", "arrivals=closed:4", "rate=100 1/s"),
       2,
-      "simulate: rate has no effect with closed arrivals: users wait for their answers",
+      "simulate: rate has no effect with closed arrivals, because each user waits for a reply before sending again",
     ],
     [
       simulate("raft", "rtts=10 ms,20 ms", "nodes=3"),
       2,
-      "simulate: nodes has no effect with rtts: there is one node per round trip, and node 0",
+      "simulate: nodes has no effect with rtts, which defines node 0 and one more node per round-trip time",
     ],
     [simulate("raft", "think=1 s"), 2, "simulate: think has no effect with arrivals=poisson"],
     [simulate("raft", "place=Tokyo=1"), 2, "simulate: place has no effect without rttMatrix"],
@@ -179,7 +179,7 @@ test("settings that would have no effect are rejected", async () => {
     [
       simulate("raft", "bandwidth=none", "payload=1 KiB"),
       1,
-      "study: payload 1 KiB changes nothing: no bandwidth and no processor time per byte is set; set one, or leave payload out",
+      "study: payload 1 KiB has no effect without a bandwidth or a CPU time per byte; set one of them, or remove the payload",
     ],
     [
       () =>
@@ -187,14 +187,14 @@ test("settings that would have no effect are rejected", async () => {
           .sweep({ rate: [1, 2] })
           .run({ seed: 1 }),
       1,
-      "study: swept parameter rate must have an effect, got 2 values that change neither system nor workload",
+      "study: swept parameter rate must have an effect, got 2 values that change neither the system nor the workload",
     ],
   ]);
 });
 
 test("too little data for a confidence interval and invalid seeds are rejected", async () => {
   await refused([
-    [() => replicationInterval([1]), 1, "replicationInterval: needs at least 2 replications, got 1"],
+    [() => replicationInterval([1]), 1, "replicationInterval: needs at least 2 runs, got 1"],
     [() => batchMeans([1, 2, 3], { batches: 2 }), 1, "batchMeans: batches must be an integer >= 10, got 2"],
     [() => verdict({ low: 1, high: 2 }, 1, -1), 1, "verdict: tolerance must be finite and >= 0, got -1"],
     [() => claim("it holds", false), 1, 'claim: "it holds" must hold, got false'],
@@ -216,11 +216,11 @@ test("too little data for a confidence interval and invalid seeds are rejected",
     [["sweep", "x.ts", "--seed", "-3"], 1, `sweep: ${seedRule}, got -3`],
     [["check", "raft", "--seed", "x"], 2, 'check: seed must be a number such as "0.5", got "x"'],
     [["check", "raft", "--from", "-1"], 1, "check: from must be an integer >= 0, got -1"],
-    [["check", "balancer", "--mutants"], 2, "check: balancer must have known bugs to hunt, got none"],
+    [["check", "balancer", "--mutants"], 2, "check: no known bugs (mutants) are defined for balancer"],
     [
       ["check", "raft", "--walks", "0", "--schedules", "0"],
       2,
-      "check: walks or schedules must be > 0, got 0 of both",
+      "check: walks or schedules must be > 0, got 0 for both",
     ],
     ...[-1, 1.5, 2 ** 53, "1"].map(
       (seed): Case => [
@@ -242,7 +242,7 @@ test("too little data for a confidence interval and invalid seeds are rejected",
     [
       () => load.compareWith(models.leaderCommitLatency, {} as never),
       2,
-      "study: compareWith leaderCommitLatency: tolerance must be stated before the run, for instance { tolerance: 0.05 }",
+      "study: compareWith leaderCommitLatency: tolerance is required, for example { tolerance: 0.05 }",
     ],
     [() => mser5([1]), 1, "mser5: needs at least 50 observations, got 1"],
     [() => linearizable([]), 1, "linearizable: history must have at least 1 operation, got 0"],
@@ -262,7 +262,7 @@ test("too little data for a confidence interval and invalid seeds are rejected",
     [
       () => load.sweep({ rate: [1] }).run({} as never),
       2,
-      "study: seed is missing (a whole number from 0 to 2^53 - 1)",
+      "study: seed is missing (an integer from 0 to 2^53 - 1)",
     ],
   ]);
 });
@@ -270,17 +270,17 @@ test("too little data for a confidence interval and invalid seeds are rejected",
 test("empty or oversized ranges and runs that never end are rejected", async () => {
   const rates = perSecond.linspace(1, 1e4, 1001);
   await refused([
-    [() => load.sweep({ rate: [] }), 1, "study: sweep rate must hold at least 1 value, got []"],
+    [() => load.sweep({ rate: [] }), 1, "study: sweep rate must have at least 1 value, got []"],
     [() => linspace(10, 1, 3), 1, "linspace: to 1 must be >= from 10"],
     [
       () => load.sweep({ rate: rates, payload: linspace(1, 1000, 1000) }).run({ seed: 1 }),
       1,
-      "study: grid must be <= 1000000 points, got 1001000 (about 28 hours of one thread; maxPoints: 1001000 allows it)",
+      "study: grid must have at most 1000000 points, got 1001000 (about 28 hours on one thread; set maxPoints: 1001000 to allow it)",
     ],
     [
       ["model", "mm1", "--grid", "serviceTime=1 us:2 us:1000", "--grid", "arrivalRate=1 1/s:9 1/s:1000"],
       1,
-      "mm1: grid must be <= 100000 points, got 1000000",
+      "mm1: grid must have at most 100000 points, got 1000000",
     ],
     [
       () =>
@@ -289,19 +289,19 @@ test("empty or oversized ranges and runs that never end are rejected", async () 
           maxEvents: 3,
         }),
       1,
-      "raft: run must end within 3 events, got to 0.0005000 s with 0 operations in flight",
+      "raft: run must end within 3 events, but had reached only 0.0005000 s with 0 operations in flight",
     ],
     [["reproduce", "--effort", "0"], 1, "reproduce: effort must be an integer >= 1 and <= 1000, got 0"],
-    [() => load.sweep({ rate: [1, 1] }), 1, "study: sweep rate must hold each value once, got 1 twice"],
+    [() => load.sweep({ rate: [1, 1] }), 1, "study: sweep rate must not repeat a value, got 1 twice"],
     [
       () => load.sweep({ rate: [Number.NaN] }),
       1,
-      "study: sweep rate must hold finite numbers, texts or switches, got NaN",
+      "study: sweep rate must contain only finite numbers, strings, or booleans, got NaN",
     ],
     [
       () => load.zip({ rate: [1, 2], payload: [1] }),
       1,
-      "study: zip lists must have equal lengths, got 2 of rate and 1 of payload",
+      "study: zip lists must have equal lengths, got 2 for rate and 1 for payload",
     ],
     [
       () =>
@@ -310,7 +310,7 @@ test("empty or oversized ranges and runs that never end are rejected", async () 
           .filter(() => false)
           .run({ seed: 1 }),
       1,
-      "study: filter must leave at least 1 point, got 0 of 2",
+      "study: filter must leave at least 1 point, got 0 for 2",
     ],
     [() => logspace(0, 1, 3), 1, "logspace: from must be > 0, got 0"],
     [

@@ -37,7 +37,7 @@ test("a value that is not a number or is out of range is rejected", async () => 
     [
       simulate("raft", "reads=0.5"),
       2,
-      "simulate: reads names how a protocol reads; the share of reads is readShare, got reads=0.5",
+      "simulate: reads selects the protocol's read mode, got reads=0.5; use readShare for the fraction of reads",
     ],
     [
       simulate("raft", "reads=leas"),
@@ -56,7 +56,7 @@ test("a value that is not a number or is out of range is rejected", async () => 
     [
       simulate("raft", "arrivals=closed:0"),
       1,
-      "simulate: users of arrivals must be an integer >= 1 and <= 1000000, got 0",
+      "simulate: N in arrivals=closed:N must be an integer >= 1 and <= 1000000, got 0",
     ],
     [
       model("mm1", "arrivalRate=1e400 1/s", "serviceTime=1 ms"),
@@ -104,12 +104,12 @@ test("a missing, mismatched, or unknown unit is rejected", async () => {
     [
       model("mg1", "arrivalRate=1 1/s", "serviceTime=pareto(minimum=1 ms, shape=3)"),
       2,
-      'mg1: serviceTime must be a mean, got "pareto(minimum=1 ms, shape=3)"; give serviceTime="1.5 ms" and serviceScv=0.333333',
+      'mg1: serviceTime must be a mean, got "pareto(minimum=1 ms, shape=3)"; use serviceTime="1.5 ms" and serviceScv=0.333333',
     ],
     [
       model("mm1", "arrivalRate=1 1/s", "serviceTime=uniform(min=1 ms, max=3 ms)"),
       2,
-      'mm1: serviceTime must be a mean, got "uniform(min=1 ms, max=3 ms)"; give serviceTime="2 ms"',
+      'mm1: serviceTime must be a mean, got "uniform(min=1 ms, max=3 ms)"; use serviceTime="2 ms"',
     ],
     [
       model("mm1", "arrivalRate=fast", "serviceTime=1 ms"),
@@ -152,7 +152,7 @@ test("a missing, mismatched, or unknown unit is rejected", async () => {
     [
       simulate("raft", "fsync=p50 1 ms"),
       2,
-      'simulate: fsync must be a time, a distribution or "p50 1 ms, p99 6 ms", got "p50 1 ms"',
+      'simulate: fsync must be a duration, a distribution, or percentiles such as "p50 1 ms, p99 6 ms", got "p50 1 ms"',
     ],
     [
       ["notebook", "x.ipynb", "--timeout", "10"],
@@ -173,7 +173,7 @@ test("the error for conflicting values names both of them", async () => {
     [
       simulate("raft", "nodes=4", "quorum=2"),
       1,
-      "raft: quorum must be > nodes/2 = 2 so that any two quorums meet, got 2",
+      "raft: quorum must be > nodes/2 = 2 so that any two quorums intersect, got 2",
     ],
     [simulate("raft", "nodes=3", "members=9"), 1, "raft: members must be <= nodes 3, got 9"],
     [
@@ -184,12 +184,12 @@ test("the error for conflicting values names both of them", async () => {
     [
       simulate("paxos", "quorum=1", "prepareQuorum=2"),
       1,
-      "paxos: quorum + prepareQuorum must be > nodes 3 so that any two quorums meet, got 1 and 2",
+      "paxos: quorum + prepareQuorum must be > nodes 3 so that the quorums of the two phases intersect, got 1 and 2",
     ],
     [
       simulate("paxos", "rtt=16 ms", "retryDelay=8 ms", "backOff=4 ms"),
       1,
-      "paxos: run must end within 300000 events, got to 259.8 s with 3 operations in flight",
+      "paxos: run must end within 300000 events, but had reached only 259.8 s with 3 operations in flight",
     ],
     [
       () => network.lan({ nodes: 3 } as never),
@@ -211,7 +211,7 @@ test("the error for conflicting values names both of them", async () => {
     [
       ["model", "mm1", ...set("serviceTime=1 ms"), "--grid", "arrivalRate=900 1/s:100 1/s:5"],
       1,
-      "mm1: --grid arrivalRate from 900 must be <= to 100",
+      "mm1: --grid arrivalRate must have from <= to, got 900 and 100",
     ],
   ]);
 });

@@ -96,11 +96,11 @@ test("day prints JSON and text, and rejects invalid settings", async () => {
   assert.match(text, /\nhighest load +7\.\d%/);
   assert.deepEqual(await told("balancer"), [
     2,
-    "protolab: day: schedule is missing: the load of the day, such as schedule=load_llm_day#chat\n",
+    "protolab: day: schedule is missing (the day's load, such as schedule=load_llm_day#chat)\n",
   ]);
   assert.deepEqual(await told(...asked, "--set", "runs=5"), [
     2,
-    "protolab: day: runs has no effect here, use --effort to simulate more or fewer requests\n",
+    "protolab: day: runs has no effect here; use --effort to simulate more or fewer requests\n",
   ]);
 });
 
@@ -127,7 +127,7 @@ test("failing walks and schedules print a command that reproduces the same trace
   const campaign = recordingTerminal();
   const words = ["check", "zab", "--mutant", "Z14", "--nodes", "3", "--set", "heartbeatInterval=40 ms"];
   assert.equal(await runCli([...words, ...counts], campaign), 0);
-  const told = [...campaign.written.err.matchAll(/^see it: npx protolab (.*?) {2}# trace ([0-9a-f]{8})$/gm)];
+  const told = [...campaign.written.err.matchAll(/^replay: npx protolab (.*?) {2}# trace ([0-9a-f]{8})$/gm)];
   assert.equal(told.length, 2, campaign.written.err);
   for (const [i, [, command, hash]] of told.entries()) {
     assert.match(command, [/ --seed \d+$/, / --schedule \d+$/][i]);
@@ -144,9 +144,6 @@ test("--schedule cannot be combined with --seed, --diagram, or --mutants", async
     const terminal = recordingTerminal();
     assert.equal(await runCli(["check", "raft", "--schedule", "1", option, ...value], terminal), 2);
     const { out, err } = terminal.written;
-    assert.deepEqual(
-      [out, err],
-      ["", `protolab: check: schedule must be given without ${option}, got both\n`],
-    );
+    assert.deepEqual([out, err], ["", `protolab: check: --schedule cannot be combined with ${option}\n`]);
   }
 });

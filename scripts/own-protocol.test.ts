@@ -39,7 +39,7 @@ test("check passes the example store, catches the manual's injected bug, and rep
   assert.equal(wrong.code, 0, wrong.err);
   const [, violations] = /300 walks +(\d+) violations/.exec(wrong.out) ?? [];
   assert.ok(Number(violations) > 30, wrong.out);
-  const [, words, hash] = /see it: npx protolab (check .*--seed \d+) +# trace (\w+)/.exec(wrong.err) ?? [];
+  const [, words, hash] = /replay: npx protolab (check .*--seed \d+) +# trace (\w+)/.exec(wrong.err) ?? [];
   assert.ok(words.includes(buggy), words);
   const again = await run(...words.split(" "));
   assert.match(again.out, new RegExp(`trace ${hash}\nhistory history: key`));
@@ -70,7 +70,7 @@ export default defineProtocol({ name: "echo", boot: () => ({}), ${echo} });\n`,
   );
   const refused: readonly (readonly [string, number, string])[] = [
     [join(folder, "none.ts"), 1, "cannot be read (ENOENT: no such file or directory)"],
-    [two, 2, "must export one protocol, or one by default, got myStore, other"],
+    [two, 2, "must export exactly one protocol, or have one as its default export, got myStore, other"],
   ];
   for (const [file, code, reason] of refused) {
     const { code: ended, err } = await run("simulate", file);

@@ -66,7 +66,7 @@ test("a failed part is reported with its last log line, and rerunning the comman
   assert.equal(first.code, 1);
   assert.match(
     first.err,
-    /swept: 1 of 3 points lack at least 5 replications, in part 2 of 2; part 2 ended with "no luck"; "npx protolab collect .*swept --finish" simulates them here\n$/,
+    /swept: 1 of 3 points are missing at least 5 runs, in part 2 of 2; part 2 ended with "no luck"; run "npx protolab collect .*swept --finish" to simulate them on this machine\n$/,
   );
   assert.deepEqual(readFileSync(at("words"), "utf8").split("\n").slice(0, -1), [
     "--parsable",
@@ -94,7 +94,7 @@ test("a failed part is reported with its last log line, and rerunning the comman
   assert.equal(await runCli(["collect", out, "--quiet"], terminal), 1);
   assert.match(
     terminal.written.err,
-    /: 3 of 3 points lack at least 15 replications, in parts 1, 2 of 2; 15 are of another version of the simulator, whose numbers may differ \(Protolab \S+ began\); /,
+    /: 3 of 3 points are missing at least 15 runs, in parts 1, 2 of 2; 15 recorded runs come from a different simulator version, .* with Protolab \S+\); /,
   );
 });
 
@@ -117,7 +117,7 @@ test("Slurm errors, a missing Slurm, and another study's folder each give a one-
   play({});
   assert.equal(
     await refusal("--out", out, "--seed", "1"),
-    "protolab: slurm: sbatch must be on this machine's PATH, got none; submit where Slurm is\n",
+    "protolab: slurm: sbatch was not found on PATH; submit from a machine that has Slurm installed\n",
   );
   play({
     sbatch: `echo "sbatch: error: invalid partition specified: nope" >&2
@@ -125,22 +125,22 @@ echo "sbatch: error: Batch job submission failed: Invalid partition name specifi
   });
   assert.equal(
     await refusal("--out", out),
-    "protolab: slurm: sbatch refuses: Batch job submission failed: Invalid partition name specified\n",
+    "protolab: slurm: sbatch failed: Batch job submission failed: Invalid partition name specified\n",
   );
   play({ sbatch: "echo 41", squeue: 'echo "1|PENDING|launch failed requeued held"' });
   assert.equal(
     await refusal("--out", out),
-    'protolab: slurm: job 41 is held (launch failed requeued held); "scontrol release 41" releases it, and the same line follows it again\n',
+    'protolab: slurm: job 41 is held (launch failed requeued held); release it with "scontrol release 41", and then rerun this command\n',
   );
   assert.equal(
     await refusal("--out", out, "--seed", "2"),
-    `protolab: ${out}: must hold parts of this study, got those of seed 1; name another folder, or delete ${out}/parts\n`,
+    `protolab: ${out}: already contains parts of a study with seed 1; choose another folder, or delete ${out}/parts\n`,
   );
   const before = readFileSync(study, "utf8");
   writeFileSync(study, before.replace("10 ms", "11 ms"));
   assert.equal(
     await refusal("--out", out),
-    `protolab: ${out}: must hold parts of this study, got those of study.mts as it was when they began; name another folder, or delete ${out}/parts\n`,
+    `protolab: ${out}: already contains parts of a different study, or an earlier version of study.mts; choose another folder, or delete ${out}/parts\n`,
   );
   writeFileSync(study, before);
   mkdirSync(at("empty"));
@@ -148,7 +148,7 @@ echo "sbatch: error: Batch job submission failed: Invalid partition name specifi
   assert.equal(await runCli(["collect", at("empty")], terminal), 1);
   assert.equal(
     terminal.written.err,
-    `protolab: ${at("empty")}: must hold a study in parts, got no ${at("empty", "parts", "asked.json")}\n`,
+    `protolab: ${at("empty")}: must contain a study in parts, but ${at("empty", "parts", "asked.json")} is missing\n`,
   );
 });
 
@@ -249,13 +249,13 @@ test("parts that exceed the array size limit are split across several job arrays
     );
   let slurm = playSlurm({});
   assert.deepEqual(await submit("1000", 1000), [{ id: "41", offset: 0 }]);
-  assert.deepEqual(arrays(slurm.lines("calls")), ["--array=1-1000%a.log slurm.sh"]);
+  assert.deepEqual(arrays(slurm.lines("calls")), ["--array=1-1000 %a.log slurm.sh"]);
 
   slurm = playSlurm({ listed: { 41: [["1|RUNNING|None"]], 1040: [["2|PENDING|Resources"]] } });
   const jobs = await submit("2001", 2001, { atOnce: 5 });
   assert.deepEqual(jobs, recordedJobs(at("2001")));
   assert.deepEqual(arrays(slurm.lines("calls").slice(1)), [
-    "--array=1-999%5%a.log slurm.sh",
+    "--array=1-999%5 %a.log slurm.sh",
     "--array=0-999%5 1%3a.log --dependency=afterany:41 slurm-1000.sh",
     "--array=0-1%5 2%3a.log --dependency=afterany:1040 slurm-2000.sh",
   ]);
@@ -265,20 +265,20 @@ test("parts that exceed the array size limit are split across several job arrays
   playSlurm({ maxJobs: 1 });
   const said: string[] = [];
   assert.equal((await submit("refused in part", 1500, { warn: (line) => said.push(line) })).length, 1);
-  assert.match(said.join("\n"), /Job violates .*; 501 parts are not submitted: the same line/);
+  assert.match(said.join("\n"), /Job violates .*; 501 parts were not submitted, so run the same command/);
 });
 
 test("the part count can change after Slurm rejects it, and options that Protolab sets itself are rejected", async () => {
   playSlurm({ maxJobs: 0 });
   const words = ["--on", "slurm", "--seed", "3", "--out", at("too many")];
-  assert.match((await ran(...words, "--parts", "3")).err, /^protolab: slurm: sbatch refuses: .*Job violates/);
+  assert.match((await ran(...words, "--parts", "3")).err, /^protolab: slurm: sbatch failed: .*Job violates/);
   const slurm = playSlurm({});
   assert.match((await ran(...words, "--parts", "2", "--max-running", "1")).err, /part 1 has no log/);
   assert.match(slurm.lines("calls")[0], /--array=1-2%1 /);
-  assert.match((await ran(...words, "--parts", "3")).err, /got those of parts 2;/);
+  assert.match((await ran(...words, "--parts", "3")).err, /a study with parts 2;/);
   assert.equal(
     (await ran(...words, "--slurm", "--array=1-5")).err.split(":").slice(0, 3).join(":"),
-    "protolab: sweep: --slurm must not have --array, got --array=1-5",
+    "protolab: sweep: --slurm must not include --array, got --array=1-5",
   );
 });
 

@@ -90,19 +90,19 @@ test("a result with a missing field or a newer format is rejected with a specifi
   };
   for (const field of Object.keys(stored)) {
     const { [field]: _, ...less } = stored;
-    refuse(less, new RegExp(`result\\.json:1: must be the result of a study with ${field}, got `));
+    refuse(less, new RegExp(`result\\.json:1: must be a study result with the field ${field}, got `));
   }
   const [first, { seen: _, ...second }] = stored["rows"] as Json[];
-  refuse({ ...stored, rows: [first, second] }, /must be the result of a study with rows\[1\]\.seen, got /);
+  refuse({ ...stored, rows: [first, second] }, /must be a study result with the field rows\[1\]\.seen, got /);
   refuse(
     { ...stored, format: 2 },
-    /result\.json: format must be at most 1, which this version reads, got 2: a later Protolab wrote this file$/,
+    /result\.json: format must be at most 1, got 2: this file was written by a newer version of Protolab$/,
   );
   refuse({ ...stored, format: "new" }, /result\.json: format must be a whole number >= 1, got "new"$/);
   writeFileSync(path, JSON.stringify(stored));
   writeFileSync(join(folder, "columns.json"), '[{ "format": 2, "name": "rate" }]');
   assert.throws(() => readStoredResult(path), {
-    message: /columns\.json: format must be at most 1, .* got 2/,
+    message: /columns\.json: format must be at most 1, got 2/,
   });
 });
 
@@ -134,7 +134,7 @@ test("a study resumes from a released journal without altering its existing byte
   assert.equal((JSON.parse(terminal.written.out) as Json)["complete"], true);
   assert.match(
     terminal.written.err,
-    /^(?:\S.*cut\.journal: 6 replications of another version of the simulator are simulated again, since numbers may differ; the file keeps both\n)?$/,
+    /^(?:\S.*cut\.journal: 6 runs from another version of the simulator will be repeated, because results may differ; the journal keeps both versions\n)?$/,
   );
   const before = readFileSync(join(STORED, "cut.journal"), "latin1");
   assert.ok(readFileSync(journal, "latin1").startsWith(before));
@@ -157,6 +157,6 @@ test("a stored notebook keeps its outputs, shows them in its report, and is rewr
   assert.throws(() => parseNotebook(notebookText(later), "later.ipynb"), {
     name: "DataError",
     message:
-      /^later\.ipynb:\d+: format must be at most 1, which this version reads, got 2: a later Protolab wrote this file$/,
+      /^later\.ipynb:\d+: format must be at most 1, got 2: this file was written by a newer version of Protolab$/,
   });
 });

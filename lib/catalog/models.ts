@@ -5,6 +5,7 @@
 import { columns, paragraph } from "../core/text-table.ts";
 import type { AnyModel, SymbolRow } from "../formula/model.ts";
 import { modelIndex, modelNamed } from "../models/index.ts";
+import { equationLines, limitLines } from "../scenario/model-text.ts";
 import type { Listing } from "./listing.ts";
 
 export const modelListing: Listing<AnyModel> = {
@@ -53,14 +54,6 @@ function modelJson(model: AnyModel): object {
   };
 }
 
-/** Formats a model's assumptions and the system features that it ignores. */
-export function limitLines(model: AnyModel, width: number): string[] {
-  return [
-    ...model.assumes.flatMap((text, i) => paragraph(i === 0 ? "  assumes" : "", text, 16, width)),
-    ...paragraph("  leaves out", (model.ignores ?? []).join(", ") || "nothing listed", 16, width),
-  ];
-}
-
 function modelText(model: AnyModel, width: number): string[] {
   const symbols = model.symbols();
   const inputs = symbols.filter((symbol) => symbol.role === "input");
@@ -99,13 +92,4 @@ function symbolLines(
 ): string[] {
   const heads = columns(symbols.map((symbol) => [`    ${symbol.name}`, ...cells(symbol)]));
   return symbols.flatMap((symbol, i) => [heads[i], ...paragraph("", symbol.meaning, 8, width)]);
-}
-
-/** Formats a model's equations, preconditions, and stability conditions in their source notation. */
-export function equationLines(model: AnyModel, indent = "    "): string[] {
-  return [
-    ...model.equations.map((line) => indent + line),
-    ...(model.requires ?? []).map((line) => `${indent}requires ${line}`),
-    ...(model.stable ?? []).map((line) => `${indent}stable while ${line}`),
-  ];
 }

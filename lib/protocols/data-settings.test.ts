@@ -67,7 +67,7 @@ test("table and list settings reach the handlers with defaults, quantities, and 
 test("errors name the path within a setting", () => {
   const build = (given: object) => () => shop({ network, ...given });
   assert.throws(build({ steps: [{}, { call: 5 }] }), {
-    message: "shop: steps[1].call must be a text, got 5",
+    message: "shop: steps[1].call must be a string, got 5",
   });
   assert.throws(build({ steps: [{ cal: "x" }] }), {
     message: /^shop: unknown field of steps\[0\] "cal" \(.*call/,
@@ -95,6 +95,6 @@ test("the command line reads table and list settings as JSON and displays them a
   const run = simulateRun(shop.protocol, input.system, workload.closed(1), { seed: 1, operations: 3 });
   assert.equal(run.operations.ok, 3);
   assert.throws(() => readSimulateInput(shop.protocol, ["steps=none.json"]), {
-    message: 'shop: steps must be a list as JSON, such as [1, 2], got "none.json"',
+    message: 'shop: steps must be a JSON list, such as [1, 2], got "none.json"',
   });
 });

@@ -74,7 +74,9 @@ const run = (...faults: Parameters<typeof fault.lying>[0][]) => {
 test("one Byzantine node of four is tolerated, but two make nodes commit different blocks", () => {
   assert.equal(run().operations.ok, 50);
   run({ node: 0, at: 0 });
-  assert.throws(() => run({ node: [0, 1], at: 0 }), { message: /^certified: claim block of \d+ must stay/ });
+  assert.throws(() => run({ node: [0, 1], at: 0 }), {
+    message: /^certified: claim block for slot \d+ must stay/,
+  });
   assert.throws(() => run({ node: { share: 1 }, at: 0, bug: "votes-thrice" }), {
     message: /unknown bug "votes-thrice" \(known: votes-twice/,
   });

@@ -49,7 +49,7 @@ test("an invalid scenario is reported with its location and cause", () => {
   };
   const raft = ["protocol raft", "nodes 3"];
   refuse(["nodes 3"], "a.scenario: header must name a protocol, got none");
-  refuse(["protocol raft"], "a.scenario: header must give nodes, got none");
+  refuse(["protocol raft"], "a.scenario: header must specify the number of nodes, got none");
   refuse(
     ["protocol raft", "nodes three"],
     'a.scenario:2: header must be of the form "nodes NUMBER", got "nodes three"',

@@ -132,7 +132,7 @@ export const nothing = 1;
   const command = [join(root, "scripts", "protolab.mjs"), "sweep", file, "--seed", "1"];
   const { stdout, stderr } = spawnSync(process.execPath, command, { encoding: "utf8" });
   assert.match(stdout, /^same true$/m, stderr);
-  assert.match(stderr, /must export one study/);
+  assert.match(stderr, /must export exactly one study/);
 });
 
 test("precompiled formulas give the same numbers, LaTeX, and derivatives", async () => {

@@ -1,6 +1,5 @@
 /** `protolab model NAME --set key=value`: evaluates an analytical model at one point or over a grid. */
 
-import { equationLines, limitLines } from "../catalog/models.ts";
 import { toDistribution } from "../core/distributions.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { disk } from "../core/machines.ts";
@@ -13,6 +12,7 @@ import { measuredLatency } from "../input/latency-file.ts";
 import { modelNamed } from "../models/index.ts";
 import { readAxis } from "./axis-text.ts";
 import type { ModelRow } from "./model-chart.ts";
+import { equationLines, limitLines } from "./model-text.ts";
 import { isFile } from "./setting-reader.ts";
 import { valueText } from "./value-text.ts";
 

@@ -20,9 +20,7 @@ test("scenario builds the same system as the command line for every protocol and
 });
 
 test("each system is compared with its own model, and with no other", async () => {
-  const result = await study(scenario(["raft", "zab", "etcd", "saga"], { rate: 200, warmUp: 50 })).run(
-    QUICK,
-  );
+  const result = await study(scenario(["raft", "zab", "etcd", "saga"], { rate: 200, warmUp: 50 })).run(QUICK);
   assert.deepEqual(
     result.rows.map(({ comparisons }) =>
       comparisons
@@ -46,7 +44,7 @@ test("a study's own model and options replace those of the scenario", async () =
 test("a bandwidth with no effect is rejected only if the user set it", async () => {
   await assert.rejects(
     study(scenario("station", { bandwidth: 1e9 })).run(QUICK),
-    /bandwidth 1 Gbit\/s changes nothing/,
+    /bandwidth 1 Gbit\/s has no effect/,
   );
   assert.equal((await study(scenario("station")).run(QUICK)).rows.length, 1);
 });

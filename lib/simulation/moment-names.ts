@@ -74,7 +74,7 @@ export function momentInfo(
   const moment = readMomentName(name);
   if (moment === undefined) return undefined;
   const from = moment.ends ? `end of ${moment.fault}` : moment.fault;
-  const until = moment.until === "leaderElected" ? " a leader is elected" : words(moment.until);
+  const until = moment.until === "leaderElected" ? "a leader is elected" : words(moment.until);
   return moment.never
     ? {
         dimension: "one",

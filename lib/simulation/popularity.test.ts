@@ -73,11 +73,11 @@ test("popularity: is serialized in the spec unless uniform, and invalid specs ar
     [{ kind: "zipf", keys: 3, exponents: 1 }, /^popularity: unknown field "exponents" .*exponent\?/],
     [{ kind: "zipf", keys: 3, exponent: -1 }, /^popularity: exponent must be >= 0 and <= 20, got -1$/],
     [null, /^popularity: unknown kind/],
-    [popularity.scan(law, { longest: 3 }), /^workload: reads must be > 0 where they are scans, got 0$/],
+    [popularity.scan(law, { longest: 3 }), /^workload: reads must be > 0 if popularity is a scan, got 0$/],
   ];
   for (const [given, message] of refused)
     assert.throws(() => workload.poisson(10, { popularity: given as PopularitySpec }), { message });
   assert.throws(() => workload.poisson(10, { keys: 5, popularity: law }), {
-    message: "workload: keys must be those of the popularity, 20, got 5",
+    message: "workload: keys must match the popularity's key count of 20, got 5",
   });
 });

@@ -82,7 +82,8 @@ test("1 MiB over 1 Gbit/s takes 8.91 ms with packet headers and 8.39 ms without"
   near(time({ framing: "ethernet" }), (8 * (payload + 90 * (725 + 1))) / 1e9);
   near(time({ framing: { payload: 8948, overhead: 90 } }), (8 * (payload + 90 * (118 + 1))) / 1e9);
   assert.throws(() => networks.lan({ nodes: 3, rtt: 0, framing: "ethernet" }), {
-    message: "network.lan: framing must have a bandwidth to have an effect, got none",
+    message:
+      "network.lan: framing has no effect without a bandwidth limit; set bandwidth, egress, or ingress",
   });
 });
 

@@ -74,7 +74,7 @@ test("invalid options are rejected with consistent messages", () => {
     [
       { seed: 7, measure: "comitLatency" },
       "UsageError",
-      'study: unknown measure "comitLatency" (known: commitLatency, clientLatency, throughput, cpuUtilisation, cpuUtilisationMax, egressUtilisation, egressUtilisationMax, diskUtilisation, diskUtilisationMax, messagesPerOperation, unansweredShare, failedShare; did you mean commitLatency?)',
+      'study: unknown metric "comitLatency" (known: commitLatency, clientLatency, throughput, cpuUtilisation, cpuUtilisationMax, egressUtilisation, egressUtilisationMax, diskUtilisation, diskUtilisationMax, messagesPerOperation, unansweredShare, failedShare; did you mean commitLatency?)',
     ],
     [
       { seed: 7, measure: "commitLatency.q99" },
@@ -84,7 +84,7 @@ test("invalid options are rejected with consistent messages", () => {
     [
       { seed: 7, measure: "throughput.p99" },
       "DomainError",
-      'study: throughput has one number per run and no "p99"',
+      'study: throughput has only one value per run, so it has no statistic "p99"',
     ],
     [{ seed: 7, measure: [] }, "DomainError", "study: measure must name at least 1 metric, got []"],
     [{ seed: 7, maxEvents: 0 }, "DomainError", "study: maxEvents must be an integer >= 1, got 0"],
@@ -150,12 +150,12 @@ test("compareWith rejects incomplete or invalid options", () => {
     [
       () => base.compareWith(mm1, undefined as never),
       "UsageError",
-      "study: compareWith mm1: tolerance must be stated before the run, for instance { tolerance: 0.05 }",
+      "study: compareWith mm1: tolerance is required, for example { tolerance: 0.05 }",
     ],
     [
       () => base.compareWith(mm1, { map, inputs } as never),
       "UsageError",
-      "study: compareWith mm1: tolerance must be stated before the run, for instance { tolerance: 0.05 }",
+      "study: compareWith mm1: tolerance is required, for example { tolerance: 0.05 }",
     ],
     [
       () => base.compareWith(mm1, { tolerance: -1, map, inputs }),
@@ -165,12 +165,12 @@ test("compareWith rejects incomplete or invalid options", () => {
     [
       () => base.compareWith(mm1, { tolerance: 0.05, map }),
       "UsageError",
-      "study: compareWith mm1: inputs must be given, since the model cannot read them from a system: { inputs: (p) => ({ … }) }",
+      "study: compareWith mm1: inputs is required, because this model cannot derive its inputs from a system. Pass { inputs: (p) => ({ … }) }",
     ],
     [
       () => base.compareWith(mm1, { tolerance: 0.05, inputs }),
       "UsageError",
-      /^study: compareWith mm1: map must say which output predicts which measure \(measures: commitLatency, .*; outputs: utilisation, .*\)$/,
+      /^study: compareWith mm1: map must say which output predicts which metric \(metrics: commitLatency, .*; outputs: utilisation, .*\)$/,
     ],
     [
       () => base.compareWith(mm1, { tolerance: 0.05, inputs, map: { clientLatency: null as never } }),

@@ -223,13 +223,11 @@ function warmUpOf(rule: WarmUp | null, fallback: number): number | null {
   return rule.rule === "fixed" ? rule.operations : null;
 }
 
-/** Describes a warm-up rule for result files and reports. */
+/** Describes a warm-up rule for result files and reports. The wording is part of result format 1. */
 export function warmUpText(rule: WarmUp | null): string {
   if (rule === null)
-    return `fixed: ${MIN_WARM_UP} operations, or more to cover 3 of the longest round trips, 4 operations per closed-loop client, or 5 bursts; up to 16 times as many if runs prove too short`;
-  return rule.rule === "fixed"
-    ? `fixed: ${rule.operations} operations`
-    : "MSER-5 on 5 pilot runs of each point";
+    return `fixed: ${MIN_WARM_UP} operations, or those of 3 longest round trips, 4 closed rounds or 5 bursts if more; up to 16 times as many where runs prove too short`;
+  return rule.rule === "fixed" ? `fixed: ${rule.operations} operations` : "MSER-5 on 5 pilots of each point";
 }
 
 /** Parses the output of `warmUpText`. Returns null for the default rule. */

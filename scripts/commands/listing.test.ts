@@ -45,7 +45,7 @@ test("a search with no full match lists the closest results and says so", async 
   assert.equal(await runCli(["models", "availability of my blog"], terminal), 0);
   assert.match(
     terminal.written.out,
-    /^Nothing is about all of "availability of my blog"; nearest to it:\n\nclusterAvail/,
+    /^Nothing matches every word of "availability of my blog"\. Closest matches:\n\nclusterAvail/,
   );
   const unknown = recordingTerminal();
   assert.equal(await runCli(["models", "blogs"], unknown), 2);

@@ -1,9 +1,9 @@
 /** Generates the reference for the analytical models in `docs/formulas`. */
 import { readFileSync } from "node:fs";
-import { equationLines } from "../../lib/catalog/models.ts";
 import { QUESTIONS } from "../../lib/catalog/questions.ts";
 import type { AnyModel, SymbolRow } from "../../lib/formula/model.ts";
 import { models } from "../../lib/models/index.ts";
+import { equationLines } from "../../lib/scenario/model-text.ts";
 import { code, plain, table } from "./markdown.ts";
 
 /** The title for each folder of `lib/models`, in the order used by the manual. */

@@ -52,7 +52,7 @@ test("timestamps follow real-time order across two groups with skewed clocks, un
   assert.equal(timeOrderViolation(run(3, { ...apart(1e-3), maxDrift: 1e-3 }, 2).history), null);
   assert.match(
     timeOrderViolation(run(3, apart(1e-3), 2).history) ?? "",
-    /^operation \d+ has time stamp [\d.]+, and began after one had ended with a later one$/,
+    /^operation \d+ has timestamp [\d.]+, but an operation with an equal or later timestamp ended before it began$/,
   );
 });
 

@@ -257,11 +257,11 @@ test("errors in a description name the offending field", () => {
   );
   refused(
     { a: { steps: [{ call: "b" }] }, b: { steps: [{ call: "a" }] } },
-    "services: services must not call each other in a circle, got a → b → a",
+    "services: services must not call each other in a cycle, got a → b → a",
   );
   refused(
     { a: { steps: [{ work: 1 }] }, b: { steps: [{ work: 1 }] } },
-    "services: b must be called by a service that a reaches, got no call",
+    "services: b must be reachable from a, but no chain of calls leads to it",
   );
 });
 

@@ -93,7 +93,8 @@ test("a fault that targets a role affects each node with that role", () => {
     message: 'sharded-store: crash: unknown role "sever" (known: router, server; did you mean server?)',
   });
   assert.throws(() => raft({ network, faults: [crash] }), {
-    message: "raft: crash: protocol must have roles, got raft without, and role server",
+    message:
+      "raft: crash: protocol must have roles for a fault to target role server, got raft, which has none",
   });
 });
 
@@ -114,7 +115,7 @@ test("invalid machines are rejected with a specific message", () => {
   refused({ "node 5": slow }, "raft: machines: node must be from 0 to 4, got 5");
   refused(
     { "node 1": { cpu: cpu({ cores: 4 }) } },
-    "raft: machines: node 1: cores must be those of all nodes, 1, got 4",
+    "raft: machines: node 1: cores must be 1, the same as on all other nodes, got 4",
   );
   refused(
     { "node 1": { ram: 4 } },

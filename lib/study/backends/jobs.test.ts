@@ -168,7 +168,7 @@ test("invalid options are rejected up front, and run errors are the same as with
     () => elections(nobody),
     (error) => {
       told = error;
-      return /a node must lead/.test(String(error));
+      return /there is no leader to crash/.test(String(error));
     },
   );
   await assert.rejects(runElections({ ...nobody, workers: 2, ...quiet }), told as Error);

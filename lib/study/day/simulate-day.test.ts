@@ -220,7 +220,7 @@ test("a day's cost includes autoscaled machine time and request charges", async 
   });
   assertCovers(answer, "machineCost", 2.4, 0.3);
   assertCovers(answer, "totalCost", 2.4 + 8.64, 1.5);
-  assert.match(answer.billed ?? "", /^Billed: the machine time of 1 of 10 autoscaled machines on average/);
+  assert.match(answer.billed ?? "", /^Billed: an average of 1 out of 10 autoscaled machines/);
 });
 
 thorough(

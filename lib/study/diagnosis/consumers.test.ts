@@ -36,7 +36,7 @@ test("a log without a live consumer is unstable", async () => {
   assert.equal(state, "unstable");
   assert.match(
     reason ?? "",
-    /^the number of unfinished measurements of the time until consumed keeps growing/,
+    /^the number of unfinished measurements of the end-to-end latency keeps growing/,
   );
 });
 

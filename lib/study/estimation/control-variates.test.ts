@@ -48,7 +48,10 @@ test("control variates cut the runs for M/M/4 at 90% load tenfold and cover the 
   // Five runs would meet the precision, but they could agree by chance, so the full pilot is required.
   assert.equal(row.replications, PILOT_RUNS);
   assert.equal(n, row.replications);
-  assert.match(String(result.table()), /1 of 1 points are adjusted by control variates/);
+  assert.match(
+    String(result.table()),
+    /Control variates reduce the noise in the mean latencies of 1 of 1 points/,
+  );
   // The row keeps the unadjusted estimate, whose confidence interval is wider.
   const measured = row.unadjusted?.clientLatency ?? assert.fail("not adjusted");
   assert.ok(measured.high - measured.low > 5 * (high - low));

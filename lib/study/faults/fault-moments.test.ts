@@ -87,8 +87,8 @@ test("recovery times do not depend on the number of workers, and appear in table
   const run = (workers: number) => swept.run({ ...quiet, measure: "leaderStandsAfterCrash", workers });
   const [one, two] = [await run(1), await run(2)];
   assert.deepEqual(one.rows, two.rows);
-  assert.match(String(one.table()), /time from crash until leader stands \[ms\]/);
-  assert.match(JSON.stringify(one.plot({ x: "timeout" })), /time from crash until leader stands/);
+  assert.match(String(one.table()), /time from crash until a leader is elected \[ms\]/);
+  assert.match(JSON.stringify(one.plot({ x: "timeout" })), /time from crash until a leader is elected/);
   const { trace } = one.point({ timeout: 0.1 }).replay({ from: 2, to: 2.3 });
   assert.ok(trace.messages.some(({ kind }) => kind === "requestVote"));
   const folder = mkdtempSync(join(tmpdir(), "moments-"));

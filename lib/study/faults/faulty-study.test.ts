@@ -86,7 +86,7 @@ test("unsafe settings are flagged in the table, the chart, and the diagram", asy
 
 /** The faults below last from 0.2 s to 0.8 s. */
 const WHEN = { at: 0.2, lasts: 0.6 } as const;
-const ONE_OF_EACH: Readonly<Record<Exclude<keyof typeof fault, "byzantine">, FaultSpec>> = {
+const ONE_OF_EACH: Readonly<Record<keyof typeof fault, FaultSpec>> = {
   crash: fault.crash({ node: 1, ...WHEN }),
   pause: fault.pause({ node: 1, ...WHEN }),
   slowNode: fault.slowNode({ node: 1, factor: 2, ...WHEN }),
@@ -100,6 +100,7 @@ const ONE_OF_EACH: Readonly<Record<Exclude<keyof typeof fault, "byzantine">, Fau
   partition: fault.partition({ groups: [[0, 1], [2]], ...WHEN }),
   cut: fault.cut({ links: [[0, 1]], ...WHEN }),
   isolation: fault.isolation({ node: 1, ...WHEN }),
+  byzantine: fault.byzantine({ node: 1, ...WHEN }),
   lying: fault.lying({ node: 1, ...WHEN }),
   command: fault.command({ node: 1, command: "transfer", argument: 2, at: 0.2 }),
 };

@@ -60,11 +60,11 @@ test("a metric is absent for protocols that lack it, and rejected if no protocol
   assert.match(String(both.table({ measures: ["fastPathShare", "leaderChanges"] })), /fast-path fraction/);
   await assert.rejects(of(["raft"]).run({ ...RUN, measure: "fastPathShar" }), {
     message:
-      /^study: unknown measure "fastPathShar" \(known: commitLatency, .*; did you mean fastPathShare\?\)$/,
+      /^study: unknown metric "fastPathShar" \(known: commitLatency, .*; did you mean fastPathShare\?\)$/,
   });
   await assert.rejects(of(["raft"]).run({ ...RUN, measure: "fastPathShare" }), {
     name: "UsageError",
-    message: /^study: unknown measure of raft "fastPathShare" \(known: commitLatency, .*leaderChanges/,
+    message: /^study: unknown metric of raft "fastPathShare" \(known: commitLatency, .*leaderChanges/,
   });
 });
 

@@ -61,8 +61,8 @@ test("a replicated log's latency is called commit latency", async () => {
 test("the utilization title mentions a leader only if the protocol has one", () => {
   const titles = ["raft", "balancer", "station"].map((name) => measureTitle("cpuUtilisation", [name]));
   assert.deepEqual(titles, [
-    "CPU utilisation of the leader",
-    "CPU utilisation of the load balancer",
-    "CPU utilisation of the first node",
+    "CPU utilization of the leader",
+    "CPU utilization of the load balancer",
+    "CPU utilization of the first node",
   ]);
 });

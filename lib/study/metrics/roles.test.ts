@@ -124,6 +124,6 @@ test("invalid roles and metrics of unknown roles are rejected", async () => {
   const asked = study({ system, workload: workload.roles({ writers: workload.poisson(10) }) });
   await assert.rejects(
     () => asked.run({ ...quiet, measure: "latencyOfWriter.p99" }),
-    /unknown measure of one-server "latencyOfWriter" \(known: .*did you mean latencyOfWriters\?\)/,
+    /unknown metric of one-server "latencyOfWriter" \(known: .*did you mean latencyOfWriters\?\)/,
   );
 });

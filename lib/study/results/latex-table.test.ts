@@ -39,7 +39,7 @@ test("special characters survive escaping", () => {
 });
 
 test("negative numbers get a minus sign, while ranges and names keep their hyphens", () => {
-  assert.equal(latexText("-3.2%"), "$-$3.2 \\%");
+  assert.equal(latexText("-3.2%"), "$-$3.2\\%");
   assert.equal(latexText("multi-paxos 1-2 (-1)"), "multi-paxos 1-2 ($-$1)");
 });
 

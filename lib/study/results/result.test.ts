@@ -45,7 +45,7 @@ before(async () => {
 test("a table shows the estimate, confidence interval, prediction, error, verdict, and state", () => {
   const lines = queue.table().toString().split("\n");
   assert.match(lines[0], /^rate \[1\/s\] +client latency \[ms\] +mm1 +error +verdict +state +n$/);
-  assert.match(lines[2], /^ +400 +\d\.\d+ ± \d\.\d+ +1\.667 +[+-]\d.* % +(agrees|undecided) +\d+$/);
+  assert.match(lines[2], /^ +400 +\d\.\d+ ± \d\.\d+ +1\.667 +[+-]\d.*% +(agrees|undecided) +\d+$/);
   assert.match(lines[4], /^ +1500 +unstable +unstable +agrees +unstable +5$/);
   assert.match(
     lines[6],
@@ -59,7 +59,7 @@ test("a table shows the estimate, confidence interval, prediction, error, verdic
   assert.equal(first.measures.clientLatency.n, queue.rows[0].replications);
   assert.throws(() => queue.table({ measures: ["speed"] }), {
     name: "UsageError",
-    message: /unknown measure "speed"/,
+    message: /unknown metric "speed"/,
   });
 });
 

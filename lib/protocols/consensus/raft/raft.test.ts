@@ -171,10 +171,12 @@ test("clock drift beyond the lease's bound is rejected unless unsafe is set", ()
   assert.doesNotThrow(drifting(0.5, { reads: "lease", unsafe: true }));
   assert.doesNotThrow(drifting(0.2, { reads: "lease", clockDriftBound: 0.2 }));
   assert.throws(drifting(-0.11, { reads: "lease" }), {
-    message: "raft: clock: drift must be within ±0.1, on which leases rest (unsafe allows more), got -0.11",
+    message:
+      "raft: clock: drift must be within ±0.1 for leases to be safe (set unsafe to allow more), got -0.11",
   });
   assert.throws(drifting(0.011, { reads: "lease", clockDriftBound: 0.01 }), {
-    message: "raft: clock: drift must be within ±0.01, on which leases rest (unsafe allows more), got 0.011",
+    message:
+      "raft: clock: drift must be within ±0.01 for leases to be safe (set unsafe to allow more), got 0.011",
   });
 });
 

@@ -165,7 +165,7 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
     skippedLeaderShare: {
       dimension: "one",
       title: "skipped leaders",
-      meaning: "fraction of leaders that were skipped",
+      meaning: "fraction of leader slots that were skipped",
       of: counted.part("skipped", "leaders"),
     },
     signaturesPerHeader: {

@@ -135,6 +135,6 @@ test("invalid settings and write retries are rejected", () => {
         { seed: 1 },
       ),
     "UsageError",
-    "simulate abd: workload must not have retry with writes, got one: a retried write may be written twice",
+    "simulate abd: workload must not set retry if it has writes, because this protocol could apply a retried write twice",
   );
 });

@@ -122,6 +122,6 @@ test("data types that cannot be merged are rejected", () => {
   const protocol = protocolNamed("crdt");
   assert.throws(() => requireCalls("simulate", protocol, {}, { semantics: "lock" }), {
     message:
-      /^simulate: semantics must be reads and writes, counter, set on crdt, got lock; raft, .* serve others$/,
+      /^simulate: semantics must be reads and writes, counter, set on crdt, got lock; protocols that support other semantics: raft, /,
   });
 });

@@ -219,7 +219,7 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
       title: "lost writes",
       isLoss: true,
       meaning:
-        "fraction of acknowledged writes lost in a failover, counted when the old primary rejoins as a replica",
+        "fraction of acknowledged writes lost in a failover, counted when the old primary rejoins as a backup",
       of: partOf("lost", "acknowledged"),
     },
     ...leaderMeasures,

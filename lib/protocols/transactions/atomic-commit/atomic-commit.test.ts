@@ -130,7 +130,7 @@ test("in three-phase commit, a partition makes one side commit and the other abo
   ];
   assert.throws(
     () => run(4, { ...ONE, variant: "three-phase", faults }),
-    /claim outcome of 0 must stay 0, got 1/,
+    /claim outcome for slot 0 must stay 0, got 1/,
   );
   assert.ok(run(4, { ...ONE, variant: "two-phase", faults }).operations.ok > 0);
 });

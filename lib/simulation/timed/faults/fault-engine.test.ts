@@ -330,7 +330,7 @@ test("invalid faults are rejected with a specific message", () => {
   );
   refuse(
     () => fault.crash({ node: 0, mttf: 3 }),
-    "crash: times must be at, lasts, every or mttf with mttr, got mttf",
+    "crash: timing must use either at, lasts, and every, or both mttf and mttr, got mttf",
   );
   refuse(
     () => fault.command({ node: 0, command: "bet", at: 1 }),

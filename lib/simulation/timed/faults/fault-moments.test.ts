@@ -36,7 +36,10 @@ test("a recovery metric's name encodes its condition, its fault, and whether it 
   assert.equal(neverName(name), "replicasAgreeNeverAfterPartitionEnd");
   assert.equal(timeName(neverName(name)), name);
   assert.equal(readMomentName(neverName(name))?.never, true);
-  assert.equal(momentInfo("leaderStandsAfterSlowNode")?.title, "time from slow node until leader stands");
+  assert.equal(
+    momentInfo("leaderStandsAfterSlowNode")?.title,
+    "time from slow node until a leader is elected",
+  );
   for (const other of ["commitLatency", "untilAllKnow", "AfterCrash", "leaderStandsAfterCrashes"])
     assert.equal(readMomentName(other), undefined, other);
 });
@@ -122,8 +125,8 @@ test("recovery metrics that cannot be measured are rejected with a specific mess
   const refused = (name: string, message: RegExp | string): void =>
     assert.throws(() => timesOf(system, [name]), { name: "UsageError", message });
   refused(
-    "leaderStandAfterCrash",
-    /unknown recovery condition of raft "leaderStand" .*did you mean leaderStands\?/,
+    "leaderElectAfterCrash",
+    /unknown recovery condition of raft "leaderElect" .*did you mean leaderElected\?/,
   );
   refused(
     "leaderStandsAfterPartition",
