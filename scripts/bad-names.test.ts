@@ -1,6 +1,7 @@
 /**
  * Checks the errors for unknown names, ineffective settings, invalid seeds, too little data, and bad ranges.
  */
+
 import { test } from "node:test";
 import { REPRODUCTIONS } from "../lib/evidence/published/index.ts";
 import {
@@ -22,6 +23,7 @@ import {
 } from "../lib/index.ts";
 import { modelIndex } from "../lib/models/index.ts";
 import { protocolIndex } from "../lib/protocols/index.ts";
+import { ownProtocols } from "../lib/protocols/registry.ts";
 import { SHARED_KEYS } from "../lib/scenario/names.ts";
 import { type Case, group, load, model, refused, seedRule, set, simulate } from "./bad-input.fixture.ts";
 
@@ -86,7 +88,7 @@ test("unknown and duplicate names are rejected", async () => {
     [
       ["protocols", "paxox"],
       2,
-      `protocols: unknown protocol "paxox" (known: paxos, epaxos, raft, zab, pbft, log, abd, saga and ${protocolIndex.size - 8} more; did you mean paxos?)`,
+      `protocols: unknown protocol "paxox" (known: paxos, epaxos, raft, zab, pbft, log, abd, saga and ${protocolIndex.size + ownProtocols().length - 8} more; did you mean paxos?)`,
     ],
     [
       ["reproduce", "queue_erlang"],

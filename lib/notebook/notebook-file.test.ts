@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { jsonLines } from "./json-lines.ts";
+import { jsonLines } from "../core/json-lines.ts";
 import {
   asLines,
   joined,

@@ -19,8 +19,8 @@ import { dirname } from "node:path";
 import { atPath } from "../charts/atomic-file.ts";
 import { DataError, show } from "../core/errors.ts";
 import { readFormat } from "../core/file-format.ts";
+import { type JsonPath, jsonLines } from "../core/json-lines.ts";
 import { kindOfFile } from "../input/file-text.ts";
-import { type JsonPath, jsonLines } from "./json-lines.ts";
 import { parseJson, sortedJson } from "./json-numbers.ts";
 import type { MimeBundle } from "./mime.ts";
 

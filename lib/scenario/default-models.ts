@@ -32,7 +32,19 @@ export function defaultModels(cases: readonly Case[]): CompareSpec[] {
     const protocols = [...(chosen.get(spec.model.id)?.protocols ?? []), protocol];
     chosen.set(spec.model.id, { ...spec, protocols });
   }
-  return [...chosen.values()];
+  return [...chosen.values()].map((spec) => withoutPartialLatency(spec, cases));
+}
+
+/** Drops the comparison of client latency if some system has a request delay that the model leaves out. */
+function withoutPartialLatency(spec: CompareSpec, cases: readonly Case[]): CompareSpec {
+  const isPartial =
+    spec.model.ignores?.includes("delay of requests") &&
+    cases.some(
+      ({ system }) => spec.protocols?.includes(system.protocol) && system.cpu.requestDelay !== undefined,
+    );
+  return isPartial
+    ? { ...spec, map: spec.map.filter(({ reference }) => reference.measure !== "clientLatency") }
+    : spec;
 }
 
 /** Returns options that compare only a model's latencies, at the default tolerance. */
@@ -49,7 +61,7 @@ function bestModel(protocol: string, cases: readonly Case[]): CompareSpec | unde
   if (cases.some(({ system }) => system.network.placement.length > MAX_NODES)) return undefined;
   const scored = formulasReading(protocol).flatMap((model) => {
     if (!Object.hasOwn(model.outputs, "commitLatency")) return [];
-    const spec = readCompare(model, defaultComparison(model));
+    const spec = { ...readCompare(model, defaultComparison(model)), protocols: [protocol] };
     const usable = cases.map((one) => predict(spec, one)).filter(({ inapplicable }) => inapplicable === null);
     return usable.length === 0
       ? []

@@ -31,7 +31,9 @@ export function modelChart(model: AnyModel, rows: readonly ModelRow[], output?: 
   const lines = new Map<string, ModelPoint[]>();
   for (const { point, answer } of rows) {
     const name = others.map((key) => valueText(point[key], dimensionOf(model.inputs[key]))).join(", ");
-    const at = answer.stable ? { y: answer.outputs[y] } : { unstable: answer.reason };
+    const at = answer.stable
+      ? { y: answer.outputs[y] }
+      : { unstable: answer.reason.replace(/^unstable: /, "") };
     lines.set(name, lines.get(name) ?? []);
     lines.get(name)?.push({ x: point[x], ...at });
   }

@@ -5,7 +5,7 @@ import { rttPlusFsync } from "../models/consensus/rtt-plus-fsync.ts";
 import { productIndex } from "../products/index.ts";
 import { protocolIndex } from "../protocols/index.ts";
 import { study } from "../study/study.ts";
-import { scenario } from "./scenario.ts";
+import { type ScenarioSettings, scenario } from "./scenario.ts";
 import { readSystem } from "./systems.ts";
 
 const QUICK = { seed: 1, workers: 1, progress: false, operations: 300, maxReplications: 5 } as const;
@@ -102,4 +102,22 @@ test("targets that are given as an object are printed as --meet", async () => {
   const options = { meet: { clientLatency: 0.004 }, seed: 3, workers: 1, progress: false };
   const sized = await described.size({ servers: [1, 10] }, options);
   assert.match(sized.toCommand(), / --meet "clientLatency <= 4ms"$/);
+});
+
+test("a default model predicts nothing that depends mainly on something it ignores", async () => {
+  const compared = async (name: string, settings: ScenarioSettings): Promise<string[]> => {
+    const { rows } = await study(scenario(name, { rtt: "10 ms", rate: 50, warmUp: 50, ...settings })).run(
+      QUICK,
+    );
+    return rows[0].comparisons.map(({ measure, verdict }) => `${measure} ${verdict}`);
+  };
+  assert.deepEqual(await compared("raft", { reads: "lease", readShare: 0.9 }), []);
+  assert.deepEqual(await compared("postgres", { readShare: 0.9 }), []);
+  assert.deepEqual(await compared("quorum-store", { read: 1, write: 3, readShare: 0.9 }), []);
+  assert.deepEqual(await compared("quorum-store", { fsync: "2 ms" }), []);
+  assert.deepEqual(await compared("postgres", {}), ["commitLatency agrees"]);
+  assert.deepEqual(await compared("raft", { reads: "lease" }), [
+    "commitLatency agrees",
+    "clientLatency agrees",
+  ]);
 });

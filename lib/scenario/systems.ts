@@ -47,6 +47,7 @@ export function readSystem(
   const product = productIndex.get(name);
   if (product === undefined) return readSimulateInput(protocolNamed(name), texts, faults, where);
   const given = productSettings(product, texts);
+  checkSettingNames(where, name, Object.keys(given));
   const translated = Object.entries(simulationSettings(product, given)).map((pair) => pair.join("="));
   const input = readSimulateInput(protocolOf(name), translated, faults, where);
   fromProduct(input.system, product, given);

@@ -336,7 +336,6 @@ export class Study<P extends PointShape = NumericPoint> {
       ...known,
       measures: settings.measures ?? withClientLatencies(baseMetrics, planned.plans),
     };
-    const { predictions } = planned;
     refuseForeign("study", references, planned.plans);
     checkRecoveryMetrics(moments, planned.plans);
     const plans = part === null ? planned.plans : splitIntoParts(planned.plans, part.of)[part.number - 1];
@@ -350,13 +349,13 @@ export class Study<P extends PointShape = NumericPoint> {
     const backend = await openPlace(need, typeof given === "function" ? chosen : (given ?? chosen));
     const executor = typeof given === "function" ? given(backend.executor) : backend.executor;
     try {
-      for (const i of this.compared.keys()) refuseInapplicable(predictions.map((list) => list[i]));
+      for (const i of this.compared.keys()) refuseInapplicable(planned.predictions.map((list) => list[i]));
       const { rows, complete, lost } = await runPlans(plans, {
         name: this.name,
         settings: facts.settings,
         measures: facts.measures,
         compared: this.compared,
-        predictions,
+        predictions: planned.predictions,
         defaultMachines: this.parts.defaultMachines ?? [],
         executor,
         codes,

@@ -213,6 +213,8 @@ export function predict(
     );
     const known =
       unread.length === 0 || hasOwnInputs(spec, plan) ? empty : { ...empty, ignoredSettings: unread };
+    const gap = spec.protocols === undefined ? undefined : majorGap(known, workload);
+    if (gap !== undefined) return { ...empty, inapplicable: `${model.id} does not model ${gap}` };
     if (!result.stable) return { ...known, unstable: result.reason };
     const { outputs } = result;
     // Some ignored features matter only at high CPU utilization.
@@ -307,4 +309,14 @@ function unstableVerdict(state: LoadState): Verdict {
 /** Returns the verdict when the model predicts a steady state but the simulation has no estimate. */
 function steadyVerdict(state: LoadState): Verdict {
   return state === "unstable" ? "differs" : "undecided";
+}
+
+/**
+ * Names something that a model ignores and that can change the latency several times over. A default model is not
+ * compared in that case. A model that the user chose always is.
+ */
+function majorGap(prediction: Prediction, { reads }: PointPlan["workload"]): string | undefined {
+  const ignored = ignoredBy(prediction);
+  if (ignored.includes("disk")) return "disk writes";
+  return reads > 0 && ignored.some((name) => /^reads?\b/.test(name)) ? "these reads" : undefined;
 }

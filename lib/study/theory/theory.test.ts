@@ -29,6 +29,7 @@ test("each model accepts the protocols that it declares, and rejects others with
     chainThroughput: [{ queryTime: "1 ms", updateTime: "1 ms" }, load],
     rumourResidue: [{ removal: "coin" }, load],
     logCommitLatency: [{}, workload.poisson(1, { clients: "node 3" })],
+    stationLatency: [{ network: network.lan({ nodes: 1, rtt: 0 }) }, load],
     certifiedRounds: [{ noDelay: true }, load],
   };
   for (const model of modelIndex.values()) {
