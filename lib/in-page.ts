@@ -57,7 +57,10 @@ export const plotlyLibrary: typeof plotlyFiles.plotlyLibrary = needsNode("standa
 export const spaceTimeFragment: typeof spaceTimePages.spaceTimeFragment = needsNode("spaceTime");
 export const spaceTimePage: typeof spaceTimePages.spaceTimePage = needsNode("spaceTime");
 
-/** A scenario works in a browser unless one of its settings names a file. */
+/**
+ * Reports that no file exists, because a browser has no file system. Scenarios still work there unless a
+ * setting names a file.
+ */
 export const fileExists: typeof scenarioFiles.fileExists = () => false;
 export const fileText: typeof scenarioFiles.fileText = needsNode("reading a file");
 export const measuredLatency: typeof scenarioFiles.measuredLatency = needsNode("reading a file");

@@ -17,9 +17,9 @@ export interface Part {
   readonly from: number;
   readonly walks: number;
   readonly schedules: number;
-  /** The kind of calls that clients make. Defaults to reads and writes. */
+  /** The kind of calls that clients make, such as `counter` or `lock`. Defaults to reads and writes. */
   readonly semantics?: CampaignOptions["semantics"];
-  /** Whether to stop the walks, and separately the schedules, at the first violation. */
+  /** Whether to stop at the first violation. Random walks and fault schedules stop independently. */
   readonly stopAtFirst?: boolean;
 }
 
@@ -43,7 +43,7 @@ export function runPart(part: Part): CampaignResult {
 /** `runPart`, wrapped as a worker task. */
 export const runPartPiece = inPieces(runPart);
 
-/** Describes how executors run fuzzing batches. */
+/** The definition that an executor needs to run fuzzing batches on its workers. */
 export const campaignParts: Work<Piece<Part>, CampaignResult> = {
   module: "lib/campaign/campaign-part",
   name: "runPartPiece",

@@ -1,8 +1,9 @@
 /**
  * Fuzzes a protocol with thousands of untimed random walks and timed fault schedules, and counts the results.
  *
- * For a correct protocol, the counts show how thoroughly it was tested. For a mutant, they measure the
- * checkers: how often a run exposes the bug, and how many runs find it with 95% probability.
+ * For a correct protocol, the counts show how thoroughly it was tested. A mutant is a copy of a protocol with
+ * a deliberate bug. Its counts show how effective the checkers are: how often a run exposes the bug, and how
+ * many runs are needed to find it with 95% probability.
  */
 import type { CalledOperation } from "../checkers/call-search.ts";
 import { linearizable } from "../checkers/linearizable.ts";
@@ -37,10 +38,11 @@ export interface Tally {
   readonly first: number | null;
   readonly violation: Violation | null;
   /**
-   * Number of runs without a violation in which the linearizability check of the calls hit its step limit.
+   * Number of inconclusive runs. Such a run had no violation, but the linearizability check of its client
+   * calls hit the step limit before reaching a verdict.
    */
   readonly undecided: number;
-  /** Number of runs in which each of the protocol's `sometimes` conditions occurred. */
+  /** For each of the protocol's coverage conditions (`sometimes`), the number of runs that reached it. */
   readonly sometimes: Readonly<Record<string, number>>;
 }
 
@@ -63,7 +65,7 @@ export interface CampaignOptions {
   readonly from?: number;
   readonly nodes?: number;
   readonly settings?: Readonly<Record<string, number | boolean | string>>;
-  /** Whether to stop the walks, and separately the schedules, at the first violation. */
+  /** Whether to stop at the first violation. Random walks and fault schedules stop independently. */
   readonly stopAtFirst?: boolean;
   /** The kind of calls that clients make, such as `counter` or `lock`. Defaults to reads and writes. */
   readonly semantics?: SemanticsSpec | undefined;
@@ -249,12 +251,16 @@ function checkSessionHistory(history: readonly CheckedOperation[]): string | nul
 }
 
 /**
- * Step limit for the linearizability check of calls. The search can blow up if many calls have no reply. Such
- * histories, at most a few percent of schedules, are reported as undecided.
+ * Step limit for the linearizability check of client calls. The search can blow up if many calls have no
+ * reply. A history that hits the limit is reported as undecided. This happens in at most a few percent of
+ * fault schedules.
  */
 const CALL_STEPS = 200_000;
 
-/** Receives, for each history of calls, whether the checker reached a verdict within its step limit. */
+/**
+ * A callback that is told, after each history is checked, whether the checker reached a verdict within its
+ * step limit.
+ */
 type VerdictListener = (isDecided: boolean) => void;
 
 function checkCallHistory(history: readonly CheckedOperation[], judged?: VerdictListener): string | null {
@@ -305,8 +311,9 @@ export function walkJudge(
 }
 
 /**
- * Converts an operation for the session checker. The order of a reply and a request in the same step is
- * unknown, so the reply is moved half a step later.
+ * Converts an operation of a random walk to the session checker's format. If a reply and a request occur in
+ * the same step, their order is unknown. The reply is moved half a step later, so that the two count as
+ * concurrent.
  */
 function sessionRowOf(record: WalkOperation): CheckedOperation {
   return { ...rowOf(record), client: record.operation.client, completed: record.completed + 0.5 };
@@ -370,7 +377,7 @@ export function reportWalk(
   const { done, violation } = shrink(protocol, shapeOf(system), walk, judge);
   if (violation === null)
     throw new DomainError(`walk: the violation with seed ${seed} did not reproduce on replay`);
-  // An action that throws cannot be drawn.
+  // Omit a final action that threw an exception, because it cannot be drawn in the trace.
   const drawn = violation.kind === "exception" ? done.slice(0, -1) : done;
   const trace = traceOfActions(protocol, shapeOf(system), drawn, {
     seed,

@@ -11,7 +11,10 @@ import { runPieces } from "../runs/run-pieces.ts";
 import { type CampaignResult, mergeResults } from "./campaign.ts";
 import { campaignParts, type Part } from "./campaign-part.ts";
 
-/** Runs per batch: enough to amortize the overhead, but few enough for smooth progress reports. */
+/**
+ * Number of runs per batch. It is large enough to amortize the overhead of a batch, and small enough for
+ * smooth progress reports.
+ */
 const WALKS = 20_000;
 const SCHEDULES = 250;
 
@@ -72,7 +75,7 @@ export async function runCampaigns(
   try {
     await runPieces(campaignParts, parts, { workers, on, executor, journal, signal, finished });
   } finally {
-    // Raise the budget again for any study that runs next in this process.
+    // Raise V8's inlining budget again, for any study that runs next in this process.
     raiseUsualBudget();
   }
   signal?.throwIfAborted();
@@ -95,7 +98,7 @@ function partsOf(task: CampaignTask): Piece<Part>[] {
   ];
 }
 
-/** `total` seeds from `from` on, in slices of at most `most`. */
+/** Splits `total` consecutive seeds, starting at `from`, into slices of at most `most` seeds. */
 function slices(from: number, total: number, most: number): [first: number, count: number][] {
   const count = Math.ceil(total / most);
   return Array.from({ length: count }, (_, i) => [from + i * most, Math.min(most, total - i * most)]);

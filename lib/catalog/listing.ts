@@ -50,9 +50,9 @@ interface Match<T> {
 }
 
 /**
- * Searches the catalog. Entries for matching common questions come first, followed by entries whose own text
- * contains every query word. If nothing matches a multi-word query in full, returns the entries for the
- * closest questions.
+ * Searches the catalog. If the query matches one of the common questions in `questions.ts`, that question's
+ * entries come first. They are followed by entries whose own text contains every query word. If nothing
+ * matches all words of a multi-word query, returns the entries of the questions that match the most words.
  */
 function search<T>(
   listing: Listing<T>,

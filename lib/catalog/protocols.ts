@@ -118,7 +118,7 @@ function measureLines({ measures = {} }: AnyProtocol, width: number): string[] {
   return lines.length === 0 ? [] : ["", "  protocol metrics", ...lines];
 }
 
-/** Returns a note on the conditions that a setting needs to have an effect, or "" if there are none. */
+/** Returns a note that says when a setting takes effect ("no effect unless ..."), or "" if it always does. */
 function conditionText(protocol: AnyProtocol, name: string): string {
   const needs = (conditionsOf(protocol)[name] ?? []).flatMap((one) => ("unless" in one ? [one.unless] : []));
   return needs.length === 0 ? "" : `no effect unless ${needs.join(", and ")}`;

@@ -16,7 +16,10 @@ export interface AttributionGroup {
   /** Label of the case, such as `1 MiB`. */
   readonly label: string;
   readonly simulated: Readonly<Record<string, number>>;
-  /** The model's terms, keyed like `simulated`. Omit components that the model lacks. */
+  /**
+   * The latency components that the model predicts, with the same keys as `simulated`. Omit components that
+   * the model lacks.
+   */
   readonly model?: Readonly<Record<string, number>>;
   /** `low` and `high` bound the confidence interval of the simulated total. */
   readonly low?: number;
@@ -270,7 +273,10 @@ function whiskers(bars: readonly Bar[], y: Axis): Data[] {
   ];
 }
 
-/** Labels each bar with its total, `lift` above the bar or its error bar. Skips narrow bars. */
+/**
+ * Labels each bar with its total, unless the bars are too narrow. `lift` is the gap between the label and the
+ * top of the bar or its error bar.
+ */
 function totals(bars: readonly Bar[], y: Axis, groupWidth: number, lift: number): Data[] {
   if (groupWidth * BAR_WIDTH < 40) return [];
   const top = (bar: Bar) => Math.max(bar.total, ...(bar.model ? [] : endsOf(bar.group)));

@@ -42,7 +42,10 @@ export interface Axis {
   readonly range: readonly [number, number];
   readonly ticks: readonly Tick[];
   readonly minor: readonly number[];
-  /** True for log axes and axes with only a few integers. Otherwise, Plotly picks new ticks on each zoom. */
+  /**
+   * Whether the ticks stay fixed on zoom. They do on log axes and on axes that show only a few integers. On
+   * other axes, Plotly picks new ticks after each zoom.
+   */
   readonly fixedTicks: boolean;
 }
 
@@ -91,7 +94,10 @@ const BINARY_SIZES: readonly (readonly [string, number])[] = [
   ["B", 0],
 ];
 
-/** Returns the candidate units. Sizes use binary units if all values of 1000 B or more are whole KiB. */
+/**
+ * Returns the units that an axis may use. Byte sizes use binary units (KiB, MiB) if every value of 1000 B or
+ * more is a whole number of KiB.
+ */
 function candidateUnits(
   dimension: Dimension,
   values: readonly number[],
@@ -267,7 +273,7 @@ function fewIntegers(values: readonly number[]): number[] | undefined {
   return distinct.slice(1).every((v, i) => v - distinct[i] >= span / 18) ? distinct : undefined;
 }
 
-/** Rounds to three significant digits, or to the nearest integer between 1,000 and 100,000. */
+/** Rounds to three significant digits. Values between 1,000 and 100,000 are rounded to an integer instead. */
 export function shortened(value: number): number {
   const size = Math.abs(value);
   return size >= 1000 && size < 1e5 ? Math.round(value) : Number(value.toPrecision(3));

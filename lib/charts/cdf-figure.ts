@@ -124,7 +124,10 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
   };
 }
 
-/** Returns the band's half-width, sqrt(ln(2/alpha) / 2n) (Massart 1990). */
+/**
+ * Returns the half-width of the confidence band around an empirical CDF: sqrt(ln(2/alpha) / 2n) (Massart
+ * 1990).
+ */
 function massart(count: number, percent: number): number {
   return Math.sqrt(Math.log(2 / (1 - percent / 100)) / (2 * count));
 }

@@ -51,7 +51,7 @@ export function chart<Input extends FigureText>(
   }) as Chart;
 }
 
-/** Overrides the axis titles. Each keeps its unit unless the new label has one. */
+/** Overrides the axis titles. The original unit is appended unless the new title already includes a unit. */
 function withAxisLabels(figure: Figure, x: string | undefined, y: string | undefined): Figure {
   if (x === undefined && y === undefined) return figure;
   const layout = Object.fromEntries(

@@ -22,7 +22,7 @@ export interface DotsFigureInput extends FigureText {
   readonly names: readonly string[];
   /** The metric, which is plotted horizontally. */
   readonly x: AxisInput;
-  /** Series whose points have an index into `names` as `x` and the metric's value as `y`. */
+  /** The series to plot. In each point, `x` is an index into `names`, and `y` is the metric's value. */
   readonly series: readonly SeriesInput[];
   readonly seriesName?: string;
   /** Confidence level of the intervals, in percent. Defaults to 95. */

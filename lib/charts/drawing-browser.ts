@@ -85,7 +85,7 @@ export function startDrawingBrowser(): void {
     shared = open(found);
     shared.browser.then(markIdle, () => undefined);
   } catch {
-    // The first export reports the error.
+    // Ignore the error here. The first export will report it.
   }
 }
 

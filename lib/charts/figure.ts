@@ -26,7 +26,7 @@ export interface TopLabel {
   readonly region: boolean;
   /** Horizontal position within the panel, from 0 to 1. */
   readonly fraction: number;
-  /** The same position as a Plotly axis coordinate (log10 on a log axis). */
+  /** The label's horizontal position as a Plotly axis coordinate (log10 on a log axis). */
   readonly coordinate: number;
 }
 

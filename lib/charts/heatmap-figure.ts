@@ -256,7 +256,9 @@ function cellCenters(edges: CellEdges, axes: { x: Axis; y: Axis }): CellEdges {
   return { x: between(edges.x, axes.x.log), y: between(edges.y, axes.y.log) };
 }
 
-/** Draws the cell labels as a text scatter trace, because Plotly's own are off-center on log axes. */
+/**
+ * Draws the cell labels as a text scatter trace, because Plotly's built-in labels are off-center on log axes.
+ */
 function cellTexts(grid: Grid, scale: ColourScale, at: CellEdges, size: number): Data[] {
   if (size === 0) return [];
   const cells = grid.rows.flatMap((row, j) => row.map((cell, i) => ({ cell, x: at.x[i], y: at.y[j] })));

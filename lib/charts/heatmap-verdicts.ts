@@ -47,7 +47,10 @@ export function bounds(centres: readonly number[], log: boolean): number[] {
 
 type Segment = readonly [readonly [number, number], readonly [number, number]];
 
-/** Outlines each region of `differs` cells. The line is black on white, so it is visible on any color. */
+/**
+ * Outlines each region of cells whose verdict is `differs`. A black line is drawn over a white one, so that
+ * the outline is visible on any color.
+ */
 export function outline(cells: readonly VerdictCell[], { edges }: MarkGeometry): Data[] {
   const differs = new Set(cells.filter((cell) => cell.verdict === "differs").map(({ i, j }) => `${i} ${j}`));
   const outside = (i: number, j: number) => !differs.has(`${i} ${j}`);

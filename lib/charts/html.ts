@@ -37,7 +37,10 @@ function base64(text: string): string {
   return btoa(letters.join(""));
 }
 
-/** Wraps an SVG in an `<img>`, so that its IDs cannot collide with the page's and HTML sanitizers keep it. */
+/**
+ * Wraps an SVG in an `<img>`. This prevents its IDs from colliding with those of the page, and HTML
+ * sanitizers from removing it.
+ */
 export function svgImage(svg: string, title: string): string {
   return `<img alt="${escapeHtml(title)}" style="max-width:100%" src="data:image/svg+xml;base64,${base64(svg)}">`;
 }

@@ -56,7 +56,10 @@ function markerOf(symbol: string, color: string, size = 8) {
   return { symbol, size, color, line: { width: 1.5, color } };
 }
 
-/** Returns the legend label of the primary model. It includes `modelName` only if all lines share one. */
+/**
+ * Returns the legend label of the primary model. The label includes `modelName` only if all lines have the
+ * same `modelName`.
+ */
 function primaryModelLabel(lines: readonly SeriesLine[]): string {
   const names = new Set(lines.map(({ modelName }) => modelName));
   const [name] = names;
@@ -115,7 +118,10 @@ function styleLegend(
   return [...keys, ...modelKeys(lines, styling, color, only?.dash)];
 }
 
-/** Returns the legend entries of the models' lines. `ownDash` is the dash of the only series, if there is one. */
+/**
+ * Returns the legend entries for the models' lines. If the chart has only one series, `ownDash` is its dash
+ * pattern.
+ */
 function modelKeys(lines: readonly SeriesLine[], styling: Styling, color: string, ownDash?: string): Data[] {
   const keys: Data[] = [];
   const hasPrediction = (line: SeriesLine): boolean => line.model.some((point) => !("unstable" in point));

@@ -15,7 +15,10 @@ import { escapeText } from "./text.ts";
 export interface Styling {
   readonly colours: ReadonlyMap<string, SeriesStyle>;
   readonly fills: ReadonlyMap<string, string>;
-  /** Dash pattern of each model-only metric in a chart that also has simulated metrics. */
+  /**
+   * Dash pattern of each metric that has a model but no simulated points. Used if other metrics in the chart
+   * are simulated.
+   */
   readonly extraDashes: ReadonlyMap<string, string>;
   readonly bySeries: boolean;
   /** True if any line has a model prediction. */

@@ -10,7 +10,7 @@ import { band, partitionShading, shapeAt } from "./space-time-symbols.ts";
 import { element, num, textAt } from "./svg-marks.ts";
 import { escapeText, textWidth } from "./text.ts";
 
-/** The SVG of labels, which are drawn last, and the number omitted for lack of space. */
+/** The SVG of the labels, which are drawn last, and the number of labels omitted for lack of space. */
 export interface Labels {
   readonly texts: string;
   readonly omitted: number;
@@ -61,8 +61,9 @@ export function cutRows(view: SpaceTimeView): number {
 }
 
 /**
- * Returns the processes affected by a partition, and those on its minority side, which lost the most links.
- * The minority is empty if all lost the same number, as in an even split.
+ * Returns the processes that a partition affects, and its minority side. The minority side consists of the
+ * processes that lost the most links. It is empty if all processes lost the same number of links, as in an
+ * even split.
  */
 export function sidesOf(cut: TraceCut): { readonly concerned: number[]; readonly smaller: Set<number> } {
   const lost = new Map<number, number>();

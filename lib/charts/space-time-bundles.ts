@@ -54,7 +54,10 @@ function roundUp(value: number): number {
   return Number((power * ([1, 2, 5].find((m) => m * power >= value) ?? 10)).toPrecision(3));
 }
 
-/** Groups messages by slot, link, kind, and fate. Returns undefined if there are more than `most` groups. */
+/**
+ * Groups messages by time slot, link, kind, and fate (such as delivered or lost). Returns undefined if there
+ * are more than `most` groups.
+ */
 function groupMessages(
   messages: readonly ViewMessage[],
   slot: number,

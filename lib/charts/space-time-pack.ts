@@ -46,7 +46,7 @@ export interface PackedTrace {
     readonly label: string;
     /** True if the links are degraded but still deliver messages. */
     readonly disturbed: boolean;
-    /** The row of its label, above the processes. */
+    /** The row, above the process lines, in which this partition's label is drawn. */
     readonly row: number;
     readonly concerned: readonly number[];
     readonly smaller: readonly number[];

@@ -27,7 +27,10 @@ export const ANOMALIES = {
 /** The name of a linearizability anomaly, as a key of `ANOMALIES`. */
 export type Anomaly = keyof typeof ANOMALIES;
 
-/** Two conflicting zones, and the read of the older value that exposes the conflict. */
+/**
+ * Two conflicting zones, and the read of the older value that exposes the conflict. A zone is the write of
+ * one value together with the reads that returned that value.
+ */
 interface Regression {
   readonly older: Zone;
   readonly newer: Zone;
@@ -54,8 +57,9 @@ function regressionOf(zones: readonly [Zone, Zone], rules: RegisterRules): Regre
 }
 
 /**
- * Returns true if the newer write appears lost: after it ended, the older value was read at least twice and
- * the newer value never returned. A single stale read could come from a lagging replica.
+ * Returns true if the newer write appears to be lost: after that write ended, reads returned the older value
+ * at least twice and never returned the newer one. A single stale read is not enough, because it could come
+ * from a lagging replica.
  */
 function isLostWrite({ older, newer }: Regression, rules: RegisterRules): boolean {
   if (newer.write === null) return false;

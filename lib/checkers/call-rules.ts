@@ -27,10 +27,14 @@ export interface CallRules {
    */
   changesNothing(call: Call, answer: Plain | undefined): boolean;
   /**
-   * Returns a key that is equal for interchangeable pending calls, which are then tried in invocation order.
+   * Returns a key that identifies interchangeable calls. Among pending calls (those with no reply) that have
+   * the same key, the search tries only invocation order.
    */
   equivalenceKey(call: Call): string;
-  /** Returns the latest invocation time of a call whose value took effect before `end`. */
+  /**
+   * Returns the latest time at which a call can have been invoked, given that its value took effect before
+   * `end`.
+   */
   latestInvocation(end: number): number;
   /**
    * Returns the memoization key of a search state, given the set of linearized calls and the object's state.

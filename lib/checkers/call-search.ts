@@ -26,7 +26,8 @@ export interface CalledOperation extends CheckedOperation {
 }
 
 /**
- * The search result. On a violation, `by` is the earliest completion time by which no linearization exists.
+ * The search result. On a violation, `by` is the earliest completion time at which the history up to that
+ * time has no linearization.
  */
 export type CallSearch =
   | { readonly verdict: "linearizable" | "unknown"; readonly steps: number }
@@ -135,8 +136,8 @@ class Search {
     const { all, completedCount, begins, beginsFrom, done, previousIdentical } = this;
     const end = this.ends[this.low]; // Any call invoked after this time must follow call `low`.
     let i = Math.max(from, this.low);
-    // Prefer calls that leave the state unchanged. The extra pass pays off only once the search has
-    // backtracked.
+    // Try the calls that leave the state unchanged first. This takes an extra pass over the calls, which pays
+    // off only once the search has backtracked.
     if (this.hasBacktracked && from === 0)
       for (let j = i; j < completedCount && beginsFrom[j] <= end; j++)
         if (done[j] === 0 && begins[j] <= end && this.take(j, true)) return j;
@@ -148,7 +149,10 @@ class Search {
     return -1;
   }
 
-  /** Linearizes call `i` if its result matches or, for a pending call, if it changes the state. */
+  /**
+   * Appends call `i` to the linearization if possible. A completed call must return its observed result. A
+   * pending call (one with no reply) must change the state.
+   */
   private take(i: number, onlyNoOp = false): boolean {
     const { call, answer } = this.all[i];
     const { state, unseen, rules } = this;

@@ -26,7 +26,10 @@ interface Updates {
   readonly earliest: readonly number[];
 }
 
-/** The number of updates that a read missed and the index of the first, or null if it is not stale. */
+/**
+ * The number of updates that a read missed, and the index of the first missed update. Null if the read is not
+ * stale.
+ */
 type Missed = readonly [count: number, first: number] | null;
 
 const endedBefore = ({ ended }: Updates, time: number): number => {
@@ -47,7 +50,8 @@ function concurrentUpdates({ began, by, earliest }: Updates, from: number, until
 }
 
 /**
- * Steps back through a counter's updates until their total, plus some concurrent ones, can equal the result.
+ * Finds the counter updates that a read missed. Undoes completed updates, latest first, until the remaining
+ * total plus some of the concurrent updates can equal the read's result.
  */
 function missedCounterUpdates(updates: Updates, { invoked, completed, answer }: CalledOperation): Missed {
   const known = endedBefore(updates, invoked);
@@ -63,7 +67,10 @@ function missedCounterUpdates(updates: Updates, { invoked, completed, answer }: 
   return null;
 }
 
-/** Steps back through a set member's updates to the last one that agrees with the result. */
+/**
+ * Finds the updates of a set member that a read missed. Steps back through the updates, latest first, until
+ * one agrees with the read's result.
+ */
 function missedSetUpdates(updates: Updates, { invoked, completed, answer }: CalledOperation): Missed {
   const { began, ended, by } = updates;
   const known = endedBefore(updates, invoked);

@@ -56,7 +56,10 @@ export class EdgeList {
 export function cyclicComponents({ nodes, first, to }: Digraph): Int32Array {
   const component = new Int32Array(nodes).fill(-1);
   const next = first.slice();
-  /** Discovery order, starting at 1. Finished nodes get a value too large to lower any `low`. */
+  /**
+   * The order in which each node was discovered, starting at 1. A finished node gets a very large value, so
+   * that it cannot lower another node's low-link (`low`).
+   */
   const order = new Int32Array(nodes);
   const low = new Int32Array(nodes);
   const path = new Int32Array(nodes);
@@ -135,7 +138,8 @@ export class CycleSearch {
     let reached = [start];
     for (let length = 1; reached.length > 0 && length <= longest; length++) {
       const next: number[] = [];
-      // Waypoints add no length, so they are appended to `reached` during this loop.
+      // Waypoints (auxiliary nodes) do not count toward a cycle's length, so they join the current search
+      // level. `reached` therefore grows during this loop.
       for (let i = 0; i < reached.length; i++) {
         const node = reached[i];
         this.steps += first[node + 1] - first[node];

@@ -31,8 +31,8 @@ export interface DirectAnomaly {
 }
 
 /**
- * Returns, for each transaction, whether it counts as committed. One with an unknown outcome does if a
- * committed transaction read or overwrote one of its writes.
+ * Returns, for each transaction, whether it counts as committed. A transaction with an unknown outcome counts
+ * as committed if a committed transaction read or overwrote one of its writes.
  */
 function committedFlags(
   transactions: readonly CheckedTransaction[],
@@ -72,8 +72,8 @@ export class Dependencies {
   private readonly reader: number[] = [];
   private readonly seen: number[] = [];
   /**
-   * For each version, the first and last transactions that overwrote it, and the last one to report doing so
-   * in `replaced`.
+   * Three arrays, indexed by version: the first transaction that overwrote the version, the last one that
+   * did, and the last one that named the version in a write's `replaced` field.
    */
   private readonly first: Int32Array;
   private readonly last: Int32Array;
@@ -185,8 +185,8 @@ export class Dependencies {
   }
 
   /**
-   * Records that `by` overwrote a version. If another transaction also did, one of the two overwrote the
-   * other.
+   * Records that transaction `by` overwrote a version. If another transaction overwrote the same version, one
+   * of the two transactions must have overwritten the other's write.
    */
   private replace(by: number, at: KeyState, version: number, isReported: boolean): void {
     const { first, last, reported } = this;

@@ -18,10 +18,16 @@ const TIME = -1;
 export class DependencyGraph {
   readonly digraph: Digraph;
   private readonly found: Dependencies;
-  /** For each waypoint, the transaction whose completion it represents. */
+  /**
+   * For each waypoint, the transaction whose completion it represents. Waypoints are the auxiliary nodes that
+   * encode real-time order.
+   */
   private readonly ends: Int32Array;
 
-  /** @param closed flags the transactions whose edges to earlier-completed transactions should be omitted */
+  /**
+   * @param closed one flag per transaction. The graph omits edges from a flagged transaction to transactions
+   *   that completed earlier.
+   */
   constructor(found: Dependencies, stage: number, rules: IsolationRules, closed?: Uint8Array) {
     this.found = found;
     const { transactions, kind, from, to } = found;
@@ -77,8 +83,9 @@ export class DependencyGraph {
   }
 
   /**
-   * Shortens a cycle whose only anti-dependency is its first edge, by pointing that edge at the last
-   * transaction on the cycle that wrote the same key. That transaction also wrote a later version.
+   * Shortens a cycle whose only anti-dependency is its first edge. That edge is redirected to the last
+   * transaction on the cycle that wrote the same key. The new edge is still an anti-dependency, because that
+   * transaction also wrote a later version than the one that was read.
    */
   shortcut(cycle: readonly Link[]): readonly Link[] {
     const { transactions } = this.found;
@@ -92,8 +99,12 @@ export class DependencyGraph {
 }
 
 /**
- * Adds real-time edges: from each transaction to its completion waypoint, from each waypoint to the next, and
- * to each transaction from the last waypoint before it began. Returns the transaction of each waypoint.
+ * Adds real-time order to the graph, using one auxiliary node (a waypoint) per completion. Edges lead:
+ * - from each transaction to the waypoint of its completion
+ * - from each waypoint to the next
+ * - from the last waypoint before a transaction began to that transaction
+ *
+ * Returns the transaction of each waypoint.
  */
 function addRealTimeEdges(
   edges: EdgeList,

@@ -20,7 +20,10 @@ import { ISOLATION_RULES } from "./isolation-rules.ts";
 export interface IsolationCounts {
   /** Number of transactions that are known to have committed. */
   readonly transactions: number;
-  /** Transactions per anomaly. Each is counted at most once, under the anomaly at the weakest level. */
+  /**
+   * Number of transactions that exhibit each anomaly. A transaction with several anomalies is counted once,
+   * under the anomaly that the weakest isolation level forbids.
+   */
   readonly anomalies: Readonly<Record<IsolationAnomaly, number>>;
 }
 

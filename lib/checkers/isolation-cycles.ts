@@ -41,7 +41,10 @@ export class ForbiddenCycles {
     return this.component.every((component) => component < 0);
   }
 
-  /** Values of `isSingle` to try. For snapshots, G-single cycles are more informative, so they go first. */
+  /**
+   * The values of `isSingle` to search with, in order. Under snapshot isolation, cycles with a single
+   * anti-dependency (G-single) are more informative, so they are searched for first.
+   */
   private get passes(): readonly boolean[] {
     return this.stage === STAGE.snapshot ? [true, false] : [false];
   }
@@ -76,7 +79,10 @@ export class ForbiddenCycles {
     }
   }
 
-  /** Returns the shortest cycle in which `node` completed last, or null if none is shorter than `below`. */
+  /**
+   * Returns the shortest cycle through `node` whose other transactions all completed before the transaction
+   * of `node`. Returns null if no such cycle is shorter than `below`.
+   */
   private through(node: number, isSingle: boolean, below = Number.POSITIVE_INFINITY): readonly Link[] | null {
     const { graph, closed } = this;
     const { to } = graph.digraph;
@@ -110,15 +116,16 @@ export function nameCycle(stage: number, cycle: readonly Link[], found: Dependen
   if (stage === STAGE.strict || stage === STAGE.recent) return nameRealTimeCycle(cycle);
   const anti = cycle.filter(({ kind }) => kind === KIND.anti);
   const into = anti.map(({ from }) => cycle.find(({ to }) => to === from) as Link);
-  // If snapshots are mutually consistent, the cycle must include a transaction that overwrote an unseen
-  // write.
+  // If the snapshots are mutually consistent, the cycle must include a transaction that overwrote a write
+  // that was missing from its snapshot.
   if (into.some(({ kind }) => kind === KIND.overwrite)) return "lost update";
   if (into.some(({ kind }) => kind === KIND.write)) return "write conflict";
   if (anti.length > 1) return "long fork";
   const { key } = anti[0];
   if (into[0].key === key) return "non-repeatable read";
-  // If the transaction that was read from also wrote the missed key, its writes were only partly visible. Its
-  // version must be the later one, or the cycle would have no anti-dependency.
+  // The reader saw one write of a transaction. If that transaction also wrote the key on which the reader
+  // missed a write, it was only partly visible. Its version of that key must be later than the one that was
+  // read, or the cycle would have no anti-dependency.
   const { accesses } = found.transactions[into[0].from];
   const isHalfSeen = accesses.some((access) => access.kind === "write" && access.key === key);
   return isHalfSeen ? "fractured read" : "read skew";

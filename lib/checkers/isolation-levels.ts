@@ -17,8 +17,8 @@ const LEVELS: Readonly<Record<IsolationLevel, readonly number[]>> = {
 };
 
 /**
- * Returns the stages to check for a level, weakest first. The last one subsumes the others.
- *
+ * Returns the checker stages (see `STAGE`) to run for an isolation level, weakest first. The last stage
+ * forbids everything that the others do.
  * @throws UsageError if the level is unknown
  */
 export function stagesOfLevel(where: string, level: IsolationLevel): readonly number[] {

@@ -10,8 +10,9 @@ import { type ScheduleOptions, searchSchedule } from "./isolation-search.ts";
 const SHRINK_STEPS = 200_000;
 
 /**
- * Looks for keys with an ambiguous version order: several writers, at least one of them blind. `any` is true
- * if there is such a key, and `told` if one of them also has a write that reports `replaced`.
+ * Looks for keys with an ambiguous version order. Such a key has several writers, and at least one of them
+ * wrote blindly. In the result, `any` is true if there is such a key. `told` is true if such a key also has a
+ * write that names its predecessor in `replaced`.
  */
 function unorderedKeys(
   transactions: readonly CheckedTransaction[],
@@ -72,7 +73,8 @@ export function tryOrders(
 }
 
 /**
- * Removes transactions, along with those that depend on their writes, as long as the rest has no valid order.
+ * Shrinks a set of transactions that has no valid order. A transaction is removed, along with those that
+ * depend on its writes, if the remaining set still has no valid order.
  */
 function minimize(
   transactions: readonly CheckedTransaction[],

@@ -5,35 +5,38 @@
 import type { Access, CheckedTransaction } from "../core/history-types.ts";
 
 /**
- * The stages of the check. Each forbids everything that the previous one does, except that `recent`
- * (snapshots must not be stale) extends `snapshot`.
+ * The stages of the isolation check, from weakest to strongest. Each stage forbids everything that the
+ * previous one does. The exception is `recent`, which builds on `snapshot` and also forbids stale snapshots.
  */
 export const STAGE = { dirty: 0, committed: 1, snapshot: 2, serial: 3, strict: 4, recent: 5 } as const;
 
 /** Kinds of dependency edges from one transaction to another. */
 export const KIND = {
-  /** ww: the second overwrote a version that the first wrote. */
+  /** ww: the second transaction overwrote a version that the first wrote. */
   write: 0,
-  /** Both overwrote the same version, so one overwrote the other in an unknown order. */
+  /**
+   * Both transactions overwrote the same version. One must have overwritten the other's write, but the order
+   * is unknown.
+   */
   overwrite: 1,
-  /** wr: the second read a version that the first wrote. */
+  /** wr: the second transaction read a version that the first wrote. */
   read: 2,
-  /** rw: the second overwrote a version that the first read. */
+  /** rw: the second transaction overwrote a version that the first read. */
   anti: 3,
-  /** Real time: the first ended before the second began. */
+  /** Real time: the first transaction ended before the second began. */
   time: 4,
 } as const;
 
 export const ISOLATION_RULES = {
   /**
-   * Returns true if a transaction counts as committed. `seen` means that a committed one read or overwrote
-   * its writes.
+   * Returns true if a transaction counts as committed. `seen` is true if a committed transaction read or
+   * overwrote one of this transaction's writes.
    */
   counts: (outcome: CheckedTransaction["outcome"], seen: boolean): boolean =>
     outcome === "ok" || (outcome === "unknown" && seen),
   /**
-   * Returns true if other transactions may read a version. `isLast` means that it is its writer's final write
-   * to the key.
+   * Returns true if other transactions may read a version. `isLast` is true if the version is the final one
+   * that its transaction wrote to the key.
    */
   mayBeRead: (isLast: boolean): boolean => isLast,
   /**

@@ -34,7 +34,10 @@ export interface Schedule {
 interface Task {
   readonly invoked: number;
   readonly ended: number;
-  /** Reads of keys that it had not yet written. Null if it read two different versions of one key. */
+  /**
+   * The transaction's reads of keys that it had not yet written. Null if it read two different versions of
+   * one key.
+   */
   readonly reads: readonly (readonly [key: number, value: number])[] | null;
   readonly writes: readonly (readonly [key: number, value: number])[];
   readonly replaced: readonly (readonly [key: number, value: number])[];

@@ -48,14 +48,20 @@ export interface Dependency {
   readonly from: number | null;
   readonly to: number;
   readonly key?: number;
-  /** The version involved. Absent on `rt` edges, and if both overwrote one version in an unknown order. */
+  /**
+   * The version involved. Absent on `rt` edges. Also absent if both transactions overwrote the same version
+   * in an unknown order.
+   */
   readonly value?: number;
 }
 
 /** A counterexample: an anomaly and a small set of transactions that exhibits it. */
 export interface IsolationWitness {
   readonly anomaly: IsolationAnomaly;
-  /** In order of appearance in `dependencies` or, for the `no order` anomaly, in order of completion. */
+  /**
+   * The transactions involved, in order of appearance in `dependencies`. For the `no order` anomaly, they are
+   * in order of completion.
+   */
   readonly transactions: readonly CheckedTransaction[];
   /** For a cycle, each edge leads to the next and the last leads back to the first. */
   readonly dependencies: readonly Dependency[];
@@ -69,7 +75,10 @@ export interface Isolation {
    */
   readonly verdict: "holds" | "violation" | "unknown";
   readonly level: IsolationLevel;
-  /** Number of transactions checked. Excludes aborted ones, and unobserved ones with an unknown outcome. */
+  /**
+   * Number of transactions checked. Excludes aborted transactions. Also excludes those with an unknown
+   * outcome whose writes no committed transaction observed.
+   */
   readonly transactions: number;
   readonly keys: number;
   /**

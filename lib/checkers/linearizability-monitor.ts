@@ -97,7 +97,8 @@ export class LinearizabilityMonitor {
     this.settled = openSince;
     this.rowsSinceCheck += chunk.rows;
     if (this.zones.count > this.peakHeld) this.peakHeld = this.zones.count;
-    // A check costs one step per retained zone, so amortize it over a proportional number of operations.
+    // The cost of a check grows with the number of retained values (zones). To amortize it, wait until a
+    // proportional number of operations has arrived.
     if (4 * this.rowsSinceCheck >= this.zones.count) this.checkTouchedKeys();
   }
 
@@ -222,7 +223,8 @@ export class LinearizabilityMonitor {
       this.waiting++;
     }
     if (zones.key[slot] !== key) {
-      // Until the write is reported, it is unknown which of the two reads is wrong.
+      // Two reads returned the same value for different keys. Until the value's write is reported, it is
+      // unknown which read is wrong.
       const [other, reader] = [keys.key[zones.key[slot]], zones.sinceId[slot]];
       const how = Number.isNaN(zones.began[slot])
         ? `which read ${reader} also returned for key ${other}`
@@ -260,7 +262,10 @@ export class LinearizabilityMonitor {
     if (done < zones.since[slot]) this.lowerSince(slot, done, id);
   }
 
-  /** Raises a zone's `until` to the invocation time of operation `id`. */
+  /**
+   * Raises a zone's `until`, the latest invocation of an operation on its value, to the invocation time of
+   * operation `id`.
+   */
   private raiseUntil(slot: number, invoked: number, id: number): void {
     const { zones, keys } = this;
     zones.until[slot] = invoked;
@@ -270,7 +275,8 @@ export class LinearizabilityMonitor {
   }
 
   /**
-   * Lowers a zone's `since` to the completion time of operation `id`, and adds the zone to its key's list.
+   * Lowers a zone's `since`, the earliest completion of an operation on its value, to the completion time of
+   * operation `id`. Also adds the zone to its key's list.
    */
   private lowerSince(slot: number, time: number, id: number): void {
     const { zones, keys } = this;

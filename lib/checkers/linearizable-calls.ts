@@ -67,7 +67,7 @@ export function linearizableCalls(
  */
 function witnessOf(counting: readonly CalledOperation[], by: number): readonly CalledOperation[] {
   let kept = counting.filter(({ outcome, invoked }) => outcome === "ok" && invoked <= by);
-  // Calls that begin after all of these have ended are ordered after them and can be ignored.
+  // A call that begins after all the kept calls have ended is ordered after them, so it can be ignored.
   const end = kept.reduce((last, { completed }) => Math.max(last, completed), by);
   const begun = counting.filter(({ invoked }) => invoked <= end);
   let left = SHRINK_STEPS;

@@ -23,8 +23,8 @@ import { inOrder, shrink, type Witness } from "./witness.ts";
 /** Options for `linearizable`. */
 export interface LinearizableOptions {
   /**
-   * `auto` (the default) uses the zone test if values are unique and searches otherwise. `search` always
-   * searches.
+   * The checking method. `auto` (the default) uses the fast zone test of Gibbons and Korach if written values
+   * are unique, and otherwise searches for a linearization. `search` always searches.
    */
   readonly method?: "auto" | "search";
   /** Limit on search steps across all keys, after which the verdict is `unknown`. Defaults to 1,000,000. */

@@ -18,7 +18,8 @@ export interface RegisterRules {
   /** Returns the earliest time at which the operation can take effect, in seconds. */
   begins(operation: CheckedOperation): number;
   /**
-   * Returns the latest time at which it can take effect, in seconds, or Infinity if the outcome is unknown.
+   * Returns the latest time at which the operation can take effect, in seconds. Returns Infinity if its
+   * outcome is unknown.
    */
   ends(operation: CheckedOperation): number;
   /** Returns true if a read of a register that holds `state` may return `answer`. */

@@ -23,10 +23,13 @@ export interface Zone {
   /** Null for the initial value. */
   readonly write: CheckedOperation | null;
   readonly reads: CheckedOperation[];
-  /** The earliest completion time and the operation that has it. −∞ and null for the initial value. */
+  /**
+   * The earliest completion time among the zone's operations, and the operation that completed then. For the
+   * initial value, they are −∞ and null.
+   */
   since: number;
   first: CheckedOperation | null;
-  /** The latest invocation time and the operation that has it. */
+  /** The latest invocation time among the zone's operations, and the operation that was invoked then. */
   until: number;
   last: CheckedOperation | null;
 }

@@ -47,7 +47,10 @@ export interface SessionMonitorResult {
   readonly violation?: SessionViolation;
 }
 
-/** From time `since`, the session must not read a value whose write completed before time `began`. */
+/**
+ * A lower bound on how stale a session's reads of one key may be. From time `since`, the session must not
+ * read a value whose write completed before time `began`.
+ */
 interface Floor {
   readonly since: number;
   readonly began: number;
@@ -73,7 +76,7 @@ export class SessionMonitor {
   private unjudged = 0;
   /** Successful operations that have yet to be checked, in no particular order. */
   private waiting: Row[] = [];
-  /** The latest floor for each session and key. */
+  /** The latest staleness bound (`Floor`) for each session and key. */
   private readonly floors = new Map<number, Floor>();
   /** Entries of `floors` that have been raised since they were last pruned. */
   private readonly raised = new Set<number>();
@@ -144,7 +147,8 @@ export class SessionMonitor {
   }
 
   /**
-   * Checks the operations that completed before `openSince`. All writes that they could have read are known.
+   * Checks the operations that completed before `openSince`. Every write that they could have read has been
+   * reported by then.
    */
   private checkCompleted(openSince: number): void {
     const later: Row[] = [];
@@ -197,14 +201,20 @@ export class SessionMonitor {
     else this.raise(row, began);
   }
 
-  /** Returns the floor that applied to the row's session and key at `time`, or null if there was none. */
+  /**
+   * Returns the staleness bound (`Floor`) that applied to the row's session and key at `time`, or null if
+   * there was none.
+   */
   private floorOf({ client, key }: Row, time: number): Floor | null {
     let floor = this.floors.get(client * KEY_LIMIT + key) ?? null;
     while (floor !== null && floor.since > time) floor = floor.before;
     return floor;
   }
 
-  /** Raises the session's floor to `began`, effective from the operation's completion. */
+  /**
+   * Raises the session's staleness bound (`Floor`) to `began`. The new bound applies once the operation has
+   * completed.
+   */
   private raise({ id, client, key, kind, completed }: Row, began: number): void {
     const name = client * KEY_LIMIT + key;
     const before = this.floors.get(name) ?? null;
@@ -213,7 +223,7 @@ export class SessionMonitor {
     if (before !== null) this.raised.add(name);
   }
 
-  /** Prunes the floors of one session and key that were superseded before `earliest`. */
+  /** Drops the staleness bounds (`Floor`) of one session and key that were superseded before `earliest`. */
   private forgetBefore(name: number, earliest: number): void {
     let needed = this.floors.get(name) ?? null;
     while (needed !== null && needed.since > earliest) needed = needed.before;

@@ -130,7 +130,8 @@ function positionsOf(versions: ReadonlyMap<number, readonly number[]>): Position
 }
 
 /**
- * A session's latest read and write of a key or, if the version order is known, those with the newest values.
+ * A session's latest read and latest write of a key. If the version order is known, these are instead the
+ * read and the write with the newest values.
  */
 interface Past {
   read: CheckedOperation | null;
@@ -180,8 +181,9 @@ function constraintsByKey(
 }
 
 /**
- * Returns the operation with the newer value if the version order is known, and `operation` otherwise. That
- * is enough, because a monotonicity guarantee already orders `operation` after `before`.
+ * Picks the operation that later operations of the session are compared with. If the version order is known,
+ * this is the one with the newer value. Otherwise, it is `operation`, because monotonic reads or monotonic
+ * writes already orders it after `before`.
  */
 function newest(
   before: CheckedOperation | null,

@@ -25,7 +25,8 @@ export interface Staleness {
   /** Total number of newer versions that the reads missed. */
   readonly versionsMissed: number;
   /**
-   * Sum, over stale reads, of the seconds from the first missed write's completion to the read's invocation.
+   * Total age of the stale reads, in seconds. A read's age is the time from the completion of the first write
+   * that it missed to its own invocation.
    */
   readonly secondsStale: number;
 }

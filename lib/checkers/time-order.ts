@@ -13,8 +13,8 @@ const OK = 0;
 export interface TimeOrder {
   readonly stamped: number;
   /**
-   * Number of operations whose timestamp is not greater than that of an operation that ended before they
-   * began.
+   * Number of operations with an out-of-order timestamp. A timestamp is out of order if an operation that
+   * ended before this one began has an equal or greater timestamp.
    */
   readonly outOfOrder: number;
 }

@@ -70,8 +70,8 @@ export class UnseenValues {
     const alike = this.placeholders.filter((other) => other.candidates === candidates);
     const taken = new Set(alike.map(({ source }) => source));
     const free = candidates.filter((operation) => !taken.has(operation));
-    // Among equal values, pick the latest call, which leaves earlier calls for placeholders with earlier
-    // bounds.
+    // If several pending calls have this value, pick the latest. That leaves the earlier calls for
+    // placeholders whose call must have been invoked earlier.
     let at = free.length - 1;
     while (at >= 0 && !(free[at].invoked <= by && free[at].call.given[0] === value)) at--;
     if (at < 0) return false;

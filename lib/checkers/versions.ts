@@ -1,6 +1,6 @@
 /**
- * Indexes the versions in a transaction history: each one's writer, and whether it is that writer's final
- * one.
+ * Indexes the versions in a transaction history. For each version, records the transaction that wrote it and
+ * whether it was that transaction's final write to the key.
  */
 import { DomainError } from "../core/errors.ts";
 import { type CheckedTransaction, NO_VALUE } from "../core/history-types.ts";

@@ -6,8 +6,8 @@ import type { CalledOperation } from "./call-search.ts";
 /** A minimal counterexample to linearizability: removing any one of its operations removes the violation. */
 export interface Witness {
   /**
-   * Classification based on the key's full history. The witness may show less, such as one read of a lost
-   * write.
+   * The anomaly, classified from the key's full history. The witness alone may show less. For example, it may
+   * contain only one of the reads that reveal a lost write.
    */
   readonly anomaly: Anomaly;
   readonly key: number;

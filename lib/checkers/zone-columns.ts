@@ -71,7 +71,9 @@ export class KeyColumns {
   firstSince: Float64Array = new Float64Array(0);
   firstId: Float64Array = new Float64Array(0);
   /**
-   * Latest invocation times of an operation on a retained value, and of a settled write in the current chunk.
+   * Two invocation times per key. `heldUntil` is the latest invocation of an operation on a value that is
+   * still retained. `chunkUntil` is the latest invocation of a write in the current chunk that completed
+   * before all unreported operations began.
    */
   heldUntil: Float64Array = new Float64Array(0);
   chunkUntil: Float64Array = new Float64Array(0);

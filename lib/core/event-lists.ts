@@ -1,6 +1,6 @@
 /**
- * Pooled linked lists for the event queue's rungs and far-future events (see `event-queue.ts`). Nodes are
- * stored in parallel typed arrays.
+ * Pooled linked lists in which the event queue stores all but its next few events (see `event-queue.ts`).
+ * Nodes are stored in parallel typed arrays.
  *
  * The queue inherits from this class, because reaching the nodes through a field would make it about 3%
  * slower.

@@ -23,18 +23,26 @@ import { EventRung } from "./event-rung.ts";
  * Marks the end of a list. Defined locally because, under CommonJS, reading an imported constant is a call.
  */
 const NIL = -1;
-/** A push that finds this many events in the near array moves them into a new rung. */
+/**
+ * Maximum number of events in the near array, the sorted array of the next events. When a push finds it full,
+ * its events move into a new rung of buckets.
+ */
 const MAX_NEAR = 96;
 /** Largest bucket or far list that is insertion-sorted. Larger ones are split into a new rung. */
 const SPLIT_THRESHOLD = 32;
-/** A refill takes buckets until the near array holds at least this many events, if possible. */
+/**
+ * Target size of the near array after a refill. Buckets are moved into it until it holds this many events, if
+ * possible.
+ */
 const MIN_REFILL = 16;
 /**
- * Maximum number of nested rungs. Each divides the width by at least 64, and 64^12 exceeds double precision.
+ * Maximum number of nested rungs. Each nested rung divides the bucket width by at least 64, and 64^12 exceeds
+ * the precision of a double.
  */
 const MAX_DEPTH = 12;
 /**
- * `shedTail` evicts events whose distance from the first event exceeds this multiple of the median distance.
+ * Threshold above which `shedTail` moves an event out of the near array. It is a multiple of the median time
+ * from the first event to the others.
  */
 const OUTLIER_FACTOR = 16;
 /**
@@ -67,7 +75,8 @@ export class EventQueue extends EventLists {
   private nearStart = NEAR_LENGTH >> 1;
   private nearEnd = NEAR_LENGTH >> 1;
   /**
-   * Events before this time go into the near array. No near event is later, and no other event is earlier.
+   * The boundary between the near array and the later tiers (the rungs and the far list). No event in the
+   * near array is later than this time, and no event in the other tiers is earlier.
    */
   private nearMax = Number.POSITIVE_INFINITY;
 
@@ -212,7 +221,8 @@ export class EventQueue extends EventLists {
       this.push(time, payload);
       return;
     }
-    // Events at or after the last near event can go to the rungs, so a burst of equal times costs O(1) each.
+    // New events that are no earlier than the last event in the near array can go to the rungs. A burst of
+    // events with equal times therefore costs O(1) per event.
     this.nearMax = this.nearTime[this.nearEnd - 1];
     if (time >= this.nearMax) {
       this.pushLater(time, payload);
@@ -237,7 +247,8 @@ export class EventQueue extends EventLists {
    */
   private shedTail(): void {
     const { nearTime: times, nearPayload: payloads, nearStart: start, nearEnd: end } = this;
-    // Other tiers may hold newer events at time `nearMax`. Evicting older ones would break FIFO order.
+    // The rungs or the far list may hold more recently pushed events at time `nearMax`. Moving older events
+    // with that time there would break FIFO order.
     if (end === start || times[end - 1] >= this.nearMax) return;
     const first = times[start];
     const horizon = first + OUTLIER_FACTOR * (times[(start + end) >> 1] - first);
@@ -404,7 +415,10 @@ export class EventQueue extends EventLists {
     }
   }
 
-  /** Moves the near events to the middle of their buffer, growing it if it holds fewer than 4 · `count`. */
+  /**
+   * Moves the events of the near array to the middle of its buffer. Grows the buffer if it has fewer than 4 ·
+   * `count` slots.
+   */
   private recenterNear(count: number): void {
     const { nearTime: times, nearPayload: payloads, nearStart: start, nearEnd: end } = this;
     if (times.length < 4 * count) {

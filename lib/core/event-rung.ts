@@ -8,7 +8,10 @@
 /** Marks the end of a list. */
 const NIL = -1;
 
-/** Balances the cost of skipping empty buckets against the cost of sorting full ones. */
+/**
+ * Number of buckets per event. It balances the cost of skipping empty buckets against the cost of sorting
+ * full ones.
+ */
 const BUCKETS_PER_EVENT = 2;
 
 /** A time span divided into buckets. */
@@ -53,8 +56,8 @@ export class EventRung {
   }
 
   /**
-   * Returns the bucket for a time below `max`. If that bucket has been consumed, returns the first unconsumed
-   * one, which keeps the order because all its other events are later.
+   * Returns the bucket for a time below `max`. If that bucket has already been consumed, returns the first
+   * unconsumed bucket instead. This preserves time order, because all other events in that bucket are later.
    */
   bucketOf(time: number): number {
     const x = (time - this.start) * this.bucketsPerSecond;

@@ -49,11 +49,11 @@ interface Timed {
 }
 interface AtNode extends Timed {
   readonly node: FaultTarget;
-  /** Restricts `each` to nodes with this protocol role. */
+  /** If the fault targets `each`, limits it to the nodes with this protocol role. */
   readonly role?: string;
-  /** Restricts `each` to these nodes. */
+  /** If the fault targets `each`, limits it to these nodes. */
   readonly nodes?: readonly number[];
-  /** Makes `random` pick this fraction of the nodes when the fault starts. */
+  /** If the fault targets `random`, the fraction of the nodes that it picks when it starts. */
   readonly share?: number;
 }
 
@@ -168,7 +168,10 @@ export interface CommandFault extends AtNode {
  */
 export interface LyingFault extends AtNode {
   readonly fault: "lying";
-  /** Name of one of the protocol's known bugs. If absent, `context.lies` is true instead. */
+  /**
+   * Name of the known protocol bug that the node runs. If absent, the node's handlers see `context.lies` as
+   * true and choose how to misbehave.
+   */
   readonly bug?: string;
 }
 

@@ -11,7 +11,8 @@ const hasJitter = (s: SystemSpec): boolean =>
   s.network.oneWay.some((row) => row.some((link) => distributionFrom(link).variance > 0));
 
 /**
- * Returns true if any clients are not colocated with the leader or, in a leaderless protocol, with a node.
+ * Returns true if some clients are remote from the leader. In a leaderless protocol, returns true if some
+ * clients are not colocated with any node.
  */
 function hasDistantClients({ settings }: SystemSpec, { clients }: WorkloadSpec): boolean {
   const { initialLeader } = settings;
@@ -31,8 +32,8 @@ function hasFrequentInterference(
 ): boolean {
   if (protocol !== "epaxos") return false;
   if (popularity !== undefined || arrivals.process === "closed") return true;
-  // Two commands interfere if at least one writes. The conflict window is one one-way delay in each
-  // direction, which adds up to a round trip.
+  // Two commands interfere if at least one of them writes. They conflict if one is sent up to a one-way delay
+  // before or after the other, so the conflict window is one round trip long.
   const interfering = (arrivals.rate * (1 - reads * reads)) / keys;
   return interfering * longestRtt(network, "sites") > CONFLICT_THRESHOLD;
 }
@@ -63,7 +64,8 @@ const hasCpuCost = ({ cpu }: SystemSpec): boolean =>
   distributionFrom(cpu.receive).mean > 0 || distributionFrom(cpu.send).mean > 0 || cpu.perByte > 0;
 
 /**
- * Above this SCV, quantiles cannot be inferred from the mean. An exponential distribution has an SCV of 1.
+ * Squared coefficient of variation (SCV) above which quantiles cannot be inferred from the mean. An
+ * exponential distribution has an SCV of 1.
  */
 const HIGH_SCV = 1.5;
 const isHighlyVariable = (spec: Parameters<typeof distributionFrom>[0]): boolean => {
@@ -71,12 +73,16 @@ const isHighlyVariable = (spec: Parameters<typeof distributionFrom>[0]): boolean
   return variance > HIGH_SCV * mean * mean;
 };
 
-/** CPU utilizations above which a CPU counts as busy: in general, and when messages arrive in bursts. */
+/**
+ * Utilizations above which a CPU counts as busy. The first is the general threshold, and the second applies
+ * when messages arrive in bursts.
+ */
 const BUSY = 0.7;
 const BUSY_IN_BURSTS = 0.2;
 
 /**
- * Returns true if the busiest CPU is busy and a round trip is shorter than its service time per operation.
+ * Returns true if the most utilized CPU counts as busy, and a network round trip takes less time than that
+ * CPU spends on one operation.
  */
 function hasShortRoundTrips(
   { network, cpu }: SystemSpec,

@@ -8,7 +8,9 @@ import { DomainError, show } from "./errors.ts";
 
 /** Number of terms that are summed directly. */
 const DIRECT_TERMS = 64;
-/** B(2k)/(2k)! for k = 1 … 7. */
+/**
+ * Coefficients of the Euler–Maclaurin formula: B(2k)/(2k)! for k = 1 … 7, where B(n) is a Bernoulli number.
+ */
 const BERNOULLI = [
   1 / 12,
   -1 / 720,

@@ -28,13 +28,13 @@ export type PopularitySpec =
       readonly step: number;
     }
   /**
-   * A range that starts at a key drawn from `of`. Its length is uniform from 1 to `longest`, up to the last
-   * key.
+   * A range scan that starts at a key drawn from `of`. Its length is uniform from 1 to `longest`, and it is
+   * cut off at the last key.
    */
   | { readonly kind: "scan"; readonly of: PopularitySpec; readonly longest: number };
 
 const count = { dimension: "one", integer: true, min: 1, max: Number.MAX_SAFE_INTEGER, meaning: "" } as const;
-/** An alias table with this many keys takes 120 MB. */
+/** Maximum number of keys in a Zipf distribution. The alias table for this many keys takes 120 MB. */
 const MAX_ZIPF_KEYS = 1e7;
 
 const members = {

@@ -90,7 +90,8 @@ function aggregate(roles: readonly RoleSpec[]): WorkloadSpec {
 }
 
 /**
- * Merges arrival processes. All-Poisson and all-closed-loop roles keep their type. Anything else is `mixed`.
+ * Merges the arrival processes of several roles. The result is Poisson if all are Poisson, closed-loop if all
+ * are closed-loop, and `mixed` otherwise.
  */
 function arrivalsOf(loads: readonly WorkloadSpec[]): ArrivalSpec {
   const all = loads.map(({ arrivals }) => arrivals);
@@ -111,7 +112,8 @@ const payloadOf = (loads: readonly WorkloadSpec[], weights: readonly number[]): 
   mergeDistributions(loads.map(({ payload }, role) => ({ weight: weights[role], of: payload })));
 
 /**
- * Returns the mixture of the parts with a positive weight, or their common distribution if all are the same.
+ * Merges weighted distributions into a mixture, ignoring those with zero weight. If the rest are all
+ * identical, returns that distribution itself.
  */
 function mergeDistributions(
   parts: readonly { readonly weight: number; readonly of: DistributionSpec }[],

@@ -1,4 +1,7 @@
-/** The longest round-trip time in a network, which scales default settings, run lengths, and model limits. */
+/**
+ * Finds the longest round-trip time in a network. Default settings, run lengths, and model limits are scaled
+ * by it.
+ */
 import { meanOf } from "./distributions.ts";
 import type { NetworkSpec } from "./system.ts";
 

@@ -1,7 +1,10 @@
 /** The empty workload. */
 import type { WorkloadSpec } from "./system.ts";
 
-/** A workload with no clients, for runs that only observe when a system's recovery conditions are met. */
+/**
+ * A workload with no clients. Use it for runs that only measure when the system reaches a condition, such as
+ * having elected a leader.
+ */
 export const NO_CLIENTS: WorkloadSpec = {
   arrivals: { process: "closed", clients: 0, think: { distribution: "deterministic", value: 0 } },
   payload: { distribution: "deterministic", value: 0 },

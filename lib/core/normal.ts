@@ -19,7 +19,10 @@ function expMinusSquare(x: number, factor: number): number {
   return Math.exp(-factor * head * head) * Math.exp(-factor * (x - head) * (x + head));
 }
 
-/** Switch from the series to the continued fraction here, where the series has lost one digit. */
+/**
+ * The value of x at which the computation switches from the series to the continued fraction. By this point,
+ * the series has lost one digit of precision.
+ */
 const TAIL_FROM = 2;
 /** Beyond this point, the tail probability underflows to 0. */
 const NO_TAIL = 40;

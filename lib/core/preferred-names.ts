@@ -30,9 +30,9 @@ export const storedKey = (table: Table, name: string): string =>
   Object.keys(table).find((key) => preferredName(table, key) === name) ?? name;
 
 /**
- * Replaces documented names by keys.
+ * Replaces each setting's documented name with the key under which the setting is stored.
  *
- * @throws UsageError if a setting is given under both
+ * @throws UsageError if a setting is given under both its name and its key
  */
 export function withStoredKeys<Value>(
   where: string,

@@ -13,7 +13,8 @@ import { DomainError, show } from "./errors.ts";
 import { hash128 } from "./murmur.ts";
 import { exponentialSlowPath, exponentialTable, normalSlowPath, normalTable } from "./ziggurat.ts";
 
-// Local copies. Reading an imported binding in the hot methods would cost three times as much as a draw.
+// Local copies of the imported tables. Reading an imported binding in the sampling methods would cost three
+// times as much as drawing a sample.
 const EXPONENTIAL = exponentialTable;
 const NORMAL = normalTable;
 
@@ -209,7 +210,8 @@ const CHILD_NAME = 2;
 const CHILD_NUMBER = 3;
 
 /**
- * Appends a tagged, length-prefixed component, padded to a whole block. Distinct paths never encode the same.
+ * Appends one component to a stream's encoded path. The component is tagged, prefixed with its length, and
+ * padded to a whole hash block, so distinct paths never have the same encoding.
  */
 function appended(path: readonly number[], kind: number, content: readonly number[]): number[] {
   const words = [...path, kind, content.length, ...content];

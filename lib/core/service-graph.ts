@@ -49,7 +49,10 @@ export interface CallInput {
 
 /** One step in handling a request. */
 export type StepInput =
-  /** Occupies a worker. Takes a distribution, or a plain duration as the mean of an exponential. */
+  /**
+   * Work that occupies a worker. Its duration is a distribution. A plain duration is taken as the mean of an
+   * exponential distribution.
+   */
   | { readonly work: DistributionInput }
   | CallInput
   /** Makes calls in parallel. The next step starts when all of them have finished. */
@@ -109,7 +112,7 @@ export interface ServiceCall {
   readonly optional: boolean;
   readonly byKey: boolean;
   readonly hedge: number;
-  /** Null to use the kind of the client's request. */
+  /** Whether a call to a store is a read. If null, it is a read when the client's request is. */
   readonly reads: boolean | null;
 }
 

@@ -29,8 +29,8 @@ export class SlidingLog<T> {
   /** Index one past the last entry. */
   end: number;
   /**
-   * Number of overwrites and truncations. If neither this nor `end` has changed, no retained entry has
-   * either.
+   * Number of overwrites and truncations so far. If this count and `end` are both unchanged, so are all
+   * retained entries.
    */
   rewrites = 0;
   private ring: (T | undefined)[];

@@ -100,8 +100,8 @@ const TIMES = {
 } as const;
 
 /**
- * Checks the fields of a constant distribution. Other kinds are checked when they are rebuilt from their
- * specs, but constants skip that step.
+ * Rejects unknown fields in the spec of a constant distribution. Other distributions are checked when they
+ * are built from their specs, but constants skip that step.
  */
 function checkConstant(where: string, part: string, spec: DistributionSpec | undefined): void {
   if (spec?.distribution === "deterministic") refuseStray(where, part, spec, ["distribution", "value"]);

@@ -32,7 +32,8 @@ const CONVERGED = 1e-15;
 /** Replaces a zero denominator in Lentz's method. */
 const TINY = 1e-300;
 /**
- * From this many degrees of freedom, the normal with a first-order correction is exact to double precision.
+ * Degrees of freedom at which Student's t is replaced by the normal distribution with a first-order
+ * correction. From here on, that approximation is exact to double precision.
  */
 const NEARLY_NORMAL = 1e10;
 

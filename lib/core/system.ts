@@ -33,7 +33,8 @@ export interface NetworkSpec {
    */
   readonly framing?: { readonly payload: number; readonly overhead: number };
   /**
-   * For a network read from a file, notes on assumptions about its format and on inconsistent measurements.
+   * Notes on a network that was read from a file. They list assumptions made about the file's format, and any
+   * inconsistent measurements.
    */
   readonly notes?: readonly string[];
 }
@@ -110,7 +111,8 @@ export interface ScheduleSpec {
   readonly rate: number;
   readonly points: readonly (readonly [at: number, rate: number])[];
   /**
-   * Cycle length in seconds. The rate returns to its first value by then. If null, the last rate continues.
+   * Cycle length in seconds. The rate returns to its first value at the end of each cycle. If null, the
+   * schedule does not repeat, and the last rate continues.
    */
   readonly every: number | null;
 }
@@ -137,7 +139,8 @@ export type ArrivalSpec =
   /** Closed loop: each of `clients` clients thinks, sends one request, and waits for the reply. */
   | { readonly process: "closed"; readonly clients: number; readonly think: DistributionSpec }
   /**
-   * Roles with different arrival processes: the total open-loop rate and the number of closed-loop clients.
+   * The aggregate of client roles that have different arrival processes. `rate` is the total open-loop rate,
+   * and `clients` is the number of closed-loop clients.
    */
   | { readonly process: "mixed"; readonly rate: number; readonly clients: number };
 

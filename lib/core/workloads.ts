@@ -213,7 +213,10 @@ function scheduleOf(
   return { process: "schedule", rate: wanted, points: scaled, every: cycle };
 }
 
-/** Maximum length of a recording. The workload is copied to every worker thread. */
+/**
+ * Maximum number of arrivals in a recording. It is limited because the workload is copied to every worker
+ * thread.
+ */
 const MAX_INSTANTS = 5e6;
 
 function replayOf(given: readonly TimeInput[], speed: number): ReplaySpec {

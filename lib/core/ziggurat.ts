@@ -44,7 +44,10 @@ const NORMAL: Curve = {
   published: 3.6541528853610088,
 };
 
-/** Computes the right edges x₀ … x₂₅₆ for a tail that starts at r. The total height is 1 if r is correct. */
+/**
+ * Computes the layers' right edges x₀ … x₂₅₆, given that the tail starts at r. Also returns the total height
+ * of the layers, which is 1 if r is correct.
+ */
 function edgesFor(curve: Curve, r: number): { edges: Float64Array; height: number } {
   const area = r * curve.density(r) + curve.tail(r);
   const edges = new Float64Array(LAYERS + 1);
@@ -62,8 +65,9 @@ function edgesFor(curve: Curve, r: number): { edges: Float64Array; height: numbe
 }
 
 /**
- * Bisects to full precision for the r at which the layers reach height 1, and returns their edges. The search
- * starts near the published value, because it runs at startup in every process and thread.
+ * Returns the layers' edges. Uses bisection to find, to full precision, the start of the tail (r) at which
+ * the layers reach height 1. The search starts near the published r to save time, because it runs at startup
+ * in every process and thread.
  */
 function solveEdges(curve: Curve): Float64Array {
   let low = curve.published * (1 - 1e-12);
@@ -128,8 +132,8 @@ export function normalSlowPath(source: Source, layer: number, x: number): number
 }
 
 /**
- * Samples beyond r. Source: Marsaglia (1964), "Generating a variable from the tail of the normal
- * distribution".
+ * Samples the tail of the normal distribution, beyond `normalTailStart`. Source: Marsaglia (1964),
+ * "Generating a variable from the tail of the normal distribution".
  */
 function normalTail(source: Source): number {
   for (;;) {

@@ -1,6 +1,6 @@
 /**
- * Test systems for the confidence intervals of event fractions and rates, from rare events to common ones.
- * For most of them, the true value is known exactly.
+ * Test cases for checking the confidence intervals of metrics that count events, such as the fraction of
+ * rejected requests. The events range from rare to common. In most cases, the true value is known exactly.
  */
 import { fault } from "../core/faults.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
@@ -14,7 +14,7 @@ import {
   transactionStore,
 } from "../protocols/builders.ts";
 
-/** Approximate event frequencies: 1 in 20,000, 1,000, 100, and 2. */
+/** Approximate event frequencies to test: 1 in 20,000, 1 in 1,000, 1 in 100, and 1 in 2. */
 export const LEVELS = ["0.005%", "0.1%", "1%", "50%"] as const;
 
 /** One metric at one event frequency. */
@@ -29,14 +29,17 @@ export interface CountedCase {
    * operation.
    */
   readonly load: WorkloadSpec | null;
-  /** The exact value, or null to use the mean over all studies. */
+  /** The metric's exact value. If null, the mean over all studies of this case is used as the true value. */
   readonly truth: number | null;
 }
 
 type Sweep = readonly [number, number, number, number];
 type Setting = Pick<CountedCase, "system" | "load" | "truth">;
 
-/** Builds a metric's case for each level from the corresponding entry of `values`. */
+/**
+ * Builds one test case of a metric for each event frequency in `LEVELS`, from the corresponding entry of
+ * `values`.
+ */
 const levels = (
   measure: string,
   text: string,

@@ -30,7 +30,7 @@ export interface CountedCoverageOptions extends SeedOptions {
 
 /** Runs per study. */
 const RUNS = 20;
-/** Operations per run at each level. Rare events need longer runs to occur at all. */
+/** Operations per run at each event frequency. Rare events need longer runs to occur at all. */
 const OPERATIONS: Readonly<Record<(typeof LEVELS)[number], number>> = {
   "0.005%": 1250,
   "0.1%": 500,
@@ -89,7 +89,10 @@ function summary({ measure, level, truth: exact }: CountedCase, given: readonly 
   };
 }
 
-/** Measures the coverage of each case. After an abort, only the completed cases are returned. */
+/**
+ * Measures, for each case, how often its confidence intervals contain the true value. After an abort, only
+ * the completed cases are returned.
+ */
 export async function measureCountedCoverage(options: CountedCoverageOptions): Promise<CountedCoverage[]> {
   const { measures } = options;
   const cases = COUNTED_CASES.filter(({ measure }) => measures?.includes(measure) ?? true);

@@ -21,7 +21,8 @@ export interface Coverage {
   /** The true value, in mean service times. */
   readonly truth: number;
   /**
-   * `intervals` counts the studies that produced an interval, and `without` those that found no steady state.
+   * `intervals` is the number of studies that produced a confidence interval. `without` is the number that
+   * produced none because they found no steady state.
    */
   readonly intervals: number;
   readonly without: number;
@@ -84,7 +85,10 @@ function summary(
   };
 }
 
-/** Measures coverage at each utilization. After an abort, only the completed ones are returned. */
+/**
+ * Measures, at each utilization, how often the confidence intervals contain the true value. After an abort,
+ * only the completed utilizations are returned.
+ */
 export async function measureCoverage(options: CoverageOptions): Promise<Coverage[]> {
   const all = await studiesBySeed(
     options.loads,

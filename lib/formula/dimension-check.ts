@@ -53,7 +53,10 @@ function fail(at: Scope, what: string): never {
   throw new DomainError(`${at.where} ${what}`);
 }
 
-/** Returns the dimension of a kind. Throws for structured values, which cannot be used in arithmetic. */
+/**
+ * Returns the dimension of an operand, given its type (`Kind`). Throws for structured values, which cannot be
+ * used in arithmetic.
+ */
 function quantity(at: Scope, kind: Kind): DimensionVector {
   if (kind === ZERO) return DIMENSIONLESS;
   if (typeof kind === "string") fail(at, `uses a ${kind} value in arithmetic`);
@@ -70,7 +73,7 @@ function unify(at: Scope, left: Kind, right: Kind, verb: string): Kind {
 }
 
 /**
- * Infers the kind of an expression.
+ * Infers the type (`Kind`) of an expression, which is usually its dimension.
  *
  * @throws DomainError such as `mm1: equation "a = b + c" adds time and rate`
  */
@@ -166,7 +169,7 @@ function callKind(e: Extract<Expression, { kind: "call" }>, at: Scope): Kind {
   return signature.result;
 }
 
-/** Checks that an expression has the declared kind of the symbol it is assigned to. */
+/** Checks that an expression has the dimension or type that was declared for the symbol it is assigned to. */
 export function checkAssignment(e: Expression, target: string, wanted: Kind, at: Scope): void {
   const kind = kindOf(e, at);
   if (!fits(kind, wanted)) fail(at, `gives ${nameOf(kind)}, but ${target} is a ${nameOf(wanted)}`);

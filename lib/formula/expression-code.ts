@@ -41,7 +41,8 @@ function powerCode(base: Expression, power: Expression): string {
   if (power.kind === "number") {
     if (power.value === 0.5) return `Math.sqrt(${code})`;
     const whole = Number.isInteger(power.value) && power.value >= 2 && power.value <= MAX_EXPANDED_POWER;
-    // The JIT evaluates a repeated subexpression once, but it would repeat a call to a model function.
+    // Expanding the power repeats its base. The JIT evaluates repeated arithmetic only once, but it would
+    // repeat a call to a model function, so a base with such a call is not expanded.
     if (whole && callsOf(base).size === 0) {
       return `(${new Array<string>(power.value).fill(code).join(" * ")})`;
     }

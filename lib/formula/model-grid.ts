@@ -30,7 +30,10 @@ function toColumn(where: string, values: ArrayLike<number>): Float64Array {
   return column;
 }
 
-/** Builds a model's `table` method. It generates and caches one loop per set of columns and outputs. */
+/**
+ * Builds a model's `table` method. The method generates and caches one loop for each combination of input
+ * columns and requested outputs.
+ */
 export function tableOf(workings: () => Workings): AnyModel["table"] {
   const compiled = new Map<string, GridFunction>();
   return (given, options = {}) => {
@@ -167,7 +170,10 @@ function unexplained(id: string, row: number): DomainError {
   return new DomainError(`${id}: evaluation stopped at row ${row} for an unknown reason`);
 }
 
-/** Throws for the first row that is not finite. There may be none, if the sum of finite values overflowed. */
+/**
+ * Throws for the first row with a non-finite value. The generated loop detects such values through a sum over
+ * all rows. If that sum merely overflowed, there is no such row and nothing is thrown.
+ */
 function rejectNonFiniteRow(
   w: Workings,
   values: readonly unknown[],

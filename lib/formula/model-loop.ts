@@ -55,8 +55,8 @@ class InvariantHoister {
   }
 
   /**
-   * Returns `e` with its invariant parts hoisted. Calls to model functions stay, after the conditions that
-   * guard them.
+   * Returns `e` with its loop-invariant parts hoisted. Calls to model functions are not hoisted, because they
+   * must run after the conditions that guard them.
    */
   hoist(e: Expression): Expression {
     const parts = partsOf(e);
@@ -111,7 +111,7 @@ function gridParts(
   let operations = 0;
   const row = (expression: Expression, line: (code: string, stop: string) => string): void => {
     const own = scalars.hoist(expression);
-    // A function call makes a row too expensive to be worth unrolling.
+    // Count a function call as infinitely expensive, so that a loop with such a call is never unrolled.
     operations += callsOf(own).size > 0 ? Number.POSITIVE_INFINITY : operationsIn(own);
     const code = codeOf(own);
     inside.push((stop) => line(code, stop));
@@ -187,7 +187,8 @@ export function gridSource(
     ...outputs.map((name, i) => `$out${i}[${skip ? "$k" : at}] = ${name};`),
     ...(skip ? [`$rows[$k] = ${at};`, "$k++;"] : []),
   ];
-  // Skipping uses `continue`, which would also skip the other rows of an unrolled iteration.
+  // Do not unroll a loop that skips unstable rows. Skipping uses `continue`, which would also skip the other
+  // rows of an unrolled iteration.
   const unroll = skip || operations >= SHORT_ROW ? 1 : UNROLL_FACTOR;
   const unrolledRows = Array.from({ length: unroll }, (_, j) => block("", row(j === 0 ? "$i" : `$i + ${j}`)));
   const lines = [

@@ -1,6 +1,7 @@
 /**
- * Turns a model definition into a validated program: its equations in order, with each condition placed right
- * after the last symbol that it uses. Errors in a definition are reported here, at load time.
+ * Turns a model definition into a validated program, which is a list of equations and conditions in
+ * evaluation order. Each condition is checked as soon as all of its symbols are defined. Errors in a
+ * definition are reported here, at load time.
  */
 
 import { DomainError, show, unknownName } from "../core/errors.ts";
@@ -157,7 +158,10 @@ function checkUse(program: Program, declared: ReadonlyMap<string, Kind>): void {
   }
 }
 
-/** Returns the given outputs and all symbols that they or any condition depend on. */
+/**
+ * Returns the symbols that must be computed: the given outputs, and every symbol that one of these outputs or
+ * a condition depends on.
+ */
 export function neededFor(program: Program, outputs: readonly string[]): Set<string> {
   const needed = new Set<string>(outputs);
   for (let i = program.statements.length - 1; i >= 0; i--) {

@@ -110,7 +110,10 @@ export type ModelInputs<I extends InputTable> = { readonly [K in keyof I]: Input
 /** The values of a model's outputs, in SI units. */
 export type ModelOutputs<O> = { readonly [K in keyof O]: number };
 
-/** The result of evaluating a model: its outputs, or the reason and utilization if it is unstable. */
+/**
+ * The result of evaluating a model. It holds the outputs if the system is stable. Otherwise, it holds the
+ * reason for the instability and the utilization.
+ */
 export type ModelAnswer<O> =
   | { readonly stable: true; readonly outputs: ModelOutputs<O> }
   | { readonly stable: false; readonly reason: string; readonly utilisation: number };
@@ -118,7 +121,10 @@ export type ModelAnswer<O> =
 /** A model's outputs over a grid, with one column per output. */
 export interface ModelTable<O extends string> {
   readonly length: number;
-  /** Indexes of the input rows that were kept, or null unless `unstable` is "skip". */
+  /**
+   * Indexes of the input rows that were kept because they are stable. Null unless the `unstable` option is
+   * "skip".
+   */
   readonly rows: Uint32Array | null;
   readonly columns: { readonly [K in O]: Float64Array };
 }
@@ -181,7 +187,7 @@ export interface Model<I extends InputTable, O extends Readonly<Record<string, Q
    * @throws DomainError if the inputs are outside the domain or the system is unstable
    */
   (inputs: ModelGiven<I>): ModelOutputs<O>;
-  /** Like calling the model, but returns an unstable result instead of throwing for it. */
+  /** Like calling the model, but reports an unstable system in the result instead of throwing. */
   evaluate(inputs: ModelGiven<I>): ModelAnswer<O>;
   /** Evaluates the model over columns of inputs in one compiled loop. */
   table<K extends keyof O & string = keyof O & string>(

@@ -20,7 +20,7 @@ export interface PreparedModel {
   readonly text: string;
   /** LaTeX of each equation's right-hand side, keyed by the symbol that it defines. */
   readonly latex: Readonly<Record<string, string>>;
-  /** Keyed by the output name and the input name, separated by a space. */
+  /** The precompiled derivatives, keyed by the output name and the input name with a space between them. */
   readonly slopes: Readonly<Record<string, PreparedSlope>>;
   /**
    * Returns the compiled code, given the model's functions. The second item is null if derivatives were not
@@ -32,7 +32,7 @@ export interface PreparedModel {
 interface Prepared {
   /** Maps the text of an expression to its tree, as JSON. */
   readonly expressions: ReadonlyMap<string, string>;
-  /** Keyed by model ID. */
+  /** The precompiled models, keyed by model ID. */
   readonly models: ReadonlyMap<string, PreparedModel>;
 }
 

@@ -186,7 +186,8 @@ const ARRIVAL_WORDS =
 const END_WORDS = /^(?:end|ended|stop|stopped|finish|finished|done|completed|updated|closed|expires)$/;
 
 /**
- * Picks the arrival column: the requested one, the only one, or the only one with a fitting name or content.
+ * Picks the column of arrival times. This is the column that the caller requested or the table's only column.
+ * Failing that, it is the only column whose name or content suggests arrival times.
  */
 function instantColumn(
   table: NumberTable,

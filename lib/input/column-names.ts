@@ -2,7 +2,10 @@
 import { show, UsageError } from "../core/errors.ts";
 import { tidy } from "./file-text.ts";
 
-/** Units per second. Dividing by these, unlike multiplying by their inverses, makes 35 ms exactly 0.035 s. */
+/**
+ * The number of each time unit in one second. Values are divided by these numbers, so that 35 ms becomes
+ * exactly 0.035 s. Multiplying by 0.001 would add rounding error.
+ */
 const PER_SECOND: Readonly<Record<string, number>> = {
   s: 1,
   sec: 1,
@@ -148,8 +151,8 @@ const ENDPOINT_WORDS: readonly (readonly [from: readonly string[], to: readonly 
 ];
 
 /**
- * Returns the (source, destination) column pairs. There can be several, such as one of names and one of
- * codes.
+ * Returns the pairs of columns that hold a source site and a destination site. There can be several pairs,
+ * for example one with site names and one with site codes.
  */
 export function endColumns(names: readonly string[]): readonly (readonly [from: number, to: number])[] {
   // A header longer than 40 characters is a comment, not a name.

@@ -78,7 +78,7 @@ function dateOf(text: string, order: Order): number | undefined {
   return monthFirst ? dayOf(year, first, second) : dayOf(year, second, first);
 }
 
-/** The two readings of a date such as 01/10. */
+/** The two ways to interpret a date such as 01/10. */
 export const ORDERS = ["month first", "day first"] as const;
 
 const ISO_TIMESTAMP =
@@ -150,8 +150,8 @@ export class Dates {
   }
 
   /**
-   * Returns the latest date. The list is empty if the values are not dates, and has two entries if the result
-   * depends on the order of day and month.
+   * Returns the latest date, as a list. The list is empty if the values are not dates. It has two entries if
+   * the latest date depends on whether the day or the month comes first.
    */
   latest(): readonly string[] {
     if (this.texts.length === 1) return this.texts;

@@ -27,13 +27,14 @@ function* notesWithin(value: unknown, seen: Set<object>): Generator<string, void
   for (const part of Object.values(value)) yield* notesWithin(part, seen);
 }
 
-/** Returns the distinct notes on the network files behind a result. */
+/** Returns the distinct notes on the network files that a result's rows were built from. */
 export const networkNotes = (rows: Rows): string[] => [
   ...new Set(rows.flatMap(({ system }) => system.network.notes ?? [])),
 ];
 
 /**
- * Returns the distinct notes on the latency and arrival files behind a result, each prefixed with its path.
+ * Returns the distinct notes on the latency and arrival files that a result's rows were built from. Each note
+ * is prefixed with its file's path.
  */
 export function measuredNotes(rows: Rows): string[] {
   const seen = new Set<object>();

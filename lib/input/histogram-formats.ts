@@ -67,9 +67,9 @@ function mergeIntervals(path: string, intervals: readonly Interval[], given: num
 /**
  * Infers the unit of the recorded values, or throws if it is ambiguous.
  *
- * The log does not state the unit, and its printed maximum is no help: the Java writer always divides it by a
- * million, and the C library never does. The only case that can be decided is nanoseconds, if the highest
- * latency read as microseconds would exceed the log's duration.
+ * The log does not state the unit. Its printed maximum is no help, because the Java writer always divides it
+ * by a million and the C library never does. Only one case can be decided: if the highest latency, read as
+ * microseconds, would exceed the log's duration, the unit must be nanoseconds.
  */
 function inferUnit(path: string, greatest: number, intervals: readonly Interval[]): number {
   const [ns, us] = [1e9, 1e6];

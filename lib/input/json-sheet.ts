@@ -113,7 +113,10 @@ function findSites(
   return undefined;
 }
 
-/** Returns true if some inner key is also an outer key, as when a site is both a destination and a source. */
+/**
+ * Returns true if a key of a nested object is also a top-level key. In a map of sites, this happens when a
+ * site is both a source and a destination.
+ */
 function sharesNames(value: Fields): boolean {
   const inner = fieldsIn(value);
   const ends = new Set(inner.flatMap(([, there]) => Object.keys(there)));
@@ -135,7 +138,10 @@ function unitsBeside(value: unknown): string[] {
 
 // Arrays of records, rows, or values.
 
-/** An array whose items are either rows or the values of one column called `name`. */
+/**
+ * A JSON array that holds a table. Its items are either whole rows or the values of a single column, which is
+ * called `name`.
+ */
 interface List {
   readonly name: string;
   readonly items: readonly unknown[];

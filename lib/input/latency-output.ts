@@ -24,9 +24,12 @@ export interface ToolOutput {
   readonly tool: string;
   /** Noun for the measurements in messages, such as `host`, `tag`, or `operation`. */
   readonly kind: string;
-  /** Never empty. */
+  /** The measurements found in the output. There is always at least one. */
   readonly measurements: readonly Measurement[];
-  /** Name of the default measurement, such as an overall total or a corrected version of the others. */
+  /**
+   * Name of the measurement to use by default. For example, it may be the total over all operations, or the
+   * latencies corrected for coordinated omission.
+   */
   readonly usual?: string;
 }
 
@@ -57,7 +60,8 @@ export function chosenMeasurement(path: string, output: ToolOutput, wanted: stri
 }
 
 /**
- * Matches a name ignoring case and punctuation, or else finds the only name that contains all of its words.
+ * Finds the name that equals `wanted`, ignoring case and punctuation. Failing that, finds the only name that
+ * contains every word of `wanted`.
  */
 function matchName(wanted: string, names: readonly string[]): string | undefined {
   if (names.includes(wanted)) return wanted;

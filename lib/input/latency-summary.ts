@@ -16,7 +16,10 @@ export interface LatencySummary {
 
 /** Assumed sample size if a summary does not state one. */
 const DEFAULT_COUNT = 10_000;
-/** Number of points per decade of the tail: 0 to 90%, 90 to 99%, and so on. */
+/**
+ * Number of points at which the distribution is sampled in each range of percentiles: 0 to 90%, 90 to 99%,
+ * and so on.
+ */
 const STEPS = 180;
 
 /**

@@ -30,7 +30,8 @@ const MS = 1000;
 /** Matches a scaled unit, as in `latency (1/1000 s)` or `ticks_10us`. */
 const SCALED_UNIT = /(?:^|[\s_([])[\d^/*.-]*\d\s?(?:ns|us|µs|ms|s)\b/i;
 /**
- * A median above this many seconds is implausible, so the unit must be smaller than the assumed milliseconds.
+ * Largest plausible median latency, in seconds. If assuming milliseconds gives a larger median, the file must
+ * be in a smaller unit.
  */
 const MAX_PLAUSIBLE_MEDIAN = 600;
 
@@ -86,7 +87,8 @@ export function latencyTable(
 }
 
 /**
- * Picks the latency column: the only one, the tool's known one, or the only numeric one with a fitting name.
+ * Picks the latency column. This is the table's only column, or the column in which the detected tool reports
+ * latency. Failing that, it is the only numeric column whose name suggests a latency.
  */
 function latencyColumn(table: NumberTable, known: string | undefined): number {
   if (table.width === 1) return 0;
@@ -113,7 +115,10 @@ function countColumn(table: NumberTable, values: number): number | undefined {
   return times.every((time, i) => i === 0 || time > times[i - 1]) ? column : undefined;
 }
 
-/** Larger samples are rounded and stored as counts. */
+/**
+ * Maximum number of values that are stored exactly. Beyond it, values are rounded, and equal ones are stored
+ * once with a count.
+ */
 const MAX_EXACT_VALUES = 10_000;
 const DIGITS = 4;
 

@@ -85,7 +85,8 @@ export const namedTimes: Format = (_path, whole, given) => {
   const text = whole.replace(/^[ \t]*#.*$/gm, "");
   const numbersAlone = text.match(SAMPLE_LINE)?.length ?? 0;
   if (/^\s*[[{]/.test(text) || !/[:=%\p{L}]/u.test(text) || numbersAlone > MAX_BARE_NUMBERS) return undefined;
-  // The default unit comes from the section title or, if the text mentions only one unit, from anywhere.
+  // A value without a unit takes the unit in its section's title. Failing that, if the whole text mentions
+  // only one unit, that unit is used.
   const mentioned = new Set(
     [...text.matchAll(new RegExp(`(?<![\\p{L}\\d])${UNIT}(?![\\p{L}])`, "gu"))].map(([unit]) => unitOf(unit)),
   );

@@ -76,7 +76,10 @@ function firstDataRow(rows: readonly SheetRow[], first: number, isValue: (text: 
   return top === 0 && first > 0 && measured(rows[0]).every((cell) => cell === "") ? 1 : top;
 }
 
-/** Returns the most common number. Used for the table's width, because a footer can contain commas too. */
+/**
+ * Returns the most common number. It is used to find the table's width from the rows' cell counts, because a
+ * footer with commas can look wider.
+ */
 function modeOf(numbers: readonly number[]): number | undefined {
   const often = (number: number): number => numbers.filter((one) => one === number).length;
   return [...new Set(numbers)].sort((a, b) => often(b) - often(a))[0];

@@ -55,8 +55,8 @@ const clean = (text: string): string => {
 const other = (mark: Mark): Mark => (mark === "." ? "," : ".");
 
 /**
- * Infers the decimal mark from one number. `unsure` is true for 1.234 and 1,234, where it could separate
- * thousands.
+ * Infers the decimal mark from one number. `unsure` is true for numbers such as 1.234 and 1,234, in which the
+ * mark could also be a thousands separator.
  */
 function inferMark(text: string): { readonly mark: Mark; readonly unsure: boolean } | undefined {
   const marks = text.match(/[.,]/g) as Mark[] | null;
@@ -102,8 +102,8 @@ export class Numerals {
     if (point !== undefined || comma !== undefined) return point === undefined ? "," : ".";
     if (this.unsure === undefined) return ".";
     const { text, line, column } = this.unsure;
-    // Read 1.234 as a decimal if the file is comma-separated, or if no plain integers suggest that it means
-    // 1234.
+    // A cell such as 1.234 could mean 1234. Read its period as a decimal point if the file is
+    // comma-separated, or if no plain integers in the table suggest otherwise.
     const isDecimalPoint =
       text.includes(".") && (separator === "," || (separator !== ";" && !this.sawInteger));
     if (isDecimalPoint || separator === "json") return ".";

@@ -44,8 +44,8 @@ const isSameRow = ({ cells }: SheetRow, other: SheetRow): boolean =>
   cells.length === other.cells.length && cells.every((cell, i) => cell === other.cells[i]);
 
 /**
- * Returns true if most column names are also row names. `DC1, DC2` are then sites, not source and
- * destination.
+ * Returns true if most column names are also row names, as in a matrix. A header such as `DC1, DC2` then
+ * names two sites, and not the source and destination columns of a list of pairs.
  */
 function isMatrixHeader({ cells }: SheetRow, below: readonly SheetRow[]): boolean {
   const names = cells.filter((name) => name !== "").map(siteKey);
@@ -179,7 +179,8 @@ function windowOf(
   if (texts.length === 0) return () => true;
   const dates = new Dates(texts);
   const named = wanted === undefined ? undefined : dates.same(tidy(wanted));
-  // A window that exists in the file of regions may be missing from the file of zones.
+  // A measurement window may exist in the file of RTTs between regions but be missing from the file of RTTs
+  // between availability zones.
   if (wanted !== undefined && named === undefined && region === undefined)
     throw unknownName(where, "window", wanted, texts);
   const chosen = named === undefined ? dates.latest() : [named];

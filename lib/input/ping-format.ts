@@ -103,8 +103,8 @@ function recordedOf({ times, summary, lost, answered }: Host): Recorded {
       "only a summary is available, so a lognormal was fitted to its mean and standard deviation";
     return { summary: { quantiles: [], least, mean, most, deviation }, notes: [...notes, fitNote] };
   }
-  // With no standard deviation, use the minimum and maximum once, and give the rest a value that fits the
-  // mean.
+  // The summary has no standard deviation. Assume that the minimum and the maximum each occurred once, and
+  // that all other replies took the same time. Choose that time to match the reported mean.
   const others = Math.max(1, (answered ?? 0) - 2);
   const middle = Math.min(most, Math.max(least, ((others + 2) * mean - least - most) / others));
   const fitNote = "only the minimum, mean, and maximum are known, so all other times are assumed equal";

@@ -141,7 +141,8 @@ function recordedOf(
     .filter(([upper]) => whole === undefined || upper < whole[0]);
   return {
     summary: {
-      // An empty bucket is a jump in the quantile function. Nudge the probability to keep it increasing.
+      // An empty bucket would give two quantiles the same probability. Raise the second one slightly, so
+      // that the probabilities keep increasing.
       quantiles: shares.map(([upper, count], i) => [
         (count / total) * (shares[i - 1]?.[1] === count ? 1 + 1e-9 : 1),
         upper / unit,

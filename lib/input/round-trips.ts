@@ -17,7 +17,10 @@ export interface RoundTrips {
   readonly from: (from: string, to: string) => readonly number[];
   /** The distinct pairs that have at least one measurement. */
   readonly pairs: readonly (readonly [from: string, to: string])[];
-  /** Returns a message suffix that points to a missing pair's non-numeric cell, or "" if it has no cell. */
+  /**
+   * Returns text to append to the error for a pair with no measurement. It quotes the pair's non-numeric cell
+   * and gives its line. Returns "" if the file has no cell for the pair.
+   */
   readonly gap: (from: string, to: string) => string;
   /** Assumptions made while reading the file. */
   readonly notes: readonly string[];

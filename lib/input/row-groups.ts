@@ -42,8 +42,8 @@ const rowsWith = (table: NumberTable, column: number, value: string): NumberTabl
 });
 
 /**
- * Selects the rows with a given cell value, such as `GET`. Returns undefined if no text column distinguishes
- * it.
+ * Selects the rows that contain a given cell value, such as `GET`. Returns undefined if no text column
+ * separates such rows from the others.
  */
 export function rowsNamed(table: NumberTable, wanted: string): ChosenRows | undefined {
   for (const { column, names } of textColumns(table)) {
@@ -59,7 +59,10 @@ export function rowsNamed(table: NumberTable, wanted: string): ChosenRows | unde
 /** Returns all values by which rows can be selected. */
 export const namesOfRows = (table: NumberTable): string[] => textColumns(table).flatMap(({ names }) => names);
 
-/** Returns the column that splits the table into separate series, if it has one and its values repeat. */
+/**
+ * Returns the column that splits the table into separate series, such as a column of hosts. A column
+ * qualifies only if its values repeat.
+ */
 export const seriesColumn = (table: NumberTable): Groups | undefined =>
   textColumns(table).find(
     ({ column, names }) =>

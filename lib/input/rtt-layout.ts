@@ -25,7 +25,10 @@ export interface Layout {
 export interface RowChoice {
   /** The measurement window. Defaults to the latest. */
   readonly window?: string;
-  /** A site that must be present. Decides between columns of names and columns of codes. */
+  /**
+   * A site that must be present. If the table has columns of both site names and site codes, those that
+   * contain this site are used.
+   */
   readonly place?: string;
   /** In a file of availability zones, the region whose rows to read. */
   readonly region?: string;
@@ -34,7 +37,10 @@ export interface RowChoice {
 /** Number of rows searched for a header, which may follow titles and comments. */
 export const HEADER_SEARCH_ROWS = 20;
 
-/** Number of leading columns searched for row names, which may follow an index or a country. */
+/**
+ * Number of leading columns that are searched for the row names. The names need not come first, because a
+ * column of indexes or countries may precede them.
+ */
 export const NAME_SEARCH_COLUMNS = 4;
 
 /** Returns the titles and comments above the header. */

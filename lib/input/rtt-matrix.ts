@@ -73,8 +73,8 @@ const average = (values: readonly number[]): number =>
   values.length === 1 ? values[0] : values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /**
- * Measurements of one pair are reported as inconsistent if they differ by more than this fraction of the
- * smallest.
+ * Threshold for reporting the measurements between two sites as inconsistent. It is their largest allowed
+ * difference, as a fraction of the smallest measurement.
  */
 const MAX_RELATIVE_SPREAD = 0.2 + 1e-9;
 
@@ -139,8 +139,8 @@ function intraSiteRtt(site: string, options: RttMatrixOptions, trips: RoundTrips
 }
 
 /**
- * Returns the mean cross-zone round-trip time in a region, or 0 if the file has none and the site has under
- * two nodes.
+ * Returns the mean round-trip time between the availability zones of a region. If the file has no such
+ * measurement, returns 0 for a site with fewer than two nodes, and throws otherwise.
  */
 function zoneMean(path: string, region: string, nodes: number, window: string | undefined): number {
   const trips = roundTripsIn(WHERE, readSheet(path), {

@@ -19,7 +19,10 @@ const SIZES =
   /^(?:n|p|nodes?|servers?|clients?|threads?|users?|cores?|cpus?|processes|processors?|load|concurrency|instances?|replicas?|workers?|vus|connections?|knoten)$/;
 const RATES =
   /^(?:x|throughput|[km]?(?:tps|rps|qps|ops|iops|reqs?)|requests?|operations?|transactions?|queries|rate|tput|speedup|durchsatz)$/;
-/** Fallback names for the size column, used if none matches `SIZES`. */
+/**
+ * Fallback names for the column of system sizes (nodes, clients, or threads). They are used if no column
+ * matches `SIZES`.
+ */
 const OTHER_SIZES =
   /^(?:hosts?|machines?|brokers?|shards?|partitions?|pods?|containers?|vms?|parallelism|size)$/;
 /** Matches rate units such as `messages/s` and `jobs per hour`. */
@@ -152,7 +155,7 @@ function scalingColumns(table: NumberTable, options: ScalingOptions): readonly [
   const called = named(table, options.throughput, RATES);
   const perTime = table.names.flatMap((name, i) => (PER_TIME.test(name) ? [i] : []));
   const rates = called.length > 0 ? called : perTime;
-  // A column such as X(N) matches both patterns, but is a throughput.
+  // A name such as X(N) looks like both a system size and a throughput. Treat it as a throughput.
   const sizes = sizeColumns(table, options).filter(
     (column) => options.nodes !== undefined || !rates.includes(column),
   );

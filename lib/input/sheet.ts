@@ -20,7 +20,10 @@ export type Separator = keyof typeof SEPARATORS;
 export interface Sheet {
   /** The path as the caller gave it, used as the prefix of error messages. */
   readonly path: string;
-  /** Leading comment lines without their `#`, plus the unit from any row of units below the header. */
+  /**
+   * The leading comment lines, without their `#`. If a row below the header gives one unit for all columns,
+   * that unit is added as a comment.
+   */
   readonly comments: readonly string[];
   /** `json` if the rows came from JSON, whose numbers always have a decimal point as their mark. */
   readonly separator: Separator | "json";
@@ -176,7 +179,8 @@ function separatorOf(text: string): Separator {
 }
 
 /**
- * Returns true if the commas are decimal marks in a single column, judging by lines that have no separator.
+ * Returns true if the text has a single column of numbers, so that its commas are decimal marks. Lines
+ * without a comma are the evidence for this.
  */
 function hasOneColumn(sample: string): boolean {
   const lines = sample.split(/\r\n|\r|\n/).filter((line) => line.trim() !== "");

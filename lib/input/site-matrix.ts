@@ -17,7 +17,10 @@ import type { Sheet, SheetRow } from "./sheet.ts";
 const isNumberOrGap = (text: string): boolean => isGap(text) || /^[<~]?[+\-−]?[.,]?\d/.test(text);
 const isNumber = (text: string): boolean => /^[\d.,+-]+$/.test(text);
 
-/** Returns true if a candidate header is really data. Site names may be all numeric, but not partly. */
+/**
+ * Returns true if a candidate header row is really a row of data. Site names may all be numbers, but a mix of
+ * numbers and text indicates data.
+ */
 const hasNumbers = (corner: string, names: ReadonlySet<string>): boolean =>
   isNumber(corner) || ([...names].some(isNumber) && ![...names].every(isNumber));
 
@@ -173,7 +176,8 @@ function squareFrom({ rows }: Sheet, top: number, start: number): Layout["entrie
   if (n < 2 || names.some((name) => name === "" || isNumberOrGap(name))) return undefined;
   if (below.length > n || below.length < n - 1) return undefined;
   if (below.some(({ cells }) => cells.length > start + n)) return undefined;
-  // A triangular matrix has an empty first or last row, which the sheet omits, so use line numbers.
+  // In a triangular matrix, the first or last row is empty, and the parser drops empty rows. Use line numbers
+  // to find each row's position in that case.
   const row = (line: number, i: number): number => (below.length === n ? i : line - above - 1);
   const entries = below.flatMap(({ cells, line }, i) =>
     names.map((to, at) => ({

@@ -92,8 +92,8 @@ function arePercentiles(numbers: readonly number[]): boolean {
  * Applies `statisticOf` to a list of names, using the whole list to decide between percentiles and
  * probabilities.
  *
- * @param bare whether to read plain numbers as percentiles. By default, they are if they look like
- *   percentiles.
+ * @param bare whether to read plain numbers as percentiles. By default, they are read that way if the list
+ *   looks like typical percentiles, such as 50, 90, and 99.
  */
 export function statisticsOf(names: readonly string[], bare?: boolean): (Statistic | number | undefined)[] {
   const plain = names.map((name) => (/^\d+,\d+$/.test(name) ? name.replace(",", ".") : name));

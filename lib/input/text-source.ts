@@ -5,7 +5,10 @@ import { projectFile } from "./project-file.ts";
 
 /** Files with fewer bytes than this are read whole. */
 const STREAMING_THRESHOLD = 2e6;
-/** Chunk size in bytes. Small enough that a chunk's rows become garbage before they are promoted. */
+/**
+ * Chunk size in bytes. It is small enough that a chunk's rows are freed before the garbage collector promotes
+ * them to the old generation.
+ */
 const CHUNK_BYTES = 2 ** 16;
 
 /** The text of a file, which may be only partly in memory. */

@@ -13,8 +13,8 @@ const isFields = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 /**
- * A tool whose JSON is recognized by its distinctive `fields`. This determines the unit, which the JSON
- * omits.
+ * A benchmark tool whose JSON output is recognized by its distinctive `fields`. Knowing the tool gives the
+ * time unit, which the JSON does not state.
  */
 interface Tool {
   readonly name: string;

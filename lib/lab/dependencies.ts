@@ -17,7 +17,10 @@ export interface CellPart {
   readonly names: CellNames;
 }
 
-/** Merges the names of several parts. Names that the parts define are excluded from `reads` and `changes`. */
+/**
+ * Merges the names that several statements define, read, and mutate. Names that these statements define
+ * themselves are excluded from `reads` and `changes`.
+ */
 export function joinedNames(parts: readonly CellPart[]): CellNames {
   const all = (which: keyof CellNames): Set<string> =>
     new Set(parts.flatMap(({ names }) => [...names[which]]));
@@ -28,8 +31,9 @@ export function joinedNames(parts: readonly CellPart[]): CellNames {
 }
 
 /**
- * Maps each name that a part uses to the indexes of the earlier parts that produced its value: the last
- * definition and all later mutations, in order. Follows names captured by closures and objects transitively.
+ * Maps each name that a statement uses to the indexes of the earlier statements that produced its value.
+ * These are the name's last definition and all later mutations, in order. Names that a closure or an object
+ * captures are followed transitively.
  */
 export function writersByName(
   above: readonly CellNames[],
@@ -55,6 +59,6 @@ export function writersByName(
   return found;
 }
 
-/** Returns the sorted indexes of the earlier parts that a part depends on. */
+/** Returns the sorted indexes of the earlier statements that a statement depends on. */
 export const dependencies = (above: readonly CellNames[], names: CellNames): number[] =>
   [...new Set([...writersByName(above, names).values()].flat())].sort((a, b) => a - b);

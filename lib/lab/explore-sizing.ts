@@ -6,8 +6,8 @@ import { type ModeledSystem, modeledSystem } from "./explore-systems.ts";
 import { crashTarget, type ExploreState } from "./explore-table.ts";
 
 /**
- * Upper bound of the search for servers. For replicated systems, the bound is the maximum of the Nodes
- * slider.
+ * The largest number of servers that the sizing search tries. For replicated systems, the maximum of the
+ * Nodes slider is used instead.
  */
 const MAX_SERVERS = 200;
 

@@ -61,7 +61,8 @@ export class Explored {
     const answer = model.evaluate(inputs as never);
     if (!answer.stable) return { rate, latency: null, reason: answer.reason, utilization: 1 };
     const stations = Object.entries(answer.outputs)
-      // Ignore the disk. With group commit, it is busy most of the time long before it saturates.
+      // Ignore the disk's utilization. With group commit, a disk is busy most of the time even at rates far
+      // below its capacity.
       .filter(([name]) => /utilisation$/i.test(name) && name !== "diskUtilisation")
       .map(([, share]) => share);
     const utilization = capacity === null ? Math.max(0, ...stations) : rate / capacity;
@@ -78,7 +79,7 @@ export class Explored {
 
   /** Returns the saturation rate, above which the model has no steady state. */
   limit(): number {
-    // Stability depends only on means, so coarse distributions are enough.
+    // Stability depends only on mean times, so the model can use coarse approximations of its distributions.
     return coarsely(() => this.#limit());
   }
 
@@ -101,7 +102,10 @@ export class Explored {
   }
 }
 
-/** Fractions of the saturation rate at which the curve is evaluated. They are denser where it bends. */
+/**
+ * Fractions of the saturation rate at which the latency curve is evaluated. They are closer together where
+ * the curve bends.
+ */
 const CURVE_LOADS = [
   0.002, 0.01, 0.03, 0.06, 0.1, 0.2, 0.3, 0.4, 0.5, 0.58, 0.65, 0.71, 0.76, 0.8, 0.84, 0.87, 0.9, 0.92, 0.94,
   0.955, 0.97,
@@ -135,8 +139,8 @@ export function* curveOf(explored: Explored, limit = explored.limit()): Generato
 }
 
 /**
- * Fractions of the saturation rate at which a sketch evaluates the model. Group commit sets in below the
- * first.
+ * Fractions of the saturation rate at which the model is evaluated for a sketch, a quick approximation of the
+ * latency curve. The first is very small, because group commit begins to affect latency at very low rates.
  */
 const SKETCH_LOADS = [0.01, 0.03, 0.1, 0.4, 0.8, 0.97];
 

@@ -40,7 +40,10 @@ export interface ExploredSystem {
   readonly builder: string;
 }
 
-/** The relative error up to which the model and the simulation agree. It is fixed before any run. */
+/**
+ * The largest relative error at which the model counts as agreeing with the simulation. It is fixed before
+ * any run.
+ */
 export const TOLERANCE = 0.1;
 /** Squared coefficient of variation of the disk write time. */
 export const DISK_SCV = 0.25;
@@ -153,7 +156,7 @@ export function crashTarget({
   return builder === "balancer" ? { what: "server", node: 1 } : { what: "node", node: 0 };
 }
 
-/** Returns the maximum number of simultaneous crashes: all nodes or servers but one. */
+/** Returns the maximum number of nodes or servers that may crash at once, which is all but one. */
 export const maxDown = ({ nodes, servers }: Values): number => Number(nodes ?? servers) - 1;
 
 /** Returns the ids of the nodes that crash in the timeline, starting from the lowest. */

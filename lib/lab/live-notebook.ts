@@ -39,13 +39,14 @@ interface Execution {
 /** Minimum time between output updates of a running cell, in milliseconds. */
 const UPDATE_INTERVAL_MS = 60;
 /**
- * Milliseconds between repeated interrupts. Node loses a signal that arrives just as a cell starts to wait.
+ * Milliseconds between repeated attempts to interrupt a cell. They are repeated because Node loses a signal
+ * that arrives just as the cell starts to wait.
  */
 const INTERRUPT_RETRY_MS = 600;
 const MAX_INTERRUPTS = 6;
 /**
- * The number of past executions sent to a newly connected page. It treats older ones as never run on this
- * kernel.
+ * The number of past cell executions that are sent to a newly connected page. The page treats cells that were
+ * executed before those as never run on this kernel.
  */
 const MAX_HISTORY = 1000;
 
@@ -239,7 +240,10 @@ export class LiveNotebook {
     return ran.ok === true;
   }
 
-  /** Cleans up after a kernel exits. Unless it has already been replaced, the next cell starts a new one. */
+  /**
+   * Cleans up after a kernel exits. If no other kernel has replaced it yet, running the next cell starts a
+   * new one.
+   */
   #handleExit(kernel: Promise<KernelClient>, why: string): void {
     // The process is gone, but its sockets must still be closed.
     kernel.then(

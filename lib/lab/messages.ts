@@ -71,7 +71,8 @@ export interface TimeLine {
 export interface Storm {
   readonly svg: string;
   /**
-   * The lowest load at which the model predicts that retries sustain an overload, as a fraction of capacity.
+   * The lowest load, as a fraction of capacity, at which retries keep the system overloaded. This is the
+   * model's prediction.
    */
   readonly threshold: number;
   /**

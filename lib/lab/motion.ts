@@ -12,9 +12,15 @@ import { retryingLoad } from "./single-run.ts";
 
 /** The mean number of operations in flight. It is low so that a viewer can follow each one. */
 const MEAN_IN_FLIGHT = 0.5;
-/** The minimum duration after the last fault, in seconds. It is long enough for an election. */
+/**
+ * The minimum number of seconds that the run continues after the last fault. It is long enough for an
+ * election.
+ */
 const MIN_SECONDS = 1.5;
-/** The same minimum as a multiple of the round-trip time and of the latency, for slow systems. */
+/**
+ * For slow systems, the run continues after the last fault for at least this multiple of the round-trip time
+ * and of the latency.
+ */
 const MIN_ROUND_TRIPS = 20;
 
 function faultOf({ what, at, until }: AnimationFault): FaultSpec {

@@ -15,8 +15,8 @@ import { crashedNodes, type ExploreState, healthChecks } from "./explore-table.t
 import type { TimeLine } from "./messages.ts";
 
 /**
- * The maximum rate in operations per second. It fills every time bucket, yet simulates fast enough to follow
- * a slider.
+ * The maximum simulated rate, in operations per second. It is high enough to fill every time bucket of the
+ * chart, and low enough for the simulation to keep up with a moving slider.
  */
 const MAX_RATE = 300;
 /**

@@ -14,7 +14,10 @@ import type { ExploreState } from "./explore-table.ts";
 import type { Storm } from "./messages.ts";
 import { asLines } from "./single-run.ts";
 
-/** These times are multiples of the mean service time, so that the cost of a run does not depend on it. */
+/**
+ * These times are in multiples of the mean service time, so that a run takes equally long to simulate for any
+ * service time.
+ */
 const [TIMEOUT, PAUSE_AT, PAUSE_LENGTH, RUN_LENGTH] = [10, 1000, 50, 4000];
 /** The number of time buckets in the chart. */
 const BUCKETS = 80;

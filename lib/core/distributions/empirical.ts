@@ -21,8 +21,8 @@ interface Atom {
 class Empirical extends Base {
   private readonly values: Float64Array;
   /**
-   * Lookup tables. Entry i + 1 holds P(X ≤ values[i]) in the first and P(X > values[i]) in the second. Entry
-   * 0 holds 0 and 1, respectively.
+   * Lookup tables for the CDF and the survival function. Entry i + 1 holds P(X ≤ values[i]) in the CDF table
+   * and P(X > values[i]) in the survival table. Entry 0 holds 0 and 1, respectively.
    */
   private readonly cdfTable: Float64Array;
   private readonly survivalTable: Float64Array;

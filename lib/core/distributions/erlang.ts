@@ -6,7 +6,10 @@ import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";
 import { solveQuantile } from "./solve-quantile.ts";
 
-/** Spec of an Erlang distribution: the sum of `shape` independent exponentials. `mean` is that of the sum. */
+/**
+ * Spec of an Erlang distribution: the sum of `shape` independent exponentials. `mean` is the mean of the
+ * whole sum.
+ */
 export interface ErlangSpec {
   readonly distribution: "erlang";
   readonly shape: number;

@@ -42,7 +42,10 @@ export interface Family {
   readonly fromText?: (where: string, text: string, read: Reader) => Distribution;
 }
 
-/** Returns the parameterization that has the largest fraction of its parameters in `given`. */
+/**
+ * Picks the parameterization that best matches the caller's input: the one for which `given` supplies the
+ * largest fraction of the parameters.
+ */
 function formFor(family: Family, given: Readonly<Record<string, unknown>>, dimension: Dimension): Form {
   if (family.forms.length === 1) return family.forms[0];
   const score = (form: Form) => {

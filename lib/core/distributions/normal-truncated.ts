@@ -127,7 +127,8 @@ export const normalTruncatedFamily: Family = {
         sd: { dimension, above: 0, meaning: "the standard deviation before truncation at 0" },
       }),
       make: (where, { mean, sd }) => {
-        // Below this limit, the moments lose precision and the distribution is nearly exponential anyway.
+        // If the mean is more than 10 standard deviations below 0, the moments lose precision. The truncated
+        // distribution is then nearly exponential anyway.
         if (mean < -10 * sd)
           throw new DomainError(`${where}: mean ${show(mean)} must be >= -10 times sd ${show(sd)}`);
         return new NormalTruncated(mean, sd);

@@ -73,7 +73,8 @@ export const paretoFamily: Family = {
     {
       parameters: (dimension) => ({
         minimum: { dimension, above: 0, meaning: "the smallest value" },
-        // With a smaller shape, samples could overflow. At this limit, they already reach about e^(50/0.1).
+        // With a shape below 0.1, samples could overflow. At 0.1, the largest samples already reach about
+        // e^(50/0.1).
         shape: { dimension: "one", min: 0.1, meaning: "the tail index" },
       }),
       make: (_where, { minimum, shape }) => new Pareto(minimum, shape),

@@ -21,7 +21,8 @@ function summaryOf(of: Distribution, by: number): Summary {
   return {
     mean: of.mean + by,
     variance: of.variance,
-    // An infinite third moment dominates the other terms. With a negative shift, their sum could be NaN.
+    // If the original third moment is infinite, so is the shifted one. Computing it from the sum of terms
+    // could give NaN if the shift is negative.
     thirdMoment: of.thirdMoment === Number.POSITIVE_INFINITY ? of.thirdMoment : third,
     minimum: of.minimum + by,
     maximum: of.maximum + by,

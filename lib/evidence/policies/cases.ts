@@ -14,8 +14,8 @@ import { idleQueueTime, twoQueueTime } from "./two-queues.ts";
 export const SIZES = [2, 10, 100] as const;
 
 /**
- * Each utilization, its relative tolerance, and the operations measured per policy and server count across
- * all runs.
+ * The utilizations to test. Each comes with a relative tolerance and a number of operations to measure. That
+ * number is the total over all runs of one policy at one server count.
  */
 export const LOADS = [
   { rho: 0.5, tolerance: 0.03, operations: 400_000 },
@@ -27,7 +27,10 @@ export const LOADS = [
 export type Load = (typeof LOADS)[number];
 type Settings = Omit<Parameters<typeof balancer>[0], "network">;
 
-/** The theoretical mean response time: a value, a pair of bounds, or only the orderings in `ORDERS`. */
+/**
+ * The theoretical mean response time, as a value or a pair of bounds. If theory gives no number, the policy
+ * is only compared with other policies (see `ORDERS`).
+ */
 export type Theory =
   | { readonly kind: "formula"; readonly what: string; readonly time: number; readonly note?: string }
   | { readonly kind: "bounds"; readonly what: string; readonly low: number; readonly high: number }
@@ -44,7 +47,8 @@ export interface PolicyCase {
    */
   readonly independent: boolean;
   /**
-   * An adaptive policy's control interval, in mean service times. Warm-up and measurement each span several.
+   * Returns an adaptive policy's control interval, in mean service times. The warm-up and the measurement
+   * each last several such intervals.
    */
   period?(rho: number): number;
   theory(servers: number, rho: number): Theory;
@@ -54,9 +58,11 @@ const KEYS = 1_000_000;
 /** How often each server reports its queue length under `least-loaded`, in mean service times. */
 const REPORT_INTERVAL = 1;
 /**
- * The controller's interval is CONTROL / (1 − ρ) mean service times. With its smoothing weight of 0.3, the
- * measured rates have a variance of 0.3/1.7 divided by the interval. That noise raises latency by the
- * variance times ρ²/(1 − ρ)², which is 0.1% at ρ = 0.5 and 2% at ρ = 0.95.
+ * Scale of the adaptive controller's interval, which is CONTROL / (1 − ρ) mean service times.
+ *
+ * The controller smooths its measured rates with a weight of 0.3, so their variance is 0.3/1.7 divided by the
+ * interval. This noise raises latency by the variance times ρ²/(1 − ρ)². The increase is 0.1% at ρ = 0.5 and
+ * 2% at ρ = 0.95.
  */
 const CONTROL = 150;
 
@@ -113,8 +119,9 @@ const twoChoicesTheory = (servers: number, rho: number): Theory =>
       );
 
 /**
- * Returns the theory for join-idle-queue. The formula of Lu et al. needs many idle servers, so below five on
- * average, only the orderings apply.
+ * Returns the theoretical latency of join-idle-queue. The formula of Lu et al. assumes many idle servers. If
+ * fewer than five are idle on average, no number is returned, and the policy is only compared with other
+ * policies.
  */
 function idleQueueTheory(servers: number, rho: number): Theory {
   if (servers === 2) return formula("closed form for two servers", idleQueueTime(rho));

@@ -28,8 +28,8 @@ export interface GridRow {
   readonly theory: Theory;
   readonly tolerance: number;
   /**
-   * The verdict against the formula (with the tolerance) or the bounds (without it). Null if theory gives no
-   * number.
+   * The result of comparing the simulation with theory. A theoretical value is compared within the tolerance,
+   * and theoretical bounds are compared without one. Null if theory gives no number.
    */
   readonly verdict: Verdict | null;
   readonly operations: number;
@@ -71,8 +71,8 @@ export interface GridOptions {
 }
 
 /**
- * Plans one policy's runs. Policies in `ORDERS` get equal run lengths at each point, so runs can be paired by
- * seed.
+ * Plans one policy's runs. The policies that `ORDERS` compares get equal run lengths at each utilization and
+ * server count, so that their runs can be paired by seed.
  */
 export function tasksOf(
   one: PolicyCase,

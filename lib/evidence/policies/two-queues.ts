@@ -79,7 +79,10 @@ export function twoQueueTime(policy: TwoQueuePolicy, rho: number): number {
   return present / mass / arrivals;
 }
 
-/** Returns the maximum length of the longer queue among the states with the given total. */
+/**
+ * Returns the maximum length of the longer queue, among the states in which the two queue lengths add up to
+ * `total`.
+ */
 function maxLongerQueue(policy: TwoQueuePolicy, total: number, maxLength: number): number {
   return Math.min(total, maxLength, policy === "shortest" ? Math.ceil(total / 2) + BAND / 2 : total);
 }
@@ -107,7 +110,10 @@ function gaussSeidelSweep(
   return change;
 }
 
-/** Rescales the states of each total, from 0 up, so that the flows between adjacent totals balance. */
+/**
+ * Groups the states by total queue length, and rescales each group's probabilities so that the flows between
+ * adjacent totals balance. Works upward from a total of 0.
+ */
 function balance(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, maxLength: number): void {
   const width = maxLength + 2;
   let scale = 1;
@@ -150,8 +156,8 @@ function flowInto(
   if (b > 0) flow += arrivals * joinsShorter(policy, b - 1) * at(a, b - 1);
   // An arrival joins the longer queue: (a − 1, b) → (a, b). If the queues were equal, every arrival does.
   if (a > b) flow += arrivals * (a - 1 === b ? 1 : 1 - joinsShorter(policy, b)) * at(a - 1, b);
-  // A departure from the longer queue of (a + 1, b) or the shorter queue of (a, b + 1). Equal queues count
-  // twice.
+  // A departure leads to (a, b) from the longer queue of (a + 1, b) or from the shorter queue of (a, b + 1).
+  // If that state's queues are equal, either server can cause it, so the flow counts twice.
   if (a < maxLength) flow += at(a + 1, b);
   if (b < a) flow += (b + 1 === a ? 2 : 1) * at(a, b + 1);
   return flow;

@@ -1,6 +1,7 @@
 /**
  * LogCabin's Raft as configured in Ongaro's election benchmarks (2014, ch. 9). Each node's log is longer than
- * the next node's, so two of the four survivors cannot win.
+ * the next node's. Of the four nodes that survive the leader's crash, the two with the shortest logs
+ * therefore cannot win the election.
  */
 import { raft } from "../../protocols/consensus/raft/raft.ts";
 import type { Outcomes } from "../../runs/task.ts";

@@ -1,6 +1,6 @@
 /**
- * Stale block rates by block interval and relay scheme (Gervais et al.), simulated with the paper's miners
- * and modeled from their propagation delays.
+ * Reproduces the stale block rates that Gervais et al. report for each block interval and relay scheme. The
+ * simulation uses the paper's miners, and the model uses the propagation delays between them.
  */
 import { networks } from "../../core/networks.ts";
 import { models } from "../../models/index.ts";
@@ -33,7 +33,8 @@ const BYTES_PER_SECOND = 530_000 / 600;
 const RUNS = 10;
 
 /**
- * Non-miner peers by region. Each represents 8 of a miner's 734 connections, so bandwidth is divided by 8.
+ * Number of non-mining peers in each region. Each simulated peer represents 8 of a miner's 734 connections,
+ * so bandwidth is divided by 8.
  */
 const OTHERS = { "asia-pacific": 7, "north-america": 36, europe: 49 } as const;
 

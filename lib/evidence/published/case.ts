@@ -59,7 +59,8 @@ export interface Reproduction {
 }
 
 /**
- * The meaning of each tolerance phrase in the data files. Percentages are relative to the published value.
+ * Maps each tolerance phrase in the data files to its numeric tolerance. Percentages are relative to the
+ * published value.
  */
 const TOLERANCE_PHRASES: Readonly<Record<string, Tolerance>> = {
   exact: { absolute: 0 },
@@ -113,7 +114,8 @@ const TOLERANCE_PHRASES: Readonly<Record<string, Tolerance>> = {
   "p99 2%": { relative: 0.02 },
   "15% shape": { relative: 0.15 },
   "20% throughput": { relative: 0.2 },
-  // The published value is 9.1. The distance to the nearer bound is applied on both sides.
+  // The published value is 9.1, and the allowed range is 8.1 to 11.3. Tolerances are symmetric, so use the
+  // distance to the nearer bound.
   "max 8.1..11.3": { absolute: 1 },
   "1e-4 fluid": { absolute: 1e-4 },
   "sim n=1e6 +-5e-4": { absolute: 5e-4 },
@@ -135,7 +137,7 @@ const TOLERANCE_PHRASES: Readonly<Record<string, Tolerance>> = {
   // Allows for floating-point error in the linear program.
   "exact (LP)": { absolute: 1e-9 },
   "1% of value": { relative: 0.01 },
-  // The file states this for the maximum. It is applied to the other columns too.
+  // The data file states this tolerance for the column of maxima. It is applied to the other columns too.
   "20% on max": { relative: 0.2 },
   "20% on the stale rate above 1%": { relative: 0.2 },
 };

@@ -61,8 +61,8 @@ export const forkRateDecker: Reproduction = {
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("5%");
-    // The paper's measured block interval, and the time integral of the fraction of nodes that lack the
-    // block.
+    // Both inputs are measurements from the paper. `interval` is the block interval. `delay` is the mean
+    // propagation delay: the integral over time of the fraction of nodes that lack the block.
     const ours = 100 * models.chainForks({ interval: 633.68, delay: 11.37 }).forkShare;
     const published = (quantity: string): number =>
       Number(cases.table.rows.find((row) => row.quantity === quantity)?.value);
@@ -75,8 +75,8 @@ export const forkRateDecker: Reproduction = {
 
 const build = systemBuilder(proofOfWork);
 /**
- * The attacker's hash power in the simulated rows. Selfish mining pays off above it if half of the honest
- * miners follow.
+ * The attacker's fraction of the hash power in the simulated rows. Above this fraction, selfish mining pays
+ * off if half of the honest miners build on the attacker's block in a tie.
  */
 const SIMULATED_ATTACKER_SHARE = 0.25;
 const RUNS = 10;

@@ -37,7 +37,8 @@ export const compartmentalizedPaxos: Reproduction = {
     };
     const at = (proxyLeaders: number, replicas: number, times = {}) =>
       models.compartmentalized({ faults: 1, proxyLeaders, replicas, rows: 2, columns: 2, ...times });
-    // The model's default is 10 us per message, and time per message is inversely proportional to rate.
+    // The model defaults to 10 us per message. Time per message is inversely proportional to throughput, so
+    // each role's time is found by scaling this default.
     const unit = 1e-5;
     const fitted = {
       proxyTime: (unit * at(2, 2).proxyRate) / measured(SETTINGS.twoProxies),

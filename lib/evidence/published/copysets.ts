@@ -50,8 +50,8 @@ export const copysetsProbability: Reproduction = {
 };
 
 /**
- * Returns statistics of the percentage of a node's recovery that each helper handles, over all node-helper
- * pairs.
+ * Returns statistics on how evenly recovery work is spread. For each failed node and each node that helps to
+ * recover it, the sample is the percentage of the recovery that the helper handles.
  */
 function recoveryShares(nodes: number, scatterWidth: number, stream: RandomStream): Record<string, number> {
   const shared = sharedSets(nodes, copysetsOf(nodes, 3, scatterWidth, stream));
@@ -63,8 +63,8 @@ function recoveryShares(nodes: number, scatterWidth: number, stream: RandomStrea
 }
 
 /**
- * Number of random placements per scatter width. It keeps the work roughly equal, while sampling enough for
- * the maximum.
+ * Returns the number of random placements to sample for a scatter width. The number keeps the work about
+ * equal across widths, and is large enough to estimate the maximum.
  */
 const draws = (scatterWidth: number): number => Math.min(60, Math.ceil(4000 / scatterWidth));
 const EDGE_NOTE =

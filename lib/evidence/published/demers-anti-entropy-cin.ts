@@ -40,8 +40,8 @@ const timed = erased({
 });
 
 /**
- * Returns the rounds until the last site and the average site have the update. Each site contacts one peer
- * per round.
+ * Returns the number of rounds until the last site has the update, and the mean number of rounds until a site
+ * has it. Each site contacts one peer per round.
  */
 function rounds(
   nodes: number,

@@ -19,7 +19,10 @@ const VARIANTS = {
   "blind and coin": { feedback: false, removal: "coin" },
 } as const;
 
-/** A residue is compared only if at least this many uninformed sites are expected across all runs. */
+/**
+ * The residue is the fraction of sites that never hear the rumor. It is compared with the paper only if at
+ * least this many such sites are expected across all runs.
+ */
 const MIN_UNINFORMED = 30;
 
 const MEASURES = [

@@ -61,7 +61,10 @@ function writeOf(commitLatency: number): number {
   return write;
 }
 
-/** Returns the p99 of `one` plus the maximum of `n` samples of `other`, using 1000 quantiles of each. */
+/**
+ * Returns the p99 of a sum: one sample of `one`, plus the maximum of `n` samples of `other`. Each term is
+ * approximated by 1000 quantiles.
+ */
 function p99OfSum(one: Lognormal, other: Lognormal, n: number): number {
   if (n === 0) return one.p99;
   const levels = Array.from({ length: 1000 }, (_, i) => (i + 0.5) / 1000);

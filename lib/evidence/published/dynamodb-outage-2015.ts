@@ -11,8 +11,8 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { Cases, overRuns, type Reproduction } from "./case.ts";
 
 /**
- * Assumed values, because Amazon publishes none. There are a third more servers than `restartHerd` allows,
- * and they normally use 14% of the metadata service's capacity.
+ * Assumed values, because Amazon publishes none. The number of storage servers is a third above the limit
+ * that the `restartHerd` model gives. In normal operation, they use 14% of the metadata service's capacity.
  */
 const [SERVERS, TIMEOUT, CAPACITY, THINK_TIME] = [65, 10, 5, 90];
 const METADATA = 2;

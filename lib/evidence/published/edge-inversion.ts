@@ -1,4 +1,7 @@
-/** When a distant shared pool responds faster than one edge server per site, by model and by simulation. */
+/**
+ * Compares one edge server per site with a distant shared pool, to find when the pool responds faster. Uses
+ * both the model and the simulation.
+ */
 import { models } from "../../models/index.ts";
 import { simulateQueues } from "../../study/special/queues.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";

@@ -40,17 +40,17 @@ const MS = 1000;
 const RULE = "the reference value is the file's rule applied to its RTTs";
 const LEADER_RULE = `${RULE} (client to leader, plus leader to its nearest peer); the file has no measured median for Multi-Paxos`;
 /**
- * Two readings of Moraru et al. (2013, §7.2), whose ten clients per replica "generate requests
- * simultaneously". If a site's clients stay in lockstep, they act as one client. If not, each command has
- * more dependencies to wait for.
+ * Two interpretations of the setup in Moraru et al. (2013, §7.2), where ten clients per replica "generate
+ * requests simultaneously". If a site's clients stay in lockstep, they act as one client. If not, each
+ * command has more dependencies to wait for.
  */
 const READINGS = [
   { clients: "in step", users: 1 },
   { clients: "each by itself", users: 10 },
 ] as const;
 /**
- * With constant delays, the three sites would fall into lockstep and every command would wait for the slowest
- * link.
+ * Assumed jitter of the link delays. With constant delays, the three sites would fall into lockstep, and
+ * every command would wait for the slowest link.
  */
 const JITTER = 0.05;
 const INTERFERENCE_NOTE =

@@ -41,10 +41,13 @@ export interface Caveat {
 
 export interface Evidence {
   readonly kind: EvidenceKind;
-  /** Kinds of the cases that differ from the table's, with the text that selects them. */
+  /**
+   * Cases whose kind of evidence differs from that of the table. `text` selects the cases whose "case,
+   * measure" contains it.
+   */
   readonly exceptions: readonly { readonly kind: EvidenceKind; readonly text: string }[];
   readonly caveats: readonly Caveat[];
-  /** Sum of the rows in the `excluded` caveats. */
+  /** Total number of rows that the `excluded` caveats report as left out. */
   readonly excludedRows: number;
 }
 

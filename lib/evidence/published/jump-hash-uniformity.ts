@@ -8,7 +8,10 @@ import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 /** Number of buckets in the paper's figure, inferred from its standard errors. */
 const BUCKETS = 1000;
-/** Number of random rings to sample, by points per bucket. Rings with fewer points vary more. */
+/**
+ * Number of random rings to sample, keyed by the number of ring points (virtual nodes) per bucket. Rings with
+ * fewer points vary more.
+ */
 const RINGS = new Map([
   [1, 600],
   [10, 200],

@@ -50,8 +50,8 @@ export const kafkaBatching: Reproduction = {
     const printed = printedCosts(cases.table.comment);
     cases.calibrated("both rows", "fixed cost of a batch [us]", printed.fixed, costs.fixed * 1e6, tolerance);
     cases.calibrated("both rows", "cost of a message [us]", printed.each, costs.each * 1e6, tolerance);
-    // A message costs at least its transmission time. Treat the rest of the batch-1 row's time as the fixed
-    // cost.
+    // A message costs at least its transmission time. In the row with batch size 1, treat the remaining time
+    // per message as the fixed cost of a batch.
     const wire = (MESSAGE * 8) / LINK;
     const predicted = batchedRate(large.batch, small.batch / small.rate - small.batch * wire, wire);
     cases.formula(

@@ -27,8 +27,8 @@ const QWEN = {
   stepTokens: 8192,
   // Prefill runs at 15,928 tokens/s, as measured for the router (llm-d, configuration-matrix.md).
   promptToken: 61e-6,
-  // Time to read the weights (65.5 GB) and 262 kB of KV cache per token on two GPUs, at 83% of their 3.35
-  // TB/s.
+  // Time for two GPUs to read the weights (65.5 GB) and the KV cache (262 kB per token). Each GPU is assumed
+  // to reach 83% of its memory bandwidth of 3.35 TB/s.
   stepBase: 15e-3,
   stepRequest: 22e-6,
   stepContext: 46.5e-9,
@@ -50,7 +50,10 @@ interface Stage {
   readonly p90: number;
 }
 
-/** Simulates one stage of the rate ladder and returns its mean and p90 TTFT. */
+/**
+ * Simulates one stage of the benchmark, which raises the request rate in stages. Returns the mean and p90
+ * time to first token (TTFT).
+ */
 function stageOf(routing: keyof typeof ROUTINGS, rate: number, seconds: number, seed: number): Stage {
   const random = randomStreams(seed).child(rate).stream("arrivals");
   const poisson = (from: number, perSecond: number, count: number): number[] => {

@@ -13,7 +13,10 @@ import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(llmServing);
 
-/** Each run's server count and step times. End-to-end latency is compared for every `judged`-th request. */
+/**
+ * The number of servers and the step times of each measured run. End-to-end latency is compared for every nth
+ * request, where n is `judged`.
+ */
 const RUNS = {
   a: {
     servers: 1,

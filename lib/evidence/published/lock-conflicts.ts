@@ -22,8 +22,8 @@ const UNCONFIRMED_NOTE =
   "the published exponent is unconfirmed: according to secondary sources, the proceedings print 4 and a corrected copy prints 5";
 
 /**
- * For each row, the event to count. `copies` is 1 if each action runs on every node while holding locks, and
- * 0 if it runs only on the master.
+ * The replication scheme of each row, and the event to count for it. `copies` is 1 if each action runs on
+ * every node while locks are held, and 0 if it runs only on the master.
  */
 const SCHEMES = {
   "single node deadlock": { counted: "deadlocks", copies: 0 },

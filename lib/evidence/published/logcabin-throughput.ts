@@ -106,7 +106,10 @@ function systemOf(nodes: number, { message, byte }: Costs): SystemSpec {
   });
 }
 
-/** Rounds of alternately fitting the two costs. After five, neither changes by as much as 0.1%. */
+/**
+ * Number of fitting rounds. Each round fits the per-message cost and the per-byte cost in turn. After five
+ * rounds, both change by less than 0.1%.
+ */
 const ROUNDS = 5;
 
 /**

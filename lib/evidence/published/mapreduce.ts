@@ -19,8 +19,9 @@ const [WORKERS, SLOW, KILLED] = [1746, 5, 200];
  */
 const KILLED_AT = 300;
 /**
- * Fitted values. The mean map and reduce task times match the published 200 s and 891 s, and the straggler
- * slowdown matches 1283 s.
+ * The mean map task time, the mean reduce task time, and the stragglers' slowdown factor. They are fitted, in
+ * that order, to three published times: 200 s for the map phase, 891 s for the sort, and 1283 s for the sort
+ * without backup tasks.
  */
 const [MAP, REDUCE, SLOWDOWN] = [14.5, 217, 4.5];
 const RUNS = 4;

@@ -45,8 +45,8 @@ const ROWS = {
 type Row = keyof typeof ROWS;
 
 /**
- * The value of each formula in the table. Ranges are omitted. Times are in units of T and exclude the
- * critical section.
+ * The value of each formula in the published table. Cells that give a range are omitted. Times are in units
+ * of the message delay T, and they exclude the critical section.
  */
 const FORMULAS: Readonly<Record<string, number>> = {
   "3(N-1)": 3 * (NODES - 1),
@@ -86,15 +86,16 @@ function simulated(row: Row, load: WorkloadSpec, operations: number, warmUp = 0,
 }
 
 /**
- * Simulates low load: a single request, or many non-overlapping ones if the requester or the timing matters.
+ * Simulates low load, in which requests never overlap. One request is enough for most algorithms. If the cost
+ * depends on which node requests the lock or when, many requests are simulated.
  */
 function atLowLoad(row: Row, context: ReproduceContext): readonly RunResult[] {
   if (row === "Raymond tree")
     return Array.from({ length: RUNS }, (_, run) =>
       simulated(row, workload.deterministic(1, { clients: ALL_NODES }), VISITS, 0, context.seed + run),
     );
-  // For the token ring, advance the token's phase by a thousandth of a circulation between requests, to
-  // sample it evenly.
+  // In the token ring, the cost depends on where the token is when a request is made. Shift each request by a
+  // thousandth of a circulation, so that all token positions are sampled evenly.
   const period = row === "token ring" ? HOLD * (33 + 1 / VISITS) : 1;
   const visits = row === "token ring" ? VISITS : 1;
   return [simulated(row, workload.deterministic(1 / period, { clients: ONE_REQUESTER }), visits)];

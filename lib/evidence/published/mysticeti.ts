@@ -1,9 +1,10 @@
 /**
- * Mysticeti as its authors measured it in 6 and 13 regions, using their setup with nothing fitted.
+ * Reproduces the authors' measurements of Mysticeti in 6 and 13 regions, using their setup. No parameter is
+ * fitted.
  *
- * Their result files list the regions, which are assigned to nodes round-robin, and show that the first nodes
- * are the crashed ones. Protolab's RTT table lacks us-east-2 (Ohio), so ca-central-1 (Montreal) is used
- * instead.
+ * Their result files list the regions, which are assigned to nodes round-robin. The files also show that the
+ * crashed nodes are those with the lowest IDs. Protolab's RTT table lacks us-east-2 (Ohio), so ca-central-1
+ * (Montreal) is used instead.
  */
 import { mean, quantile } from "simple-statistics";
 import { fault } from "../../core/faults.ts";
@@ -33,7 +34,9 @@ const REGIONS: Readonly<Record<string, readonly string[]>> = {
     "ap-northeast-2",
   ],
 };
-/** Bursts per second at each node. */
+/**
+ * Bursts of transactions that each node receives per second. One simulated operation represents one burst.
+ */
 const BURSTS = 10;
 const MEASURES = [
   ["mean", "mean"],

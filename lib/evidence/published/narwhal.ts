@@ -11,7 +11,9 @@ import { Cases, eachOverRuns, type ReproduceContext, type Reproduction } from ".
 
 const build = systemBuilder(narwhal);
 
-/** Bursts per second at each node. */
+/**
+ * Bursts of transactions that each node receives per second. One simulated operation represents one burst.
+ */
 const BURSTS = 20;
 
 interface Setup {
@@ -52,8 +54,8 @@ function latencies({ nodes, offered, workers }: Setup, context: ReproduceContext
 const UNEXPLAINED = "not explained: measured times rise at the highest rates, while simulated times do not";
 
 /**
- * Compares the Tusk rows whose measured latency is below saturation. The tables' headers count the excluded
- * rows.
+ * Compares the simulation with the Tusk rows whose measured latency shows that the system was not saturated.
+ * Each table's header says how many rows this excludes.
  */
 async function compareTusk(
   table: string,

@@ -14,7 +14,10 @@ import { saturate } from "./saturation.ts";
 const PRINTED_RATE = "rounded to whole rounds per second, as in the table";
 const PRINTED_TIME =
   "rounded to the table's 4 decimals; the published column is a Monte Carlo estimate and ours uses quadrature, so the last digit is sampling noise";
-/** The file's tolerance is "exact", but it rounds to whole rounds per second. */
+/**
+ * Tolerance of half a Paxos round per second. The data file asks for an exact match, but its values are
+ * rounded to whole rounds per second.
+ */
 const ROUNDING = { absolute: 0.5 };
 const SIMULATION_NOTE =
   "the file says exact and prints whole rounds, so a simulated value agrees if its interval is within half a round; the simulator charges for every copy of a message, so the paper's two serializations are spread over the round's sends";

@@ -16,8 +16,9 @@ const fitted = (share: number, rate: number, minimum: number, shape: number) =>
   ]);
 
 /**
- * Latency fits from `pbs_latency_fits`. Each trace has one for the write request and one for the other three
- * messages. The YMMR values come from the authors' code, which reproduces their results.
+ * Latency distributions from the table `pbs_latency_fits`. Each production trace has one distribution for the
+ * write request and one for the other three messages. The values for Yammer (YMMR) come from the authors'
+ * code, which reproduces their results.
  */
 const SSD = fitted(0.0878, 1.66, 0.235, 10);
 export const TRACES: Readonly<Record<string, readonly [send: typeof SSD, other: typeof SSD]>> = {

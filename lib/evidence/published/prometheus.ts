@@ -12,7 +12,7 @@ import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 const build = systemBuilder(monitoring);
 type MonitoringSettings = Omit<Parameters<typeof build>[0], "network">;
 
-/** Targets per run, each with one incident, and the number of runs. */
+/** Number of monitored targets per run, and number of runs. Each target has one incident. */
 const [TARGETS, RUNS] = [900, 12];
 
 /** Returns a metric's mean over runs in which every target has one incident. */

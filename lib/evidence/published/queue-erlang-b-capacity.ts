@@ -1,6 +1,6 @@
 /**
- * Erlang B: the offered load that c servers can handle at a given blocking probability, and its insensitivity
- * to the service time distribution.
+ * Reproduces Erlang B: the offered load that c servers can handle at a given blocking probability. Also
+ * checks that blocking does not depend on the shape of the service time distribution.
  */
 import { type Distribution, deterministic, distributionFrom, exponential } from "../../core/distributions.ts";
 import { type RandomStream, randomStreams } from "../../core/random.ts";
@@ -19,8 +19,8 @@ const SIMULATED = [5, 20];
 const REPLICATIONS = 20;
 
 /**
- * Simulates a loss system and returns the fraction of arrivals that are blocked. Warm-up adds a tenth more
- * arrivals.
+ * Simulates a loss system and returns the fraction of arrivals that are blocked. The measured arrivals are
+ * preceded by a warm-up with a tenth as many.
  */
 export function lostShare(
   servers: number,

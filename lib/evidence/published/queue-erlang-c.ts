@@ -4,7 +4,10 @@ import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 import { simulateQueues } from "./queues.ts";
 
-/** Rows whose waits are small enough that a few seconds of simulation resolve 1e-4 of a service time. */
+/**
+ * The rows to simulate. Their waits are so small that a few seconds of simulation measure them to within 1e-4
+ * service times.
+ */
 const SIMULATED: readonly (readonly [servers: number, load: number])[] = [
   [20, 0.5],
   [100, 0.7],

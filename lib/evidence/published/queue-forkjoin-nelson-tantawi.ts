@@ -18,7 +18,10 @@ export const WIDTHS = [2, 4, 8, 16, 32] as const;
 const REPLICATIONS = 40;
 const JOBS = 60_000;
 
-/** One run's mean response times, for jobs of each width and for single tasks. */
+/**
+ * One run's mean response times: for whole jobs at each width (number of parallel tasks), and for single
+ * tasks.
+ */
 export interface ForkJoinRun {
   readonly jobs: readonly number[];
   readonly task: number;

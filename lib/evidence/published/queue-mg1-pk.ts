@@ -20,7 +20,11 @@ interface Service {
   readonly column: string;
   readonly name: string;
   readonly distribution: Distribution;
-  /** (Ca² + Cs²)/2. The run length needed for a given relative precision is proportional to it. */
+  /**
+   * Kingman's variability factor, (Ca² + Cs²)/2, where Ca and Cs are the coefficients of variation of the
+   * interarrival and service times. The run length needed for a given relative precision is proportional to
+   * it.
+   */
   readonly variability: number;
 }
 

@@ -33,8 +33,8 @@ const ELECTIONS = 2000;
 export const ONE_WAY = 1e-4;
 const BROADCAST = 0.015;
 /**
- * Mean write time, chosen so that the candidate's write plus the slowest of four voters' writes equals one
- * broadcast.
+ * Mean disk write time. It is chosen so that a round of voting takes the published broadcast time. A round
+ * consists of a round trip, the candidate's write, and the slowest of four voters' writes.
  */
 export const WRITE = (BROADCAST - 2 * ONE_WAY) / (1 + 1 + 1 / 2 + 1 / 3 + 1 / 4);
 export const QUANTILES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99];

@@ -1,6 +1,7 @@
 /**
- * Dimensionally consistent interpretations of d = t(n − 1)/b: the leader's NIC time, its CPU time, and their
- * sum.
+ * Checks three ways to compute the time that a leader needs to send a message to its n − 1 followers: its NIC
+ * time, its CPU time, and their sum. Each is a dimensionally consistent version of the formula d = t(n −
+ * 1)/b.
  */
 import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";

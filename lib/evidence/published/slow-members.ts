@@ -13,7 +13,8 @@ export interface Slowness {
   /** Number of slow members. They have the lowest IDs. */
   readonly members: number;
   /**
-   * From time `from`, a slow member alternates between `blocked` seconds blocked and `free` seconds running.
+   * Starting at time `from`, a slow member repeatedly blocks for `blocked` seconds and then runs for `free`
+   * seconds.
    */
   readonly blocked: number;
   readonly free: number;
@@ -78,7 +79,7 @@ export function withSlowMembers(slow: Slowness, onResult: (found: FalsePositives
       Object.keys(handlers).map((kind) => [
         kind,
         (node: SwimNode, message: SwimMessage, from: NodeId, ctx: Ctx) => {
-          // The threshold ignores rounding error.
+          // Compare with 1e-9 instead of 0, to ignore rounding error.
           if (blockedFor(ctx) > 1e-9) waiting.get(node)?.received.push([from, message]);
           else handlers[kind](node, message, from, ctx);
         },

@@ -48,7 +48,8 @@ export const spannerTruetime: Reproduction = {
 };
 
 /**
- * One-way network delay, from the paper. A round trip is subtracted from the latency to get the write time.
+ * One-way network delay, from the paper. Two such delays are subtracted from the published latency before the
+ * time of a log write is derived from it.
  */
 const ONE_WAY = ms(1);
 const TWO_LOGS_NOTE =

@@ -7,10 +7,16 @@ import { reproductionsOf } from "./index.ts";
 
 export interface ClassifiedCase extends ReproducedCase {
   readonly evidence: EvidenceKind;
-  /** True if our value comes from a simulation, false if from a model. Reliable only for real systems. */
+  /**
+   * True if Protolab's value comes from a simulation, and false if it comes from a model. The flag is
+   * reliable only for cases that compare with a real system.
+   */
   readonly simulated: boolean;
   readonly role: "counted" | "fitted" | "repeated";
-  /** Whether the median of the metric's reference values, as a constant prediction, is within the tolerance. */
+  /**
+   * Whether a trivial baseline would also agree with this case. The baseline always predicts the median of
+   * the metric's reference values.
+   */
   readonly constantAgrees: boolean;
 }
 
@@ -19,7 +25,10 @@ export interface Tally {
   readonly agree: number;
   readonly differ: number;
   readonly undecided: number;
-  /** Counted cases in which the constant baseline agrees. */
+  /**
+   * Number of counted cases with which a trivial baseline also agrees. The baseline always predicts the
+   * median of the metric's reference values.
+   */
   readonly constant: number;
   readonly fitted: number;
   readonly repeated: number;
@@ -34,7 +43,10 @@ export function grouped<T>(items: readonly T[], keyOf: (item: T) => unknown): T[
   return [...groups.values()];
 }
 
-/** Classifies cases, keeping their order. The cases of each table must be complete. */
+/**
+ * Classifies cases, keeping their order. For each table that appears in `cases`, all of its cases must be
+ * included.
+ */
 export function classify(cases: readonly ReproducedCase[]): ClassifiedCase[] {
   const classified = new Map<ReproducedCase, ClassifiedCase>();
   for (const ofTable of grouped(cases, ({ table }) => table)) {
@@ -46,7 +58,8 @@ export function classify(cases: readonly ReproducedCase[]): ClassifiedCase[] {
       const constant = median(ofMetric.map(({ published }) => published));
       const constantFits = ({ published, tolerance }: ReproducedCase): boolean =>
         Math.abs(constant - published) <= tolerance;
-      // An exact 0 or 1 is an outcome such as "no run recovers", which independent predictions can share.
+      // Do not group cases whose value is exactly 0 or 1. Such a value is an outcome like "no run recovers",
+      // which independent predictions can share.
       for (const same of grouped(ofMetric, (one) => (one.ours === 0 || one.ours === 1 ? one : one.ours))) {
         const roles = rolesOf(same, kind);
         const constantAgrees = same.every((one, i) => roles[i] === "fitted" || constantFits(one));
@@ -59,8 +72,9 @@ export function classify(cases: readonly ReproducedCase[]): ClassifiedCase[] {
 }
 
 /**
- * Assigns roles to cases that share one value of ours. The value counts once, with its worst verdict. If the
- * value was fitted, agreement with it shows nothing, but a miss still counts.
+ * Decides how to count a group of cases in which Protolab predicted the same value. The prediction counts
+ * once, with its worst verdict. If the value was fitted, agreement is not evidence, but a disagreement still
+ * counts.
  */
 function rolesOf(same: readonly ReproducedCase[], kind: EvidenceKind): ClassifiedCase["role"][] {
   if (kind === "fitted") return same.map(() => "fitted");

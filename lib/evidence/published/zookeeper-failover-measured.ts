@@ -15,8 +15,8 @@ import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 const RUNS = 40;
 
 /**
- * Returns the seconds until a follower's client completes a write. `run` shifts the failure within the ping
- * interval.
+ * Returns the seconds from the leader's failure until a client of a follower completes a write. `run`
+ * determines when in the ping interval the leader fails.
  */
 function outage(isPartition: boolean, nodes: number, rtt: number, run: number): number {
   const at = 3 + run / RUNS;

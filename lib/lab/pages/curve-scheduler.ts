@@ -27,8 +27,8 @@ export class CurveScheduler {
   }
 
   /**
-   * Requests a curve. A full curve in progress is abandoned, but a sketch takes only milliseconds and may
-   * finish.
+   * Requests a curve. If a full curve is being computed, it is abandoned. A sketch (a quick approximation)
+   * takes only milliseconds, so it is allowed to finish.
    */
   request(kind: CurveKind): void {
     clearTimeout(this.#timer);

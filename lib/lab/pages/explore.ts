@@ -63,7 +63,8 @@ const storm = new StormView((values) => {
 });
 
 /**
- * The id of the latest animation request. It is separate from curve ids, so that a redraw does not cancel it.
+ * The id of the latest request for the message animation. It is counted separately from the ids of curve
+ * requests, so that redrawing the curve does not cancel the animation.
  */
 let animationId = 0;
 const animation = new MotionView((faults) =>
@@ -127,7 +128,10 @@ const draw = startWorker((answer) => {
   }
 });
 
-/** Sizing has its own worker, so that it does not block the sliders or the simulated points. */
+/**
+ * The worker that searches for the smallest system that meets a target. It is separate, so that the search
+ * does not block the sliders or the simulated points.
+ */
 let sizer: ReturnType<typeof startWorker> | undefined;
 let sizing = 0;
 
@@ -145,7 +149,8 @@ const curve = new CurveScheduler((kind, id) => {
   const sketch = kind === "sketch";
   draw({ ask: "curve", id, state: stateText(state), width: widthOf(figure), sketch });
   if (sketch) return;
-  // Start this worker only now, so that loading it does not delay the first sketch.
+  // Start the simulation worker only now, so that loading it does not delay the first drawing of the model's
+  // curve.
   simulator ??= startWorker(handleSimulatorReply);
   simulator({ ask: "simulate", id, state: stateText(state) });
 });
@@ -281,7 +286,7 @@ const more = element(
   animation.box,
   note,
 );
-// Move the section that the story is about to the top.
+// If the page shows a guided example (a story), move the section that it discusses to the top.
 if (story !== undefined && state.crash !== null) more.prepend(timeLine.box);
 else if (story !== undefined && state.storm !== null) more.prepend(storm.box);
 else if (story !== undefined && state.need !== null) more.prepend(sizingView.box);

@@ -56,8 +56,8 @@ function item(notebook: ListedNotebook): HTMLElement {
 }
 
 /**
- * Returns the heading to list a notebook under. Notebooks are grouped by topic, except that the user's own
- * form one group if shipped notebooks are listed too.
+ * Returns the heading under which a notebook is listed, which is normally its topic. If the list includes
+ * notebooks that ship with Protolab, all of the user's own notebooks go under one heading.
  */
 function groupOf({ topic, shipped }: ListedNotebook): string {
   if (!shipped && notebooks.some((other) => other.shipped)) return "In your folder";

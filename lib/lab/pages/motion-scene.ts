@@ -193,7 +193,8 @@ export function drawScene(
       height,
     );
     to.fillStyle = COLORS[5];
-    // Draw queue lengths as bars. This many text labels would take longer to draw than all the messages.
+    // Draw queue lengths as bars. With this many processes, text labels would take longer to draw than all
+    // the messages.
     for (const [i, { x, y }] of places.entries()) {
       const length = Math.min(2 * radius, waiting[i]);
       if (length > 0) to.fillRect(x - radius, y + radius + 4, length, 4);

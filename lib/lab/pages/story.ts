@@ -1,4 +1,4 @@
-/** Renders a story's text above the chart, with a link to the next story. */
+/** Renders the text of a story (a guided example) above the chart, with a link to the next story. */
 import { STORIES, type Story } from "../stories.ts";
 import { element } from "./dom.ts";
 import { exploreUrl } from "./hosting.ts";

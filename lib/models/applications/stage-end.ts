@@ -10,7 +10,8 @@
 /** Probabilities below this are dropped. */
 const NEGLIGIBLE = 1e-13;
 /**
- * After this many waves, plus the duration of three slow tasks, each further wave only adds its mean length.
+ * Number of waves (rounds of one task per slot) after which the slots are taken to be in steady state. The
+ * duration of three slow tasks is added to it. Each later wave just adds the mean task length to the stage.
  */
 const SETTLED_WAVES = 50;
 

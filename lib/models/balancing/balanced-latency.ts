@@ -61,7 +61,10 @@ function meanOverhead({ network, cpu }: SystemSpec, { payload }: WorkloadSpec): 
   return roundTrip + work + payloadTime + 2 * (mean(cpu.receive) + mean(cpu.send) + mean(cpu.delay));
 }
 
-/** Returns the mean time that clients wait beyond the response time: their round trip and the request delay. */
+/**
+ * Returns the mean latency that clients see in addition to the response time at the load balancer. It
+ * consists of their round trip to the load balancer and the `requestDelay` setting.
+ */
 function meanClientDelay(system: SystemSpec, { clients }: WorkloadSpec): number {
   const { requestDelay } = system.cpu;
   return clients

@@ -22,7 +22,8 @@ export const BALANCING = ["random", "in turn", "shortest of some", "shortest"] a
 export type Balancing = (typeof BALANCING)[number];
 
 /**
- * A waiting-time distribution. Times are in units of S/w, the mean time between completions at a busy server.
+ * A waiting-time distribution. The unit of time is the mean service time divided by the workers per server,
+ * which is the mean time between completions at a busy server.
  */
 export interface Waits {
   /** Probability that a request has to wait. */
@@ -116,7 +117,11 @@ function geometric(rho: number): number[] {
   return shares;
 }
 
-/** Runs one iteration: returns the fractions s_k that balance the arrival rates implied by `before`. */
+/**
+ * Runs one step of the fixed-point iteration for s_k, the fraction of servers with at least k requests.
+ * Derives the arrival rates from the previous fractions, `before`, and returns the fractions that balance
+ * those rates.
+ */
 function fixedPointStep(before: readonly number[], workers: number, load: number, d: number): number[] {
   const weights = [1];
   for (let k = 0; weights[k] > NEGLIGIBLE * weights[0]; k++) {

@@ -11,11 +11,14 @@
 import { defineModel } from "../../formula/model.ts";
 import { poissonAtLeast } from "./fullest-bin.ts";
 
-/** Integration steps per unit of t·d. This keeps the Runge–Kutta error below 1e-12. */
+/**
+ * Number of integration steps per unit of t·d, where t is the balls per bin and d is the number of choices.
+ * It keeps the Runge–Kutta error below 1e-12.
+ */
 const STEPS = 256;
 /**
- * Number of load levels tracked above the mean. For d ≥ 2, s_i falls doubly exponentially, so higher levels
- * are negligible.
+ * Number of load levels tracked above the mean load. With two or more choices, the fraction of bins at each
+ * level falls doubly exponentially, so higher levels are negligible.
  */
 const LEVELS_ABOVE = 12;
 
@@ -27,7 +30,10 @@ function tailFractions(d: number, t: number): Float64Array {
   return cache.shares;
 }
 
-/** Returns s_0 … s_K at time t, using the classical fourth-order Runge–Kutta method. */
+/**
+ * Returns the fraction of bins with at least 0, 1, 2, … balls, after t balls per bin have been thrown. Uses
+ * the classical fourth-order Runge–Kutta method.
+ */
 function integrate(d: number, t: number): Float64Array {
   const levels = Math.ceil(t) + LEVELS_ABOVE;
   const steps = Math.max(1, Math.ceil(t * d * STEPS));

@@ -13,8 +13,9 @@ import { erlangC } from "../queueing/station-wait.ts";
 import { correction, limitTime } from "./supermarket-distribution.ts";
 
 /**
- * Coefficients of a polynomial in ρ for (1/2 − lost time)/(ρ(1 − ρ)). They were fitted to the exact chain at
- * 12 loads up to 0.97 and are accurate to 4e-4 service times.
+ * Coefficients of a polynomial in ρ that approximates (1/2 − lost time)/(ρ(1 − ρ)). The lost time is the
+ * extra response time of two separate queues over one shared queue. The coefficients were fitted to the exact
+ * Markov chain at 12 loads up to 0.97, and they are accurate to 4e-4 service times.
  */
 const LOST_TIME_FIT = [0.5028, -0.9715, 1.8042, -1.7144, 0.6672];
 
@@ -31,9 +32,10 @@ export function shorterOfTwo(rho: number): number {
 const MANY_SERVERS = 1000;
 
 /**
- * Returns the time to add to the mean-field limit and its first-order correction, in service times.
+ * Returns the extra response time of a small cluster, in service times. Add it to the mean-field limit and
+ * its first-order correction.
  *
- * @throws DomainError if too few servers are idle for the model to be within 5%
+ * @throws DomainError if so few servers are idle that the model's error could exceed 5%
  */
 export function smallClusterCorrection(
   rho: number,
