@@ -240,7 +240,7 @@ function checkRegisterHistory(history: readonly CheckedOperation[]): string | nu
   const result = linearizable(history);
   if (result.verdict === "linearizable") return null;
   return result.witness === undefined
-    ? "undecided within the limit of steps"
+    ? "undecided: the linearizability check hit its step limit"
     : describeWitness(result.witness);
 }
 

@@ -59,7 +59,7 @@ function mergeIntervals(path: string, intervals: readonly Interval[], given: num
   const unit = given ?? inferUnit(path, greatest, intervals);
   const notes =
     given === undefined
-      ? ["times in ns, because in us the highest latency would exceed the log's duration"]
+      ? ["times in ns, because if read as microseconds, the highest latency would exceed the log's duration"]
       : [];
   return { values: [...counts.keys()].map((value) => value / unit), weights: [...counts.values()], notes };
 }

@@ -21,7 +21,7 @@ const TOLERANCE_NOTE =
 const SERVERS = 75;
 const SHARED_SERVERS_NOTE = `not explained: with more participants than the ${SERVERS} servers, some servers lead several groups of one transaction, but a simulation that includes this gives 46 ms for 100 participants`;
 const VARIANCE_NOTE =
-  "the model assumes that a group's log write varies as much as a whole single-participant commit. It varies less, because two of three disks suffice. Simulated with those disks, 10 and 25 participants take 30 and 34 ms";
+  "the model assumes that a group's log write varies as much as a whole single-participant commit. The log write actually varies less, because it waits for only two of three disks. A simulation of those disks gives 30 ms for 10 participants and 34 ms for 25";
 /** The round-trip time within a datacenter, for both the model and the simulation. */
 const ROUND_TRIP = ms(1);
 const borrowedTolerance = () => new Cases("zookeeper_throughput").tolerance("calibrate-then-predict 15%");

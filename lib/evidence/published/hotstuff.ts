@@ -100,7 +100,7 @@ export const bftWanHotstuff: Reproduction = {
 export const bftHotstuffRuns: Reproduction = {
   table: "bft_hotstuff_runs",
   tried:
-    "block commit time, with a tolerance of the spread of the individual runs or 20%, whichever is wider",
+    "block commit time; the tolerance is 20% or the spread of the individual measured runs, whichever is wider",
   async run(context) {
     const cases = new Cases(this.table);
     const { relative } = cases.tolerance("20% below the knee") as { readonly relative: number };

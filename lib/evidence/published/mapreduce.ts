@@ -71,7 +71,7 @@ async function sort(
 export const mapreducePhases: Reproduction = {
   table: "mapreduce_phases",
   tried:
-    "the sort: two rows are fitted, and the time until all but the five slowest tasks finish without backup tasks is predicted",
+    "the sort benchmark: two rows are fitted, and one is predicted. That row is the time until all but the five slowest tasks finish in the run without backup tasks",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("15%");

@@ -67,7 +67,7 @@ const NOTES: Readonly<Record<string, string>> = {
   "maekawa messages, heavy":
     "5(K-1) is the worst case, in which every grant is revoked. When nodes take turns, each member only tells the requester to wait (4 messages per member), and no grant is revoked",
   "maekawa delay":
-    "when nodes take turns, the member shared by consecutive quorums is the node that exits or enters, so one message suffices. In random order, the delay is longer; see below",
+    "when nodes take turns, the member that two consecutive quorums share is itself the node that exits or enters the critical section, so one message suffices. If nodes enter in random order, the delay is longer; see below",
   "maekawa messages, random":
     "5(K-1) is the worst case: a grant is revoked only when an earlier request arrives after a later one",
   "maekawa delay, random":

@@ -20,7 +20,7 @@ const PRINTED_TIME =
  */
 const ROUNDING = { absolute: 0.5 };
 const SIMULATION_NOTE =
-  "the file says exact and prints whole rounds, so a simulated value agrees if its interval is within half a round; the simulator charges for every copy of a message, so the paper's two serializations are spread over the round's sends";
+  "the data file asks for an exact match but prints whole rounds per second, so a simulated value agrees if its confidence interval is within half a round per second. The simulator charges CPU time for every copy of a message, so the cost of the paper's two serializations is spread over all sends of a round";
 
 const build = systemBuilder(multiPaxos);
 

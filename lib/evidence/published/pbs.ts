@@ -29,7 +29,7 @@ export const TRACES: Readonly<Record<string, readonly [send: typeof SSD, other: 
 const SAMPLING_NOTE =
   "the authors' numbers are Monte Carlo quantiles: for one distribution (YMMR reads with R 2), they report both 32.6 and 33.18 ms";
 const EARLY_CROSSING_NOTE =
-  "the authors took the first time at which a noisy estimate from 50,000 samples reached 99.9%, which is too early";
+  "the authors report the first time at which a noisy estimate from 50,000 samples reached 99.9%, and that underestimates the true time";
 
 export const pbsTVisibility: Reproduction = {
   table: "pbs_t_visibility",

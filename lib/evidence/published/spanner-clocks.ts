@@ -53,7 +53,7 @@ export const spannerTruetime: Reproduction = {
  */
 const ONE_WAY = ms(1);
 const TWO_LOGS_NOTE =
-  "the tolerance is the paper's standard deviation. Every write goes to two logs (§2.1). The Paxos log is assumed to be written during the commit wait, and the tablet log to take equally long and to be written after it, when the commit is applied (§4.2.1). This interpretation was adopted after a miss: with both written during the wait, one replica would take 11.4 ms";
+  "the tolerance is the paper's standard deviation. Every write goes to two logs (§2.1). The Paxos log is assumed to be written during the commit wait. The tablet log is assumed to take equally long and to be written after the wait, when the commit is applied (§4.2.1). This interpretation was adopted after a first one disagreed with the paper: with both logs written during the wait, one replica would take 11.4 ms";
 const build = systemBuilder(spanner);
 const REPLICATIONS = 5;
 
@@ -88,7 +88,7 @@ function simulatedWrites(
 export const spannerMicrobench: Reproduction = {
   table: "spanner_microbench",
   tried:
-    "write latency with commit wait, by model and by simulation, calibrated on one replica without it; throughput is omitted because the file does not describe the hardware",
+    "write latency with commit wait, by model and by simulation, calibrated on the row with one replica and no commit wait; throughput is omitted because the file does not describe the hardware",
   async run(context) {
     const cases = new Cases(this.table);
     const [without, withWait] = ["1D", "1"].map((replicas) =>

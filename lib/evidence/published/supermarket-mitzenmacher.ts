@@ -26,7 +26,7 @@ const eventsFor = (lambda: number): number => (lambda <= 0.8 ? 1e6 : lambda <= 0
 export const supermarketMitzenmacher: Reproduction = {
   table: "supermarket_mitzenmacher",
   tried:
-    "all 12 rows: the limit by model; the published simulations by simulating 100 queues and by the model with a finite-n correction",
+    "all 12 rows: the limit for infinitely many servers by model; the published simulations both by simulating 100 queues and by the model with a correction for a finite number of servers",
   async run(context) {
     const cases = new Cases(this.table);
     const prediction = cases.tolerance("prediction 1e-3");

@@ -22,8 +22,8 @@ export const stageTime = defineModel({
   cites: ["Dean, Ghemawat 2004, §3.6"],
   assumes: [
     "all attempts take the same time, except for stragglers, which occur independently",
-    "a speculative attempt starts once no task is queued, however few tasks have finished, and always finds a free slot",
-    "the slots finish their last tasks independently; the prediction is usually within 10% of the simulation, but is up to a third too low with few tasks per slot and a slowFactor of 20",
+    "a speculative attempt starts as soon as no task is queued, regardless of how many tasks have finished, and it always finds a free slot",
+    "the slots finish their last tasks independently. The prediction is usually within 10% of the simulation, but it is up to a third too low if each slot runs few tasks and the slowFactor input is 20",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {

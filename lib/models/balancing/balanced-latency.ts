@@ -144,7 +144,7 @@ export const balancedLatency = defineModel({
       dimension: "time",
       min: 0,
       default: 0,
-      meaning: "delay between the client and the load balancer, both ways together",
+      meaning: "round-trip delay between the client and the load balancer",
     },
   },
   between: {
@@ -195,7 +195,8 @@ export const balancedLatency = defineModel({
       tex: "q",
       arguments: ["choice", "one", "one", "one", "one"],
       result: "one",
-      meaning: "mean wait with exponential service, in units of the mean service time divided by w",
+      meaning:
+        "mean wait with exponential service, in units of the mean service time divided by the number of workers per server",
       compute: (policy: string, n: number, w: number, a: number, d: number) =>
         waitDistribution(policy as Balancing, n, w, a, d).mean,
     },

@@ -66,7 +66,7 @@ export const ballsInBins = defineModel({
       arguments: ["one", "one"],
       result: "one",
       meaning:
-        "expected maximum load: exact up to 256 balls, then a Poisson approximation whose error is below 1/(2m) of the excess over the mean",
+        "expected maximum load: exact for up to 256 balls, and a Poisson approximation for more. With m balls, the error is below 1/(2m) of the difference between the maximum and the mean load",
       compute: fullestBin,
     },
   },

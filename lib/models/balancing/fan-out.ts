@@ -78,7 +78,8 @@ export const fanOutLatency = defineModel({
     serverLevel: {
       tex: "p_1",
       dimension: "one",
-      meaning: "single-server quantile level that corresponds to the request's p-quantile, p^(1/n)",
+      meaning:
+        "probability level p^(1/n) at which one server's quantile equals the p-quantile of the whole request",
     },
   },
   functions: {
