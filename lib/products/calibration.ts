@@ -29,8 +29,8 @@ export const FSYNC = "fio --name=log --rw=write --bs=8k --size=100M --fdatasync=
 const inUs = (seconds: number): string => `${Number((1e6 * seconds).toPrecision(4))} us`;
 
 /**
- * Returns the latency that remains after subtracting its known parts. A result that is negative by up to 5%
- * of the latency is treated as rounding error and becomes 0.
+ * Subtracts the known components from a measured latency and returns the remainder. If the remainder is
+ * negative by at most 5% of the latency, it is treated as rounding error and becomes 0.
  */
 function residualLatency(latency: number, parts: number, what: string): string {
   if (latency - parts < -0.05 * latency)

@@ -34,7 +34,8 @@ function valueIn(line: string, name: string, { as }: ProductSetting): string | n
   const assigned = /^[-\s]*([\w.-]+)\s*[:=]\s*(.+)$/.exec(line);
   if (assigned !== null) {
     if (assigned[1] !== name) return null;
-    // A choice can look like a duration, as `2m` does in NATS, and must keep its spelling.
+    // One of a setting's named choices can look like a duration, as `2m` does in NATS. Such a value must not
+    // be rewritten as a duration.
     const value = unquote(assigned[2]);
     return isChoice(value) ? value : normalizeValue(value);
   }

@@ -16,8 +16,8 @@ export const postgres: Product = {
       default: "on",
       source: MANUAL,
       as: {
-        // Overhead is lower here. In the other modes, most of it comes from waking a process after the disk
-        // write.
+        // The software overhead is lower with `synchronous_commit=off`. In the other modes, most of the
+        // overhead comes from waking a process after the disk write.
         off: { mode: "asynchronous", fsync: "none", requestDelay: "lognormal(p50=0.36 ms, p99=0.9 ms)" },
         local: { mode: "asynchronous" },
         remote_write: { mode: "semi-synchronous" },

@@ -29,8 +29,8 @@ function product(a: Float64Array, b: Float64Array): Float64Array {
 export function atMost(m: number, n: number, k: number): number {
   if (k >= m) return 1;
   if (k * n < m) return 0;
-  // Poisson weights with mean m/n keep the coefficients near 1. The result is then divided by e^(−m)·m^m/m!,
-  // the probability that the n bins hold m balls in total.
+  // Poisson weights with mean m/n keep the polynomial's coefficients near 1. With these weights, the bins
+  // hold m balls in total with probability e^(−m)·m^m/m!, so the result is divided by that probability.
   const mean = m / n;
   let power: Float64Array = new Float64Array(m + 1);
   power[0] = Math.exp(-mean);

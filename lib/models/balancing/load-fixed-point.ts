@@ -21,7 +21,8 @@ export function smallestLoad(
     const [added, slope] = extra(rho);
     const gap = baseLoad * (1 + added) - rho;
     if (gap <= 1e-16 * rho) return rho;
-    // Once the slope of the curve reaches 1, convexity keeps it above the diagonal, so there is no root.
+    // A root is a point where the curve a·(1 + g(ρ)) meets the diagonal. The curve is convex, so once its
+    // slope reaches 1, it stays above the diagonal and there is no root.
     const fall = 1 - baseLoad * slope;
     if (fall <= 0) return null;
     const next = rho + gap / fall;

@@ -14,7 +14,10 @@
 import { defineModel } from "../../formula/model.ts";
 import { RETRY_INPUTS } from "./retry-symbols.ts";
 
-/** Returns w_k, the fraction of k-th retries that the budget allows. Earlier retries use the budget first. */
+/**
+ * Returns w_k, the fraction of k-th retries that the retry budget allows. First retries draw on the budget
+ * before second retries do, and so on.
+ */
 const retryWeight = (k: number, retries: number, budget: number): number =>
   k > retries ? 0 : Math.min(1, Math.max(0, budget - (k - 1)));
 

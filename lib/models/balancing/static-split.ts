@@ -22,8 +22,8 @@ import { splitQuantile } from "../queueing/response-laws.ts";
  * Returns the arrival rate of each server under the static split that minimizes the mean response time.
  *
  * @param rates service rates, whose sum must exceed the arrival rate
- * @returns rates in the order of `rates` that add up to `arrivalRate`. A server that is too slow to use gets
- *   0.
+ * @returns one arrival rate per server, in the order of `rates`. They add up to `arrivalRate`. A server that
+ *   is too slow to use gets 0.
  * @example
  * optimalSplit([4, 1], 1); // => [1, 0]
  */

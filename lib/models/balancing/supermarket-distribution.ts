@@ -21,7 +21,10 @@ import { solveLinear } from "../queueing/linear-system.ts";
 /** Fractions s_i below this value are treated as zero. */
 const NEGLIGIBLE = 1e-18;
 
-/** Returns the fixed point s_0, s_1, …, up to the last non-negligible term. Requires λ < 1. */
+/**
+ * Returns the mean-field fixed point s_0, s_1, …, where s_i is the fraction of servers with at least i
+ * requests. The list ends at the last non-negligible term. Requires λ < 1.
+ */
 export function fixedPoint(lambda: number, d: number): number[] {
   const shares = [1];
   // ln s_i = d·ln s_{i−1} + ln λ.
@@ -70,8 +73,8 @@ export function limitQuantile(lambda: number, d: number, p: number): number {
 }
 
 /**
- * Returns the tridiagonal Jacobian A of the drift, as [subdiagonal, diagonal, superdiagonal] for levels 1 …
- * K.
+ * Returns the Jacobian A of the mean-field drift ds_i/dt. The matrix is tridiagonal, so each row is given as
+ * [subdiagonal, diagonal, superdiagonal]. There is one row per queue length, starting at 1.
  */
 function jacobian(lambda: number, d: number, s: readonly number[]): (readonly [number, number, number])[] {
   return s
@@ -109,7 +112,8 @@ function variances(A: readonly (readonly [number, number, number])[], q: readonl
 }
 
 /**
- * Returns the first-order correction n·(E[requests per server] − Σ s_i).
+ * Returns the first-order correction for a finite number n of servers. The mean number of requests per server
+ * is its mean-field limit, Σ s_i, plus this value divided by n.
  *
  * @param distinct whether the d servers are sampled without replacement
  */
@@ -119,7 +123,8 @@ export function correction(lambda: number, d: number, distinct: boolean): number
   const K = s.length - 1;
   const A = jacobian(lambda, d, s);
   const next = (i: number): number => s[i + 1] ?? 0;
-  // At the fixed point, arrivals balance departures, so each level's jump rate is twice its departure rate.
+  // At the fixed point, arrivals balance departures at each queue length i. The total rate at which s_i jumps
+  // up or down is therefore twice the departure rate.
   const W = variances(
     A,
     Array.from({ length: K }, (_, i) => 2 * (s[i + 1] - next(i + 1))),

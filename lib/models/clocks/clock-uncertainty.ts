@@ -46,8 +46,8 @@ function roundTripOf(settings: SystemSpec["settings"], there: Distribution, back
   const { method, servers, maxDrift, pollInterval } = settings;
   if (method === "ntp")
     return meanBestRoundTrip(there, back, NTP_FILTER_SAMPLES, 2 * Number(maxDrift) * Number(pollInterval));
-  // TrueTime intersects the intervals from all servers, so the shortest delay in each direction sets the
-  // bound.
+  // TrueTime intersects the time intervals that it gets from all servers. The uncertainty therefore depends
+  // on the shortest delay to any server and the shortest delay back from any server.
   const serversPolled = method === "truetime" ? Number(servers) : 1;
   return meanShortest(there, serversPolled) + meanShortest(back, serversPolled);
 }
@@ -91,8 +91,8 @@ function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
 /**
- * Predicts the uncertainty of a synchronized clock. It follows a sawtooth that starts at half a round trip
- * after each poll and grows at the maximum drift rate until the next.
+ * Predicts the uncertainty of a synchronized clock. The uncertainty follows a sawtooth. It is half a round
+ * trip just after a poll of the time server, and then grows at the maximum drift rate until the next poll.
  *
  * @example
  * models.clockUncertainty({ roundTrip: ms(2), maxDrift: 200e-6, pollInterval: 30 }).uncertainty; // => 0.004

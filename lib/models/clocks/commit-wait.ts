@@ -36,8 +36,8 @@ function meanExcess(mean: number, swing: number, time: number): number {
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", min: 0, meaning }) as const;
 
 /**
- * Predicts Spanner's commit wait, which is twice the clock uncertainty minus the time that overlaps with log
- * replication.
+ * Predicts Spanner's commit wait. The leader must wait for twice the clock uncertainty. Part of that wait
+ * overlaps with log replication, so only the rest adds latency.
  *
  * @example
  * models.commitWait({ uncertainty: ms(4) }).commitWait; // => 0.008

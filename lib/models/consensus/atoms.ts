@@ -16,7 +16,10 @@ import type { Distribution } from "../../core/distributions.ts";
 export const DELAY_PARTS = ["propagation", "disk", "diskWait", "slotWait"] as const;
 export type DelayPart = (typeof DELAY_PARTS)[number];
 
-/** A discrete distribution: ascending values, their probabilities, and each value's mean components. */
+/**
+ * A discrete delay distribution. It holds the values in ascending order and their probabilities. Each value
+ * is also broken down into components, such as propagation and disk time.
+ */
 export interface Atoms {
   readonly values: Float64Array;
   readonly weights: Float64Array;
@@ -59,12 +62,12 @@ export function coarsely<T>(compute: () => T): T {
 const NODES = [0.5 - Math.sqrt(0.15), 0.5, 0.5 + Math.sqrt(0.15)];
 const NODE_WEIGHTS = [5 / 18, 8 / 18, 5 / 18];
 
-/** Returns a record that holds the same value for every component. */
+/** Returns a record that holds the same value for every delay component in `DELAY_PARTS`. */
 export function partsOf<T>(share: T): { readonly [P in DelayPart]: T } {
   return { propagation: share, disk: share, diskWait: share, slotWait: share };
 }
 
-/** Builds a distribution whose values belong entirely to one component. */
+/** Builds a delay distribution that is attributed entirely to one component, such as propagation. */
 export function atomsOf(values: Float64Array, weights: Float64Array, part: DelayPart): Atoms {
   const zero = new Float64Array(values.length);
   return { values, weights, parts: { ...partsOf(zero), [part]: values } };
@@ -76,8 +79,8 @@ export function constantDelay(value: number, part: DelayPart): Atoms {
 }
 
 /**
- * Discretizes a quantile function. The result has the given mean and a slightly smaller variance. The last
- * bin absorbs the remainder of the mean, so a heavy tail is not lost.
+ * Discretizes a distribution, given its quantile function. The result has the given mean and a slightly
+ * smaller variance. The value of the last bin is chosen to make the mean exact, so a heavy tail is not lost.
  */
 export function cutQuantile(quantile: (p: number) => number, mean: number, part: DelayPart): Atoms {
   const count = cuts.length + 1;
@@ -135,8 +138,8 @@ export function residualDelay(interval: Atoms, mean: number, part: DelayPart): A
 }
 
 /**
- * Returns the sum of two independent delays. Enumerates all pairs in ascending order with a k-way merge of
- * the rows a_i + b_1, a_i + b_2, and so on.
+ * Returns the distribution of the sum of two independent delays. For each atom a_i, the sums a_i + b_1, a_i +
+ * b_2, … form a sorted row. A k-way merge of these rows lists all sums in ascending order.
  */
 export function addDelays(a: Atoms, b: Atoms): Atoms {
   const [n, m] = [a.values.length, b.values.length];
@@ -144,7 +147,8 @@ export function addDelays(a: Atoms, b: Atoms): Atoms {
   const builder = new AtomsBuilder(n > 1 && m > 1);
   const next = new Int32Array(n);
   const sums = Float64Array.from(a.values, (value) => value + b.values[0]);
-  // The rows' first sums are ascending, so they already form a min-heap.
+  // The heap orders the rows by their next sum. Their first sums, a_i + b_1, are ascending, so the initial
+  // order is already a min-heap.
   const heap = Int32Array.from({ length: n }, (_, i) => i);
   for (let size = n; size > 0; ) {
     const i = heap[0];
@@ -275,7 +279,10 @@ class AtomsBuilder {
   }
 }
 
-/** `withoutGaps` leaves no gap wider than the range of values divided by this number. */
+/**
+ * Resolution of `withoutGaps`. It adds atoms until adjacent values are at most (max − min)/GAP_FILL_STEPS
+ * apart.
+ */
 const GAP_FILL_STEPS = 256;
 
 /** Pads the gaps in a distribution with zero-weight atoms, so that later steps can move probability there. */

@@ -20,7 +20,10 @@ export type PipelineKind = (typeof PIPELINES)[number];
 /** The result of the fixed-point iteration. */
 export interface BatchSolution {
   readonly batch: number;
-  /** Operations that arrive per round, divided by the pipeline's capacity per round. Below 1 when stable. */
+  /**
+   * Number of operations that arrive during one replication round, divided by the number that the pipeline
+   * can carry per round. Below 1 if the system is stable.
+   */
   readonly pipelineUtilisation: number;
   readonly leaderUtilisation: number;
   /** Outputs of `leaderCommitLatency`, or undefined if it is unstable at every batch size tried. */
@@ -144,7 +147,7 @@ export function settleBatches(
   for (let i = 0; i < MAX_ITERATIONS; i++) {
     const answer = evaluateAtBatch(leader, gathered, batch, extra);
     if (!answer.stable) {
-      // Queued operations form larger batches, which may bring the CPU back under capacity.
+      // When operations queue up, batches get larger, which may bring the CPU load back below capacity.
       if (slots === 0 || batch >= batchMax) {
         return {
           batch,

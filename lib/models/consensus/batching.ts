@@ -18,7 +18,7 @@ export interface Gathered {
   readonly batchScv: number;
   /** Mean time that an operation waits for its batch to be sent. */
   readonly wait: number;
-  /** Approximate upper end of the wait. */
+  /** Approximate maximum time that an operation waits for its batch to be sent. */
   readonly longest: number;
   /** Squared coefficient of variation of the times between messages. */
   readonly gapScv: number;
@@ -83,7 +83,7 @@ export function gather(rate: number, delay: number, batchMax: number): Gathered 
 export interface Pipeline {
   /** Probability that an operation finds all slots busy. */
   readonly full: number;
-  /** Mean number of operations per message under natural batching. */
+  /** Mean number of operations per message, given that operations that wait for a slot share one message. */
   readonly growth: number;
   /** Mean wait for a slot, over all operations. */
   readonly wait: number;
@@ -97,7 +97,8 @@ function remainingRoundMoments(rate: number, round: number, arrivals: number): r
   if (arrivals === 0) return [round, round * round];
   const load = rate * round;
   const atLeast = (k: number): number => incompleteGammaP(k, load);
-  // The moments of an Erlang time truncated at R are Erlang probabilities of higher order.
+  // The moments of an Erlang variable truncated at R can be computed from the CDFs, at R, of Erlang variables
+  // with more stages.
   const p0 = atLeast(arrivals);
   const p1 = (arrivals / rate) * atLeast(arrivals + 1);
   const p2 = ((arrivals * (arrivals + 1)) / (rate * rate)) * atLeast(arrivals + 2);
@@ -129,8 +130,9 @@ export function pipeline(rate: number, round: number, slots: number): Pipeline {
 }
 
 /**
- * Returns the mean backlog when each slot time serves at most `limit` of a Poisson number of arrivals. Uses
- * Spitzer's identity for a Gaussian random walk S_k: E[L] = Σ_k E[(S_k)⁺]/k.
+ * Returns the mean backlog of a queue that is served in discrete steps. In each step, a Poisson number of
+ * operations arrive, with mean `arrivals`, and at most `limit` are served. Uses Spitzer's identity for a
+ * Gaussian random walk S_k: E[L] = Σ_k E[(S_k)⁺]/k.
  */
 export function backlog(arrivals: number, limit: number): number {
   const drift = limit - arrivals;

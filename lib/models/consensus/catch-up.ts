@@ -12,8 +12,8 @@ const speed = (tex: string, meaning: string) =>
   ({ tex, dimension: "bandwidth", min: 0, default: 0, meaning }) as const satisfies NumberInput;
 
 /**
- * Predicts a follower's catch-up time by log and by snapshot, and the backlog above which a snapshot is
- * faster.
+ * Predicts how long a lagging follower takes to catch up, either from the log or from a snapshot. Also gives
+ * the lag above which the snapshot is faster.
  *
  * @example
  * models.catchUp({ missed: "1 GB", writes: "200 Mbit/s", bandwidth: "1 Gbit/s", snapshot: "0.5 GB" }).byLog; // => 10

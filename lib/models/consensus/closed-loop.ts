@@ -11,7 +11,8 @@ import { PROBABILITY, QUANTILE_OUTPUTS } from "../queueing/queue-symbols.ts";
 import { closedQuantile } from "../queueing/response-laws.ts";
 
 /**
- * Returns the mean response time. Adds one client per step: R(k) = S(1 + Q(k − 1)), X = k/(R + Z), Q = XR.
+ * Returns the mean response time R by mean-value analysis, which adds one client per step: R(k) = S(1 + Q(k −
+ * 1)), X = k/(R + Z), Q = XR.
  */
 function meanValue(clients: number, service: number, think: number): number {
   let queue = 0;
@@ -112,7 +113,8 @@ export const closedLoop = defineModel({
     },
   },
   equations: [
-    // After an early reply, the client's think time overlaps the rest of its service.
+    // If the reply is sent before the service ends, the remaining service overlaps with the client's think
+    // time.
     "thinkLeft = max(0, thinkTime - afterAnswer)",
     "responseTime = meanValue(clients, serviceTime, thinkLeft) - (thinkTime - thinkLeft)",
     "responseTimeQuantile = max(0, quantile(clients, thinkLeft / serviceTime, probability) * serviceTime - (thinkTime - thinkLeft))",

@@ -23,9 +23,10 @@ interface Chain {
 
 function chainOf(n: number, q: number, mttf: number, mttr: number, crews: number, failover: number): Chain {
   const spare = n - q;
-  // Treat a failover as instantaneous if its rate overflows.
+  // Treat a failover as instantaneous if it is so short that its rate, 1/failover, is infinite.
   const instant = !Number.isFinite(1 / failover);
-  // State k, for k ≤ n − q, has k nodes down and a leader. State spare + 1 + k has k down and no leader.
+  // The states with a leader come first: state k has k nodes down, for k from 0 to `spare`. The states
+  // without a leader follow: state spare + 1 + k has k nodes down.
   const states = spare + 1 + n + 1;
   const leaderlessState = (down: number): number => spare + 1 + down;
   const rates = Array.from({ length: states }, () => new Float64Array(states));
@@ -36,11 +37,12 @@ function chainOf(n: number, q: number, mttf: number, mttr: number, crews: number
     if (down > spare) continue;
     if (!instant) rates[leaderlessState(down)][down] += 1 / failover;
     rates[down][leaderlessState(down + 1)] += 1 / mttf;
-    // If a follower crashes with no spare left, the leader loses its quorum and steps down.
+    // If only a bare quorum is up and a follower crashes, the leader loses its quorum and steps down.
     if (n > 1) rates[down][down < spare ? down + 1 : leaderlessState(down + 1)] += (n - down - 1) / mttf;
     if (down > 0) rates[down][down - 1] += busy(down) / mttr;
   }
-  // With instant elections, a transition to a leaderless state with a quorum goes to the state with a leader.
+  // If elections are instantaneous, the cluster is never leaderless while it has a quorum. Redirect each
+  // transition into such a state to the corresponding state with a leader.
   if (instant) for (const row of rates) redirectToLedStates(row, spare, leaderlessState);
   const kept = instant
     ? rates.map((row, i) => (i > spare && i <= leaderlessState(spare) ? row.fill(0) : row))

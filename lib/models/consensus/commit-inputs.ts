@@ -184,7 +184,10 @@ export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
   };
 }
 
-/** Returns how much more CPU time a client request and its reply cost than a peer message in and out. */
+/**
+ * Returns the extra CPU time for handling a client. This is the cost of receiving a request and sending its
+ * reply, minus the cost of receiving and sending one peer message.
+ */
 function requestMore({ cpu: { receive, send, request = receive, reply = send } }: SystemSpec): number {
   const mean = (time: typeof receive): number => distributionFrom(time).mean;
   return mean(request) - mean(receive) + mean(reply) - mean(send);

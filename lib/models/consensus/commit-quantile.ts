@@ -31,8 +31,9 @@ export function waitLaw(mean: number, busy: number, typicalJob: number): Atoms {
 }
 
 /**
- * Returns the distribution of the batching wait: uniform up to `longest`, with a point mass at 0 or at
- * `longest` to match the mean.
+ * Returns the distribution of the time that an operation waits for its batch to be sent. It is uniform
+ * between 0 and `longest`, plus a point mass at one of the two ends. The point mass is chosen to give the
+ * required mean.
  */
 function gatherLaw(mean: number, longest: number): Atoms {
   if (mean === 0 || longest === 0) return constantDelay(mean, "diskWait");
@@ -83,7 +84,8 @@ export function commitLaw(
   gatherLongest: number,
 ): Atoms {
   let law = decidedLaw(round);
-  // An operation's two waits at the leader's CPU fall in the same busy period, so treat them as one.
+  // An operation waits twice at the leader's CPU, for its request and for its deciding vote. Both waits fall
+  // in the same busy period, so treat them as one.
   law = addDelays(
     law,
     waitLaw((1 + round.decisions) * cpuQueue, cpuUtilisation, (1 + round.decisions) * cpuJob),

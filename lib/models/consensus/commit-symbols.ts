@@ -33,7 +33,10 @@ export function readDelay(where: string, given: Delay): Distribution {
   return delay;
 }
 
-/** The cost of order statistics over non-identical votes is cubic in the number of links. */
+/**
+ * Maximum number of links. The limit exists because the time to compute the quorum's latency is cubic in the
+ * number of links.
+ */
 const MAX_LINKS = 100;
 
 const linksInput: StructuredInput<Links, readonly LinkGiven[]> = {

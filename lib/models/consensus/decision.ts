@@ -20,7 +20,10 @@ export interface Voter {
 export interface VoteMeans {
   /** Mean arrival time. */
   readonly mean: number;
-  /** Mean offset of the voter that casts it. `offset` and the components in `parts` add up to `mean`. */
+  /**
+   * Mean constant offset of the voter that casts this vote. This offset and the delay components in `parts`
+   * add up to `mean`.
+   */
   readonly offset: number;
   readonly parts: { readonly [P in DelayPart]: number };
   /** Probability that each voter casts the k-th vote. */
@@ -135,7 +138,10 @@ function emptyTally(voters: number, events: readonly Event[]): Tally {
   };
 }
 
-/** Records that the given event is the deciding vote with probability `p`. */
+/**
+ * Records that the given event, one possible arrival time of one vote, completes the quorum with probability
+ * `p`.
+ */
 function recordDecision(
   tally: Tally,
   at: number,
@@ -218,7 +224,8 @@ export function kthInStep(voters: readonly Voter[], k: number): KthVote {
   const chances: number[] = [];
   const isDone = (v: number): boolean => at[v] === voters[v].delay.values.length - 1;
   for (let level = 0; level < 1; ) {
-    // Advance to the next probability at which some voter moves on to its next atom.
+    // Sweep through the quantiles of all voters together. Advance to the next quantile at which some voter's
+    // delay changes to its next value.
     const next = Math.min(1, ...ends.map((end, v) => (isDone(v) ? 1 : end)));
     const times = voters.map(({ offset, delay }, v) => offset + delay.values[at[v]]);
     const time = [...times].sort((a, b) => a - b)[k - 1];

@@ -18,7 +18,8 @@ import { type Atoms, condense, constantDelay, partsOf } from "./atoms.ts";
 import type { VoteMeans } from "./decision.ts";
 
 /**
- * A state of the disks and its probability. Either all are idle, or the leader's write has some time left.
+ * A joint state of all disks, and its probability. Either all disks are idle, or the write on the leader's
+ * disk has some time left.
  */
 export interface DiskState {
   readonly chance: number;
@@ -27,7 +28,8 @@ export interface DiskState {
 }
 
 /**
- * A write is split into `BODY` intervals. The outer ones are halved `TAIL` times to resolve latency tails.
+ * The duration of a disk write is split into `BODY` intervals. The outermost intervals are then halved `TAIL`
+ * times, so that the tails of the latency are computed more accurately.
  */
 const BODY = 16;
 const TAIL = 4;
@@ -40,7 +42,10 @@ const PIECES: readonly (readonly [from: number, to: number])[] = (() => {
   return cuts.slice(1).map((to, i) => [cuts[i], to] as const);
 })();
 
-/** Returns the states of disks that are busy a fraction `busy` of the time with writes of `write` seconds. */
+/**
+ * Returns the possible states of the disks, with their probabilities. The disks are busy a fraction `busy` of
+ * the time, and each write takes `write` seconds.
+ */
 export function diskStates(busy: number, write: number): DiskState[] {
   const writing = PIECES.map(([from, to]) => ({
     chance: busy * (to - from),
@@ -49,12 +54,16 @@ export function diskStates(busy: number, write: number): DiskState[] {
   return [{ chance: 1 - busy, left: null }, ...writing];
 }
 
-/** Returns the time until a follower's disk starts writing an operation: the outbound delay plus the wait. */
+/**
+ * Returns the time until a follower's disk starts writing an operation. This is the network delay from the
+ * leader plus the wait for the disk's current write.
+ */
 export function waitInStep(out: Atoms, { left }: DiskState, write: number): Atoms {
   if (left === null) return out;
   const list: { value: number; weight: number; trip: number }[] = [];
   for (let first = 0; first < out.values.length; first++) {
-    // A record whose outbound delay is in (end − write, end] waits until `end`.
+    // `end` is a time at which the follower's disk finishes a write. A record that arrives during that write,
+    // in (end − write, end], waits until `end`.
     let end = left + out.values[first];
     end -= write * Math.floor((end - out.values[0]) / write);
     let [weight, trips] = [0, 0];

@@ -2,12 +2,12 @@
  * The distribution of a Raft election's duration, from the leader's crash until its successor has a majority.
  *
  * Ongaro (2014, ch. 9) gives the mean. Terms are independent, so the distribution satisfies a renewal
- * equation: either this term elects a leader, or the vote splits and the election starts over. A term's first
- * timeout and its outcome are treated jointly, because a late first timeout leaves the other timeouts closer
- * behind it.
+ * equation: either this term elects a leader, or the vote splits and the election starts over. The time of a
+ * term's first timeout and the term's outcome are not independent, so they are modeled jointly. If the first
+ * timeout is late, the other timeouts follow it more closely, and a split vote is more likely.
  *
- * The equation is solved on a grid that preserves means. The time to collect votes and the phase of the last
- * heartbeat are added afterward, without a grid.
+ * The equation is solved on a time grid that preserves means. Two delays are added afterward, without a grid:
+ * the time to collect votes, and the offset between the last heartbeat and the crash.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
@@ -18,11 +18,15 @@ import { gaussLegendre, pieces } from "./gauss-legendre.ts";
 /** The parameters of an election. Times are in seconds. */
 export interface Election {
   /**
-   * The first term after the crash, whose timers may start at different times. `later` is every other term.
+   * The first term after the crash, in which the servers' election timers may start at different times. The
+   * field `later` describes each subsequent term.
    */
   readonly first: Term;
   readonly later: Term;
-  /** Number of servers that can win. Only their timeouts start an election that can succeed. */
+  /**
+   * Number of servers whose logs are up to date enough to win. An election can succeed only if one of these
+   * servers starts it.
+   */
   readonly eligible: number;
   readonly timeoutMin: number;
   readonly heartbeatInterval: number;
@@ -47,12 +51,18 @@ interface Lattice {
   readonly masses: Float64Array;
 }
 
-/** The grid aims for `RANGE_POINTS` across the timeout range, but uses at most `TERM_POINTS` per term. */
+/**
+ * Resolution of the time grid. It aims for `RANGE_POINTS` points between the minimum and maximum election
+ * timeout, but uses at most `TERM_POINTS` points per term.
+ */
 const TERM_POINTS = 3000;
 const RANGE_POINTS = 200;
-/** Tail probability of long elections that the grid omits. */
+/** The time grid is truncated where the probability of a longer election falls to this value. */
 const OMITTED_TAIL = 1e-7;
-/** Limits on multiplications and grid points. The grid gets coarser if failed terms are many or long. */
+/**
+ * Limits on the number of multiplications and grid points. To stay within them, the time grid gets coarser if
+ * there are many failed terms or if they are long.
+ */
 const MAX_PRODUCTS = 1e8;
 const MAX_POINTS = 2e7;
 
@@ -97,8 +107,9 @@ export function voteCollectionTimes(
 }
 
 /**
- * Returns the probability that a term is won or lost at each grid time of its first timeout. Timeouts are
- * offset by `base`, and lost terms also by `restart`.
+ * For each point on the time grid, returns the probability that a term's first timeout occurs then and the
+ * term elects a leader. Returns the same for terms that fail. All times are shifted by `base`, and those of
+ * failed terms also by `restart`.
  */
 function outcomes(
   term: Term,
@@ -162,14 +173,18 @@ function addConvolution(into: Float64Array, starts: Float64Array, term: Lattice)
   }
 }
 
-/** Returns the number of failed terms after the first that the grid must cover. */
+/**
+ * Returns how many consecutive failed terms, not counting the first term, the time grid must be long enough
+ * to cover.
+ */
 const failedTermsToCover = ([, later]: readonly [number, number]): number =>
   later > 0 ? Math.max(0, Math.ceil(Math.log(OMITTED_TAIL) / Math.log(later))) : 0;
 
 /**
- * Returns the grid step.
+ * Returns the step of the time grid.
  *
- * @throws DomainError if the minimum timeout is too short, relative to the range, for any affordable grid
+ * @throws DomainError if the minimum election timeout is so short, relative to the timeout range, that the
+ *   grid would need too many points
  */
 function stepOf({ later, timeoutMin, restart }: Election, splits: readonly [number, number]): number {
   const range = later.timers.high - later.timers.low;
@@ -182,7 +197,10 @@ function stepOf({ later, timeoutMin, restart }: Election, splits: readonly [numb
   );
 }
 
-/** Solves the renewal equation. Returns the distribution of the winning term's first timeout on the grid. */
+/**
+ * Solves the renewal equation on the time grid. Returns the distribution of the time of the first timeout in
+ * the term that elects a leader.
+ */
 function winners(election: Election, splits: readonly [number, number], step: number): Float64Array {
   const { first, later, eligible, timeoutMin, restart } = election;
   const one = outcomes(first, splits[0], eligible, timeoutMin, restart, step);
@@ -221,8 +239,8 @@ export function electionLaw(election: Election, splits: readonly [number, number
     const below = Math.min(won.length, Math.max(0, Math.floor(t / step) + 1));
     return t * mass[below] - moment[below];
   };
-  // The crash happens at a uniform time after the last heartbeat. Widen that window to at least one step to
-  // smooth the grid.
+  // The time from the last heartbeat to the crash is uniformly distributed. Widen its range to at least one
+  // grid step, so that the resulting distribution is smooth.
   const [low, high] =
     heartbeatInterval > step
       ? [0, heartbeatInterval]

@@ -41,7 +41,10 @@ const IGNORED_TAIL = 1e-9;
 const reach = (delay: Distribution): number =>
   Number.isFinite(delay.maximum) ? delay.maximum : delay.quantile(1 - IGNORED_TAIL);
 
-/** A looser cutoff for heartbeat delays, whose tail may extend orders of magnitude beyond the timeouts. */
+/**
+ * Tail probability of the heartbeat delay that is ignored. It is larger than `IGNORED_TAIL` because this tail
+ * may extend orders of magnitude beyond the election timeouts.
+ */
 const IGNORED_HEARTBEAT_TAIL = 1e-5;
 
 /** Returns the time at which the heartbeat delay distribution is truncated. */
@@ -135,8 +138,9 @@ export interface Term {
 }
 
 /**
- * Quadrature nodes per interval, indexed by the maximum number of candidates (3, 4, or 5) and then by the
- * current number. Later candidates get fewer nodes because they matter less and cost more.
+ * Number of quadrature nodes per integration interval. The row is chosen by the maximum number of candidates
+ * in a term (3, 4, or 5), and the column by the number of candidates so far. Later candidates get fewer
+ * nodes, because they affect the result less and cost more to integrate.
  */
 const NODES = [
   { start: [12, 10, 8], vote: [12, 12, 8] },
@@ -200,7 +204,10 @@ export class TermLaw {
     return Math.min(1, Math.max(0, 1 - share));
   }
 
-  /** Returns the probability of a win given k candidates so far, with or without further candidates. */
+  /**
+   * Returns the probability that the term elects a leader, given the k candidates so far. It includes the
+   * cases in which more servers become candidates later.
+   */
   private winProbability(k: number): number {
     let sum = this.elected(k);
     if (k === this.maxCandidates) return sum;
@@ -221,7 +228,8 @@ export class TermLaw {
   }
 
   /**
-   * Returns the probability that the other s − k servers all vote, and that one candidate gets q − 1 votes.
+   * Returns the probability that one of k candidates wins and no other server becomes a candidate. That is,
+   * the other s − k servers all vote, and at least q − 1 of them vote for the same candidate.
    */
   private elected(k: number): number {
     const { servers, quorum } = this.term;

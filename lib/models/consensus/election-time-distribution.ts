@@ -1,4 +1,7 @@
-/** Builds an election's terms from its settings, and exposes the full distribution of its duration. */
+/**
+ * Builds the description of each Raft election term from the timeout and latency settings, and provides the
+ * full distribution of the election time.
+ */
 import { type Distribution, shifted } from "../../core/distributions.ts";
 import { type ElectionLaw, electionLaw } from "./election-law.ts";
 import { type Term, TermLaw, timersFromHeartbeat, timersTogether } from "./election-split.ts";
@@ -21,7 +24,10 @@ export function termOf(
   return { servers, quorum: Math.floor(nodes / 2) + 1, timers, request };
 }
 
-/** Returns the mean time by which the first of `eligible` timeouts exceeds the minimum: ∫ P(T > t)^e dt. */
+/**
+ * Returns the mean time by which the earliest of `eligible` election timeouts exceeds the minimum timeout: ∫
+ * P(T > t)^eligible dt.
+ */
 export function firstTimeout({ timers }: Term, eligible: number): number {
   const { low, high, knots } = timers;
   return (

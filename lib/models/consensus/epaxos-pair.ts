@@ -23,9 +23,10 @@ type Matrix = readonly (readonly number[])[];
 /** Number of time steps in the longest round trip. */
 const TICKS = 80;
 /**
- * Time window on each side of a request, in multiples of the longest round trip. A dependency was submitted
- * at most one one-way delay after the command, commits within two round trips, and is announced one one-way
- * delay later. A one-way delay is at most a round trip, so 4 is enough.
+ * Length of the time window examined on each side of a request, in multiples of the longest round trip. A
+ * command's dependency is submitted at most one one-way delay after the command. It then commits within two
+ * round trips, and its commit message takes another one-way delay. A one-way delay is at most a round trip,
+ * so 4 is enough.
  */
 const REACH = 4;
 
@@ -44,7 +45,8 @@ export class EPaxosPairs {
   private readonly named: boolean;
   private readonly majority: number;
   /**
-   * For each leader, the other replicas by increasing round trip. Ties go to the next ID after the leader.
+   * For each command leader, the other replicas in order of increasing round-trip time. Ties are broken by
+   * node ID, starting from the ID after the leader's.
    */
   private readonly others: readonly (readonly number[])[];
   private readonly peers: number;
@@ -130,12 +132,18 @@ export class EPaxosPairs {
     return { fast: true, committed: 0, waits }; // A single-replica cluster.
   }
 
-  /** Returns the precomputed outcome at the midpoint of a time step. Negative steps precede the request. */
+  /**
+   * Returns the precomputed outcome of `leader`'s command if `other` receives an interfering command `offset`
+   * time steps later. A negative offset means earlier. The outcome is evaluated at the midpoint of the step.
+   */
   at(leader: number, other: number, offset: number): PairOutcome {
     return this.outcomes[leader][other][offset + this.windowTicks];
   }
 
-  /** Returns each slow-path latency of `leader`, with the expected number of commands that would cause it. */
+  /**
+   * Returns each latency that a command of `leader` can have on the slow path. With each latency, returns the
+   * expected number of other commands that would cause it if they interfered.
+   */
   slowOf(leader: number, rates: readonly number[]): { readonly committed: number; readonly count: number }[] {
     const counts = new Map<number, number>();
     for (const [other, rate] of rates.entries()) {

@@ -16,8 +16,9 @@ import type { EPaxosPairs } from "./epaxos-pair.ts";
 const STEPS = 960;
 
 /**
- * A fraction `share` of the operations. `chance` is the probability that another command interferes with one
- * of them, and `next` is the probability that a third interferes with that command.
+ * A class of operations with the same conflict probabilities. It makes up a fraction `share` of all
+ * operations. `chance` is the probability that a second command interferes with an operation of this class.
+ * `next` is the probability that a third command interferes with the second.
  */
 export interface ConflictClass {
   readonly share: number;
@@ -26,8 +27,9 @@ export interface ConflictClass {
 }
 
 /**
- * For each grid step, the expected number of commands that would push the latency past it if they interfered,
- * either directly (`byOther`) or because a third command slows them down (`byThird`).
+ * For each latency on a grid, the expected number of other commands that would delay this command beyond that
+ * latency if they interfered with it. `byOther` counts those that would do so directly. `byThird` counts
+ * those that would do so because a third command slows them down.
  */
 interface Lateness {
   readonly byOther: Float64Array;
@@ -36,7 +38,10 @@ interface Lateness {
   readonly slow: number;
 }
 
-/** Records `count` for all steps before `step`. `suffixSums` later propagates it. */
+/**
+ * Adds `count` to every grid step before `step`. Only one entry is updated here, and `suffixSums` later
+ * propagates it to the earlier steps.
+ */
 function addBefore(counts: Float64Array, step: number, count: number): void {
   if (step > 0) counts[step - 1] += count;
 }

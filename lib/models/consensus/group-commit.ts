@@ -20,14 +20,19 @@ export interface DiskLaw {
 
 /** Steady-state statistics of the time from submitting a record until it is durable. */
 export interface GroupCommit {
-  /** The total: the wait for the current write plus the record's own write. */
+  /**
+   * Total time until a record is durable: the wait for the write in progress, plus the record's own write.
+   */
   readonly delay: Atoms;
   readonly wait: Atoms;
   readonly write: Atoms;
   readonly busy: number;
   /** Mean number of records per write. */
   readonly batch: number;
-  /** Mean number of other records in a record's write: all that arrive during the write that it waits for. */
+  /**
+   * Mean number of other records that share a write with a given record. These are the records that arrive
+   * during the preceding write, which the given record waits for.
+   */
   readonly companions: number;
 }
 

@@ -13,7 +13,10 @@ export interface KeyGroup {
 
 /** Tolerance for the sum of the fractions, which users type as rounded decimals. */
 const SHARE_SUM_TOLERANCE = 1e-6;
-/** Under Zipf, each of this many top keys is its own group. Each later group ends at 1.5 times its start. */
+/**
+ * With Zipf popularity, this many of the most popular keys each form a group of their own. The remaining keys
+ * are grouped by rank, and each group extends to 1.5 times the rank at which it starts.
+ */
 const UNGROUPED_KEYS = 16;
 
 export const keyGroups: StructuredInput<readonly KeyGroup[], readonly KeyGroup[]> = {

@@ -112,8 +112,9 @@ export const leaderCommitLatency = defineModel({
     "spacing = max(sendHeader, headerTransmission)",
     "voteJob = (takeInVote + byFollower * batch * sendReply / max(1, followers)) / cores",
     "rateOn = messageRate * arrivalPeak",
-    // Other work keeps arriving while a burst drains, but that follower sends nothing more for half of the
-    // time until its next write ends.
+    // Rate at which the leader's CPU drains a burst of votes from one follower. Other work keeps arriving,
+    // which slows the draining. However, that follower sends no more votes until its next disk write ends,
+    // and the model credits half of the CPU time that this saves.
     "wear = 1 - min(0.999, cpuUtilisation * arrivalPeak) + rateOn * voteJob / 2",
     "pileUp = together * max(0, voteJob - wear * spacing)",
     "burst = (together * spacing + pileUp) / 2",
@@ -136,7 +137,8 @@ export const leaderCommitLatency = defineModel({
     "batchWait = gatherWait + slotWait(round) + orderWait(round)",
     "clientLatency = clientPropagation + ingress + cpuWait + cpu + egressWait + egressTransmission + propagation + quorumWait + diskWait + disk + batchWait",
     "commitLatency = clientLatency - clientPropagation - replyEgress",
-    // The wait behind bursts varies little, so it enters only through the mean of the distribution.
+    // The wait behind bursts of votes varies little, so it only shifts the mean of the latency distribution
+    // and does not change its shape.
     "law = commitLaw(round, commitLatency, cpuWaitOfOthers(cpuWaits), cpuUtilisation, cpuWork / (1 + followers), egressQueue, egressUtilisation, copiesWork, gatherWait, gatherLongest)",
     "commitLatencyP50 = quantile(law, 0.5)",
     "commitLatencyP99 = quantile(law, 0.99)",

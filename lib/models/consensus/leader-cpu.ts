@@ -1,4 +1,7 @@
-/** Queueing at the leader's CPU. Each operation is a request with its sends, then one vote per follower. */
+/**
+ * Queueing at the leader's CPU. Each operation creates one job that receives the request and sends the
+ * appends, and then one job per follower vote.
+ */
 import { type ClusterJob, clusterWaits } from "../queueing/cluster-wait.ts";
 import type { Waiting } from "../queueing/station-wait.ts";
 import type { Round } from "./quorum-round.ts";

@@ -10,14 +10,18 @@ export interface OracleCosts {
   readonly quorum: number;
   readonly cpuReceive: number;
   readonly cpuSend: number;
-  /** Egress time of one append. Votes and client replies take none. */
+  /**
+   * Time to transmit one append on the leader's egress link. Votes and client replies take no transmission
+   * time.
+   */
   readonly transmission: number;
   readonly fsync: number | null;
 }
 
 /** Returns the commit latency of a single operation in an idle system. */
 export function isolatedOperation(c: OracleCosts): number {
-  // With a disk, receiving is free, because the model does not queue the leader's own vote behind others.
+  // If the leader has a disk, receiving a message costs no CPU time here. This matches the model, in which
+  // the leader's own vote does not queue behind the followers' votes.
   const receive = c.fsync === null ? c.cpuReceive : 0;
   let cpu = receive;
   let port = 0;

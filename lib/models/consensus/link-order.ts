@@ -1,7 +1,10 @@
 /** The effect of message ordering on link delay: head-of-line blocking, and overtaking by later messages. */
 import type { Atoms } from "./atoms.ts";
 
-/** One kind of message on a link: its rate per second, and the probability of being first in a burst. */
+/**
+ * One kind of message on a link. It has a rate, in messages per second, and a probability that a message is
+ * the first of its burst.
+ */
 export interface BurstStream {
   readonly rate: number;
   readonly alone: number;
@@ -28,9 +31,11 @@ export function inOrderAmong(delay: Atoms, kinds: readonly BurstStream[], alone:
   const kept = new Float64Array(count).fill(1);
   const late = (above: number, p: number): number => above / (1 - (1 - p) * (1 - above));
   let above = weights[count - 1];
-  // The exponent: the sum over all kinds of burst rate × integral above the current edge.
+  // The exponent in the formula above. For each kind of message, it adds the burst rate times the integral
+  // from the current delay x to infinity.
   let excess = 0;
-  // Sweep down the edges midway between atoms, tracking P(D > edge) and the integral above the edge.
+  // Evaluate the formula at each delay x that lies midway between two atoms, from largest to smallest. Keep
+  // track of P(D > x) and of the integral from x to infinity.
   for (let i = count - 2; i >= 0; i--) {
     const half = (values[i + 1] - values[i]) / 2;
     let flow = 0;
@@ -63,7 +68,7 @@ export function overtaken(delay: Atoms, rate: number): Atoms {
   let [below, area, left] = [0, 0, 1];
   for (let i = 0; i < count; i++) {
     below += weights[i];
-    // Evaluate at the edge midway to the next atom.
+    // Evaluate the probability at the delay midway between this atom and the next.
     const half = i < count - 1 ? (values[i + 1] - values[i]) / 2 : 0;
     area += below * half;
     const now = i === count - 1 ? 0 : Math.max(0, 1 - below) * Math.exp(-rate * area);

@@ -19,7 +19,10 @@ import { COMMIT_FUNCTIONS } from "./commit-functions.ts";
 import { MenciusWan } from "./mencius-wan-distribution.ts";
 import { lawOverAll, sharesOf, TO_CLIENTS } from "./wan-places.ts";
 
-/** Lower bound, in seconds, on the default `skipDelay`, which is otherwise the longest round trip. */
+/**
+ * Minimum for the default `skipDelay`, in seconds. The default is the longest round trip or this value,
+ * whichever is larger.
+ */
 const MIN_SKIP_DELAY = 0.05;
 
 function lawOf(

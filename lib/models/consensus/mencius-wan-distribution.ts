@@ -19,16 +19,25 @@ import type { Delays } from "../flow/flow-inputs.ts";
 import { type Atoms, atomsOf } from "./atoms.ts";
 import { SlotClocks } from "./slot-clocks.ts";
 
-/** Number of instants at which two servers' clocks are compared over one round trip. */
+/**
+ * Number of instants per round trip at which two servers' logical clocks are compared. A server's logical
+ * clock is its position in the slot sequence.
+ */
 const CLOCK_SAMPLES = 60;
-/** Grid sizes for `knownPastSlot`: the number of time steps, and of ages of the peer's last report. */
+/**
+ * Grid sizes for `knownPastSlot`. One is the number of time steps. The other is the number of sampled ages of
+ * the last message that reported a peer's position in the slot sequence.
+ */
 const REPORT_STEPS = 25;
 const AGES = 20;
 const BISECTION_STEPS = 40;
 /** Number of grid steps between 0 and the maximum latency. */
 const STEPS = 500;
 
-/** The probabilities that one clock is behind or ahead of another, sampled at evenly spaced times. */
+/**
+ * The probabilities that one server is behind or ahead of another in the slot sequence, sampled at evenly
+ * spaced times.
+ */
 interface ClockComparison {
   readonly from: number;
   readonly step: number;
@@ -134,8 +143,9 @@ export class MenciusWan {
   }
 
   /**
-   * Compares `other`'s clock with `server`'s clock at time 0. The comparison runs from the last state of
-   * `other` that `server` has seen until `server`'s proposal reaches `other`.
+   * Compares `other`'s position in the slot sequence with `server`'s position at time 0, when `server`
+   * proposes. The comparison covers an interval of time at `other`. It starts with the last state of `other`
+   * that `server` has seen, and ends when `server`'s proposal reaches `other`.
    */
   private compareClocks(server: number, other: number): ClockComparison {
     const from = -this.delays[other][server];
@@ -147,10 +157,11 @@ export class MenciusWan {
   }
 
   /**
-   * Returns the CDF of the time of `other`'s last proposal in a slot before the one that `server` takes at 0.
+   * Suppose that `server` proposes in some slot at time 0. Returns the CDF of the time at which `other` makes
+   * its last proposal in an earlier slot.
    *
-   * Clocks never decrease. That proposal has therefore happened by a given time if `other`'s next proposal is
-   * in a later slot, or is made after `server`'s proposal arrives.
+   * A server's position in the slot sequence never decreases. That last proposal has therefore happened by a
+   * given time if `other`'s next proposal is in a later slot, or is made after `server`'s proposal arrives.
    */
   private lastBefore(
     server: number,
@@ -160,8 +171,9 @@ export class MenciusWan {
     const rate = this.rates[other];
     const to = this.delays[server][other];
     const stay = Math.exp(-rate * step);
-    // For each instant, the probability that the next proposal is in an earlier slot and is made before
-    // `server`'s proposal arrives. Equal clocks count half.
+    // For each instant, the probability that `other`'s next proposal is in an earlier slot than `server`'s
+    // and is made before `server`'s proposal arrives. If both servers are at the same position, the
+    // probability is halved.
     const earlier = new Float64Array(samples.length + 1);
     for (let i = samples.length - 1; i >= 0; i--) {
       const { lower, higher } = samples[i];
@@ -177,11 +189,13 @@ export class MenciusWan {
   }
 
   /**
-   * Returns, as a function of time, the probability that `server` knows that `other` is past the slot taken
-   * at time 0, without waiting for `other`'s reply.
+   * Suppose that `server` proposes in some slot at time 0. It need not wait for `other`'s reply if it learns
+   * earlier that `other` has moved past that slot. Returns the probability that it has learned this, as a
+   * function of time.
    *
-   * `server` takes its first own slot after the last slot it knows of. Slots rotate, so `other` is past that
-   * slot unless the proposals since its last report have moved the sequence beyond `other`'s own turn.
+   * `server` proposes in its first own slot after the last slot that it knows of. Slots rotate, so `other` is
+   * already past that slot, unless the proposals made since `other` last reported its position have used up
+   * `other`'s turn.
    *
    * @param by the owner of the last slot that `server` knows of
    */
@@ -233,8 +247,9 @@ export class MenciusWan {
   }
 
   /**
-   * Returns equally likely ages of the last report that `server` has of `other`'s position. Reports come with
-   * `other`'s proposals, its replies to `server`, and its periodic broadcasts.
+   * Returns equally likely values for the time since `server` last learned `other`'s position in the slot
+   * sequence. `other` reports its position in its proposals, its replies to `server`, and its periodic
+   * broadcasts.
    */
   private agesOf(server: number, other: number): number[] {
     const rate = this.rates[server] + this.rates[other];

@@ -20,7 +20,8 @@ function inAll(protocol: Protocol, n: number): number {
     case "zab":
       return 3 * (n - 1) + 2;
     case "pbft":
-      // Request, pre-prepares, prepares from each backup to all, commits from all to all, and all replies.
+      // PBFT sends one request, a pre-prepare to each backup, a prepare from each backup to every other node,
+      // a commit from each node to every other node, and a reply from each node.
       return 1 + (n - 1) + (n - 1) * (n - 1) + n * (n - 1) + n;
     case "chain":
       return n + 1;
@@ -28,7 +29,8 @@ function inAll(protocol: Protocol, n: number): number {
 }
 
 function atBusiest(protocol: Protocol, n: number): number {
-  // The PBFT primary: request and reply, pre-prepares out, prepares in, and commits out and in.
+  // The PBFT primary handles the request and one reply. For each backup, it also sends a pre-prepare and a
+  // commit, and receives a prepare and a commit.
   if (protocol === "pbft") return 4 * (n - 1) + 2;
   return protocol === "chain" ? 2 : inAll(protocol, n);
 }

@@ -40,7 +40,10 @@ const regions: StructuredInput<readonly number[] | null, readonly number[] | nul
   },
 };
 
-/** Splits followers into relay groups: one per region, or else near-equal runs of consecutive node IDs. */
+/**
+ * Splits the followers into relay groups. If regions are given, there is one group per region. Otherwise, the
+ * groups are ranges of consecutive node IDs, of nearly equal size.
+ */
 function groupsOf(
   followers: readonly number[],
   groups: number,
@@ -57,8 +60,9 @@ function groupsOf(
 }
 
 /**
- * Returns the actions and quorums for reaching a group through `relay`. The relay replies once all but the
- * `slack` slowest members have voted, and again when the rest have.
+ * Returns the flow actions and quorums for replicating to one group through the node `relay`. The relay sends
+ * the leader a first reply once all but the `slack` slowest members have voted. It sends a second reply once
+ * the rest have voted.
  */
 function byRelay(
   leader: number,

@@ -2,7 +2,7 @@
  * Quorum availability: the probability that at least q of n independent nodes are up.
  *
  * This is the binomial k-out-of-n system (Barlow and Proschan 1975, §2.1). Unavailability is computed
- * directly as its own tail, so it stays accurate even at nine nines.
+ * directly as a binomial tail, not as 1 − availability, so it stays accurate even at nine nines.
  */
 
 import { incompleteBeta } from "../../core/special.ts";

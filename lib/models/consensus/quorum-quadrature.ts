@@ -64,7 +64,8 @@ function integrate(
   const [value, error] = panel(f, low, high);
   if (error <= tolerance || depth === 0) return value;
   const middle = (low + high) / 2;
-  // Do not halve the tolerance. The error at a discontinuity shrinks only as fast as the interval does.
+  // Give each half of the interval the full tolerance. The error at a discontinuity shrinks only as fast as
+  // the interval does, so a tolerance that was also halved might never be met.
   return integrate(f, low, middle, tolerance, depth - 1) + integrate(f, middle, high, tolerance, depth - 1);
 }
 
@@ -75,7 +76,8 @@ export function laterThan(delays: readonly Distribution[], k: number, t: number)
     const late = delays[0].survival(t);
     return late <= 0 ? 0 : late >= 1 ? 1 : incompleteBeta(m - k + 1, k, late);
   }
-  // Entry r is the probability that exactly r delays have ended. All terms are positive, so nothing cancels.
+  // Entry r is the probability that exactly r delays have ended by time `t`. All terms are positive, so no
+  // precision is lost to cancellation.
   const chances = new Float64Array(k);
   chances[0] = 1;
   for (const delay of delays) {
@@ -127,7 +129,7 @@ export function kthMean(delays: readonly Distribution[], k: number): number {
     if (knot > at) mean += integrate(f, at, knot, tolerance);
     at = Math.max(at, knot);
   }
-  // Only an unbounded tail continues past the last breakpoint.
+  // Integrate the tail beyond the last breakpoint. It contributes only if a delay distribution is unbounded.
   let step = at > 0 ? at - first || at : 1;
   for (let i = 0; i < 600 && at < end; i++) {
     const piece = integrate(f, at, at + step, tolerance);

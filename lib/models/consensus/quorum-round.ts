@@ -33,7 +33,10 @@ export interface Link {
 /** The leader's links, in the order in which it sends appends. */
 export type Links = readonly Link[];
 
-/** An append's wait for a pipeline slot: uniform up to `longest` with probability `chance`, otherwise 0. */
+/**
+ * The time that an append waits for a pipeline slot. With probability `chance`, it is uniform between 0 and
+ * `longest`. Otherwise, it is 0.
+ */
 export interface SlotWait {
   readonly chance: number;
   readonly longest: number;
@@ -70,14 +73,18 @@ export interface Round {
   readonly orderWait: number;
   /** Probability that a follower's vote completes the quorum. */
   readonly byFollower: number;
-  /** Mean position of the deciding follower in the send order. The leader's own vote counts as 0. */
+  /**
+   * Mean position, in the leader's send order, of the follower whose vote completes the quorum. The position
+   * is 0 if the leader's own vote completes it.
+   */
   readonly copies: number;
   /**
    * 1 if completing the quorum is a separate job on the leader's CPU, or 0 if the request handler does it.
    */
   readonly decisions: number;
   /**
-   * Mean time spent sending before the leader's own vote, counted only when that vote is the deciding one.
+   * Mean time that the leader spends sending appends before it counts its own vote. This time is included
+   * only in rounds where the leader's own vote completes the quorum.
    */
   readonly ownSends: number;
   readonly propagation: number;
@@ -194,7 +201,8 @@ function votesOf(
     offset: Math.max(send + (i + 1) * transmission, (i + 1) * send + transmission) + overhead,
     delay,
   }));
-  // The leader's own vote needs no message, but anything that follows it must wait for the sends.
+  // The leader's own vote needs no message. However, if that vote completes the quorum, the leader can act on
+  // it only after it has sent all the appends.
   const offset = own === null && quorum > 1 ? 0 : links.length * send;
   const leader = { offset, delay: own ?? constantDelay(0, "disk") };
   const all = kthVotes([leader, ...followers]);
@@ -234,10 +242,11 @@ function votesInStep(links: Links, ordered: boolean, costs: RoundCosts, commit: 
 }
 
 /**
- * Adds the wait for earlier operations, for links that reorder messages.
+ * Adds the time that an operation waits for earlier operations to commit, if links can reorder messages.
  *
- * Disks write records in arrival order, so they cause no reordering. The extra wait is therefore that of a
- * round without disks, applied at the same quantile. An operation that its links made slow waits little.
+ * Disks write records in arrival order, so they cause no reordering. The extra wait is therefore computed for
+ * a round without disks, and added to the full round quantile by quantile. An operation whose messages were
+ * slow waits little, because earlier operations have usually finished by then.
  */
 function answeredInOrder(law: Atoms, links: Links, disk: DiskLaw | null, costs: RoundCosts): Atoms {
   const { messageRate } = costs;
@@ -247,21 +256,26 @@ function answeredInOrder(law: Atoms, links: Links, disk: DiskLaw | null, costs: 
 }
 
 /**
- * Returns the message rate that a typical message sees over the preceding `horizon` seconds.
+ * Returns the mean message rate during the `horizon` seconds before a typical message.
  *
- * With on-off arrivals, a typical message is part of a burst. The rate just before it is κ times the mean,
- * and decays to the mean over longer horizons.
+ * With on-off arrivals, a typical message is part of a burst. The rate just before it is therefore the peak
+ * rate, `arrivalPeak` times the mean rate. Over longer horizons, the rate decays to the mean.
  */
 function rateBefore({ messageRate, arrivalPeak, arrivalScv }: RoundCosts, horizon: number): number {
   if (arrivalPeak === 1) return messageRate;
   const paused = 1 - 1 / arrivalPeak;
-  // By Kuczura (1973), the interarrival SCV is 1 + 2·κλ·on·paused². The correlation time is on·paused.
+  // Derive the correlation time of the arrival rate from the squared coefficient of variation of interarrival
+  // times. By Kuczura (1973), that coefficient is 1 + 2·r·on·paused², where r is the peak rate and `on` is
+  // the mean length of a burst. The correlation time is on·paused.
   const memory = Math.max(0, arrivalScv - 1) / (2 * messageRate * arrivalPeak * paused);
   const kept = horizon > 0 ? (memory / horizon) * (1 - Math.exp(-horizon / memory)) : 1;
   return messageRate * (1 + (arrivalPeak - 1) * (memory > 0 ? kept : 0));
 }
 
-/** Returns how long earlier messages affect a later one: a disk write plus the largest link jitter. */
+/**
+ * Returns how long a message can affect the timing of later messages. This is the mean time of a disk write
+ * plus the largest standard deviation of any link's round-trip time.
+ */
 const horizonOf = (links: Links, disk: DiskLaw | null): number =>
   (disk?.fsync.mean ?? 0) +
   Math.max(0, ...links.map(({ out, back }) => Math.sqrt(out.variance + back.variance)));

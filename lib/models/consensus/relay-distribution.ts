@@ -9,8 +9,9 @@ const LEVELS = [0.001, 0.02, 0.15, 0.5, 0.85, 0.98, 0.999];
 const NORMAL_THRESHOLD = 64;
 
 /**
- * Returns the probability that a group of g has not replied by t. A group takes the relay's round trip plus
- * the slowest of g − 1 more.
+ * Returns the probability that a relay group of g nodes has not replied by time t. The group's reply takes
+ * one round trip between the leader and the relay, plus the slowest of the relay's round trips to the other g
+ * − 1 members.
  */
 function groupLate(trip: Distribution, g: number, t: number): number {
   if (g === 1) return trip.survival(t);
@@ -79,7 +80,10 @@ export function relayedMean(trip: Distribution, followers: number, groups: numbe
       { count: groups - more, size, late: groupLate(trip, size, t) },
       needed,
     );
-  /** Finds when `late` falls to `level`. With many groups the drop is steep, so it needs breakpoints. */
+  /**
+   * Returns the time at which the probability `late` falls to `level`. With many groups, this probability
+   * drops steeply, so the integration needs breakpoints at such times.
+   */
   const fallsTo = (level: number): number => {
     let [low, high] = [0, 2 * trip.mean];
     while (late(high) > level) [low, high] = [high, 2 * high];

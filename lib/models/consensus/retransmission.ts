@@ -20,7 +20,10 @@ import { delayInput } from "./split-vote-variable.ts";
 /** Number of attempts modeled. Even at 50% loss, the probability of needing more is below 1e-12. */
 const ATTEMPTS = 5000;
 
-/** Limit on the attempts in flight at once. Each adds breakpoints to every interval of the integral. */
+/**
+ * Maximum number of attempts in flight at once. It limits the cost of the numerical integration, because each
+ * attempt in flight adds breakpoints.
+ */
 const MAX_IN_FLIGHT = 300;
 
 /** Round-trip quantiles used as integration breakpoints. The last few handle unbounded tails. */
@@ -217,7 +220,8 @@ export const retransmission = defineModel({
     "penalty = latency - meanTrip",
   ],
   requires: ["answers <= peers"],
-  // At 1 or above, the mean is infinite, because timeouts grow faster than the probability of needing them
-  // falls. The limit of 0.98 leaves a margin.
+  // The left side is the probability that an attempt fails, times the backoff factor. If it is 1 or more, the
+  // mean latency is infinite, because timeouts grow faster than the probability of needing them falls. The
+  // limit of 0.98 leaves a margin.
   stable: ["loss * (2 - loss) * backOff < 0.98"],
 });

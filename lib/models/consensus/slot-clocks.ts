@@ -5,14 +5,20 @@
  * like a Lamport clock: it advances by one with each of its own proposals, and catches up to any value it
  * receives (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978).
  *
- * Here, a server's clock is the maximum over all proposers of two terms added together: the proposer's offset
- * at a common reference time, and the number of its later proposals that have reached the server. Those
- * counts are Poisson, so every result is a sum of products of Poisson probabilities. The offsets come from
- * the same sums, as a fixed point, on the assumption that a lagging clock always lags by the same amount.
+ * The model counts from a common reference time in the past. A server's view of a proposer's clock is the
+ * value of that clock at the reference time (its offset), plus the number of later proposals that the server
+ * has received from that proposer. The server's own clock is the maximum of these views.
+ *
+ * The numbers of proposals are Poisson, so every result is a sum of products of Poisson probabilities. The
+ * offsets are computed from the same sums, as a fixed point. This assumes that a lagging clock always lags by
+ * the same amount.
  */
 import { incompleteGammaQ, logGamma } from "../../core/special.ts";
 
-/** How far back the reference time is, in multiples of the longest delay. Every server has heard of it. */
+/**
+ * Proposals are counted from a reference time in the past. This is the age of that time, in multiples of the
+ * longest one-way delay. It exceeds 1, so all earlier proposals have reached every server.
+ */
 const REFERENCE_AGE = 1.5;
 /**
  * Poisson counts are evaluated within `SPREAD` standard deviations of the mean, plus `MARGIN` on each side.
@@ -29,7 +35,10 @@ interface Counts {
   readonly mean: number;
 }
 
-/** Tabulates `length` values starting at `least`, working outward from the most likely one. */
+/**
+ * Tabulates Poisson probabilities for `length` consecutive counts, starting at `least`. The computation
+ * starts at the most likely count and works outward.
+ */
 function countsOf(mean: number, least: number, length: number): Counts {
   const upTo = new Float64Array(length);
   const just = new Float64Array(length);
@@ -58,7 +67,7 @@ interface Proposer {
 export class SlotClocks {
   private readonly delays: readonly (readonly number[])[];
   private readonly proposers: readonly Proposer[];
-  /** Age of the reference time, in seconds. */
+  /** Age, in seconds, of the reference time from which proposals are counted. */
   private readonly ago: number;
 
   /**
@@ -130,16 +139,16 @@ export class SlotClocks {
   }
 
   /**
-   * Returns the probabilities that `server`'s clock at time `later` is lower or higher than `than`'s clock at
-   * time 0. `later` is in seconds and may be negative. Neither server has seen the other's proposal at that
-   * time.
+   * Compares the clock of `server` at time `later` with the clock of the server `than` at time 0. Returns the
+   * probabilities that the first is lower and that it is higher. `later` is in seconds and may be negative.
+   * Assumes that neither server has seen the proposal that the other makes at its given time.
    */
   compare(server: number, than: number, later: number): { readonly lower: number; readonly higher: number } {
     const range = this.range(than, 0);
     const own = this.range(server, later);
     if (own[1] < range[0]) return { lower: 1, higher: 0 };
     if (own[0] >= range[1]) return { lower: 0, higher: 1 };
-    // Skip proposers whose clocks are certainly below the range.
+    // Skip proposers whose clocks are certainly below the range of values being compared.
     const near = this.proposers.filter(
       (by) => this.reach(by, than, 0)[1] >= range[0] || this.reach(by, server, later)[1] >= range[0],
     );
@@ -147,14 +156,16 @@ export class SlotClocks {
     const its = this.known(near, server, later, range);
     let [lower, equal] = [0, 0];
     for (let i = 0; i < range[1] - range[0]; i++) {
-      // Multiply over proposers. A proposer's two counts are correlated, since they count the same proposals
-      // up to two different times.
+      // Proposers are independent, so multiply their probabilities. Each of the two servers has a count of
+      // the proposals that it has received from a given proposer. These two counts are correlated, because
+      // they count the same proposals up to different times.
       let [both, less, more, neither] = [1, 1, 1, 1];
       for (const [k, a] of theirs.entries()) {
         const b = its[k];
         const [long, short] = a.mean > b.mean ? [a, b] : [b, a];
         const before = i > 0 ? long.upTo[i - 1] : 0;
-        // Probability that both counts equal this value, with no proposal between the two times.
+        // Probability that both servers' counts equal the current value. This requires that the proposer made
+        // no proposal that only one of them has received.
         const alike = short.just[i] * Math.exp(short.mean - long.mean);
         const rest = Math.max(0, long.upTo[i] - alike);
         both *= long.upTo[i];
@@ -162,7 +173,8 @@ export class SlotClocks {
         less *= long === b ? before : rest;
         more *= long === a ? before : rest;
       }
-      // `than`'s clock has this value. Add the cases where `server`'s is lower and where it is equal.
+      // Add the cases in which the clock of the server `than` has the current value, and `server`'s clock is
+      // lower or equal, respectively.
       lower += less - neither;
       equal += both - less - more + neither;
     }

@@ -40,7 +40,10 @@ export const SERVERS = {
   available: { tex: "s", dimension: "one", integer: true, min: 1, meaning: "number of servers that are up" },
 } as const satisfies Record<string, NumberInput>;
 
-/** Preconditions: a majority is up, and there are few enough candidates to integrate in about a second. */
+/**
+ * Preconditions of the election models. A majority must be up, and the number of competing candidates must be
+ * small enough for the numerical integration to finish in about a second.
+ */
 export const ELECTION_REQUIREMENTS = [
   "available <= nodes",
   "available >= floor(nodes / 2) + 1",

@@ -3,7 +3,10 @@
  * so probabilities as small as 1e-12 keep their precision.
  */
 
-/** Rescaling threshold. It is low enough that one more state cannot cause an overflow. */
+/**
+ * The unnormalized state probabilities are rescaled when they exceed this value. It is low enough that
+ * processing one more state cannot cause an overflow.
+ */
 const RESCALE_THRESHOLD = 1e100;
 
 /**

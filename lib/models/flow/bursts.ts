@@ -1,11 +1,13 @@
 /**
- * Estimates the CPU wait caused by bursts of work that a disk write releases, locally or at a receiver.
+ * Estimates the CPU wait caused by bursts of work. A burst occurs when one disk write makes several records
+ * durable at once. The resulting work can land on the same node or on a node that receives its messages.
  *
  * A burst of work w that arrives over a time b and drains at rate c leaves a backlog of w − cb. The backlog
  * lasts w/c, and a job that arrives in that time finds (w − cb)/2 on average, on top of ordinary queueing.
  *
- * A burst shifts work in time but does not add any. While it drains, the same disk releases nothing more
- * until its next write ends. The drain rate assumes that this holds half of the time.
+ * A burst shifts work in time but does not add any. After a burst, the same disk releases no more work until
+ * its next write ends, so the backlog drains faster. The model assumes that this pause covers half of the
+ * time spent draining.
  */
 
 /** Cap on the utilization, which keeps the drain rate positive. */
@@ -22,7 +24,8 @@ export class Bursts {
   }
 
   /**
-   * Records `rate` jobs per second, of mean length `time`, that the disk of node `source` releases.
+   * Records a stream of jobs that arrive in bursts, each time a disk write on node `source` completes. There
+   * are `rate` jobs per second, with a mean CPU time of `time`.
    *
    * @param work CPU time of the other jobs in the same burst
    * @param lasts time over which the burst arrives

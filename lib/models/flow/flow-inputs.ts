@@ -104,7 +104,7 @@ type Count = NumberInput & { readonly default: number };
 /** Declares the input that selects the leader or coordinator. The default is node 0. */
 export const leaderInput = (meaning = "index of the leader node"): Count => ({ ...count, tex: "L", meaning });
 
-/** Declares a quorum-size input described by `who`. The default, 0, means a majority. */
+/** Declares a quorum-size input. `who` is the input's description. The default, 0, means a majority. */
 export const quorumInput = (who: string): Count => ({
   ...count,
   tex: "q",
@@ -115,7 +115,8 @@ export const quorumInput = (who: string): Count => ({
 export type Entry = number | "any";
 
 /**
- * Returns the target node and mean round-trip time of the clients at `at`. Simulated clients choose alike.
+ * Returns the node to which the clients at location `at` send requests, and their mean round-trip time to it.
+ * Simulated clients choose their node by the same rule.
  */
 export function clientGroupAt(
   where: string,
@@ -135,7 +136,10 @@ export function clientGroupAt(
   return { replica, share, roundTrip: delays[replica] + back };
 }
 
-/** Returns the initial leader. For a leaderless protocol, returns the node that clients at "leader" use. */
+/**
+ * Returns the initial leader. A leaderless protocol has none, so this returns the node used by clients whose
+ * location is given as "leader".
+ */
 export const leaderOf = ({ settings }: SystemSpec): number =>
   Math.max(0, Number(settings.initialLeader ?? 0));
 

@@ -1,4 +1,7 @@
-/** Averages the latency components of a protocol's flows over all operations. Flow models output these. */
+/**
+ * Averages the latency components of a protocol's message flows over all operations. These averages are the
+ * outputs of the message-flow models.
+ */
 import { DomainError } from "../../core/errors.ts";
 import { type Atoms, condense, mixDelays } from "../consensus/atoms.ts";
 import type { DiskLaw } from "../consensus/group-commit.ts";
@@ -23,7 +26,7 @@ export interface FlowLatency {
   readonly service: number;
   /** Distribution of the commit latency. */
   readonly law: Atoms;
-  /** Disk utilization of the observed node. */
+  /** Disk utilization of the node whose utilizations the model reports. */
   readonly diskBusy: number;
 }
 
@@ -83,13 +86,15 @@ export function flowLatency(
     total.propagation += share * propagation;
     total.disk += share * onDisk;
     total.diskWait += share * diskWait;
-    // Compute waiting as the remainder, so that it includes the time spent waiting for earlier operations.
-    // That time is in the mean of the last delay but in none of its named components.
+    // Compute the waiting time by subtracting the other components from the total. This way, it includes the
+    // time spent waiting for earlier operations to commit, which is part of the total but of no named
+    // component.
     const waiting = moment.mean - moment.service - propagation - onDisk - diskWait;
     total.waiting += share * waiting;
     total.service += share * moment.service;
     total.replyEgress += share * (node === flow.at ? remoteShare : 1) * egress;
-    // A reply from another node, such as a chain's tail, must first reach the clients' side of the network.
+    // The reply may come from a node other than the one that received the request, such as the tail of a
+    // chain. It then needs extra time to reach the client.
     for (const place of places.filter(({ replica }) => replica === flow.at)) {
       const detour = delays[node][flow.at].mean - (place.roundTrip ?? 0) / 2;
       total.clientPropagation += place.share * (flow.share ?? 1) * Math.max(0, detour);

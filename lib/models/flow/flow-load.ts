@@ -35,7 +35,10 @@ export interface FlowClass {
   readonly remoteShare: number;
 }
 
-/** Messages per second on a link: in total (`rate`), and those released by a disk write (`written`). */
+/**
+ * Messages per second on a link. `rate` counts all messages. `written` counts those that are sent when a disk
+ * write completes.
+ */
 export interface LinkLoad {
   readonly rate: number;
   readonly written: number;
@@ -58,7 +61,7 @@ export interface NodeLoad {
   ingress: number;
   records: number;
   recordBytes: number;
-  /** CPU seconds per second spent on work that disk writes release. */
+  /** CPU seconds per second spent on work that runs when a disk write completes. */
   releasedCpu: number;
   readonly received: Received[];
 }
@@ -110,12 +113,12 @@ class LoadWalk {
   }
 
   /**
-   * Adds the load of `actions`, run `rate` times per second on `node`.
+   * Adds the load of `actions`, which run `rate` times per second on `node`.
    *
-   * @param written whether a disk write on this node released these actions
-   * @param votes for each quorum, whether every vote so far was released by a write on the collecting node or
-   *   on the node that sent the vote
-   * @param inBurst whether a write on the sender released the message being handled
+   * @param written whether these actions run when a disk write on this node completes
+   * @param votes for each quorum, whether every vote so far was triggered by a completed disk write, either
+   *   on the collecting node or on the voter
+   * @param inBurst whether the message being handled was sent when a disk write on its sender completed
    */
   private act(
     actions: readonly Action[],

@@ -80,9 +80,15 @@ export interface FlowDefinition<Own extends OwnInputs> {
   /** Returns the flows of an operation, at least one for each node that can receive requests. */
   flows(nodes: number, own: { readonly [K in keyof Own]: InputValue<Own[K]> }): readonly Flow[];
   readonly requires: readonly string[];
-  /** The observed node, whose utilizations are reported: the name of an input in `own`, or a node index. */
+  /**
+   * The node whose utilizations the model reports. It is either the name of an input in `own` or a node
+   * index.
+   */
   readonly view: string;
-  /** The protocol whose systems `fromSystem` reads. Omit both fields if the protocol has no simulation. */
+  /**
+   * The protocol whose system specifications `fromSystem` can read. Omit both `reads` and `fromSystem` if the
+   * protocol has no simulation.
+   */
   readonly reads?: string;
   fromSystem?(system: SystemSpec, workload: WorkloadSpec): ModelGiven<typeof FLOW_INPUTS & Own>;
 }

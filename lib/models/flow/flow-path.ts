@@ -24,7 +24,10 @@ import {
   startOfPath,
 } from "./moment.ts";
 
-/** A service time: its mean, its variance excluding payload-size variation, and the number of payloads. */
+/**
+ * The service time of a job. `variance` excludes the effect of varying payload sizes. `payloads` is the
+ * number of operation payloads that the job handles.
+ */
 export interface Job {
   mean: number;
   variance: number;
@@ -42,67 +45,96 @@ export interface Branch {
  */
 export interface Turn {
   readonly node: number;
-  /** Mean arrival time at the CPU. For votes, the mean arrival time of the first, second, or k-th vote. */
+  /**
+   * Mean time at which this job arrives at the CPU. The jobs that handle a quorum's votes are ranked, and the
+   * k-th of them gets the mean arrival time of the k-th vote to arrive.
+   */
   time: number;
   readonly arrival: number;
   /**
-   * Visit number at this node. Turns with the same number arrive independently of this CPU. A turn with a
-   * higher number is caused by an earlier one.
+   * Number of earlier jobs on this node in the causal chain that led to this job. Jobs with the same number
+   * do not depend on each other, so their arrival times do not depend on this CPU. A job with a higher number
+   * is caused by one with a lower number.
    */
   readonly visit: number;
   readonly job: Job;
-  /** The part of `job` spent receiving the message that triggered this turn. */
+  /** The part of the CPU time in `job` that is spent receiving the triggering message. */
   readonly receiveCost: number;
-  /** Transmission time of all messages that this turn sends. */
+  /** Transmission time of all messages that this CPU job sends. */
   readonly port: Job;
-  /** Sender of the triggering message: −1 for a client, or null if the turn follows a disk write. */
+  /**
+   * Sender of the message that triggered this job. It is −1 for a client, or null if a completed disk write
+   * triggered the job.
+   */
   readonly from: number | null;
-  /** Whether a disk write on the sender released the triggering message, which then arrives in a burst. */
+  /**
+   * Whether the triggering message was sent when a disk write on its sender completed. Such messages arrive
+   * in bursts.
+   */
   readonly inBurst: boolean;
   branch: Branch | null;
-  /** Whether this turn was merged into the equivalent turn of another branch. */
+  /** Whether this job was merged into the equivalent job of another `oneOf` branch. */
   dropped: boolean;
-  /** Per quorum, the probability that this turn completes it, and the turn that holds the follow-up work. */
+  /**
+   * One entry for each quorum that this job votes in. `share` is the probability that this job completes the
+   * quorum. `ending` is the index of the job that holds the work to be done once the quorum is complete.
+   */
   readonly decides: { readonly share: number; readonly ending: number }[];
 }
 
 /** The delay that each resource adds, given the load from all operations. */
 export interface Stations {
   cpu(node: number): number;
-  /** Extra time that a turn waits behind other turns of the same operation. */
+  /** Extra time that the CPU job with index `turn` waits behind other jobs of the same operation. */
   own(turn: number): number;
-  /** Mean CPU time of a turn, including the expected work of completing a quorum. */
+  /**
+   * Mean CPU time of the job with index `turn`. It includes the expected work that follows if this job
+   * completes a quorum.
+   */
   job(turn: number): number;
   egress(node: number): number;
   ingress(node: number, from: number): number;
-  /** Time that a message waits behind the other messages released by the same write on `from`. */
+  /**
+   * Time that a message waits behind the rest of its burst. A burst consists of the messages that node `from`
+   * sends when one disk write completes.
+   */
   burstWait(from: number, to: number, takeIn: number): number;
   /**
-   * Returns a link's delay and the probabilities that a message leaves it first in its burst and unblocked.
+   * Returns a link's delay and two probabilities for a message that leaves the link. One is that the message
+   * is the first of its burst. The other is that no earlier message blocked it.
    *
-   * @param alone probability that the message enters the link first in its burst
-   * @param held whether a disk write released the message
+   * @param alone probability that the message is the first of its burst when it enters the link
+   * @param held whether the message is sent when a disk write completes
    * @param chance probability that an operation sends this message
    */
   link(from: number, to: number, alone: number, held: boolean, chance: number): Passed;
   /** Time until a record is durable, including queueing. Null if nodes have no disks. */
   disk(node: number): Delay | null;
-  /** Time that work released by a write waits behind the other work released by the same write. */
+  /**
+   * A completed disk write can trigger several CPU jobs at once. This is the time that one of them waits
+   * behind the others.
+   */
   burst(node: number): number;
-  /** Shortens a delay for cumulative acks, where a later message can overtake this one and acknowledge it. */
+  /**
+   * Shortens a vote's delay to account for cumulative acks. A later message can overtake this one and
+   * acknowledge the same operation sooner.
+   */
   overtaken(delay: Atoms, links: Atoms): Atoms;
   /**
    * Lengthens a delay for in-order commit, where an operation must also wait for all earlier ones.
    *
    * @param links the same delay without disk writes
-   * @param elsewhere fraction of earlier operations that took other branches, counting each group that a link
-   *   held back together only once
-   * @param written the same fraction, also counting each group that one write made durable only once
+   * @param elsewhere fraction of earlier operations that took a different `oneOf` branch. Operations that
+   *   were blocked together on a link count as one.
+   * @param written like `elsewhere`, but operations that shared a disk write also count as one
    */
   inOrder(delay: Atoms, links: Atoms, elsewhere: number, written: number): Atoms;
 }
 
-/** Time since a handler began: its CPU time so far, and when the NIC finishes sending its messages. */
+/**
+ * The progress of a message handler, measured from its start. `cpu` is the CPU time used so far. `port` is
+ * the time at which the NIC finishes transmitting the messages sent so far.
+ */
 interface Progress {
   readonly cpu: number;
   readonly port: number;
@@ -113,9 +145,12 @@ interface Vote {
   readonly turn: number;
   readonly weight: number;
   readonly visits: readonly number[];
-  /** Whether the wait behind the operation's other turns is still to be added, once all votes are known. */
+  /**
+   * Whether this vote's time still lacks the wait behind the operation's other CPU jobs. That wait is added
+   * once all votes are known.
+   */
   readonly early: boolean;
-  /** Probability that another operation's vote took the same branch. */
+  /** Probability that another operation's vote took the same `oneOf` branch as this vote. */
   readonly sameBranch: number;
 }
 
@@ -214,7 +249,8 @@ export class FlowPath {
     job.mean += time;
     job.variance += costs.cpuReceiveScv * costs.cpuReceive ** 2;
     job.payloads += payloads;
-    // A vote's wait behind its operation's other turns depends on all the votes, so `decide` adds it.
+    // A vote also waits behind the other CPU jobs of its operation. That wait depends on the arrival times of
+    // all votes, so `decide` adds it later.
     const votes = actions.some((action) => "vote" in action);
     const burstWait = inBurst ? stations.burstWait(from, node, time) : 0;
     const queued = queuedAt(arrival, cpuQueue(node), stations.cpu(node));
@@ -238,7 +274,8 @@ export class FlowPath {
     const { costs, stations } = this;
     let [turn, at, visits, held, early] = [first, begun, seen, written, unplaced];
     let { cpu, port } = progress;
-    // A turn that all branches share is charged each branch's work in proportion to its probability.
+    // If a CPU job is shared by all branches of a `oneOf`, weight the work of each branch by that branch's
+    // probability.
     const partOf = ({ branch: its }: Turn): number => (its === branch ? 1 : (branch?.chance ?? 1));
     const addSendCost = (bytes: number, payloads: number): void => {
       const time = sendTime(bytes, costs);
@@ -316,7 +353,7 @@ export class FlowPath {
       turns[votes[v].turn].decides.push({ share, ending: place });
     const byMessage = last.byVoter.reduce((sum, p, v) => sum + (votes[v].early ? p : 0), 0);
     const behind = byMessage * (stations.own(place) + this.burstDecisionWait(place));
-    // Fraction of earlier operations whose votes took other branches.
+    // Fraction of earlier operations whose votes took different `oneOf` branches than this operation's votes.
     const elsewhere = 1 - all.reduce((product, vote) => product * vote.sameBranch, 1);
     const ordered =
       inOrder === true
@@ -324,15 +361,16 @@ export class FlowPath {
             stations.inOrder(delay, links, elsewhere * moment.free, elsewhere * moment.alone),
           )
         : moment;
-    // If disk writes released all the votes, the quorum's actions also happen in bursts.
+    // If every vote was triggered by a completed disk write, the votes arrive in bursts. The actions that
+    // follow the quorum then also run in bursts.
     const isWritten = all.every(({ turn }) => turns[turn].from === null || turns[turn].inBurst);
     const visits = votes[0].visits.map((_, i) => Math.max(...votes.map((vote) => vote.visits[i])));
     this.act(does, node, place, afterWork(ordered, 0, behind), visits, turns[place].branch, isWritten, false);
   }
 
   /**
-   * Returns the extra wait caused by earlier messages in the same burst that also complete quorums. The wait
-   * for merely receiving them has already been counted.
+   * Returns an extra wait for a vote that arrives in a burst. The votes ahead of it may complete the quorums
+   * of other operations, which costs CPU time. The time to merely receive those votes is counted elsewhere.
    */
   private burstDecisionWait(turn: number): number {
     const { stations } = this;
@@ -375,9 +413,10 @@ export class FlowPath {
   }
 
   /**
-   * Sets the turn of the k-th vote to the mean k-th arrival time, and returns the turn of the deciding vote.
+   * Assigns arrival times to the CPU jobs that handle the votes. The k-th job gets the mean arrival time of
+   * the k-th vote to arrive. Returns the index of the job that completes the quorum.
    *
-   * @param decided when the quorum completes, if only some votes count (`among`); otherwise null
+   * @param decided the time at which the quorum completes, if only some votes count (`among`); otherwise null
    */
   private placeVotes(votes: readonly Vote[], needed: number, decided: number | null): number {
     const { turns } = this;
@@ -398,7 +437,8 @@ export class FlowPath {
 }
 
 /**
- * Returns the `among` votes with the earliest mean arrival. Ties go to the next node ID after the collector.
+ * Selects the votes with the earliest mean arrival times. `among` is the number to select. Ties are broken by
+ * node ID, counting up from the node that collects the votes and wrapping around.
  */
 function earliestVotes(
   votes: readonly Vote[],

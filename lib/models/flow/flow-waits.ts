@@ -1,9 +1,9 @@
 /**
  * Computes the mean queueing delay at every resource from the CPU jobs ("turns") of all operations.
  *
- * - An operation's turns at one CPU are correlated, so they are treated as a cluster
- *   (`queueing/cluster-wait.ts`).
- * - All work that one disk write makes durable is released at once, as a burst (`bursts.ts`).
+ * - The jobs of one operation at one CPU arrive at correlated times, so they are modeled as one cluster of
+ *   arrivals (`queueing/cluster-wait.ts`).
+ * - When a disk write completes, the work for all of its records starts at once, as a burst (`bursts.ts`).
  * - If the same work passes through two queues in series, only the slower one adds delay (Friedman,
  *   "Reduction methods for tandem queuing systems", Operations Research 13(1), 1965).
  */
@@ -26,7 +26,10 @@ import { type Branch, cpuQueue, FlowPath, portQueue, type Stations, type Turn } 
 import { type Delay, LinkLaw, type Passed } from "./link-distribution.ts";
 import { lawOfDelays, type Moment } from "./moment.ts";
 
-/** Number of fixed-point iterations. Waits and the arrival times of turns depend on each other. */
+/**
+ * Number of fixed-point iterations. Iteration is needed because the waits and the arrival times of CPU jobs
+ * depend on each other.
+ */
 const ROUNDS = 4;
 
 /** A node's disk and its group-commit behavior. */
@@ -34,7 +37,7 @@ interface Storage extends Delay {
   readonly commit: GroupCommit;
   /** Records per second. */
   readonly records: number;
-  /** Mean CPU time of the work that one record releases once it is durable. */
+  /** Mean CPU time of the work that runs once a record is durable. */
   readonly releasedCpu: number;
 }
 
@@ -47,10 +50,13 @@ interface Waits {
   readonly typicalCpu: readonly number[];
   readonly typicalEgress: readonly number[];
   readonly egress: readonly number[];
-  /** Extra wait of each turn behind other turns of the same operation, indexed by class and then by turn. */
+  /**
+   * Extra wait of each CPU job behind other jobs of the same operation. Indexed by class of operation and
+   * then by job.
+   */
   readonly own: readonly (readonly number[])[];
   readonly bursts: readonly Bursts[];
-  /** Mean CPU time of each turn, indexed by class and then by turn. */
+  /** Mean CPU time of each job. Indexed by class of operation and then by job. */
   readonly jobs: readonly (readonly number[])[];
 }
 
@@ -166,15 +172,18 @@ export class FlowWaits {
     };
   }
 
-  /** Returns the CPU time released by the other records in the same disk write as a given record. */
+  /**
+   * Returns the CPU time of the work that follows a disk write, excluding one given record. Only the work for
+   * the other records in the same write is counted.
+   */
   private companionWork(node: number): number {
     const storage = this.storages[node];
     return storage === null ? 0 : storage.commit.companions * storage.releasedCpu;
   }
 
   /**
-   * Returns a message's delay on a link. Messages that one write releases, or that were held back together
-   * earlier, travel as one burst.
+   * Returns a message's delay on a link. Messages travel as one burst if the same disk write triggered them,
+   * or if they were blocked together earlier on their path.
    */
   private pass(from: number, to: number, before: number, held: boolean, rate: number): Passed {
     const storage = this.storages[from];
@@ -199,10 +208,11 @@ export class FlowWaits {
 
   /**
    * Adds the wait for earlier operations when quorums complete out of order. That happens if links reorder
-   * messages or if some branches are slower than others.
+   * messages or if some `oneOf` branches are slower than others.
    *
-   * Disks preserve order, so each quantile shifts by as much as it would without disks. However, different
-   * branches reach a disk at different times and may land in different writes, which can add a longer wait.
+   * Disks preserve order, so each quantile of the delay grows by as much as it would without disks. However,
+   * operations on different branches reach a disk at different times. They may then end up in different disk
+   * writes, which can make the wait longer.
    */
   private inOrder(delay: Atoms, links: Atoms, elsewhere: number, written: number): Atoms {
     const all = this.classes.reduce((sum, one) => sum + one.rate, 0);
@@ -218,8 +228,8 @@ export class FlowWaits {
   }
 
   /**
-   * Shortens a delay for cumulative acks. Disks preserve order, so each quantile drops by as much as it would
-   * without disks.
+   * Shortens a vote's delay to account for cumulative acks, where a later message can acknowledge the
+   * operation sooner. Disks preserve order, so each quantile drops by as much as it would without disks.
    */
   private overtakenBy(delay: Atoms, links: Atoms, rate: number): Atoms {
     if (this.ordered) return delay;
@@ -295,7 +305,10 @@ export class FlowWaits {
     return { time, visit, mean: job.mean, variance: job.variance + sizes };
   }
 
-  /** Records a turn that arrives in a burst, released by a write on this node or on the sender. */
+  /**
+   * Records a CPU job that arrives in a burst. The burst is caused by a completed disk write, either on this
+   * node or on the sender.
+   */
   private addBurst(bursts: Bursts, rate: number, { from, inBurst, node }: Turn, time: number): void {
     if (from === null) bursts.add(node, rate, time, this.companionWork(node) / this.costs.cores, 0);
     else if (inBurst) bursts.add(from, rate, time, ...this.burstOf(from, node, time));
@@ -321,7 +334,10 @@ export class FlowWaits {
   }
 }
 
-/** Returns a turn's mean CPU time. A quorum's follow-up work is charged to the turn that completes it. */
+/**
+ * Returns the mean CPU time of a job. The work that follows a quorum is charged to the job that completes the
+ * quorum.
+ */
 function jobTime(turns: readonly Turn[], { job, receiveCost, decides }: Turn): number {
   if (decides.length === 0) return job.mean;
   return decides.reduce((sum, { share, ending }) => {
@@ -330,7 +346,10 @@ function jobTime(turns: readonly Turn[], { job, receiveCost, decides }: Turn): n
   }, receiveCost);
 }
 
-/** Groups a node's turns by branch. Turns that belong to no branch appear in every group. */
+/**
+ * Groups a node's CPU jobs by the `oneOf` branch that they belong to. Jobs that belong to no branch appear in
+ * every group.
+ */
 function groupByBranch(turns: readonly Turn[]): { readonly chance: number; readonly turns: Turn[] }[] {
   const common = turns.filter(({ branch }) => branch === null);
   const branches = new Map<Branch, Turn[]>();

@@ -2,14 +2,18 @@
  * The delay distribution of a link under load. An ordered link adds head-of-line blocking.
  *
  * A link carries several kinds of messages, such as replicated entries and commit notices. Each kind arrives
- * in bursts, released by one disk write or held back by one slow message. Each pass through the flows counts
- * this traffic, and the next pass uses the delays that result.
+ * in bursts. A burst forms when one disk write triggers several messages, or when one slow message blocks
+ * those behind it. The model makes several passes through the message flows. Each pass counts the traffic on
+ * the link, and the next pass uses the delays that this traffic causes.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { type Atoms, constantDelay, cutDelay, meanDelay } from "../consensus/atoms.ts";
 import { type BurstStream, inOrderAmong, notHeldBack } from "../consensus/link-order.ts";
 
-/** A random delay. `alone` is the probability that a message comes out of it first in its burst. */
+/**
+ * A random delay. Messages can emerge from it in bursts, and `alone` is the probability that a message is the
+ * first of its burst.
+ */
 export interface Delay {
   readonly delay: Atoms;
   readonly alone: number;
@@ -20,18 +24,27 @@ export interface Passed extends Delay {
   readonly free: number;
 }
 
-/** Messages count as one kind if their `alone` probabilities agree to this many significant digits. */
+/**
+ * Messages are classified by `alone`, their probability of being first in a burst. They count as the same
+ * kind if this probability agrees to this many significant digits.
+ */
 const DIGITS = 9;
 
 export class LinkLaw {
-  /** The link's delay without blocking. The first pass, before any traffic is counted, uses only its mean. */
+  /**
+   * The link's delay without head-of-line blocking. The first pass through the message flows has no traffic
+   * counts yet, and uses only the mean of this delay.
+   */
   private readonly own: Atoms;
   private readonly mean: Atoms;
   private readonly ordered: boolean;
   private kinds: readonly BurstStream[] = [];
   /** Messages per second counted in this pass, keyed by the probability of being first in a burst. */
   private readonly counted = new Map<number, number>();
-  /** Caches. `delays` is keyed like `counted`. `free` maps a rate to the probability of not being blocked. */
+  /**
+   * Two caches. `delays` maps a message's probability of being first in a burst to its delay. `free` maps a
+   * message rate to the probability that a message is not blocked.
+   */
   private readonly delays = new Map<number, Atoms>();
   private readonly free = new Map<number, number>();
 
@@ -50,7 +63,8 @@ export class LinkLaw {
     const chance = Number(alone.toPrecision(DIGITS));
     this.counted.set(chance, (this.counted.get(chance) ?? 0) + rate);
     if (!this.ordered) return { delay: this.kinds.length === 0 ? this.mean : this.own, alone, free: 1 };
-    // A message blocked by one of its own kind joins that burst. Blocking by another kind forms no burst.
+    // If a message is blocked by an earlier one of the same kind, the two leave the link as one burst.
+    // Blocking by a different kind of message does not create a burst.
     const free = this.free.get(rate) ?? notHeldBack(this.own, rate);
     this.free.set(rate, free);
     return { delay: this.behindOthers(chance), alone: Math.min(alone, free), free };
@@ -63,7 +77,10 @@ export class LinkLaw {
     return delay;
   }
 
-  /** Ends a pass and adopts the traffic counted in it. Cached delays are kept if the traffic is unchanged. */
+  /**
+   * Ends a pass through the message flows. The traffic counted in this pass determines the delays in the
+   * next. Cached delays are kept if the traffic is unchanged.
+   */
   endPass(): void {
     const kinds = [...this.counted]
       .map(([alone, rate]) => ({ alone, rate }))

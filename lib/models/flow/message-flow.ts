@@ -40,11 +40,14 @@ export interface Quorum {
   readonly at: number;
   readonly needed: number;
   /**
-   * Counts only this many voters: those with the earliest mean arrival time. Ties are broken by node ID,
-   * counting up from `at` and wrapping around.
+   * If set, only this many voters count toward the quorum: those whose votes have the earliest mean arrival
+   * times. Ties are broken by node ID, counting up from `at` and wrapping around.
    */
   readonly among?: number;
-  /** Fraction of operations that reach this quorum. Defaults to 1; set it inside a `oneOf` branch. */
+  /**
+   * Fraction of operations that reach this quorum. Defaults to 1. Set it if the quorum is reached from only
+   * one branch of a `oneOf`.
+   */
   readonly chance?: number;
   /** Whether a vote also acknowledges all earlier operations from the collecting node (a cumulative ack). */
   readonly cumulative?: boolean;
@@ -62,7 +65,10 @@ export interface Flow {
   /** Fraction of that node's operations that use this flow (reads, for example). Defaults to 1. */
   readonly share?: number;
   readonly does: readonly Action[];
-  /** In dependency order: a quorum must come after every quorum whose actions vote in it. */
+  /**
+   * The flow's quorums, in dependency order. If the actions of quorum A lead to a vote in quorum B, then A
+   * must come before B.
+   */
   readonly quorums: readonly Quorum[];
 }
 

@@ -21,7 +21,10 @@ import type { KthVote, Voter } from "../consensus/decision.ts";
 interface Step {
   readonly before: Step | null;
   readonly delay: Atoms;
-  /** The same delay without disk writes. Only links can reorder operations. */
+  /**
+   * The same delay without disk writes. It is tracked separately because links can reorder operations, but
+   * disks cannot.
+   */
   readonly links: Atoms;
 }
 
@@ -36,7 +39,10 @@ export interface Moment {
   readonly mean: number;
   /** The part of `waiting` spent in each queue, by queue index. It is used to build the wait distribution. */
   readonly queued: readonly number[];
-  /** Probability of being first in a burst, whether a slow message or a disk write formed the burst. */
+  /**
+   * Probability that the operation is the first of its burst. A burst forms behind a slow message or when
+   * operations share a disk write.
+   */
   readonly alone: number;
   /** Probability that no link has blocked the operation behind earlier messages. */
   readonly free: number;
@@ -136,19 +142,23 @@ const meanPartOf = ({ weights, parts }: Atoms, part: DelayPart): number =>
   weights.reduce((sum, weight, i) => sum + weight * parts[part][i], 0);
 
 /**
- * Returns the mean of one component, such as propagation or disk time, over all of a moment's random delays.
+ * Returns the mean time that the path to a moment spends in one delay component, such as propagation or disk
+ * writes.
  */
 export const meanPart = ({ step }: Moment, part: DelayPart): number =>
   sumUp(step, (delay) => meanPartOf(delay, part));
 
-/** Paths that join at a quorum, treated as independent voters from their fork onward. */
+/** Paths that join at a quorum. After the point where they fork, their delays are treated as independent. */
 export interface Join {
   readonly fork: Step | null;
   /** Mean of the shared random delays before the fork. */
   readonly behind: number;
   readonly moments: readonly Moment[];
   readonly voters: readonly Voter[];
-  /** The voters without their disk delays. This is the `voters` array itself if there are no disk delays. */
+  /**
+   * The same voters with only their link delays, excluding disk delays. If there are no disk delays, this is
+   * the same array object as `voters`.
+   */
   readonly byLinks: readonly Voter[];
 }
 
@@ -201,8 +211,9 @@ export function decidedAt({ fork, behind, moments }: Join, last: KthVote, lastBy
 }
 
 /**
- * Returns the random part of the deciding vote's time. Drops points with zero probability, and splits each
- * remaining point into components in the same proportions as the mean.
+ * Returns the distribution of the random part (link and disk delays) of the time at which the quorum
+ * completes. Values with zero probability are dropped. Each remaining value is split into delay components in
+ * the same proportions as the mean.
  */
 function randomPartOf({ times, weights, parts, offset }: KthVote): Atoms {
   const kept = [...times.keys()].filter((i) => weights[i] > 0);
@@ -256,7 +267,8 @@ export function heldUp(moment: Moment, order: (delay: Atoms, links: Atoms) => At
   if (step === null) return moment;
   const { values, weights } = order(step.delay, step.links);
   if (values === step.delay.values && weights === step.delay.weights) return moment;
-  // Keep the mean of each component unchanged, so that the added time counts as waiting.
+  // Keep the mean of each delay component, such as propagation, unchanged. The added time then belongs to no
+  // component and is reported as waiting.
   const made = (part: DelayPart): Float64Array =>
     new Float64Array(values.length).fill(meanPartOf(step.delay, part));
   const parts = {

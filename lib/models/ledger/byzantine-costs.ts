@@ -21,13 +21,14 @@ function messages(protocol: Protocol, n: number): number {
 }
 
 /**
- * Returns the mean number of signatures that a node verifies per block. Nodes skip their own signatures and
- * votes that arrive after a quorum.
+ * Returns the mean number of signatures that a node verifies per block. A node does not verify its own
+ * signatures, or votes that arrive after it already has a quorum.
  */
 function signatures(protocol: Protocol, n: number): number {
   const quorum = quorumOf(n);
   if (protocol === "pbft") return 2 * (quorum - 1);
-  // Every prevote is verified, because a late one may be the first for a different block.
+  // Tendermint verifies every prevote, even after it has a quorum, because a late prevote may be the first
+  // one for a different block.
   if (protocol === "tendermint") return (n - 1) / n + (n - 1) + (quorum - 1);
   if (protocol === "mysticeti") return (n - 1) / n;
   // Tusk and Bullshark verify a header twice: on its own, and again with its certificate.
@@ -37,7 +38,8 @@ function signatures(protocol: Protocol, n: number): number {
 }
 
 /**
- * Message delays from proposal to commit. HotStuff is missing because its count depends on the chain length.
+ * Number of message delays from proposal to commit. HotStuff is not listed, because its count depends on how
+ * many consecutive views it needs to commit a block.
  */
 const COMMIT_DELAYS: Partial<Record<Protocol, number>> = {
   pbft: 3,

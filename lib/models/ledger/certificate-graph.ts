@@ -8,8 +8,8 @@ import { quorumOf } from "./byzantine-costs.ts";
 export type Rule = "tusk" | "bullshark";
 
 /**
- * Number of full leader rotations to compute. The averages skip the first rotation as warm-up. The ordering
- * time also skips the last two, whose headers may not be ordered yet.
+ * Number of full leader rotations to compute. All averages skip the first rotation as warm-up. The mean time
+ * to order a header also skips the last two rotations, whose headers may not have been ordered yet.
  */
 const ROTATIONS = 7;
 
@@ -18,8 +18,11 @@ const kthSmallest = (times: readonly number[], rank: number): number =>
 const mean = (times: readonly number[]): number => times.reduce((sum, time) => sum + time, 0) / times.length;
 
 /**
- * One round of the DAG, indexed by node: when the node proposes, when it receives each author's certificate,
- * and which certificates of the previous round its header references.
+ * One round of the DAG. For each node, it records:
+ *
+ * - when the node proposes its header
+ * - when the node receives each author's certificate
+ * - which certificates of the previous round the node's header references
  */
 interface Round {
   readonly proposedAt: readonly number[];
@@ -59,7 +62,8 @@ export function roundsOf(rule: Rule, delays: Delays, pace: number): Round[] {
     const next = arrivals.map((times, node) =>
       Math.max(proposedAt[node] + pace, first[node], waits ? times[leaderOf(round, nodes)] : 0),
     );
-    // Tusk references exactly the first quorum of certificates. Bullshark references all that have arrived.
+    // A Tusk header references only the first certificates to arrive, just enough for a quorum. A Bullshark
+    // header references all certificates that have arrived.
     const links = arrivals.map((times, node) => {
       const byArrival = times.map((_, author) => author).sort((a, b) => times[a] - times[b] || a - b);
       const count = rule === "tusk" ? quorum : times.filter((time) => time <= next[node]).length;
@@ -79,8 +83,8 @@ export function roundTime(rule: Rule, delays: Delays, pace: number): number {
 }
 
 /**
- * Returns the time at which the first node commits the leader, or null if the leader never gets f + 1
- * references.
+ * Returns the time at which the first node commits the header that `leader` proposed in `round`. Returns null
+ * if that header never gets f + 1 references.
  */
 function commitTime(rule: Rule, all: readonly Round[], round: number, leader: number): number | null {
   const { arrivals, links } = all[round + 1];

@@ -90,9 +90,11 @@ const RULES = ["hotstuff", "tendermint"] as const;
 
 /** Returns the mean number of failed views per successful view, with the crashed nodes placed at random. */
 function failedViewsPerSuccess(rule: (typeof RULES)[number], n: number, dead: number): number {
-  // Each Tendermint height starts at the next node and loses one round per consecutive crashed node.
+  // In Tendermint, the first proposer rotates by one node per block height. One round fails for each
+  // consecutive crashed node, starting from that proposer.
   if (rule === "tendermint") return dead / (n - dead + 1);
-  // HotStuff sends votes to the next leader, so a view succeeds only if both leaders are up.
+  // HotStuff sends votes to the next leader, so a view succeeds only if both its own leader and the next
+  // leader are up.
   return (n * (n - 1)) / ((n - dead) * (n - dead - 1)) - 1;
 }
 

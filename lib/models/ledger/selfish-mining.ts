@@ -53,7 +53,10 @@ export const selfishMining = defineModel({
     "profitableFrom = (1 - followers) / (3 - 2 * followers)",
   ],
   reads: ["proof-of-work"],
-  /** Honest nodes receive the attacker's block second, so only those that switch on a tie mine on it. */
+  /**
+   * Derives the model's inputs from a proof-of-work system. When two blocks tie, honest nodes receive the
+   * attacker's block second. They mine on it only if their tie-breaking rule makes them switch.
+   */
   fromSystem({ protocol, settings }) {
     if (protocol !== "proof-of-work")
       throw new DomainError(`selfishMining: protocol must be proof-of-work, got ${show(protocol)}`);

@@ -39,7 +39,8 @@ function meanDistance(n: number, branches: number): number {
   let sum = 0;
   for (let node = n - 1; node > 0; node--) {
     below[Math.floor((node - 1) / branches)] += below[node];
-    // The link to the parent is on the path of every pair with exactly one node in this subtree.
+    // The edge from this node to its parent lies on the path between two nodes if exactly one of them is in
+    // this node's subtree.
     sum += 2 * below[node] * (n - below[node]);
   }
   return sum / (n * n);

@@ -16,7 +16,8 @@ import { parseQuantity, type TimeInput } from "../../core/units.ts";
 /** Quality-of-service requirements for a failure detector, and the known properties of the network. */
 export interface DetectorWanted {
   /**
-   * Maximum time from a crash until it is suspected. With `clocks: "apart"`, this excludes the mean delay.
+   * Maximum time from a crash until the crashed node is suspected. If clocks are not synchronized (`clocks:
+   * "apart"`), this time excludes the mean heartbeat delay.
    */
   readonly detectionTime: TimeInput;
   /** Minimum mean time between false suspicions. */
@@ -28,8 +29,9 @@ export interface DetectorWanted {
   /** Distribution of the heartbeat delay, or only its mean and variance (in s²). */
   readonly delay: DistributionInput | { readonly mean: TimeInput; readonly variance: number };
   /**
-   * Whether clocks are synchronized. `together` (the default) configures NFD-S. `apart` configures NFD-E,
-   * which uses only the variance of the delay.
+   * Whether clocks are synchronized. `together` (the default) means that they are, and configures the NFD-S
+   * detector of Chen et al. `apart` means that they are not, and configures NFD-E, which uses only the
+   * variance of the delay.
    */
   readonly clocks?: "together" | "apart";
 }
@@ -42,7 +44,10 @@ export interface DetectorConfiguration {
 
 const WHERE = "configureDetector";
 const KEYS = ["detectionTime", "mistakeRecurrence", "mistakeDuration", "loss", "delay", "clocks"];
-/** Number of search steps between the intervals that fit k and k + 1 heartbeats into the detection time. */
+/**
+ * Resolution of the search for a heartbeat interval. For each integer k, the search takes this many steps
+ * between the intervals detectionTime/k and detectionTime/(k + 1).
+ */
 const STEPS = 64;
 /** The search gives up beyond this many heartbeats per detection time. */
 const MAX_HEARTBEATS = 10_000;
@@ -54,9 +59,12 @@ const time = (name: string, given: TimeInput): number =>
     meaning: name,
   });
 
-/** The quantities that differ among the procedures of §4, §5, and §6. */
+/** The quantities that differ among the three configuration procedures in §4, §5, and §6 of Chen et al. */
 interface Procedure {
-  /** The detection time, minus the mean delay in the procedure of §5. */
+  /**
+   * The required detection time. If only the mean and variance of the delay are known and clocks are
+   * synchronized (§5 of Chen et al.), the mean delay is subtracted.
+   */
   readonly span: number;
   /** Probability that a heartbeat arrives within `span`. */
   readonly inTime: number;
@@ -143,8 +151,9 @@ export function configureDetector(wanted: DetectorWanted): DetectorConfiguration
 }
 
 /**
- * Returns the longest interval that meets the requirements, or null if there is none. The mistake rate is not
- * monotonic in the interval, so this scans from long to short before bisecting.
+ * Returns the longest heartbeat interval that meets the requirements, or null if there is none. The rate of
+ * false suspicions is not monotonic in the interval, so this first scans from long intervals to short ones,
+ * and then bisects.
  */
 function findLongestInterval(
   longest: number,

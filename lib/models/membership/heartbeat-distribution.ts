@@ -2,9 +2,9 @@
  * Computes the quality of service of heartbeat failure detectors by integrating over the delay distribution.
  *
  * Heartbeats are sent every η seconds. Each is lost with probability p_L or arrives after an independent
- * delay D. The detectors fall into two classes. One suspects a node at freshness points that follow the
- * sender's schedule (Chen, Toueg, and Aguilera 2002, Theorem 5). The other suspects it a fixed time after the
- * latest heartbeat arrived.
+ * delay D. The detectors fall into two classes. The first class checks for a recent heartbeat at deadlines
+ * that follow the sender's schedule, called freshness points (Chen, Toueg, and Aguilera 2002, Theorem 5). The
+ * second class suspects a node a fixed time after its latest heartbeat arrived.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { integratePieces } from "../consensus/gauss-legendre.ts";
@@ -52,8 +52,8 @@ const missing = ({ loss, delay }: Heartbeats, age: number): number =>
   age < 0 ? 1 : loss + (1 - loss) * delay.survival(age);
 
 /**
- * Averages f over one heartbeat interval. The integral is split at the delay's quantiles, shifted by each of
- * `offsets`, because f may have kinks there.
+ * Averages f over one heartbeat interval. The function may have a kink at each quantile of the delay, shifted
+ * by any of `offsets`, so the integral is split at those points.
  */
 function meanOverInterval(
   beats: Heartbeats,
@@ -106,8 +106,8 @@ function sumFromNewest(term: (j: number) => number, left: (j: number) => number)
 }
 
 /**
- * Given a heartbeat sent `age` seconds ago, returns the probability that no heartbeat sent `first` or more
- * intervals after it has arrived.
+ * Consider a heartbeat sent `age` seconds ago, and number it 0. Returns the probability that no heartbeat
+ * numbered `first` or higher has arrived.
  */
 function noneArrived(beats: Heartbeats, age: number, first: number): number {
   let probability = 1;
@@ -117,8 +117,8 @@ function noneArrived(beats: Heartbeats, age: number, first: number): number {
 }
 
 /**
- * Statistics of the heartbeats that arrive in order. A detector ignores any heartbeat that a later one has
- * overtaken, also in its estimates.
+ * Statistics of the heartbeats that arrive in order. A detector discards any heartbeat that a later one has
+ * overtaken, so such heartbeats do not affect its estimates either.
  */
 export interface ArrivalStatistics {
   /** Mean and standard deviation of the time between arrivals. */
@@ -139,8 +139,8 @@ export function arrivalStatistics(beats: Heartbeats): ArrivalStatistics {
   if (1 - inOrder < NEGLIGIBLE_REORDERING)
     return { interval: mean, deviation: Math.sqrt(loss * mean ** 2 + 2 * delay.variance), delay: delay.mean };
   const edges = LEVELS.map((level) => delay.quantile(level)).filter(Number.isFinite);
-  // For interarrival times X, the mean time since the last arrival is E[X²]/(2·E[X]), which gives the
-  // variance.
+  // Let X be the time between arrivals. At a random instant, the mean time since the last arrival is
+  // E[X²]/(2·E[X]). Compute that mean, and derive the variance of X from it.
   const sinceLast = meanOverInterval(beats, [0], (since) => {
     let [newer, from, filled] = [1, 0, 0];
     return sumFromNewest(
@@ -166,8 +166,9 @@ export function arrivalStatistics(beats: Heartbeats): ArrivalStatistics {
 }
 
 /**
- * Returns the quality of a detector whose freshness point is `shift` seconds after the next heartbeat is
- * sent. This covers NFD-S, and NFD-E if `shift` includes the mean delay.
+ * Returns the quality of service of a detector that sets a deadline (freshness point) for each heartbeat,
+ * `shift` seconds after the heartbeat is sent. This covers NFD-S, and also NFD-E if `shift` includes the mean
+ * delay.
  */
 export function freshnessQuality(beats: Heartbeats, shift: number): DetectorQuality {
   const { interval, loss, delay } = beats;

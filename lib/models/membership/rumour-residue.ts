@@ -9,8 +9,9 @@ import { defineModel } from "../../formula/model.ts";
 type Feedback = "yes" | "no";
 
 /**
- * Returns the mean number of messages that an informed node sends. With feedback, messages to uninformed
- * nodes do not count toward k, which adds one on average.
+ * Returns the mean number of messages that an informed node sends before it stops gossiping. Without
+ * feedback, this is k. With feedback, messages to uninformed nodes never make the sender stop, so it sends
+ * one more on average.
  */
 const contacts = (k: number, feedback: Feedback): number => k + (feedback === "yes" ? 1 : 0);
 
@@ -30,7 +31,10 @@ function residueOf(k: number, feedback: Feedback): number {
   }
 }
 
-/** Derives the model's inputs from a push rumor-mongering system with coin removal. */
+/**
+ * Derives the model's inputs from a rumor-mongering system. The system must use push gossip, and its nodes
+ * must decide by a coin flip when to stop gossiping.
+ */
 function fromSystem({ protocol, settings }: SystemSpec): { interest: number; feedback: Feedback } {
   const where = "rumourResidue";
   if (protocol !== "rumour-mongering")

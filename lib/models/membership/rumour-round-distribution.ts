@@ -12,7 +12,8 @@
 export type RumourMode = "push" | "pull" | "push-pull";
 
 /**
- * Transitions are exact up to this many informed nodes, which keeps the mean within 0.1% of the exact chain.
+ * The Markov chain's transitions are computed exactly up to this many informed nodes, and approximated above
+ * it. The mean number of rounds is then within 0.1% of the exact value.
  */
 const MAX_EXACT = 256;
 const NEGLIGIBLE = 1e-15;

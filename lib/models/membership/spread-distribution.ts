@@ -38,8 +38,8 @@ function byChain(nodes: number, rounds: number): number {
 }
 
 /**
- * Returns the large-n limit, ∫ e^(−w) w/(w + y) dw: the logistic curve averaged over the early growth factor
- * w.
+ * Returns the mean fraction of informed nodes in the limit of large n, ∫ e^(−w) w/(w + y) dw. This is the
+ * logistic curve averaged over w, a random factor that reflects how fast the first few nodes were informed.
  */
 function byLimit(nodes: number, rounds: number): number {
   const y = (nodes - 1) * Math.exp(-rounds);

@@ -23,10 +23,16 @@ export interface AmdahlFit {
   readonly residualSquares: number;
 }
 
-/** The two regions to search, both with β = 0: α free, and α = 0 (linear scaling). */
+/**
+ * The two parameter regions to search. Both have β = 0, which reduces the universal scalability law to
+ * Amdahl's law. In the first, α can vary. In the second, α = 0 (linear scaling).
+ */
 const FREE: Face = { at: ([a]) => [a, 0], from: (a) => [a] };
 const LINE: Face = { at: () => [0, 0], from: () => [] };
-/** An improvement below this fraction of Σ wX² is rounding error. Ignoring it gives α = 0 for linear data. */
+/**
+ * If a nonzero α improves the fit by less than this fraction of Σ wX², the improvement is treated as rounding
+ * error. This ensures that linear data gives α = 0.
+ */
 const ROUNDING = 1e-20;
 
 /**

@@ -15,12 +15,12 @@ interface Station {
   readonly servers: number;
 }
 
-/** Limit on the work for one network, equal to a few seconds of CPU time. */
+/** Maximum number of additions for solving one network. This many take a few seconds of CPU time. */
 const MAX_ADDITIONS = 1e8;
 
 /**
- * Convolves the constants ln G(n) with one more station. The station's generating function is Σ_{j < m} (1 −
- * j/m) D^j/j! x^j divided by 1 − (D/m) x.
+ * Adds one station to the network by convolution. Takes and returns the logarithms of the normalizing
+ * constants G(n). The station's generating function is Σ_{j < m} (1 − j/m) D^j/j! x^j divided by 1 − (D/m) x.
  */
 function withStation(before: Float64Array, { demand, servers }: Station): Float64Array {
   const log = Math.log(demand);

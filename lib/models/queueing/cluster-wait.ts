@@ -4,18 +4,18 @@
  *
  * Operations arrive as a Poisson process, but the jobs of one operation are correlated. An earlier job keeps
  * delaying a later one until the server would have accumulated enough idle time to absorb it. The backlog is
- * modeled as regulated Brownian motion with the mean wait V (Abate and Whitt 1987, "Transient behavior of
- * regulated Brownian motion"). The fraction g of a job that still causes delay after a gap d then has a
- * closed form, with two limits:
+ * modeled as regulated Brownian motion whose mean is the mean wait, V (Abate and Whitt 1987, "Transient
+ * behavior of regulated Brownian motion"). Let g be the fraction of a job of length S that still delays a job
+ * arriving a time d later. It has a closed form, with two limits:
  *
  * - g = 1 for a batch (d = 0), and for any gap in heavy traffic, where only the cluster's total work matters.
  * - g = (1 − d/S)⁺ in light traffic, where only direct overlap matters.
  *
- * V follows from the Pollaczek–Khinchine formula for batches, with these pairwise terms added to the second
- * moment. V and g are found by fixed-point iteration.
+ * V follows from the Pollaczek–Khinchine formula for batches. Each pair of jobs in a cluster adds a term,
+ * weighted by g, to the second moment of the work. V and g are found by fixed-point iteration.
  *
- * Visits that cause one another are treated as independent. A request that waits long also delays its own
- * votes, which removes the correlation, as in networks with feedback (Jackson 1957).
+ * If one job causes another, the two are treated as independent. For example, a request that waits long also
+ * delays its own votes. This removes the correlation, as in networks with feedback (Jackson 1957).
  *
  * Between the two limits, this is an approximation. Tests show that it is within 5% of simulation up to ρ =
  * 0.9.
@@ -33,8 +33,8 @@ export interface ClusterJob {
   /** Arrival time, in seconds after the cluster's first job. */
   readonly time: number;
   /**
-   * Visit number. Jobs of the same visit arrive on a fixed schedule. A later visit is triggered by the
-   * completion of the previous one.
+   * The visit to the server that this job belongs to. Jobs with the same visit number arrive at fixed times
+   * relative to each other. The jobs of a later visit are triggered by the completion of the previous visit.
    */
   readonly visit: number;
   readonly mean: number;
@@ -48,8 +48,8 @@ export interface ClusterWaits {
   /** Additional mean wait of each job behind earlier jobs of its own cluster. */
   readonly own: readonly number[];
   /**
-   * Size-biased mean, E[S²]/E[S], of the work that arrives together. This is the typical job that an arrival
-   * waits for.
+   * Typical length of the job that an arrival waits behind. It is the size-biased mean E[S²]/E[S], where S is
+   * the amount of work that arrives together.
    */
   readonly typicalJob: number;
 }
@@ -81,8 +81,8 @@ export function residualFraction(gap: number, size: number, rho: number, wait: n
     const z = (part + drift) / spread;
     return normalCdf(w) + normalDensity(w) * (millsRatio(z) * (1 + scale * z) - scale);
   };
-  // For a small backlog, the integrand is nearly a step at ct. Split the integral there, or the quadrature
-  // points would miss the step.
+  // If the backlog is small, the integrand is nearly a step function, with the step at `drift`. Split the
+  // integral around the step, or the quadrature points would miss it.
   const [low, high] = [drift - STEP_HALF_WIDTH * spread, drift + STEP_HALF_WIDTH * spread];
   let share = 0;
   if (low <= 0 && high >= size) share = integral(left, 0, size);

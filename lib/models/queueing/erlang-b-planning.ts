@@ -50,7 +50,7 @@ const BLOCKING = {
 } as const;
 
 /**
- * Finds the highest load that c servers without a queue can be offered at a target blocking probability.
+ * Finds the highest offered load at which c servers without a queue meet a target blocking probability.
  *
  * @example
  * models.erlangBCapacity({ servers: 1, serviceTime: ms(10), blocking: 0.2 }).arrivalRate; // => 25

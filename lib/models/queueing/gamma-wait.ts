@@ -40,8 +40,8 @@ export function waitShape(mean: number, busy: number, typicalJob: number): numbe
 }
 
 /**
- * Returns the p-quantile of the wait, given its mean, the probability of waiting (`busy`), and the typical
- * job size S*.
+ * Returns the p-quantile of the wait. It takes the mean wait, the probability of waiting (`busy`), and the
+ * size of the typical job that an arrival waits for, E[S³]/E[S²].
  */
 export function waitQuantile(p: number, mean: number, busy: number, typicalJob: number): number {
   if (mean === 0 || p <= 1 - busy) return 0;

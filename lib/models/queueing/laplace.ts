@@ -12,13 +12,14 @@ import { type Distribution, type DistributionSpec, distributionFrom } from "../.
 /** Step size of the trapezoidal rule in y = ln t. */
 const STEP = 1 / 32;
 /**
- * Distance in ln t from the smaller of the median and the upper limit down to the lower limit of integration.
+ * Sets the lower limit of integration, on the scale of ln t. The limit lies this far below the median or the
+ * upper limit of integration, whichever is smaller.
  */
 const LOG_RANGE = 42;
 
 function bySurvival(of: Distribution, s: number): number {
   const start = Math.max(0, of.minimum);
-  // The integrand is zero beyond the maximum, and negligible beyond t = 45/s.
+  // The integrand is zero beyond the distribution's maximum value, and negligible beyond t = 45/s.
   const last = Math.log(Math.min(of.maximum - start, 45 / s));
   const first = Math.min(last, Math.log(of.quantile(0.5) - start)) - LOG_RANGE;
   let sum = 0;

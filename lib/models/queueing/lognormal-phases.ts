@@ -8,11 +8,14 @@
  */
 import type { Phases } from "./mg1-wait.ts";
 
-/** Ratio of the total variance of the logarithm to that of one Erlang component. */
+/**
+ * Ratio of two variances on the log scale: that of the whole lognormal distribution to that of one Erlang
+ * component of the mixture.
+ */
 const VARIANCE_RATIO = 16;
 /**
- * The components' centers span this many standard deviations on each side, spaced at most one component's
- * width apart.
+ * On the log scale, the centers of the mixture's components extend this many standard deviations to each side
+ * of the mean. Adjacent centers are at most one component's width apart.
  */
 const HALF_RANGE = 6;
 

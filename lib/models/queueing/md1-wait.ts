@@ -32,8 +32,8 @@ function poissonTail(mean: number, k: number): number {
 }
 
 /**
- * Returns the probabilities that a departure leaves 0 … `MAX_LENGTH` requests behind, from the level-crossing
- * equations.
+ * Returns the distribution of the number of requests that a departing request leaves behind, from 0 to
+ * `MAX_LENGTH`. It is computed from the level-crossing equations.
  */
 function lengthAtDeparture(rho: number): Float64Array {
   const more = new Float64Array(MAX_LENGTH + 1);
@@ -50,8 +50,8 @@ function lengthAtDeparture(rho: number): Float64Array {
 }
 
 /**
- * Returns P(more than k requests are waiting) for k = 0, 1, …. The sum starts from the geometric tail, whose
- * ratio is e^(−ζ).
+ * Returns P(more than k requests are waiting) for k = 0, 1, …. The probabilities are summed from the longest
+ * queue down. Beyond `MAX_LENGTH`, they are taken to fall geometrically, with ratio e^(−decay).
  */
 function queueLengthTail(rho: number, decay: number): Float64Array {
   const left = lengthAtDeparture(rho);

@@ -72,8 +72,9 @@ const formula = defineModel({
     "waitingDeviation = sqrt(waitingVariance)",
     "responseDeviation = sqrt(waitingVariance + serviceScv * serviceTime^2)",
   ],
-  // Cauchy–Schwarz requires E[S]·E[S³] ≥ E[S²]². The gamma default always satisfies this, so only an explicit
-  // ratio is checked.
+  // By the Cauchy–Schwarz inequality, the moments must satisfy E[S]·E[S³] ≥ E[S²]². The default third moment,
+  // that of a gamma distribution, always does. The check therefore applies only if `thirdMomentRatio` is
+  // given.
   requires: ["thirdMomentRatio >= (1 + serviceScv)^2 * (thirdMomentRatio > 0 ? 1 - 1e-12 : 0)"],
   stable: ["utilisation < 1"],
 });

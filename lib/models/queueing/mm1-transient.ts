@@ -27,12 +27,16 @@ function poissonWeights(mean: number): { readonly first: number; readonly weight
     mean === 0 ? 1 : Math.exp((mode + first) * Math.log(mean) - mean - logGamma(mode + first + 1));
   for (let i = mode + 1; i < weights.length; i++) weights[i] = (weights[i - 1] * mean) / (first + i);
   for (let i = mode; i > 0; i--) weights[i - 1] = (weights[i] * (first + i)) / mean;
-  // Normalize, to cancel the rounding error in the mode's weight, which all weights share.
+  // All weights are derived from the weight of the most likely count, so they share its rounding error.
+  // Normalizing cancels that error.
   const total = weights.reduce((a, b) => a + b, 0);
   return { first, weights: weights.map((weight) => weight / total) };
 }
 
-/** Returns the mean over the states low … high, renormalized to correct for rounding drift. */
+/**
+ * Returns the mean number of requests in the system, summing over the states `low` to `high`. The
+ * probabilities are renormalized to correct for accumulated rounding error.
+ */
 function meanOf(probabilities: Float64Array, low: number, high: number): number {
   let sum = 0;
   let mass = 0;
@@ -66,7 +70,8 @@ export function mm1MeanAt(rho: number, services: number, start: number): number 
   let mean = 0;
   for (let k = 0; k < steps; k++) {
     if (k >= first) mean += weights[k - first] * meanOf(probabilities, low, high);
-    // A departure event leaves an empty system empty.
+    // Uniformization generates departure events even when the system is empty. Such an event leaves the state
+    // at 0.
     next[0] =
       low === 0 ? down * (probabilities[0] + probabilities[1]) : low === 1 ? down * probabilities[1] : 0;
     for (let i = Math.max(1, low - 1); i <= high + 1; i++)

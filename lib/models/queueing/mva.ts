@@ -22,7 +22,10 @@ export interface ClosedSolution {
   readonly inQueue: readonly number[];
 }
 
-/** Limit on the size of an exact solution: the customers per class, and populations × stations. */
+/**
+ * Size limit for exact mean value analysis. It applies to the number of customers in each class, and to the
+ * number of population vectors times the number of stations.
+ */
 export const MAX_STEPS = 2_000_000;
 
 /**
@@ -48,8 +51,8 @@ export function exactMva(demands: readonly number[], thinkTime: number, customer
 }
 
 /**
- * Returns the number of population vectors up to `customers`, and each class's stride in the flat array that
- * stores them.
+ * A population vector gives a number of customers for each class, from 0 up to its entry in `customers`.
+ * Returns the number of such vectors, and each class's stride in the flat array that they index.
  */
 function strides(customers: readonly number[]): {
   readonly count: number;

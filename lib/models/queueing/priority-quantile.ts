@@ -1,10 +1,12 @@
 /**
  * Response-time percentiles of M/G/1 priority queues, by numerical inversion of their Laplace transforms.
  *
- * Higher-priority work stretches time for a class. In the transform, s becomes σ(s) = s + Σ λ(1 − S*(σ(s))),
- * summed over the higher classes and solved by iteration. Only two moments of each service time are given. As
- * in the simulation, it is taken as exponential if scv = 1, (nearly) constant if scv = 0, and lognormal
- * otherwise.
+ * A class is delayed by all the higher-priority work that arrives in the meantime. In the transform, s
+ * therefore becomes σ(s) = s + Σ λ(1 − S*(σ(s))), where the sum is over the higher classes. This equation is
+ * solved by iteration.
+ *
+ * Only two moments of each service time are given. As in the simulation, the service time is taken as
+ * exponential if scv = 1, (nearly) constant if scv = 0, and lognormal otherwise.
  *
  * Source: Kleinrock, Queueing Systems II (1976), §3.6 and §3.7; Takács, "Priority queues" (Operations
  * Research 12, 1964).

@@ -36,8 +36,8 @@ export const PROBABILITY = {
 } as const satisfies NumberInput;
 
 /**
- * A quantile level that is off by default, for models whose quantiles are far slower to compute than their
- * means.
+ * An input for the quantile level whose default, 0, skips the quantile. It is meant for models whose
+ * quantiles are far slower to compute than their means.
  */
 export const OPTIONAL_PROBABILITY = {
   ...PROBABILITY,

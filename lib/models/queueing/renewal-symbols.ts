@@ -2,10 +2,12 @@
 import { QUANTILE_OUTPUTS, QUEUE_OUTPUTS } from "./queue-symbols.ts";
 
 /**
- * Returns τ = 1 − σ, the positive root of 1 − A*(μτ) = τ. `complement` computes 1 − A*(s).
+ * Returns τ = 1 − σ, the probability that an arrival finds the server idle. It is the positive root of 1 −
+ * A*(μτ) = τ, where A* is the Laplace transform of the interarrival time. `complement` computes 1 − A*(s).
  *
- * The left side is concave, so it exceeds τ exactly below the root. Halving until the root is bracketed keeps
- * a small τ accurate. At ρ = 1 − ε, the relative error is about the machine precision divided by ε.
+ * The left side is concave, so it exceeds τ if and only if τ is below the root. The search halves τ until the
+ * root is bracketed, which keeps a small root accurate. At ρ = 1 − ε, the relative error is about the machine
+ * precision divided by ε.
  */
 export function idleRoot(complement: (s: number) => number, serviceTime: number): number {
   const above = (tau: number): boolean => complement(tau / serviceTime) > tau;

@@ -49,7 +49,8 @@ export function closedQuantile(clients: number, think: number, p: number): numbe
   if (p === 0) return 0;
   const others = clients - 1;
   if (think === 0 || others === 0) return erlangMixtureQuantile([others], [1], p);
-  // Start at the mode, where the ratio of consecutive weights is 1: others − k = think.
+  // Start at the most likely number k of requests found at the server. There, the ratio of consecutive
+  // weights is 1, which means that others − k = think.
   const top = Math.max(0, Math.min(others, Math.ceil(others - think)));
   const weights = new Map([[top, 1]]);
   for (let k = top, weight = 1; k < others && weight > NEGLIGIBLE; k++) {

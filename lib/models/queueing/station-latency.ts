@@ -56,7 +56,7 @@ export const stationLatency = defineModel({
   stable: ["utilisation < 1"],
   reads: ["station"],
   fromSystem({ protocol, settings, network, cpu }, { arrivals }) {
-    // Without a service time, the CPU's time to receive a request takes its place.
+    // If the `serviceTime` setting is 0, use the CPU time to receive a request as the service time.
     const usesCpu = settings.serviceTime === 0;
     const [receive, reply] = [cpu.request ?? cpu.receive, cpu.reply ?? cpu.send].map(distributionFrom);
     const cpuTime = reply.mean + cpu.perByte + (usesCpu ? 0 : receive.mean);

@@ -81,7 +81,10 @@ export function readPoints(where: string, points: readonly UslPoint[]): UslData 
   return { n, x: column("throughput", { above: 0 }), w: column("weight", { above: 0 }) };
 }
 
-/** The faces to search when α, β, or the peak is fixed at a given value. */
+/**
+ * The parts of the (α, β) plane to search when one quantity is held at a given value. That quantity is α, β,
+ * or the number of nodes at which throughput peaks.
+ */
 const FIXED: Readonly<Record<"contention" | "coherency" | "peakNodes", (value: number) => readonly Face[]>> =
   {
     contention: (a) => [
@@ -110,8 +113,8 @@ function crossing(excess: (value: number) => number, inside: number, outside: nu
 }
 
 /**
- * Returns the interval around `best` on which `excess` is ≤ 0. It ends at `bound` at the lowest. `unit` is
- * the first step of the upward search.
+ * Returns the interval around `best` on which `excess` is ≤ 0. The interval does not extend below `bound`.
+ * `unit` is the first step size in the search for its upper end.
  */
 function profile(excess: (value: number) => number, best: number, bound: number, unit: number): UslInterval {
   const low = excess(bound) <= 0 ? bound : crossing(excess, best, bound);
@@ -174,7 +177,8 @@ export function fitUsl(points: readonly UslPoint[], level = 0.95): UslFit {
 }
 
 /**
- * Returns the confidence interval of the peak. It has no upper bound if the data are consistent with β = 0.
+ * Returns the confidence interval for the number of nodes at which throughput peaks. It has no upper bound if
+ * the data are consistent with β = 0.
  */
 function peakInterval(
   peak: number | null,
@@ -185,7 +189,8 @@ function peakInterval(
     const found = profile(excess, peak, 1, peak / 10);
     return coherency.low === 0 ? { low: found.low, high: null } : found;
   }
-  // The best fit has no peak. Find a large peak that the data allow, then bisect for the smallest such peak.
+  // The best-fitting curve has no peak. Find a large node count at which a peak would still be consistent
+  // with the data, and then bisect for the smallest such count.
   let far = 10;
   while (far < 1e12 && excess(far) > 0) far *= 2;
   return { low: excess(1) <= 0 ? 1 : crossing(excess, far, 1), high: null };

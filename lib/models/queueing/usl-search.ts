@@ -66,7 +66,7 @@ function gaussNewton(
   const dot = (p: readonly number[], q: readonly number[]): number =>
     p.reduce((sum, v, i) => sum + v * q[i], 0);
   const gram = jacobian.map((p, j) => jacobian.map((q, k) => dot(p, q) * (j === k ? 1 + damping : 1)));
-  // Scale the columns, because α and β differ by orders of magnitude.
+  // Scale the columns of the Jacobian, because α and β differ by orders of magnitude.
   const size = gram.map((row, j) => Math.sqrt(row[j]) || 1);
   const scaled = gram.map((row, j) => row.map((v, k) => v / (size[j] * size[k])));
   return (
@@ -77,7 +77,7 @@ function gaussNewton(
   );
 }
 
-/** Minimizes the sum of squares on one face, starting from `guess`. */
+/** Minimizes the sum of squares over `face`, a subset of the (α, β) plane, starting from `guess`. */
 function descend(data: UslData, face: Face, guess: readonly [number, number], single?: number): Candidate {
   const fitAt = (u: readonly number[]): Candidate => evaluateFit(data, ...face.at(u), single);
   const residuals = ({ a, b, single: best }: Candidate): number[] =>
@@ -108,8 +108,8 @@ function descend(data: UslData, face: Face, guess: readonly [number, number], si
 }
 
 /**
- * Returns the best fit with α, β ≥ 0 over the given faces. They must include a feasible single point, such as
- * the corner, so that a result always exists.
+ * Returns the best fit with α, β ≥ 0 over the given subsets (faces) of the (α, β) plane. One of them must be
+ * a single feasible point, such as α = β = 0, so that a result always exists.
  */
 export function bestFit(
   data: UslData,

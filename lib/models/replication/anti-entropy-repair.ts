@@ -16,8 +16,9 @@ const MAX_REPLICAS = 6;
 const IGNORED_TAIL = 1e-9;
 
 /**
- * Returns the state after replica `turn` syncs with `other`. The low bits mark the replicas that have the
- * first side's updates, and the high bits those that have the second side's.
+ * Returns the state after replica `turn` syncs with `other`. The state is a bitmask. Its low bits mark the
+ * replicas that have the updates from one side of the partition, and its high bits mark those that have the
+ * updates from the other side.
  */
 function afterTurn(state: number, turn: number, other: number, replicas: number, pushPull: boolean): number {
   const both = (1 << turn) | (1 << (turn + replicas));
@@ -27,7 +28,10 @@ function afterTurn(state: number, turn: number, other: number, replicas: number,
   return state | pushed | pulled;
 }
 
-/** Returns the mean intervals until convergence. `side` is a bitmask of the first side's sync positions. */
+/**
+ * Returns the mean number of sync intervals until the replicas converge. Replicas are numbered in the order
+ * in which they sync, and the bitmask `side` marks those on one side of the partition.
+ */
 function intervalsOf(side: number, replicas: number, pushPull: boolean): number {
   const all = (1 << (2 * replicas)) - 1;
   const others = ((1 << replicas) - 1) & ~side;

@@ -19,8 +19,8 @@ const forwardTo = (at: number, to: number, carried: Carried, does: readonly Acti
   at === to ? does : [{ send: carried, to, does }];
 
 /**
- * Returns an update's actions from `member` to the end of the chain. The tail replies before it sends the
- * ack.
+ * Returns the flow actions that pass an update from `member` to the end of the chain. The tail replies to the
+ * client before it sends the ack back up the chain.
  */
 function updateAt(chain: readonly number[], member: number): readonly Action[] {
   const write: Action = { persist: OPERATION };

@@ -1,4 +1,4 @@
-/** Maximum throughput of a replication chain, which its busiest server limits. */
+/** Maximum throughput of a replication chain. The limit is set by the chain's busiest server. */
 import { DomainError, show } from "../../core/errors.ts";
 import { allFeaturesBut } from "../../core/features.ts";
 import { defineModel } from "../../formula/model.ts";

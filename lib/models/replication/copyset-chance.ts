@@ -16,10 +16,10 @@ export function binomial(n: number, k: number): number {
 }
 
 /**
- * Counts the replica sets on a ring in which all other members lie within `width` nodes after one member.
+ * Counts the replica sets on a ring that consist of one node plus others chosen from the next `width` nodes.
  *
- * These are the sets that have a large enough gap between two adjacent members. With wide windows, a set can
- * have several such gaps, so the count uses inclusion–exclusion.
+ * These are the sets that have a large enough gap between two adjacent members. If `width` is large, a set
+ * can have several such gaps, so the count uses inclusion–exclusion.
  */
 export function windowSets(nodes: number, replicas: number, width: number): number {
   let sum = 0;
@@ -31,12 +31,16 @@ export function windowSets(nodes: number, replicas: number, width: number): numb
   return (nodes / replicas) * sum;
 }
 
-/** Number of factors computed exactly. An integral approximates the rest. */
+/**
+ * Number of factors that `logDrawnNone` computes exactly in its product of probabilities. An integral
+ * approximates the rest.
+ */
 const MAX_FACTORS = 64;
 
 /**
- * Returns the log probability that c distinct sets, drawn from all M, include none of the m `lost` sets. That
- * probability is C(M − m, c)/C(M, c).
+ * Returns the log probability that no data is lost if the copysets are drawn at random. There are M possible
+ * replica sets (`all`), of which m consist only of failed nodes (`lost`), and c distinct ones are drawn
+ * (`sets`). The probability is C(M − m, c)/C(M, c).
  */
 function logDrawnNone(all: number, lost: number, sets: number): number {
   if (lost === 0) return 0;
@@ -49,10 +53,16 @@ function logDrawnNone(all: number, lost: number, sets: number): number {
   return sum + integratePieces(factor, MAX_FACTORS - 0.5, lost - 0.5, cuts, 16);
 }
 
-/** Above this many expected losses, a loss is almost certain and the alternating sum loses its precision. */
+/**
+ * If the expected number of lost copysets exceeds this value, data loss is almost certain and the alternating
+ * inclusion–exclusion sum loses its precision.
+ */
 const MAX_EXPECTED_LOSSES = 12;
 
-/** Returns the log probability that none of an integer number of disjoint sets is lost. */
+/**
+ * Returns the log probability that no copyset has all of its nodes down, if the copysets are disjoint. `sets`
+ * must be an integer.
+ */
 function logDisjointNone(down: number, nodes: number, replicas: number, sets: number): number {
   if (sets === 0 || down < replicas) return 0;
   if (down > nodes - sets) return -Infinity;
@@ -71,14 +81,20 @@ function logDisjointNone(down: number, nodes: number, replicas: number, sets: nu
   return Math.log1p(Math.max(-1, none));
 }
 
-/** Returns the log probability of no loss for any integer number of sets. */
+/**
+ * Returns the log probability that no copyset has all of its nodes down. The copysets need not be disjoint,
+ * but `sets` must be an integer.
+ */
 function logNone(down: number, nodes: number, replicas: number, sets: number): number {
   const perPermutation = Math.floor(nodes / replicas);
   if (sets <= perPermutation) return logDisjointNone(down, nodes, replicas, sets);
   const [all, lost] = [binomial(nodes, replicas), binomial(down, replicas)];
   const drawn = logDrawnNone(all, lost, sets);
   if (drawn === -Infinity) return drawn;
-  /** Corrects for the sets of one permutation being disjoint rather than drawn at random. */
+  /**
+   * Returns a correction to the log probability of no loss. It is needed because the copysets cut from one
+   * permutation of the nodes are disjoint, unlike sets drawn at random.
+   */
   const correction = (count: number): number =>
     logDisjointNone(down, nodes, replicas, count) - logDrawnNone(all, lost, count);
   return (

@@ -11,7 +11,10 @@ import type { Distribution } from "../../core/distributions.ts";
 export interface Answers {
   readonly weights: Float64Array;
   readonly values: Float64Array;
-  /** For each reply time, the index into `firsts` of the time at which the request arrived. */
+  /**
+   * For each possible reply time, the time at which the request reached the replica, given as an index into
+   * `firsts`.
+   */
   readonly first: Uint16Array;
   readonly firsts: Float64Array;
   /** For each reply time, the probability that a reply comes later. */
@@ -44,13 +47,19 @@ export class FirstReplies {
   private readonly answers: Answers;
   private readonly answer: Distribution;
   private readonly needed: number;
-  /** Cumulative weights of the R-th reply over request times. The next field splits each by reply time. */
+  /**
+   * Cumulative distribution, not normalized, of the time at which the request reached the replica that
+   * replies R-th. For each such time, the next field holds the cumulative distribution of the reply time.
+   */
   private readonly byRequestTime: readonly number[];
   private readonly byReplyTime: readonly {
     readonly at: readonly number[];
     readonly chances: readonly number[];
   }[];
-  /** Probability of each request time. `before` is scratch space for a conditional cumulative sum. */
+  /**
+   * Probability of each time at which a request can reach a replica. The field `before` is scratch space for
+   * the cumulative sums of these probabilities, given that the reply is among the first R.
+   */
   private readonly weights: Float64Array;
   private readonly before: Float64Array;
 
@@ -75,8 +84,9 @@ export class FirstReplies {
   }
 
   /**
-   * Maps uniform variates to the request arrival times at the first R replicas to reply, starting with the
-   * R-th. The mapping is smooth, which suits quasi-Monte Carlo.
+   * Samples the times at which a read request reached the first R replicas to reply. The time for the R-th
+   * replica comes first in the result. The result is a smooth function of the uniform variates `by`, which
+   * suits quasi-Monte Carlo integration.
    */
   requestArrivals(by: readonly number[]): readonly number[] {
     const { firsts, values } = this.answers;
@@ -87,7 +97,8 @@ export class FirstReplies {
     const { before, weights, answer } = this;
     let sum = 0;
     for (let i = 0; i < firsts.length; i++) {
-      // A request that arrives after the R-th reply cannot be among the first R.
+      // If the request reaches a replica after the R-th reply has arrived, that replica cannot be among the
+      // first R to reply.
       if (firsts[i] < end) sum += weights[i] * (1 - answer.survival(end - firsts[i]));
       before[i] = sum;
     }

@@ -89,7 +89,8 @@ export function lossWithin({ failures, repairs }: LossChain, time: number): numb
     }
     return row;
   });
-  // Reaching data loss takes one jump per earlier state. Terms more than 20 beyond that are below machine
+  // Sum the uniformization series, whose i-th term covers i transitions. Reaching data loss takes at least
+  // one transition per earlier state. Terms with over 20 transitions more than that are below machine
   // precision.
   let term: Float64Array[] = Array.from({ length: states }, (_, i) =>
     new Float64Array(states).fill(1, i, i + 1),

@@ -96,8 +96,9 @@ const smallest = (masks: readonly number[]): number => Math.min(...masks.map(set
 /**
  * Returns a lower bound on the load of any strategy. It is the larger of two bounds:
  *
- * - Every write intersects each read quorum, so that quorum's nodes share all writes, and vice versa.
- * - The total work across all nodes is at least that of the smallest quorums.
+ * - Every write quorum intersects every read quorum, so the nodes of any one read quorum together take part
+ *   in all writes. The same holds with reads and writes swapped.
+ * - The total work across all nodes is at least what it would be if every operation used a smallest quorum.
  */
 function boundOf({ system, mix, readTimes, writeTimes }: Solved): number {
   const { nodes, reads, writes } = system;

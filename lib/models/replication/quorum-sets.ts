@@ -120,8 +120,8 @@ function votesReach(votes: readonly number[], threshold: number): number[] {
 }
 
 /**
- * Returns the quorums of the subtree at `node`: the node plus a quorum of one child, or quorums of both
- * children.
+ * Returns the quorums of the subtree rooted at `node`. Each is either `node` plus a quorum of one child's
+ * subtree, or the union of a quorum from each child's subtree.
  */
 function treeSets(node: number, nodes: number): number[] {
   const children = [2 * node + 1, 2 * node + 2].filter((child) => child < nodes);

@@ -31,9 +31,9 @@ const bit = (mask: number, node: number): number => (mask >> node) & 1;
 
 /**
  * Solves for the optimal strategy. Without `limit`, it minimizes the busiest node's load, averaged over the
- * mixes. With `limit`, it minimizes delay while keeping that load within the limit.
+ * read/write mixes. With `limit`, it minimizes the mean delay while keeping that load within the limit.
  *
- * @param delays the cost of each read quorum and each write quorum
+ * @param delays the delay of each read quorum and each write quorum
  */
 function optimize(
   { system, mix, readTimes, writeTimes }: QuorumProblem,
@@ -41,9 +41,9 @@ function optimize(
   limit?: number,
 ): { readonly value: number; readonly shares: QuorumShares } {
   const { nodes, reads, writes } = system;
-  // There is one constraint per node and mix: the node's load is at most that mix's maximum. Three more
-  // follow: the read probabilities sum to at least 1, so do the write probabilities, and the mean load is
-  // within the limit.
+  // For each node and each read/write mix, one constraint says that the node's load is at most the maximum
+  // load for that mix. Three more constraints follow. The probabilities of the read quorums must sum to at
+  // least 1, and so must those of the write quorums. The mean load must be within the limit.
   const rowsOf = (mask: number, times: readonly number[], partOf: (share: number) => number): number[] =>
     mix.flatMap(([share]) => times.map((time, node) => -partOf(share) * time * bit(mask, node)));
   const columns = [
@@ -55,11 +55,13 @@ function optimize(
     costs.push(limit === undefined ? weight : 0);
     columns.push([...mix.flatMap((_, j) => new Array<number>(nodes).fill(i === j ? 1 : 0)), 0, 0, -weight]);
   }
-  // Without a limit, make the last constraint slack. The load never exceeds one operation's service time.
+  // If no load limit is given, use a limit that is always met. The load per operation can never exceed the
+  // longest service time.
   const most = Math.max(...readTimes, ...writeTimes);
   const needs = [...new Array<number>(nodes * mix.length).fill(0), 1, 1, -(limit ?? 2 * most)];
   const { value, amounts } = minimise(costs, columns, needs);
-  // Normalize, because the probabilities can sum to more than 1 if the excess costs nothing.
+  // Normalize the quorum probabilities. The constraints only require them to sum to at least 1, so the solver
+  // may return a larger sum if that does not worsen the objective.
   const sharesOf = (from: number, to: number): Float64Array => {
     const sum = amounts.slice(from, to).reduce((a, b) => a + b, 0);
     return amounts.slice(from, to).map((amount) => amount / sum);

@@ -25,7 +25,10 @@ import type { FirstReplies } from "./first-answers.ts";
 const READS = 512;
 /** Quadrature nodes between consecutive request arrivals. */
 const NODES = 8;
-/** Grid points grow by `RATIO`, and extend to `TAIL` times the last quantile to cover heavy tails. */
+/**
+ * Each point of the integration grid is `RATIO` times the previous one. To cover heavy tails, the grid
+ * extends to `TAIL` times the highest delay quantile.
+ */
 const RATIO = 1.1;
 const TAIL = 1e4;
 /** Integration stops once the remaining probability is below e^−40. */
@@ -35,10 +38,14 @@ const CUTOFF_EXPONENT = 40;
 export interface ReadsAndWrites {
   /** Time for a write to reach a replica. */
   readonly send: Distribution;
-  /** Ascending times across which the probability that a write has completed changes. */
+  /**
+   * Times since the start of a write, in ascending order. They cover the range in which the probability that
+   * the write has completed is changing.
+   */
   readonly moments: readonly number[];
   /**
-   * Returns the probability that a write has completed by `time` without the R replicas that serve the read.
+   * Returns the probability that a write has completed by `time` using only acknowledgments from replicas
+   * other than the R that serve the read.
    */
   hadEnded(time: number): number;
   readonly reads: FirstReplies;
@@ -57,8 +64,8 @@ function quasiRandomPoints(dimensions: number, count: number): readonly (readonl
 }
 
 /**
- * Returns the grid for the integral over s. It follows the delay distributions, and starts closer to 0 at
- * higher write rates.
+ * Returns the grid for integrating over s, the time by which a write started before the read. The grid points
+ * are derived from the delay distributions. At higher write rates, the grid starts closer to 0.
  */
 function cutsOf({ send, moments }: ReadsAndWrites, rate: number): readonly number[] {
   const last = Math.max(moments[moments.length - 1], send.mean);
@@ -96,7 +103,8 @@ export function staleShareOf(store: ReadsAndWrites, rate: number): number {
       if (before > CUTOFF_EXPONENT) break;
       const missed = missedBy(middle);
       if (missed === 0) break;
-      // Probability that a write in this cell is either seen or missed.
+      // Probability that a write that started in this grid interval affects the outcome. Either the read sees
+      // the write, or the write had completed and the read misses it.
       const counts = 1 - missed * (1 - ended);
       if (counts === 0) continue;
       const here = rate * counts * width;

@@ -15,8 +15,9 @@ import { FirstReplies } from "./first-answers.ts";
 import { staleShareOf } from "./stale-share.ts";
 
 /**
- * A distribution is discretized into `LOWER` points for its lower half, then `UPPER` points for each of
- * `HALVES` successively halved upper ranges. Staleness depends heavily on the tail.
+ * Resolution for discretizing a distribution. The lower half of its probability gets `LOWER` points. The next
+ * quarter, the next eighth, and so on get `UPPER` points each, for `HALVES` such ranges. The tail needs this
+ * detail because staleness depends heavily on it.
  */
 const LOWER = 60;
 const UPPER = 10;
@@ -49,12 +50,18 @@ function atomsOf(law: Distribution): Atoms {
   return { values: Float64Array.from(values), weights: Float64Array.from(weights) };
 }
 
-/** The sum of two independent delays, in ascending order, along with the first delay of each sum. */
+/**
+ * The distribution of the sum of two independent delays, with values in ascending order. For each value, it
+ * also records the first of the two delays.
+ */
 interface Sums extends Atoms {
   /** For each sum, the index into `firsts` of its first delay. */
   readonly first: Uint16Array;
   readonly firsts: Float64Array;
-  /** P(sum > value), counting half of the atom's own weight. */
+  /**
+   * For each value, the probability that the sum exceeds it, plus half the probability that the sum equals
+   * it.
+   */
   readonly above: Float64Array;
 }
 
@@ -112,9 +119,15 @@ export class StalenessLaw {
   private readonly reads: Sums;
   /** For each time of the r-th reply, the probability that the other n − r replies come later. */
   private readonly slower: Float64Array;
-  /** For each request delay, the probability that a given replica has that delay and replies first. */
+  /**
+   * For each possible delay of the read request, the joint probability that the request to a given replica
+   * has that delay and that this replica replies first.
+   */
   private readonly single: Float64Array;
-  /** Equally likely completion times of a write, each with the probability that an ack arrives later. */
+  /**
+   * Equally likely times at which a write completes. For each, `later` is the probability that a given
+   * replica's ack arrives after that time.
+   */
   private readonly ends: readonly { readonly time: number; readonly later: number }[];
 
   constructor(n: number, r: number, w: number, { send, acknowledge, ask, answer }: MessageDelays) {
@@ -159,8 +172,8 @@ export class StalenessLaw {
   }
 
   /**
-   * Returns the probability that r given replicas reply first, with a given one of them last, and all are
-   * stale.
+   * Returns the probability that a given set of r replicas are the first to reply and are all stale, and that
+   * a given member of the set is the last of them to reply.
    */
   private allMissing(missing: Float64Array): number {
     const { r, slower } = this;

@@ -14,12 +14,15 @@
 import { incompleteBeta } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
-/** Sums over k take steps of about k divided by this value, and at least 1. */
+/**
+ * Controls the subsampling of long sums. At index k, the step to the next evaluated term is about
+ * k/RESOLUTION, but at least 1.
+ */
 const RESOLUTION = 100;
 
 /**
- * Sums `of(k, x)` over the lengths k < n/c of a run of full nodes, where x is the fraction of the ring that
- * fills k nodes.
+ * Sums `of(k, x)` over every possible number k of consecutive full nodes, which is k < nodes/factor. The
+ * argument x is the fraction of the ring whose keys would exactly fill k nodes.
  */
 function sumOverRuns(nodes: number, factor: number, of: (k: number, x: number) => number): number {
   const longest = nodes / factor;

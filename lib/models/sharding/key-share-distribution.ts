@@ -64,8 +64,8 @@ function product(a: readonly number[], b: readonly number[]): number[] {
 function largestOfFew(n: number, k: number, keys: number): number {
   /** Returns the probability that the counts sum to `keys` and none exceeds x. */
   const probabilityAtMost = (x: number): number => {
-    // Independent negative binomial counts, conditioned on their sum, have the ring's exact joint
-    // distribution.
+    // Model the nodes' key counts as independent negative binomial variables. Conditioned on their sum, they
+    // have exactly the same joint distribution as the key counts on the ring.
     const mean = keys / n;
     let power = [(k / (k + mean)) ** k];
     for (let j = 1; j <= keys; j++) power.push((power[j - 1] * (k + j - 1) * mean) / (j * (k + mean)));
@@ -109,8 +109,8 @@ const MANY_KEYS = 2000;
 export function loadQuantile(n: number, k: number, c: number, p: number): number {
   if (n === 1) return 1;
   if (c > 0 && c < MANY_KEYS) return quantileOfKeys(n, k, Math.max(1, Math.round(n * c)), p);
-  // Use a beta distribution with the same variance. Sampling noise in the keys acts like having fewer virtual
-  // nodes.
+  // Approximate the load by a beta distribution with the same variance. A finite number of keys adds
+  // variance, which has the same effect as using fewer virtual nodes.
   const shape = c === 0 ? k : ((k * n + 1) / (1 + k / c) - 1) / n;
   let [low, high] = [0, 1];
   for (let i = 0; i < 200 && high - low > 1e-16 * high; i++) {
@@ -122,12 +122,12 @@ export function loadQuantile(n: number, k: number, c: number, p: number): number
 }
 
 /**
- * Returns the relative load quantile for a given total number of keys, by summing the beta-binomial
- * distribution outward from its mean.
+ * Returns the p-quantile of one node's load, relative to the mean load, for a given total number of keys.
+ * Sums the beta-binomial distribution outward from its mean.
  */
 function quantileOfKeys(n: number, k: number, keys: number, p: number): number {
   const others = k * (n - 1);
-  /** P(x + 1)/P(x). */
+  /** Returns P(x + 1)/P(x), where P(x) is the probability that a node has x keys. */
   const ratio = (x: number): number => ((keys - x) * (k + x)) / ((x + 1) * (others + keys - x - 1));
   const middle = Math.floor(keys / n);
   const weights = new Map([[middle, 1]]);

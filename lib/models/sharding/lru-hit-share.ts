@@ -13,8 +13,9 @@ import { harmonicNumber } from "../../core/harmonic.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Returns the expected number of distinct keys accessed within `time` operations, its derivative with respect
- * to `time`, and the fraction of operations that go to those keys.
+ * Considers the distinct keys accessed within a window of `time` operations. Returns three values: the
+ * expected number of those keys, the derivative of that number with respect to `time`, and the fraction of
+ * all operations that go to those keys.
  */
 function touchedWithin(
   time: number,
@@ -34,8 +35,9 @@ function touchedWithin(
 }
 
 /**
- * Returns the number of operations that access `entries` distinct keys on average. The count is concave in
- * time, so Newton's method converges from below.
+ * Returns the cache's characteristic time: the number of operations that it takes, on average, to access
+ * `entries` distinct keys. The number of distinct keys is concave in time, so Newton's method converges from
+ * below.
  */
 function characteristicTime(entries: number, keys: number, exponent: number): number {
   let time = entries;

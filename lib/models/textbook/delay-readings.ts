@@ -1,6 +1,7 @@
 /**
- * Interpretations of d = t(n − 1)/b that yield a time: a limit from the sender's link or CPU, parallel
- * senders, and a broadcast tree.
+ * Corrected versions of the textbook formula for broadcast delay, d = t(n − 1)/b. With its printed units,
+ * that formula does not yield a time. Each model here interprets the symbols so that it does. The models
+ * cover a sender limited by its link, a sender limited by its CPU, parallel senders, and a broadcast tree.
  *
  * The link limit matches Ongaro, "Consensus: Bridging Theory and Practice" (2014), ch. 10, where 1 KiB
  * entries over 1 Gbit/s limit three servers to about 60,000 entries per second. All of these models give the

@@ -1,5 +1,7 @@
 /**
- * Interpretations of d = L/(n·t): the time to drain a batch, as distinct from the latency in steady state.
+ * Corrected versions of the textbook formula for delay under load balancing, d = L/(n·t). That formula gives
+ * the time to drain a batch of operations. The models here distinguish this time from the latency in steady
+ * state.
  *
  * See Kleinrock, Queueing Systems I (1975), §3.2 and §3.5. A batch of L operations on n nodes of rate μ takes
  * at least L/(nμ). Under a steady arrival rate λ, an operation takes S/(1 − λS/n) with random routing, and

@@ -1,10 +1,11 @@
 /**
- * The interpretation of d = t(n − 1)/b in which the sender waits for a majority rather than for all nodes.
+ * A version of the textbook formula for broadcast delay, d = t(n − 1)/b, in which the sender waits for a
+ * majority rather than for all nodes.
  *
  * See Lamport, "Paxos Made Simple" (2001), §3, for the quorum, and Ongaro (2014), ch. 10, for the link limit.
- * The delay until the deciding copy is about half that of `nicBound`. Maximum throughput still falls as 1/(n
- * − 1), because every copy must be sent. For unequal or random link delays, use `quorumLatencyUnequal` or
- * `quorumLatency`.
+ * The sender needs replies to only about half of its messages, so the delay is about half of the one that
+ * `nicBound` predicts. Maximum throughput still falls as 1/(n − 1), because every follower must be sent a
+ * copy. For unequal or random link delays, use `quorumLatencyUnequal` or `quorumLatency`.
  */
 import { allFeaturesBut } from "../../core/features.ts";
 import { defineModel } from "../../formula/model.ts";

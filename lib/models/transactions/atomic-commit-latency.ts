@@ -49,7 +49,10 @@ const sendToAll = (
     send(from, one, carried, does(one)),
   );
 
-/** Broadcasts the outcome to the participants, which log and acknowledge it if the variant requires that. */
+/**
+ * Broadcasts the outcome to the participants. They log and acknowledge it if the chosen commit protocol
+ * requires that.
+ */
 function broadcastOutcome({ variant, origin, participants, acceptors: [leader] }: Transaction): Action[] {
   const isAcknowledged = variant === "two-phase" || variant === "presumed-abort";
   return sendToAll(leader, participants, HEADER, (one) => [

@@ -43,18 +43,21 @@ const prepared = ({ n, no, read }: Transaction): number => n - no - read;
 
 function messagesOf(t: Transaction): number {
   const { variant, n, f, together, apart, no } = t;
-  // A colocated participant exchanges no messages with the coordinator, which saves one message per phase.
+  // A participant on the coordinator's node exchanges no messages with the coordinator. This saves one
+  // message per phase.
   const own = together ? 1 : 0;
   const begin = 1 - own;
   const notified = prepared(t) - own;
   if (isPaxos(variant)) {
-    // Each vote goes to F + 1 acceptors. The initiator's begin message also carries its vote to the leader.
+    // Each participant sends its vote to F + 1 acceptors. The participant that initiates the commit saves a
+    // message, because its commit request also carries its vote to the leader.
     const votes = n * (f + 1) - (together ? f + 1 : 1);
     const outcome = variant === "paxos" ? f + notified : (f + 1) * (prepared(t) - own);
     return begin + (n - 1) + votes + outcome;
   }
-  // In presumed commit, the coordinator must log the participant list before anyone prepares, so even the
-  // initiator needs a prepare request.
+  // The participant that initiates the commit normally prepares without being asked. In presumed commit,
+  // however, the coordinator must log the participant list before anyone prepares, so the initiator also
+  // needs a prepare request.
   const prepareRequests = apart || variant === "presumed-commit" ? n - own : n - 1;
   const thirdPhase = variant === "three-phase" && no === 0 ? 2 * (n - own) : 0;
   return (apart ? 0 : begin) + 2 * prepareRequests + thirdPhase + notified;
@@ -75,12 +78,16 @@ function stableWritesOf(t: Transaction): number {
   return variant === "presumed-abort" ? yes : yes + no + 1;
 }
 
-/** Counts the forced writes of the outcome by participants that must acknowledge it. */
+/**
+ * Counts the forced log writes that happen after the decision. If the protocol requires acknowledgments, each
+ * prepared participant must force the outcome to its log first.
+ */
 const forcedAfterwards = (t: Transaction): number => (isAcknowledged(t) ? prepared(t) : 0);
 
 function lazyWritesOf(t: Transaction): number {
-  // With acknowledgments, only the coordinator's end record is lazy. Without them, each participant logs the
-  // outcome lazily, because it can query the coordinator again.
+  // If the outcome is acknowledged, the only non-forced write is the coordinator's end record. Otherwise,
+  // each participant logs the outcome without forcing it, because after a crash it can query the coordinator
+  // again.
   return isAcknowledged(t) ? Math.min(1, prepared(t)) : prepared(t) + t.no;
 }
 

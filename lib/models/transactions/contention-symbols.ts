@@ -80,11 +80,16 @@ export const DURATION = {
 } as const satisfies Quantity;
 
 /**
- * With k evenly spaced accesses and one more gap before the end, the duration is k gaps and the mean hold
- * time is (k + 1)/2 gaps.
+ * Derives a transaction's duration from its mean hold time. Suppose that its k accesses are evenly spaced,
+ * and that one more such gap follows the last access. The duration is then k gaps, and a key is held for (k +
+ * 1)/2 gaps on average.
  */
 export const DURATION_EQUATION =
   "duration = executionTime > 0 ? executionTime : 2 * transactionSize / (transactionSize + 1) * holdTime";
 
-/** No key is held longer than the first one, and the last access must come before the end. */
+/**
+ * Bounds on a transaction's duration. It is at least the mean hold time, because no key is held for longer
+ * than the whole transaction. It is at most twice the mean hold time, or else the last of the evenly spaced
+ * accesses would come after the end.
+ */
 export const DURATION_REQUIRES = ["holdTime <= duration", "duration <= 2 * holdTime"] as const;

@@ -19,7 +19,10 @@ function meanExcess(mean: number, x: number): number {
   return Math.max(0, mean * atLeast(next - 1) - x * atLeast(next));
 }
 
-/** The series is summed term by term at first, and later in blocks of n divided by this value. */
+/**
+ * Controls how the series for the backlog is summed. The first terms are added one by one. Later, at index n,
+ * about n/SINGLE_TERMS terms are added at once.
+ */
 const SINGLE_TERMS = 200;
 
 /**
@@ -33,7 +36,8 @@ function epochBacklog(arriving: number, served: number): number {
     const middle = n + (step - 1) / 2;
     const term = (step * meanExcess(middle * arriving, middle * served)) / middle;
     sum += term;
-    // Terms may still grow until n epochs are enough to complete one transaction.
+    // Stop once the terms are negligible. They can still grow while n epochs are too short to complete one
+    // transaction, so do not stop before that point.
     if (n * served > 1 && term <= 1e-10 * step * (sum + 1e-10)) return sum;
   }
 }

@@ -10,7 +10,8 @@
 import { harmonicNumber } from "../../core/harmonic.ts";
 
 /**
- * Zipf keys are summed in groups whose size is this fraction of their rank. The relative error is below 1e-5.
+ * To speed up sums over Zipf-distributed keys, keys of similar popularity rank are grouped. A group's size is
+ * this fraction of its rank. The relative error is below 1e-5.
  */
 const GROUP_WIDTH = 0.01;
 
@@ -29,7 +30,8 @@ const shareOfHottest = ({ keys, hottestShare, exponent }: Popularity): number =>
   exponent > 0 ? 1 / harmonicNumber(Math.floor(keys), exponent) : Math.max(1 / keys, hottestShare);
 
 /**
- * Returns the fraction of transactions that access the hottest key. For uniform keys, this is exactly k/D.
+ * Returns the fraction of transactions that access the hottest key. If all keys are equally popular, this is
+ * exactly the transaction size divided by the number of keys.
  */
 export function hottestOf(size: number, popularity: Popularity): number {
   const hottest = shareOfHottest(popularity);
@@ -45,7 +47,8 @@ function* otherKeys(popularity: Popularity): Generator<readonly [count: number, 
   const { exponent } = popularity;
   const hottest = shareOfHottest(popularity);
   if (exponent === 0) {
-    // Choose the other keys' popularity so that Σp² over all keys equals 1/D.
+    // Choose the popularity of the other keys so that the sum of squared access probabilities, over all keys,
+    // equals 1/keys.
     const each = Math.max(0, 1 / popularity.keys - hottest ** 2) / (1 - hottest);
     if (each > 0) yield [(1 - hottest) / each, each];
     return;
@@ -62,8 +65,8 @@ function* otherKeys(popularity: Popularity): Generator<readonly [count: number, 
  * Returns the mean number of attempts for a transaction that accesses `size` distinct keys, or Infinity if
  * the hottest key cannot sustain the write rate.
  *
- * @param commits commits within the time that an access must stay valid, times the fraction of accesses that
- *   write
+ * @param commits mean number of commits during the time between an access and its validation, multiplied by
+ *   the fraction of accesses that are writes
  * @param validatedFraction fraction of accesses that are validated
  * @param validatesWrites whether writes are validated
  */
@@ -85,7 +88,8 @@ export function meanAttempts(
   if (hottest === 1) return atHottest;
   let [atOthers, rest] = [0, 0];
   for (const [count, share] of otherKeys(popularity)) {
-    // Cap at the hottest key's probability, which large transactions could otherwise exceed.
+    // Probability that a transaction accesses this key. Cap it at the probability for the hottest key, which
+    // this estimate could otherwise exceed for large transactions.
     const probability = Math.min(hottestProbability, ((size - hottestProbability) * share) / (1 - hottest));
     atOthers += count * share * tries(commits * probability);
     rest += count * share;

@@ -29,7 +29,10 @@ export interface Locking {
  */
 const MAX_WAIT = 1e6;
 
-/** Returns the sums over a transaction's locks of the mean hold times (M = Σ m_i) and of their squares. */
+/**
+ * Returns two sums over a transaction's locks: the sum of their mean hold times, and the sum of the squares
+ * of those times.
+ */
 function heldAt(wait: number, { size, hold, duration }: Locking): { held: number; squares: number } {
   const last = size > 1 ? 2 * hold - duration : hold;
   const between = (size > 1 ? (2 * (duration - hold)) / (size - 1) : 0) + wait;
@@ -85,7 +88,10 @@ export const waitAtMaxRate = (locking: Locking): number =>
 
 /** The solution for a fixed number of closed-loop clients. */
 export interface ClosedLocking {
-  /** Mean wait per lock request. Beyond the thrashing point, this is the wait at that point. */
+  /**
+   * Mean wait per lock request. If there are so many clients that locking thrashes, this is the wait at the
+   * onset of thrashing.
+   */
   readonly wait: number;
   /** Number of clients that maximizes throughput, and that throughput. */
   readonly peakClients: number;
@@ -93,13 +99,15 @@ export interface ClosedLocking {
 }
 
 /**
- * If the peak is above this many clients, solve the continuous model instead of adding clients one by one.
+ * Mean value analysis adds clients one by one. If throughput peaks at more clients than this, a continuous
+ * approximation is solved instead.
  */
 const MAX_COUNTED = 100_000;
 
 /**
- * Computes lock waits for a fixed number of clients by mean value analysis. Each added client sees the lock
- * state that the others produce without it.
+ * Computes lock waits for a fixed number of clients by mean value analysis, which adds one client at a time.
+ * The new client is assumed to find the locks in the steady state that the other clients would reach without
+ * it.
  *
  * @param think client think time between transactions, in seconds
  */

@@ -78,8 +78,8 @@ function readInputs(system: SystemSpec, workload: WorkloadSpec) {
     distributionFrom(oneWay[placement[b]][placement[a]]).mean;
   const write = disk === null ? 0 : distributionFrom(disk.fsync).mean;
   /**
-   * Returns the time until a majority of a participant's replicas has persisted an entry. Its first node is
-   * the leader.
+   * Returns the time until a majority of a participant's replicas has persisted an entry. The participant's
+   * first replica is its leader.
    */
   const logLatencyOf = (participant: number): number => {
     const leader = participant * replicas;

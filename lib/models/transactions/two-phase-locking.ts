@@ -32,7 +32,10 @@ const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning 
 const rate = (tex: string, meaning: string) => ({ tex, dimension: "rate", meaning }) as const;
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
-/** Dimensions of the trailing arguments that describe a `Locking`. */
+/**
+ * Physical dimensions of four arguments that several model functions end with: transaction size, hold time,
+ * duration, and conflict probability.
+ */
 const OF_LOCKING = ["one", "time", "time", "one"] as const;
 const LOCKING = "transactionSize, holdTime, duration, conflict";
 const locking = (size: number, hold: number, duration: number, conflict: number): Locking => ({
@@ -43,8 +46,8 @@ const locking = (size: number, hold: number, duration: number, conflict: number)
 });
 
 /**
- * Definitions shared by the open-loop and closed-loop models. Each puts its own equations for the wait
- * between `before` and `after`.
+ * Definitions shared by the open-loop and closed-loop models. Each model inserts its own equations for the
+ * lock wait between the equation lists `before` and `after`.
  */
 const COMMON = {
   cites: ["Tay, Goodman, Suri 1985", "Thomasian 1991"],

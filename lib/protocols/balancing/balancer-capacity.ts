@@ -17,7 +17,8 @@ const SPEED_BLIND_POLICIES = ["random", "round-robin"];
  */
 function serverDemand(settings: BalancerSettings, { rate, keys, down }: OfferedLoad): Demand[] {
   const { servers, dispatchers, policy, workers, fanOut, serviceTime, checkInterval } = settings;
-  // Without health checks, a crashed server keeps absorbing requests.
+  // Without health checks, a crashed server still receives its share of requests, so it adds no load to the
+  // other servers.
   const absent = new Set(checkInterval > 0 ? down : []);
   const speeds = Array.from({ length: servers }, (_, server) => server)
     .filter((server) => !absent.has(dispatchers + server))
@@ -51,7 +52,8 @@ export const balancerCapacity: Capacity<BalancerSettings, DispatcherNode | Serve
   },
   beatsServiceTime: ({ hedgeDelay, tied, retries, fastServers }) =>
     hedgeDelay > 0 || tied || retries > 0 || fastServers > 0,
-  // A server's first health check decides its status without waiting for `checkFall` failures.
+  // Time to detect a server that is down from the start. If a server's first health check fails, it is marked
+  // down at once, without waiting for `checkFall` failures.
   noticesCrash: ({ checkInterval }) => 2 * checkInterval,
   stay: (settings) => stayOf(serviceOf(settings)),
 };

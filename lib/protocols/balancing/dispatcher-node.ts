@@ -29,8 +29,9 @@ const TICKETS = 2 ** 50;
 const RECONNECT_DELAY = 1;
 
 /**
- * Derives a dispatcher's random streams. The first dispatcher boots before anything else draws from the
- * protocol's stream, so other code can call this to reproduce its streams.
+ * Derives a dispatcher's random streams from the protocol's stream. The first dispatcher boots before
+ * anything else draws from the protocol's stream. Other code can therefore call this function to reproduce
+ * that dispatcher's streams.
  */
 export const streamsOf = (protocol: RandomStream): RandomStreams => randomStreams(protocol.integer(SEEDS));
 
@@ -48,8 +49,8 @@ export class DispatcherNode {
   private readonly settings: BalancerSettings;
   private readonly service: Distribution;
   /**
-   * First attempts have their own random stream, so the nth request has the same service time under every
-   * policy.
+   * Random stream for the service times of first attempts. Retries and hedges do not draw from it, so the nth
+   * request has the same service time under every policy.
    */
   private readonly firstAttemptStream: RandomStream;
   private readonly copies: RandomStream;
@@ -67,8 +68,8 @@ export class DispatcherNode {
     const { settings } = context;
     const streams = streamsOf(context.random);
     this.settings = settings;
-    // After a restart, begin at a random ticket so that replies to the previous incarnation match no new
-    // attempt.
+    // After a restart, number the attempts from a random starting ticket. Late replies to attempts made
+    // before the restart then match no new attempt.
     if (context.localTime() > 0) this.nextTicket = context.random.integer(TICKETS);
     this.firstAttemptStream = streams.stream("service");
     this.copies = streams.stream("copies");
@@ -160,8 +161,8 @@ export class DispatcherNode {
   }
 
   /**
-   * Handles a dead server process. The first notice fails its requests in flight. Later ones are refused
-   * connections.
+   * Handles a notice that a server's process is dead. The first such notice fails the requests in flight to
+   * that server. Each later notice represents a refused connection.
    */
   closed(server: number, context: BalancerContext): void {
     this.know.time = context.localTime();
@@ -379,8 +380,8 @@ export class DispatcherNode {
   }
 
   /**
-   * Retries a refused connection, immediately on another server with `redispatch`, or else on the same one
-   * after a second.
+   * Retries a refused connection. If the `redispatch` setting is on, it tries another server immediately.
+   * Otherwise, it tries the same server after one second.
    */
   private reconnect({ part, server }: Attempt, context: BalancerContext): void {
     const { reconnects, redispatch } = this.settings;

@@ -7,7 +7,10 @@ import { policyNamed } from "./policies/index.ts";
 import type { Policy, View } from "./policies/policy.ts";
 import { speedOf } from "./server-node.ts";
 
-/** Number of picks after which a server is accepted even though it is in slow start. */
+/**
+ * A server in slow start may be passed over, in which case the policy picks again. After this many picks for
+ * one request, the pick is accepted regardless.
+ */
 const SLOW_START_TRIES = 8;
 
 export class ServerView implements View {
@@ -109,7 +112,10 @@ export class ServerView implements View {
     this.members.push(server);
   }
 
-  /** Whether to accept the policy's pick. During slow start, the probability rises linearly from 0 to 1. */
+  /**
+   * Whether to accept the server that the policy picked. While a server is in slow start, its probability of
+   * being accepted rises linearly from 0 to 1.
+   */
   accepts(server: number, attempt: number): boolean {
     const { slowStart } = this.settings;
     if (slowStart === 0 || attempt >= SLOW_START_TRIES) return true;

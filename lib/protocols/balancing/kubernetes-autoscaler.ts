@@ -18,7 +18,10 @@ import type { ServerView } from "./knowledge.ts";
 import { type Scaler, ScalingCounts, type Usage } from "./scaling-counts.ts";
 import type { BalancerContext } from "./server-node.ts";
 
-/** A single scale-up may always reach this many servers (`scaleUpLimitMinimum` in Kubernetes). */
+/**
+ * A single scale-up can at most double the number of servers, but it may always go up to this many
+ * (`scaleUpLimitMinimum` in Kubernetes).
+ */
 const SCALE_UP_LIMIT_MINIMUM = 4;
 /** Tolerance for floating-point error in times and sums. */
 const SLACK = 1e-9;

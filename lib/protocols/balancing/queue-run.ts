@@ -57,8 +57,8 @@ class Queues {
   private readonly run: QueueRun;
   private readonly view: ServerView;
   /**
-   * Whether queue lengths are reported after every change, and the interval between periodic reports or
-   * controller updates (0 if none).
+   * `reportsEveryChange` is true if queue lengths are reported after every change. The next field is the
+   * interval between periodic load reports or controller updates, or 0 if there are none.
    */
   private readonly reportsEveryChange: boolean;
   private readonly interval: number;
@@ -177,8 +177,8 @@ class Queues {
     }
     const ends = now;
     while (departures.size > 0) this.depart(departures.pop());
-    // Check Little's law on the whole sample path: the area under the number in system must equal the sum of
-    // the times in system.
+    // Check Little's law for the whole run. The number of customers in the system, integrated over time, must
+    // equal the sum of their times in the system.
     if (Math.abs(this.area - totalTimeInSystem) > LITTLES_LAW_TOLERANCE * totalTimeInSystem)
       throw new UsageError(
         `queues: area ${this.area} must be the sum of times in system, ${totalTimeInSystem}`,

@@ -90,8 +90,8 @@ export class ServiceStation<Job extends object> {
   }
 
   /**
-   * The values to report from `resources`: the number of jobs in excess of the servers, and the mean busy
-   * seconds per server.
+   * The values for a protocol's `resources` method to report. `waiting` is the number of jobs minus the
+   * number of servers, but at least 0. `busy` is the mean busy time per server, in seconds.
    */
   get load(): { readonly waiting: number; readonly busy: number } {
     return { waiting: Math.max(0, this.length - this.servers), busy: this.busy / this.servers };

@@ -259,7 +259,8 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
       (changed === undefined ? nodes : [changed]).every(({ times, causes }) =>
         causes.every((cause) => areInOrder(cause, times)),
       ),
-    // No vector counts more events of a node than it has had. Vector order therefore implies happened-before.
+    // No node's vector clock counts more events of another node than that node has actually had. Vector order
+    // therefore implies happened-before.
     nobodyKnowsMore: (nodes) =>
       nodes.every(({ times }) => nodes.every(({ self, events }) => times.vector[self] <= events)),
   },

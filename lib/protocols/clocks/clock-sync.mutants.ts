@@ -14,7 +14,9 @@ import { type ClockRules, clockRules } from "./time-bounds.ts";
 const CRISTIAN = "Cristian, Probabilistic clock synchronization, Distributed Computing 3, 1989, §3";
 const NTP = "RFC 5905, §8";
 
-/** A drift large enough to matter within a random walk of 200 actions. */
+/**
+ * A clock drift large enough to expose a bug within a short randomized test (a random walk of 200 actions).
+ */
 const DRIFTING = { maxDrift: 0.1 } as const;
 
 const mutant = (id: string, name: string, source: string, patch: Partial<ClockRules>): Mutant => ({

@@ -11,7 +11,10 @@ import { type CommitRules, commitRules, commitWait, commitWaitWith } from "./com
 
 const SPANNER = "Corbett et al., Spanner, OSDI 2012, §4.1.2";
 
-/** Uses two single-node groups, and a drift large enough to matter within a random walk of 200 actions. */
+/**
+ * Defaults for the mutants. They use two single-node groups, and a clock drift large enough to expose a bug
+ * within a short randomized test (a random walk of 200 actions).
+ */
 const MUTANT_DEFAULTS = { kind: "safety", settings: { groups: 2, maxDrift: 0.1 } } as const;
 
 const mutant = (id: string, name: string, patch: Partial<CommitRules>): Mutant => ({

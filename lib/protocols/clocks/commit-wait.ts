@@ -102,7 +102,8 @@ export const commitRules: CommitRules = {
 type Ctx = Context<Settings, PartAnswer, CommitRules>;
 
 /**
- * Returns the node's uncertainty interval (TT.now()) from its clock-sync part, which is always the last one.
+ * Returns the node's uncertainty interval (TT.now() in Spanner). It comes from the embedded clock-sync
+ * protocol, which is always the last of the node's `parts`.
  */
 function now({ parts }: CommitNode): TimeInterval | null {
   const clock = parts[parts.length - 1];
@@ -224,7 +225,10 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
 
 type CommitWait = Protocol<typeof parameters, CommitNode, PartAnswer, SharedDisk<object>, CommitRules>;
 
-/** Placeholder system facts for the clock-sync part, whose settings do not depend on them. */
+/**
+ * Placeholder description of the system, for deriving the settings of the embedded clock-sync protocol. Those
+ * settings do not depend on these values.
+ */
 const CLOCK_FACTS: SystemFacts = { nodes: 2, longestRtt: 0, regions: 1, write: 0 };
 
 /** Builds the commit wait protocol on top of `clock`, which is `clock-sync` or one of its mutants. */

@@ -40,8 +40,8 @@ export interface Sample {
 /** The decisions that the bounds' correctness depends on. A mutant replaces one of them. */
 export interface ClockRules {
   /**
-   * Bounds the true time when a reply arrives. The reply was in flight for at least `leastDelay`, and at most
-   * the round trip minus `leastDelay`.
+   * Returns bounds on the true time at the instant when a server's reply arrives. The reply was in flight for
+   * at least `leastDelay`, and for at most the round trip minus `leastDelay`.
    */
   bounds(exchange: Exchange, facts: TimeFacts): TimeInterval;
   /** Advances a sample's interval to `localTime`, widening it to allow for drift. */

@@ -26,7 +26,10 @@ export const anyOf = <Settings>(...all: readonly Requirement<Settings>[]): Requi
   holds: (setup) => all.some((one) => one.holds(setup)),
 });
 
-/** Turns a requirement's warning into an error. Use it for every setting added since the last release. */
+/**
+ * Makes an unmet requirement an error instead of a warning. Use it for every setting added since the last
+ * release.
+ */
 export const rejecting = <Settings>(requirement: Requirement<Settings>): Requirement<Settings> => ({
   ...requirement,
   rejects: true,
@@ -56,8 +59,8 @@ export const disk: Requirement<unknown> = {
 };
 
 /**
- * Returns whether any role's load passes `test`. Assumes true for custom semantics, in which the calls
- * themselves determine the mix of reads and writes.
+ * Returns whether the workload of any client role passes `test`. Always returns true for a workload with
+ * custom semantics, because its calls, and not its settings, determine the mix of reads and writes.
  */
 const someLoad = (workload: WorkloadSpec, test: (load: WorkloadSpec) => boolean): boolean =>
   hasClients(workload) &&
@@ -97,8 +100,8 @@ export const bytesCost: Requirement<unknown> = {
 };
 
 /**
- * This is a shortfall, not a requirement, because extra cores can reorder simultaneous events even if they
- * take no time.
+ * Warns that extra cores give no speedup if messages cost no CPU time. It does not claim that they have no
+ * effect at all, because extra cores can still reorder simultaneous events.
  */
 export const freeCpu: Shortfall<unknown> = {
   shortfall(setup) {
@@ -115,7 +118,8 @@ export const hasClientsElsewhere = (setup: Setup<unknown>): boolean =>
   setup.workload.clients.some(({ at }) => at !== "leader" && at !== "node 0");
 
 /**
- * Builds the requirement for `payload` in a protocol whose internal messages do not carry the payload.
+ * Builds the condition under which the `payload` setting has an effect, for a protocol whose internal
+ * messages do not carry the payload.
  *
  * @param serves the nodes that serve clients. Clients at other nodes are redirected over the network.
  */
@@ -131,11 +135,14 @@ export const clientLinks = (serves: "any node" | "node 0"): Requirement<unknown>
 /** A delay, in seconds, that can plausibly occur in any system with clients. */
 const PLAUSIBLE_DELAY = 1;
 /**
- * Allowance for queueing and tail latency, as a multiple of a service time's mean plus its standard
- * deviation.
+ * Safety factor for estimating the longest delay. To allow for queueing and tail latency, a job is assumed to
+ * take up to this many times the sum of its mean service time and its standard deviation.
  */
 const QUEUE_MARGIN = 500;
-/** Number of round trips to allow for a multi-step probe. */
+/**
+ * Number of round trips that the estimate of the longest delay allows for, since a failure detector's probe
+ * can take several steps.
+ */
 const ROUND_TRIPS = 10;
 /** A generous estimate of a message's size without its payload. */
 const MESSAGE_BYTES = 1000;
@@ -198,7 +205,10 @@ export function tooFewKeys(workload: WorkloadSpec, count: number, noun: string):
   return `requests go to ${used} of ${count} ${noun}, because ${keysText(keys)}; set keys`;
 }
 
-/** Builds the shortfall for a setting that spreads keys over partitions, groups, or servers. */
+/**
+ * Builds a warning for a setting that spreads keys over partitions, groups, or servers. It applies if the
+ * workload has too few keys to reach all of them.
+ */
 export const keysFor = <Settings>(
   noun: string,
   count: (settings: Settings) => number,
@@ -206,7 +216,10 @@ export const keysFor = <Settings>(
   shortfall: ({ settings, workload }) => tooFewKeys(workload, count(settings), noun),
 });
 
-/** Builds the shortfall for `cores` in a protocol whose work does not run on the simulated CPU. */
+/**
+ * Builds a warning that the `cores` setting affects only message handling, for a protocol whose work does not
+ * run on the simulated CPU.
+ */
 export const workElsewhere = <Settings>(
   instead: string,
   hasWork: (settings: Settings) => boolean = () => true,

@@ -64,7 +64,10 @@ const primaryBackupConditions: ConditionsOf<typeof primaryBackup> = {
 
 type Sentinel = SettingsOf<typeof sentinel>;
 
-/** Sentinels ping every second. */
+/**
+ * The condition under which failover settings have an effect. Sentinels ping every second, so a reply that is
+ * `downAfter` − 1 seconds late is enough to cause a suspicion.
+ */
 const failover = failure<Sentinel>((s) => s.downAfter - 1);
 
 const clientsAtReplicas: Requirement<Sentinel> = {

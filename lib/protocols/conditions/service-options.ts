@@ -26,9 +26,9 @@ const NEVER = Number.POSITIVE_INFINITY;
 const CAN_FAIL = "the call can fail (a timeout, or queue or shed at the callee)";
 
 /**
- * Lists the idle options of all services.
+ * Lists the options that have no effect, over all services.
  *
- * @param idleOf checks the settings of a store's protocol
+ * @param idleOf finds the settings that have no effect in a store's protocol
  */
 export function idleServiceOptions(
   setup: Setup<Settings>,
@@ -145,8 +145,8 @@ function idleInStep(
 }
 
 /**
- * Explains why a hedge is ineffective, or returns null. This is only a shortfall, because even a hedge that
- * is never sent sets a timer, which can shift other events slightly.
+ * Explains why a hedge is ineffective, or returns null. It does not claim that the hedge has no effect at
+ * all. Even a hedge that is never sent sets a timer, which can shift other events slightly.
  */
 function hedgeShortfall(
   { hedge, timeout, pool, byKey }: ServiceCall,

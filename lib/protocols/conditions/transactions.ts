@@ -43,8 +43,8 @@ const spannerConditions: ConditionsOf<typeof spanner> = {
 };
 
 const sagaConditions: ConditionsOf<typeof saga> = {
-  // `compensationTime` also affects the default of `patience`, a timeout that a fault or a long queue can
-  // trigger.
+  // `compensationTime` can matter even if no step fails. It affects the default of the `patience` timeout,
+  // which a fault or a long queue can trigger.
   compensationTime: [
     {
       unless: "failureShare > 0",

@@ -104,8 +104,9 @@ export type BlockMessage =
   | { readonly kind: "end"; readonly flow: Flow }
   | { readonly kind: "progress"; readonly flow: Transfer }
   /**
-   * The write path: allocate a pipeline (`place`, `placed`), collect acknowledgments (`stored`), and commit
-   * the block (`close`, `closed`). `again` makes the writer restart.
+   * Messages for a write. The name node allocates a pipeline of data nodes (`place`, `placed`). The writer
+   * collects their acknowledgments (`stored`) and then commits the block (`close`, `closed`). The message
+   * `again` tells the writer to start over.
    */
   | { readonly kind: "place"; readonly id: number; readonly attempt: number }
   | {
@@ -137,7 +138,10 @@ export type BlockMessage =
 export interface BlockStoreRules {
   /** Whether a new replica may go in `rack`, given the racks of the existing replicas. */
   mayHold(rack: number, others: readonly number[]): boolean;
-  /** Whether a drained node may be removed, given whether a block is still being written to it. */
+  /**
+   * Whether a decommissioning node whose blocks have all been re-replicated may be removed. `isWritten` is
+   * true if a new block is still being written to the node.
+   */
   mayLeave(isWritten: boolean): boolean;
 }
 export const blockStoreRules: BlockStoreRules = { mayHold: otherRack, mayLeave: (isWritten) => !isWritten };

@@ -44,7 +44,9 @@ interface Sending {
 interface ClientRequest {
   operation: Operation;
   tries: number;
-  /** Starts at a random value, so that replies to requests sent before a crash are ignored. */
+  /**
+   * Attempt number. It starts at a random value, so that replies to requests sent before a crash are ignored.
+   */
   attempt: number;
   /** Time of the last progress. */
   since: number;
@@ -71,8 +73,8 @@ export class DataNode {
   /** Fully received flows, with the time at which each will be on disk. */
   private readonly flushing: { readonly flow: Flow; readonly at: number }[] = [];
   /**
-   * Flows handled since the last heartbeat, with the time at which their packets will have left the send
-   * queue.
+   * Block transfers that this node has handled since its last heartbeat. Each maps to the time at which its
+   * packets will have left the send queue.
    */
   private readonly active = new Map<Flow, number>();
   /** The time at which each flow was first seen or last reported. */
@@ -93,7 +95,8 @@ export class DataNode {
   }
 
   /**
-   * Keeps slow and queued transfers from timing out, as acknowledgments and keep-alives do in real streams.
+   * Reports the progress of slow or queued transfers to their clients and the name node, so that they do not
+   * time out. In a real system, acknowledgments and keep-alives serve this purpose.
    */
   private reportProgress(context: BlockContext): void {
     const { patience, copyTimeout } = context.settings;
@@ -193,7 +196,10 @@ export class DataNode {
     if (this.flushing.length > 0) this.waitForDisk(context);
   }
 
-  /** Counts one received source. The replica is complete once `rebuiltFrom` sources have arrived. */
+  /**
+   * Records that one of the sources needed to rebuild `block` has been received. The new replica is complete
+   * once the number of sources reaches the `rebuiltFrom` setting.
+   */
   private gather(block: number, { settings }: BlockContext): void {
     const pieces = (this.pieces.get(block) ?? 0) + 1;
     this.pieces.set(block, pieces);

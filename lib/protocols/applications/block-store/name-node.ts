@@ -21,7 +21,10 @@ const RANDOM_PICKS = 8;
 
 /** The administrative states of a data node: in service, decommissioning, and decommissioned. */
 const [IN_SERVICE, LEAVING, GONE] = [0, 1, 2] as const;
-/** A write is abandoned after this many `patience` timeouts without progress. */
+/**
+ * A write is abandoned if it makes no progress for this many times the client's timeout (the `patience`
+ * setting).
+ */
 const ABANDON_AFTER_TIMEOUTS = 10;
 
 /** Returns the number of nodes that store blocks, which excludes the name node and client-only nodes. */
@@ -59,7 +62,8 @@ export class NameNode {
   readonly isUp: Uint8Array;
   readonly lastHeartbeat: Float64Array;
   /**
-   * Re-replication queues: the slots of missing replicas, indexed by the block's number of readable replicas.
+   * Re-replication queues. Queue i lists the missing replicas of blocks that have i readable replicas left.
+   * Each missing replica is identified by its index in `holders`.
    */
   private underReplicated: number[][];
   readonly copying = new Map<number, ReplicationTask>();
@@ -77,7 +81,8 @@ export class NameNode {
   deaths = 0;
   restored = 0;
   /**
-   * Number of blocks that a node failure left with exactly the replicas needed for a rebuild, and with fewer.
+   * `atOneCopy` counts the blocks that a node failure left with just enough replicas to be rebuilt. `lost`
+   * counts those that it left with too few.
    */
   atOneCopy = 0;
   lost = 0;
@@ -126,8 +131,8 @@ export class NameNode {
   }
 
   /**
-   * Picks a random node for a new replica, preferring `rack` if given. If no node satisfies the rack rule
-   * `may`, ignores the rule. Returns `NO_NODE` if no node is available.
+   * Picks a random node for a new replica, preferring one in `rack` if given. The predicate `may` says which
+   * racks are allowed, but it is ignored if no node satisfies it. Returns `NO_NODE` if no node is available.
    */
   private nodeFor(
     others: readonly NodeId[],
@@ -179,8 +184,8 @@ export class NameNode {
   }
 
   /**
-   * Rebuilds the re-replication queues after nodes fail or recover. Also counts the blocks that the failure
-   * of the nodes in `died` left at risk or lost.
+   * Rebuilds the re-replication queues after nodes fail or recover. `died` lists the nodes that have just
+   * failed. Also counts the blocks that their failure has put at risk or destroyed.
    */
   private rescanBlocks(died: readonly NodeId[] = []): void {
     const { copies } = this;
@@ -350,7 +355,8 @@ export class NameNode {
   }
 
   /**
-   * Reports progress on behalf of a congested node, whose own reports cannot cover packets still queued at
+   * Keeps the writes that pass through a congested node from timing out, by reporting progress to their
+   * clients. The node cannot report this itself, because it has not yet seen the packets that are queued at
    * its link.
    */
   private keepWritesAlive(node: NodeId, context: BlockContext): void {

@@ -271,13 +271,15 @@ export class JobMaster {
     }
     worker.beatAt = now;
     if (!worker.isUp) {
-      // The worker was declared lost, and its tasks have been reassigned.
+      // This worker was declared lost but is still alive. Its tasks have been reassigned, so stop the
+      // attempts that it still holds.
       for (const ticket of scheduler === this.since ? held : [])
         context.send(from, { kind: "stop", ticket, scheduler: this.since });
       worker.isUp = true;
       for (let slot = 0; slot < context.settings.slots; slot++) this.release(from);
     }
-    // Recover from lost `run` or `ran` messages.
+    // Abandon any overdue attempt that the worker does not list in its heartbeat. Either the `run` message
+    // that starts it or the `ran` message that reports its end was lost.
     const timeout = adaptiveTimeout(context.settings.deadAfter, context);
     for (const attempt of worker.open)
       if (now - attempt.began > timeout && !held.includes(attempt.ticket))

@@ -35,7 +35,10 @@ export class RecordAudit {
   private readonly leaderships: readonly Leadership[];
   private readonly hasConsumers: boolean;
 
-  /** @param leaderships the controller's own array, which it keeps up to date */
+  /**
+   * @param leaderships the leader and in-sync replicas of each partition. This is the controller's own array,
+   *   which the controller keeps up to date.
+   */
   constructor(oracle: Oracle, leaderships: readonly Leadership[], hasConsumers: boolean) {
     this.oracle = oracle;
     this.leaderships = leaderships;
@@ -116,7 +119,8 @@ export class RecordAudit {
   }
 
   /**
-   * Reverses a recorded loss. This is rare, but a crashed leader can be reelected if its followers fail too.
+   * Stops counting a batch as lost, because it has reappeared. This is rare, but it can happen if a crashed
+   * leader is reelected after its followers also fail.
    */
   private recover(id: number): Tracked | undefined {
     const tracked = this.take(this.lost, id);

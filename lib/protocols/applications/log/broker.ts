@@ -72,10 +72,11 @@ function truncateLog(partition: number, replica: Replica, end: number, ctx: Ctx)
 }
 
 /**
- * Requests the next batches from the leader, which implicitly acknowledges all earlier ones.
+ * Requests the next batches from the leader. The request implicitly acknowledges all earlier batches.
  *
- * A repeated request (`again`) gets an empty response, which travels behind any batches still in transit. If
- * the empty response arrives first, the batches were lost, and the follower sends a new request.
+ * If `again` is true, the request repeats an earlier one to check for message loss. The leader then sends an
+ * empty response, which travels behind any batches still in transit. If the empty response arrives without
+ * those batches, they were lost, and the follower sends a new request.
  */
 export function fetch(node: LogNode, partition: number, replica: Replica, again: boolean, ctx: Ctx): void {
   const { leader } = node.leaderships[partition];
@@ -116,8 +117,9 @@ export function onFetch(node: LogNode, message: Message<"fetch">, from: NodeId, 
 }
 
 /**
- * Updates a follower's progress. As in Kafka, a follower counts as caught up if it reaches the log end offset
- * as of its previous fetch, so a small constant lag does not remove it from the ISR.
+ * Updates the leader's record of a follower's progress. As in Kafka, a follower counts as caught up if it has
+ * reached the offset at which the leader's log ended during the follower's previous fetch. A small constant
+ * lag therefore does not remove it from the in-sync replica set (ISR).
  */
 function updateFollowerProgress(
   lead: LeaderState,
@@ -140,7 +142,8 @@ function updateFollowerProgress(
   else if (offset >= puller.end) puller.caughtUp = Math.max(puller.caughtUp, puller.fetchedAt);
   puller.offset = Math.max(offset, puller.offset);
   puller.request = request;
-  // A repeated request returns no batches, so it must not raise the offset that the follower has to reach.
+  // To count as caught up, the follower must reach the log end offset recorded here. A repeated request
+  // returns no batches, so it must not raise that offset.
   if (!again) Object.assign(puller, { end, fetchedAt: now });
   return puller;
 }
@@ -154,8 +157,8 @@ function maybeExpandIsr(node: LogNode, partition: number, replica: Replica, from
 }
 
 /**
- * Proposes a new ISR to the controller. Until it replies, a commit needs every replica in both sets
- * (KIP-497).
+ * Proposes a new in-sync replica set (ISR) to the controller. Until the controller replies, a batch commits
+ * only once every replica in the old and the proposed set has it (KIP-497).
  */
 function proposeIsr(
   node: LogNode,
@@ -175,8 +178,8 @@ export function shrinkIsr(node: LogNode, ctx: Ctx): void {
   for (const [partition, { lead }] of node.replicas) {
     if (lead === null) continue;
     if (lead.proposedInSync !== null) {
-      // Resend the pending proposal first. The controller may have accepted it in a reply that was lost
-      // (KIP-497).
+      // Resend the pending proposal instead of making a new one. The controller may already have accepted it,
+      // and its reply may have been lost (KIP-497).
       proposeIsr(node, partition, lead, lead.proposedInSync, ctx);
       continue;
     }
@@ -240,8 +243,8 @@ const acceptsWrites = ({ inSync }: LeaderState, { settings }: Ctx): boolean =>
   settings.acks !== "all" || inSync.length >= settings.minInSync;
 
 /**
- * Handles a duplicate batch by acknowledging it again, if `acks` is satisfied. Returns false if the batch is
- * not in the log.
+ * Handles a batch that may be a duplicate. If it is already in the log and replicated as far as the `acks`
+ * setting requires, acknowledges it again. Returns false if the batch is not in the log.
  */
 function acknowledgeAgain(
   replica: Replica,
@@ -304,7 +307,8 @@ export function onDiverged(node: LogNode, message: Message<"diverged">, ctx: Ctx
   const { partition, epoch, offset, asked, last, end } = message;
   const replica = node.replicas.get(partition);
   if (replica === undefined || replica.lead !== null || epoch !== replica.epoch) return;
-  // Ignore a duplicate response, which may arrive after the log has been repaired.
+  // Ignore a duplicate of this response. The follower may already have truncated its log in response to the
+  // first copy.
   if (replica.stored.log.end !== offset || replica.stored.epochAt(offset - 1) !== asked) return;
   truncateLog(partition, replica, Math.min(end, replica.stored.endOf(last)), ctx);
   fetch(node, partition, replica, false, ctx);
@@ -325,7 +329,10 @@ export function onReset(node: LogNode, { partition, epoch, first, last }: Messag
   fetch(node, partition, replica, false, ctx);
 }
 
-/** Handles a consumer's fetch request. As with followers, a repeated request returns no batches. */
+/**
+ * Handles a consumer's fetch request. A repeated request only checks for message loss, and returns no
+ * batches.
+ */
 export function onPoll(node: LogNode, message: Message<"poll">, from: NodeId, ctx: Ctx): void {
   const { partition, offset, keep, request, again } = message;
   const replica = node.replicas.get(partition);

@@ -52,7 +52,10 @@ export function commit(reader: Reader, isLast: boolean, ctx: Ctx): void {
   ctx.send(controllerOf(ctx), { kind: "commit", partition, offset, done, grant, isLast });
 }
 
-/** Fetches from the leader. With `again`, it only checks whether the last request or its response was lost. */
+/**
+ * Sends a fetch request to the partition's leader. If `again` is true, the request only checks whether the
+ * previous request or its response was lost.
+ */
 export function poll(node: LogNode, reader: Reader, again: boolean, ctx: Ctx): void {
   const { partition, position, offset } = reader;
   const { leader } = node.leaderships[partition];
@@ -99,8 +102,8 @@ export function onPolled(
 }
 
 /**
- * Starts processing the next poll. Like Kafka's consumer, prefetches when it takes a partition's last
- * buffered records.
+ * Starts processing the next poll, which is a group of buffered records. If these are a partition's last
+ * buffered records, it also prefetches more, as Kafka's consumer does.
  */
 function work(node: LogNode, ctx: Ctx): void {
   const { queue, readers } = node;
@@ -121,7 +124,10 @@ function workOnNext({ entries, left }: LogNode["queue"][number], ctx: Ctx): void
   ctx.work("worked", left.length === 0 ? 0 : work * recordsPerRequest, entries);
 }
 
-/** Finishes one client request's records. After the last ones, completes the poll. */
+/**
+ * Called when the consumer has processed the records of one client request. If they were the last in the
+ * current poll, completes the poll.
+ */
 export function worked(node: LogNode, ctx: Ctx): void {
   const [job] = node.queue;
   if (job === undefined) return;

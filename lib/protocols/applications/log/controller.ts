@@ -69,7 +69,10 @@ function elect(controller: Controller, partition: number, inSync: readonly NodeI
   updateLeadership(controller, partition, { leader, epoch: known.epoch + 1, inSync: next }, ctx);
 }
 
-/** Removes a dead or restarted broker as leader, and from each in-sync set unless it is the last member. */
+/**
+ * Handles a dead or restarted broker. The broker loses any partition leadership. It is also removed from each
+ * in-sync replica set, unless it is that set's last member.
+ */
 function expire(controller: Controller, id: NodeId, ctx: Ctx): void {
   for (const [partition, { leader, inSync }] of controller.leaderships.entries()) {
     const others = inSync.filter((other) => other !== id);
@@ -114,8 +117,8 @@ export function onAlter({ controller }: LogNode, message: Message<"alter">, from
     sendMetadata(controller, from, ctx);
     return;
   }
-  // Bump the version even when rejecting the change. Otherwise, the leader would keep waiting for the dead
-  // replica.
+  // Reject a proposal that adds a dead replica, but still increase the version. Otherwise, the leader would
+  // consider the proposal pending and keep waiting for the dead replica.
   const addsDeadReplica = inSync.some((id) => !known.inSync.includes(id) && !isUp(controller, id, ctx));
   updateLeadership(controller, partition, addsDeadReplica ? {} : { inSync }, ctx);
 }

@@ -2,7 +2,7 @@
 import { type NodeId, type Operation, timerName } from "../../../simulation/protocol.ts";
 import type { Batch, Ctx, LogNode, Message, Outbox, Unacknowledged } from "./state.ts";
 
-/** A send queue backlog below this many seconds is a rounding error and counts as empty. */
+/** Tolerance for rounding error, in seconds. A send queue with less backlog than this counts as empty. */
 const DRAINED = 1e-9;
 
 export const newOutbox = (): Outbox => ({ operations: [], bytes: 0, isDue: false, sent: new Map() });
@@ -90,7 +90,8 @@ export function onProduced(node: LogNode, { partition, id }: Message<"produced">
   if (one === undefined) return;
   sent.delete(id);
   acknowledgeClients(node, one.batch, ctx);
-  // Start with the next partition, so that partitions on the same broker share the in-flight limit fairly.
+  // Send more batches, starting with the partition after the one just acknowledged. This way, partitions on
+  // the same broker share the in-flight limit fairly.
   const { partitions } = ctx.settings;
   for (let next = 1; next <= partitions; next++) sendBatches(node, (partition + next) % partitions, ctx);
 }

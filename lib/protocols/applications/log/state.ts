@@ -60,7 +60,10 @@ export type LogMessage =
   | Of<"written", { epoch: number; end: number }>
   | Of<"alter", { epoch: number; version: number; inSync: readonly NodeId[] }>
   | Of<"poll", { readonly offset: number; readonly keep: number; request: number; again: boolean }>
-  /** In an empty response, `request` identifies the repeated request that it replies to. */
+  /**
+   * The response to a consumer's fetch. A repeated fetch gets an empty response, in which `request` is the
+   * sequence number of that fetch.
+   */
   | Of<"polled", { readonly from: number; readonly entries: readonly Entry[]; request: number }>
   | Of<"commit", { readonly offset: number; readonly done: number; readonly grant: number; isLast: boolean }>
   | { readonly kind: "alive"; readonly start: number; readonly knows: number }
@@ -153,8 +156,8 @@ export interface FollowerProgress {
   /** Sequence number of the follower's latest fetch request. */
   request: number;
   /**
-   * The time at which the follower was last caught up, followed by the log end offset and time at its last
-   * fetch.
+   * `caughtUp` is the last time at which the follower was caught up. `end` is the leader's log end offset at
+   * the follower's last fetch, and `fetchedAt` is the time of that fetch.
    */
   caughtUp: number;
   end: number;
@@ -207,7 +210,10 @@ export interface Reader {
   readonly grant: number;
   /** The committed offset, as confirmed by the coordinator. Another consumer would resume from here. */
   offset: number;
-  /** The offsets up to which batches have been fetched and processed. */
+  /**
+   * `position` is the offset up to which batches have been fetched. `done` is the offset up to which they
+   * have been processed.
+   */
   position: number;
   done: number;
   /** Sequence number of the latest fetch request. A repeated request keeps its number. */
@@ -231,8 +237,8 @@ export interface Group {
   isStopping: boolean;
   serial: number;
   /**
-   * Number of batches whose offsets were committed before processing, and that the next owner therefore
-   * skipped.
+   * Number of batches that were never processed, because their offsets were committed too early and the
+   * partition's next consumer skipped them.
    */
   skipped: number;
 }

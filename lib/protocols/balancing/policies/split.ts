@@ -7,8 +7,8 @@
  */
 
 /**
- * Returns the arrival rate at which a server's marginal delay equals `price`: μ − √(μ/price), or 0 if even an
- * idle server exceeds it.
+ * Returns the arrival rate at which a server's marginal delay equals `price`. For a service rate μ, this is μ
+ * − √(μ/price). Returns 0 if the marginal delay exceeds `price` even when the server is idle.
  */
 const arrivalRateAt = (rate: number, price: number): number => Math.max(0, rate - Math.sqrt(rate / price));
 

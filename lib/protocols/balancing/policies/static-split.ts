@@ -19,7 +19,7 @@ export const staticSplit: PolicyKind = {
       new AliasTable(
         bestShares(
           view.members.map((server) => view.speed(server) / serviceTime),
-          plannedRate, // The total over all dispatchers, since each uses the same weights.
+          plannedRate, // Total rate over all dispatchers, which all use the same weights.
         ),
       );
     let shares = table();

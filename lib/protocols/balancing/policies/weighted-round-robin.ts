@@ -16,7 +16,8 @@ export const weightedRoundRobin: PolicyKind = {
   create(view) {
     const pass = new Float64Array(view.servers);
     const heap = new IndexHeap(pass);
-    // Start each server at a random point in its stride. Otherwise, equal servers would go in index order.
+    // Give each server a random initial pass value, within one stride. Otherwise, servers of equal speed
+    // would always be picked in index order.
     for (let server = 0; server < view.servers; server++)
       pass[server] = view.random.uniform() / view.speed(server);
     heap.rebuild(view.members);
@@ -27,8 +28,8 @@ export const weightedRoundRobin: PolicyKind = {
         return server;
       },
       membersChanged() {
-        // A returning server starts level with the others, instead of catching up on the turns that it
-        // missed.
+        // A server that returns to the rotation starts from the lowest pass value of the other servers. It
+        // does not catch up on the turns that it missed.
         const from = heap.size > 0 ? pass[heap.least] : 0;
         for (const server of view.members)
           if (pass[server] < from) pass[server] = from + view.random.uniform() / view.speed(server);

@@ -66,7 +66,10 @@ export function restore(node: EPaxosNode, disk: EPaxosDurable, ctx: Ctx): void {
   }
 }
 
-/** Records replica `by`'s durable execution progress. `by` may be this replica. */
+/**
+ * Records how far the replica with ID `by` has executed, counting only progress that it has made durable.
+ * That replica may be this one.
+ */
 export function recordExecutedAt(node: EPaxosNode, by: NodeId, executed: readonly number[]): void {
   const known = node.executedAt[by];
   const now = elementwiseMax(known, executed);
@@ -76,9 +79,10 @@ export function recordExecutedAt(node: EPaxosNode, by: NodeId, executed: readonl
 }
 
 /**
- * Returns the element-wise minimum of all replicas' progress, after one replica has advanced from `known` to
- * `now`. Only elements in which that replica was at the minimum are recomputed. In a large cluster, a full
- * O(n²) scan would dominate the run time.
+ * Returns the execution progress that all replicas have reached, which is the element-wise minimum of their
+ * progress vectors. It is called after one replica's vector has advanced from `known` to `now`. Only elements
+ * in which that replica was at the minimum are recomputed. In a large cluster, a full O(n²) scan would
+ * dominate the run time.
  */
 function leastExecuted(
   { executedAt, executedEverywhere }: EPaxosNode,

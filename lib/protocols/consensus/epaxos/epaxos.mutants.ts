@@ -47,7 +47,8 @@ export const epaxosMutants: readonly Mutant[] = [
   mutant("E3", "answer-without-own-conflicts", "§4.3.1", { answerTo: (_node, _instance, m) => m }),
   mutant("E4", "slow-path-without-union", "§4.3.1", { merge: (known) => known }),
   mutant("E5", "promise-does-not-bind", "§4.3.3", { mayVote: () => true }),
-  // With a named fast quorum, only the command leader knows which replies it based the commit on.
+  // If the fast quorum is preselected, only the command leader knows which replies it based the commit on. No
+  // other replica can reconstruct the commit, so it must be durable.
   mutant("E6", "commit-not-durable", "§5", { saveCommit: () => {} }, { settings: { fastVotes: "named" } }),
   mutant("E7", "vote-not-durable", "§5", { saveVote: () => {} }),
   mutant("E8", "execute-without-dependencies", "§4.3.2", {
@@ -63,7 +64,8 @@ export const epaxosMutants: readonly Mutant[] = [
     { readTrace: () => "ignore" },
     { scenario: "epaxos-fast-trace" },
   ),
-  // Two peers may reply differently, and recovery cannot determine which reply the command leader used.
+  // This mutant lets any peer act as a member of the preselected fast quorum. Two peers may then reply
+  // differently, and recovery cannot determine which reply the command leader used.
   mutant(
     "E11",
     "whoever-answers-first-is-the-fast-quorum",

@@ -109,13 +109,14 @@ export function commit(node: EPaxosNode, instance: Instance, attributes: Attribu
   const executed = node.executedEverywhere;
   const message = { kind: "commit", replica, index, operation, seq, deps, executed, brief: true } as const;
   ctx.broadcast(message);
-  ctx.send(node.id, message); // Records the `committed` claim once the commit is durable.
+  ctx.send(node.id, message); // Delivered once the commit is durable, to record it for checking.
   if (!repliesBeforePersisting) tryExecute(node, instance, ctx);
 }
 
 /**
- * With a named fast quorum, delays client replies until the commits that they depend on are durable. With
- * `first`, there is no need, because recovery always reconstructs the same attributes.
+ * Delays client replies until the commits that they depend on are durable, if the fast quorum is preselected
+ * (`fastVotes: "named"`). With `fastVotes: "first"`, this is not needed, because recovery always reconstructs
+ * the same dependencies and sequence number.
  */
 function delayRepliesUntilDurable(ctx: Ctx): void {
   if (ctx.settings.fastVotes === "named") ctx.barrier();
@@ -147,7 +148,10 @@ export function tryExecute(node: EPaxosNode, instance: Instance, ctx: Ctx): void
   executeUnblocked(node, ctx);
 }
 
-/** Unblocks the waiters that turn out not to depend on `instance`, once its command is known. */
+/**
+ * Called once the command of `instance` is known. Unblocks the instances that were waiting for it but turn
+ * out not to depend on it.
+ */
 export function unblockIndependent(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   if (instance.waiters === null || instance.operation === null) return;
   delayRepliesUntilDurable(ctx);
@@ -169,8 +173,8 @@ function propose(node: EPaxosNode, operation: Operation, ctx: Ctx): void {
 }
 
 /**
- * Returns the instance that reply `m` refers to, or null unless this replica is leading `phase` of that
- * ballot.
+ * Returns the instance that the reply `m` refers to. Returns null unless this replica is leading that
+ * instance in the reply's ballot and is in the given phase.
  */
 function instanceInPhase(
   node: EPaxosNode,
@@ -379,7 +383,8 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
       const instance = instanceOf(node, m.replica, m.index);
       if (instance === null || isCommitted(instance) || m.ballot <= instance.ballot) return;
       instance.ballot = m.ballot;
-      // Another replica is recovering the instance. If it fails, the timer retries here.
+      // Another replica is recovering the instance, so stop leading it. If that recovery stalls, this
+      // replica's timer starts a new one.
       instance.lead = null;
       instance.lastActivity = ctx.localTime();
     },
