@@ -12,7 +12,7 @@ export const postgres: Product = {
   settings: {
     synchronous_commit: {
       meaning:
-        "how far a commit must get before it is acknowledged: memory, the primary's disk, or the standbys",
+        "where a commit must be stored before it is acknowledged: in memory, on the primary's disk, or on the standbys",
       default: "on",
       source: MANUAL,
       as: {

@@ -37,7 +37,7 @@ export const redisSentinel: Product = {
     ),
     ...time(
       ["failover-timeout", "ms"],
-      "timeout for a failover; the next attempt waits twice this long",
+      "timeout for a failover; a failed failover is retried after twice this time",
       ...(["180000", "failoverTimeout", SENTINEL] as const),
     ),
     "min-replicas-to-write": {

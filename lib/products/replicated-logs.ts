@@ -45,7 +45,7 @@ export const nats: Product = {
   protocol: "raft",
   settings: {
     sync_interval: {
-      meaning: "interval between fsyncs, or always to fsync every message",
+      meaning: 'interval between fsyncs; the value "always" means an fsync for every message',
       default: "2m",
       source: "NATS, JetStream configuration",
       as: { "2m": { fsync: "none" }, always: {} },

@@ -45,7 +45,7 @@ export const hedgedQueue = defineModel({
     "requests and hedges go to random servers and arrive at each as a Poisson process",
     "service times are exponential, and there are enough servers that the two response times are independent",
     "the slower request is not canceled and runs to completion",
-    "the system starts empty, so it settles at the lower of two equilibrium loads",
+    "the system starts empty, so if there are two equilibrium loads, it settles at the lower one",
   ],
   inputs: {
     arrivalRate: { ...ARRIVAL_RATE, meaning: "arrival rate per server, excluding hedges" },

@@ -37,7 +37,7 @@ export const joinIdleQueue = defineModel({
   assumes: [
     "arrivals are Poisson, and service times are independent and exponential",
     "a server that becomes idle immediately registers with one random dispatcher",
-    "there are many servers and dispatchers in a fixed ratio; a registered server that receives a randomly dispatched job stays registered, and this effect is ignored",
+    "there are many servers and dispatchers, in a fixed ratio; the model ignores that a server stays registered as idle after it receives a randomly dispatched job",
     "servers are identical and first come, first served, and the system is in steady state",
     "on average, at least 5 servers are idle in total and at least 0.15 per dispatcher, which keeps the error of the mean within 10%",
   ],

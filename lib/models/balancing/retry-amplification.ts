@@ -58,7 +58,7 @@ export const retryAmplification = defineModel({
     "attempts go to random servers and arrive at each as a Poisson process, and service times are exponential",
     "a client retries immediately after a timeout, up to the retry limit, and the server still processes the abandoned attempt",
     "the response times of a request's attempts are independent, as with many servers or long backoffs",
-    "the system starts empty, so it settles at the lower of two equilibrium loads",
+    "the system starts empty, so if there are two equilibrium loads, it settles at the lower one",
   ],
   inputs: RETRY_INPUTS,
   outputs: {

@@ -27,7 +27,7 @@ export const supermarket = defineModel({
     "arrivals are Poisson, and service times are independent and exponential",
     "each arrival sees the current lengths of d queues and joins the shortest",
     "servers are identical and first come, first served, and the system is in steady state",
-    "with two distinct choices, the mean is within 3% up to a load of 0.95, and up to 10% too low at a load of 0.99 with 3 to 20 servers; other settings are within 5% but require at least one idle server on average (d/2 idle servers if n < 2d)",
+    "with two distinct choices, the mean is within 3% at loads up to 0.95, and is up to 10% too low at a load of 0.99 with 3 to 20 servers; with other settings, it is within 5%, provided that on average at least one server is idle (d/2 servers if n < 2d)",
     "the queue-length tail and the quantile are computed for infinitely many servers",
   ],
   inputs: {
@@ -56,7 +56,7 @@ export const supermarket = defineModel({
       min: 1,
       max: 1e6,
       default: 1,
-      meaning: "queue length to evaluate",
+      meaning: "queue length k at which to evaluate the tail of the distribution",
     },
     probability: PROBABILITY,
   },

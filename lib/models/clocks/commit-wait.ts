@@ -49,7 +49,7 @@ export const commitWait = defineModel({
   cites: ["Corbett et al. 2012, §4.1.2 and §4.2.1"],
   assumes: [
     "the leader timestamps a commit with the upper end of its uncertainty interval, and replies once that time has certainly passed",
-    "the uncertainty is uniformly distributed over its swing, as for a clock that drifts between polls",
+    "the uncertainty is uniformly distributed between its minimum and maximum, as for a clock that drifts between polls",
   ],
   ignores: allFeaturesBut("disk", "unequal links"),
   inputs: {
@@ -70,7 +70,7 @@ export const commitWait = defineModel({
       tex: "\\mathrm{E}\\,(2\\varepsilon - \\cdot)^+",
       arguments: ["time", "time", "time"],
       result: "time",
-      meaning: "mean of max(0, 2ε − t), given the mean of ε, its swing, and t",
+      meaning: "mean of max(0, 2ε − t), given the mean of ε, the width of its range, and t",
       compute: meanExcess,
     },
   },

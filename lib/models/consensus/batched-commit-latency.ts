@@ -91,7 +91,7 @@ export const batchedCommitLatency = defineModel({
   assumes: [
     "all assumptions of leaderCommitLatency apply, and all messages are treated as identical",
     "operations that find the pipeline full are batched into the next free slot",
-    "slots become free at evenly spread times",
+    "pipeline slots become free at times that are spread evenly, not in bursts",
   ],
   ignores: [
     "batches of a busy leader",

@@ -99,7 +99,7 @@ export const COMMIT_FUNCTIONS = {
   deciderCopies: fromRound(
     "k",
     "one",
-    "mean position of the deciding follower in the send order",
+    "mean position, in the leader's send order, of the follower whose vote completes the quorum",
     (r) => r.copies,
   ),
   decisions: fromRound(
@@ -117,7 +117,7 @@ export const COMMIT_FUNCTIONS = {
   slotWait: fromRound(
     "w_p",
     "time",
-    "wait for a slot in the deciding follower's pipeline",
+    "wait for a pipeline slot at the follower whose vote completes the quorum",
     (r) => r.slotWait,
   ),
   diskBusy: fromRound("b_d", "one", "fraction of time that a disk is writing", (r) => r.diskBusy),
@@ -137,10 +137,15 @@ export const COMMIT_FUNCTIONS = {
   decidingPropagation: fromRound(
     "D_{(q)}",
     "time",
-    "propagation delay of the deciding vote",
+    "propagation delay of the vote that completes the quorum",
     (r) => r.propagation,
   ),
-  decidingDisk: fromRound("d_q", "time", "disk write time of the deciding vote", (r) => r.disk),
+  decidingDisk: fromRound(
+    "d_q",
+    "time",
+    "disk write time of the vote that completes the quorum",
+    (r) => r.disk,
+  ),
   decidingDiskWait: fromRound(
     "w_q",
     "time",

@@ -213,7 +213,7 @@ export const COMMIT_INPUTS = {
     default: "applied",
     tex: "\\mathit{answers}",
     meaning:
-      "whether the leader replies after all earlier operations commit (applied) or once this one has a quorum (chosen)",
+      "when the leader replies: once all earlier operations have also committed (applied), or as soon as this operation has a quorum (chosen)",
   },
   waiting: {
     kind: "choice",
@@ -281,7 +281,10 @@ export const COMMIT_SYMBOLS = {
   overhead: span("h'", "delay common to all follower votes, excluding propagation, disk, and send order"),
   round: { tex: "\\mathcal{R}", type: "round", meaning: "the replication round" } as StructuredSymbol,
   byFollower: one("p_f", "probability that a follower's vote completes the quorum"),
-  copies: one("k", "mean position of the deciding follower in the send order"),
+  copies: one(
+    "k",
+    "mean position, in the leader's send order, of the follower whose vote completes the quorum",
+  ),
   cpuWaits: {
     tex: "\\mathcal{V}",
     type: "cpuWaits",
@@ -304,7 +307,7 @@ export const COMMIT_SYMBOLS = {
   pileUp: span("P_g", "CPU backlog left by a burst of votes"),
   pile: span(
     "w_g",
-    "mean burst backlog that an arrival finds at the leader's CPU, on top of ordinary queueing",
+    "mean backlog from bursts of votes that an arrival finds at the leader's CPU, in addition to ordinary queueing",
   ),
   cpuQueue: span("W", "wait at the leader's CPU"),
   law: { tex: "\\mathcal{L}", type: "law", meaning: "commit latency distribution" } as StructuredSymbol,

@@ -58,7 +58,8 @@ export const duellingProposers = defineModel({
     window: {
       tex: "w",
       dimension: "time",
-      meaning: "range of backoffs for which a preempted proposer preempts the other in turn",
+      meaning:
+        "width of the range of backoffs that make a preempted proposer retry soon enough to preempt its rival",
     },
   },
   outputs: {

@@ -31,7 +31,7 @@ export const electionTime = defineModel({
   assumes: [
     "the leader crashes at a random time between two heartbeats, and all live servers received the last one",
     "one-way latencies are independent and identically distributed, and disk writes take a fixed time",
-    "after a split vote, all timers restart one mean latency after the first timeout, as in the thesis; a real candidate restarts its timer earlier, so with 3 servers the mean is 1.5% too high for a timeout range of 8.6 latencies, and 0.5% too high for 14",
+    "after a split vote, all timers restart one mean latency after the first timeout, as in Ongaro's thesis; a real candidate restarts its timer earlier, so with 3 servers the predicted mean is 1.5% too high if the timeout range is 8.6 times the latency, and 0.5% too high if it is 14 times",
     "there is no PreVote; servers that cannot win do not delay the others, but they can split the vote",
   ],
   inputs: {
@@ -73,7 +73,7 @@ export const electionTime = defineModel({
     rivals: {
       tex: "k",
       dimension: "one",
-      meaning: "largest number of candidates with which one can still win",
+      meaning: "largest number of competing candidates at which a majority is still possible",
     },
     standing: { tex: "e'", dimension: "one", meaning: "number of servers that can win" },
     first: { tex: "\\mathcal{T}_1", type: "term", meaning: "timers and request delay of the first term" },

@@ -86,7 +86,7 @@ export const epaxosWanCommit = defineModel({
   assumes: [
     "only propagation delays count, each at its mean; there is no queueing or disk",
     "Poisson arrivals, keys drawn independently, no faults",
-    "a third command can force a dependency onto the slow path, but longer chains are ignored; for write-only workloads, the result is within 1% at one command per key per longest round trip, 3% too high at two, and 7% too high at four (4% with named replicas)",
+    "a third command can force a dependency onto the slow path, but longer chains are ignored; for write-only workloads, the error depends on how many commands a key receives during the longest round trip: it is within 1% for one command, +3% for two, and +7% for four (+4% with a preselected fast quorum)",
   ],
   ignores: allFeaturesBut(
     "client distance",

@@ -26,7 +26,7 @@ export const failover = defineModel({
   assumes: [
     "no other node fails during a failover",
     "the leader writes to disk in parallel with the followers",
-    "the quantile uses the mean recovery time; it can be off by a whole term if the probability of needing a second term is close to the quantile's tail probability",
+    "the downtime quantile uses the mean recovery time; it can be off by the length of a whole election term if the probability of needing a second term is close to the quantile's tail probability",
     "clients retry indefinitely and find the new leader within the discovery time",
   ],
   inputs: {
@@ -81,7 +81,8 @@ export const failover = defineModel({
     unavailableQuantile: {
       tex: "F^{(p)}",
       dimension: "time",
-      meaning: "downtime per failover at the election time's quantile, with the mean recovery time",
+      meaning:
+        "quantile of the downtime per failover: the given quantile of the election time, with all other times at their means",
     },
     leaderCrashRate: { tex: "f", dimension: "rate", meaning: "failovers per second, 1/(MTTF + F)" },
     failoverUnavailability: { tex: "U_F", dimension: "one", meaning: "fraction of time spent in failover" },

@@ -37,7 +37,7 @@ export const fastPath = defineModel({
   cites: ["Moraru, Andersen, Kaminsky 2013, §4.3", "Lamport 2006, §2.2, §3.2"],
   assumes: [
     "other proposers' commands arrive as a Poisson process, and each interferes with this one independently",
-    "a command takes the slow path exactly when an interfering command arrives within the window; EPaxos preselects its fast quorum, and has no slow path if that quorum has two members",
+    "a command takes the slow path if and only if an interfering command arrives within the conflict window; EPaxos preselects its fast quorum, and has no slow path if that quorum has two members",
     "round trips are independent and identically distributed; there is no queueing, disk, or wait for execution",
   ],
   inputs: {

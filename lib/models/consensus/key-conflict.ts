@@ -50,7 +50,8 @@ export const keyConflict = defineModel({
     topShare: {
       tex: "p_1",
       dimension: "one",
-      meaning: "probability of the most popular of the N keys, among commands that do not access the hot key",
+      meaning:
+        "probability that a command accesses the most popular of the N keys, given that it does not access the additional hot key",
     },
     sameKey: {
       tex: "\\kappa",

@@ -61,7 +61,11 @@ export const dissectingLoad = defineModel({
   },
   outputs: {
     load: { tex: "L", dimension: "one", meaning: "messages per operation at the busiest node" },
-    capacity: { tex: "1/L", dimension: "one", meaning: "operations per message at the busiest node" },
+    capacity: {
+      tex: "1/L",
+      dimension: "one",
+      meaning: "relative capacity, the reciprocal of the load at the busiest node",
+    },
     latency: { tex: "T", dimension: "time", meaning: "mean latency, excluding queueing" },
   },
   equations: [

@@ -71,7 +71,7 @@ export const menciusWanCommit = defineModel({
   assumes: [
     "only propagation delays count, each at its mean; there is no queueing or disk",
     "Poisson arrivals, no faults",
-    "slot clocks follow each proposer's own count and ignore chains through other proposers; for a remote server whose peers rarely propose, the real latency is up to 20% lower",
+    "each proposer's position in the slot sequence is estimated without indirect updates through other proposers; for a remote server whose peers rarely propose, the real latency is up to 20% lower than predicted",
   ],
   ignores: allFeaturesBut(
     "client distance",

@@ -86,7 +86,7 @@ export const relay = defineModel({
       arguments: ["distribution", "one", "one", "one"],
       result: "time",
       meaning:
-        "mean time until the groups that have replied hold k followers; each takes the relay's round trip plus that of its slowest member",
+        "mean time until the groups that have replied contain k followers; a group takes one round trip to its relay, plus one from the relay to its slowest member",
       compute: relayedMean,
     },
   },

@@ -80,7 +80,7 @@ export const splitVoteVariable = defineModel({
     rivals: {
       tex: "k",
       dimension: "one",
-      meaning: "largest number of candidates with which one can still win",
+      meaning: "largest number of competing candidates at which a majority is still possible",
     },
   },
   outputs: {

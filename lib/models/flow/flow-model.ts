@@ -182,7 +182,7 @@ const FUNCTIONS = {
     arguments: ["delays", "flows", "places", "disk", "choice", "costs", "rate", "one"],
     result: "path",
     meaning:
-      "latency components averaged over clients; queueing treats an operation's jobs as a cluster (flow-waits.ts), and quorums use order statistics (flow-path.ts)",
+      "latency components, averaged over clients; queueing delays account for the correlation between an operation's jobs (flow-waits.ts), and quorum delays come from order statistics (flow-path.ts)",
     compute: (
       delays: Delays,
       flows: readonly Flow[],
@@ -213,7 +213,7 @@ const FUNCTIONS = {
     arguments: ["path"],
     result: "law",
     meaning:
-      "commit latency distribution: a sum of independent delays and waits, each wait a gamma distribution with a point mass at 0",
+      "commit latency distribution, as a sum of independent delays and queueing waits; each wait is gamma distributed, with a point mass at 0",
     compute: (path: FlowLatency) => path.law,
   },
   quantile: COMMIT_FUNCTIONS.quantile,

@@ -159,7 +159,7 @@ export const blockBandwidth = defineModel({
       min: 0,
       default: 32,
       meaning:
-        "size of the digest that replaces a transaction in a block when all nodes disseminate transactions",
+        "size of the digest that a block carries in place of each transaction, if nodes broadcast their own transactions",
     },
   },
   outputs: {

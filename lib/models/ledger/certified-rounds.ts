@@ -57,7 +57,7 @@ export const certifiedRounds = defineModel({
       min: 0,
       default: 0,
       meaning:
-        "interval between a node's headers when they are not full, or 0 if headers fill immediately, in which case Bullshark waits for the leader",
+        "interval at which a node proposes headers that are not full; 0 means that headers fill immediately, in which case Bullshark also waits for the leader's certificate",
     },
   },
   outputs: {

@@ -25,7 +25,7 @@ const raceFunction = (
 
 const ASSUMES = [
   "blocks propagate instantly, and the attacker never gives up",
-  "in the exact result, the attacker has pre-mined one block when it pays; in Nakamoto's, it has none and wins by matching the length of the public chain",
+  "the exact result assumes that the attacker has pre-mined one block when it pays; Nakamoto's approximation assumes no pre-mined block, and lets the attacker win by merely matching the length of the public chain",
 ];
 
 const IGNORES = ["egress bandwidth", "ingress bandwidth", "jitter", "unequal links"] as const;

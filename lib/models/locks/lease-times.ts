@@ -28,7 +28,7 @@ export const leaseTimes = defineModel({
     "Sanfilippo, Distributed Locks with Redis",
   ],
   assumes: [
-    "the holder times the lease from sending its request, and the grantor from granting it",
+    "the holder starts its lease timer when it sends the request, and the grantor starts its own when it grants the lease",
     "a crash is equally likely at any time between two renewals, and renewals take negligible time",
   ],
   inputs: {
@@ -68,7 +68,8 @@ export const leaseTimes = defineModel({
     longestOutage: {
       tex: "O_{\\max}",
       dimension: "time",
-      meaning: "maximum time that the lock is unavailable, after a crash just after a renewal",
+      meaning:
+        "maximum time that the lock is unavailable, reached if the holder crashes just after renewing its lease",
     },
   },
   equations: [

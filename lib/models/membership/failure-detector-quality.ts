@@ -105,7 +105,7 @@ export const failureDetectorQuality = defineModel({
   cites: ["Chen, Toueg, Aguilera 2002, Theorem 5, §6", "Hayashibara et al. 2004, §4"],
   assumes: [
     "heartbeats are lost and delayed independently",
-    "`nfd-e` and `phi-accrual` estimate from a very long window (`phi-accrual` makes 2% more mistakes with a window of 1,000 intervals, and 9% more with 200)",
+    "`nfd-e` and `phi-accrual` estimate arrival times from a very long window of heartbeats; in practice, `phi-accrual` has 2% more false suspicions with a window of 1,000 intervals, and 9% more with 200",
     "the monitored node crashes at a random time, and the monitor never pauses",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],

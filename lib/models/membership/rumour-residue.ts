@@ -88,14 +88,14 @@ export const rumourResidue = defineModel({
       above: 0,
       max: 1,
       default: 1,
-      meaning: "fraction of uninformed nodes at which to evaluate `infective`",
+      meaning: "fraction of uninformed nodes at which to evaluate the output `infective`",
     },
     updates: {
       tex: "m",
       dimension: "one",
       min: 0,
       default: 0,
-      meaning: "messages per node at which to evaluate `residueByTraffic`",
+      meaning: "number of messages per node at which to evaluate the output `residueByTraffic`",
     },
   },
   outputs: {

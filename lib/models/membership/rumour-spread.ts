@@ -100,7 +100,7 @@ export const rumourSpread = defineModel({
       arguments: ["one", "one"],
       result: "one",
       meaning:
-        "mean informed fraction of the birth process with rates i(n − i)/(n − 1); above 300 nodes, its large-n limit, which is within 1.5%",
+        "mean fraction of informed nodes, from a birth process with rates i(n − i)/(n − 1); above 300 nodes, the large-n limit is used, which is accurate to 1.5%",
       compute: meanInformedFraction,
     },
   },

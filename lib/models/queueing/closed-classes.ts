@@ -71,7 +71,7 @@ export const closedClasses = defineModel({
       choices: ["exact", "approximate"],
       default: "exact",
       meaning:
-        "solver; the cost of exact grows with the product of the class populations, while that of approximate does not depend on them",
+        "solver to use; the exact solver's cost grows with the product of the class populations, while the approximate solver's cost does not depend on them",
     },
   },
   between: { solution: SOLUTION },

@@ -25,7 +25,7 @@ export const CUSTOMERS = {
   meaning: "number of customers, such as closed-loop clients",
 } as const;
 export const CLOSED_ASSUMES = [
-  "every station has one server, and uses either processor sharing with any service-time distribution, or first come, first served with the same exponential service time for all classes",
+  "every station has one server; it uses either processor sharing (with any service-time distribution) or first come, first served (with exponential service times that are the same for all classes)",
   "the number of customers is fixed, and each waits for a reply before sending its next request",
   "the system is in steady state",
 ] as const;

@@ -35,7 +35,7 @@ export const forkJoin = defineModel({
     "task service times are independent and exponential",
     "each server has its own first-come, first-served queue",
     "the mean is exact for n = 1 and 2, fitted to simulations for n = 3 to 32, and extrapolated beyond that",
-    "quantiles start from those of independent response times, with a correction fitted to simulations that matches the mean's at the median and vanishes in the far tail",
+    "quantiles are computed as if the tasks' response times were independent, and then corrected by a fit to simulations; the correction at the median equals the correction to the mean, and it vanishes in the far tail",
     "the system is in steady state",
   ],
   inputs: {

@@ -158,7 +158,7 @@ const OUTPUTS = {
 const ASSUMES = [
   "each class arrives as a Poisson process, independent of the other classes and of service times",
   "service within a class is first come, first served",
-  "quantiles are within 2% and treat service times as exponential if scv = 1, constant if scv = 0, and lognormal otherwise",
+  "quantiles are accurate to 2%; they treat service times as exponential if the squared coefficient of variation is 1, constant if it is 0, and lognormal otherwise",
   "the system is in steady state",
 ] as const;
 

@@ -37,7 +37,7 @@ const formula = defineModel({
       min: 0,
       default: 0,
       meaning:
-        "E[S³]/E[S]³, which affects only the standard deviations; 0 selects the value for a gamma distribution with the same scv, (1 + C²)(1 + 2C²)",
+        "normalized third moment of the service time, E[S³]/E[S]³; it affects only the standard deviations; 0 means the value for a gamma distribution with the same variance, (1 + C²)(1 + 2C²)",
     },
   },
   between: {

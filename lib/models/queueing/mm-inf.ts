@@ -36,7 +36,7 @@ export const mmInf = defineModel({
   assumes: [
     "arrivals are Poisson and independent of service times",
     "there are unlimited servers, so no request waits",
-    "the system is in steady state, except for `inSystemAt`, which assumes an empty start and exponential service times",
+    "the system is in steady state, except for the output `inSystemAt`, which assumes an empty start and exponential service times",
   ],
   inputs: {
     arrivalRate: ARRIVAL_RATE,
@@ -48,7 +48,7 @@ export const mmInf = defineModel({
       min: 0,
       max: 1e9,
       default: 0,
-      meaning: "concurrency threshold for `exceedProbability`",
+      meaning: "number of concurrent requests at which to evaluate the output `exceedProbability`",
     },
     time: { tex: "t", dimension: "time", min: 0, default: 0, meaning: "time since the system started empty" },
   },

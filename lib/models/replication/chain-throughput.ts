@@ -54,7 +54,7 @@ export const chainThroughput = defineModel({
     queryWork: {
       tex: "w_q",
       dimension: "time",
-      meaning: "query time per operation at each server that serves queries",
+      meaning: "mean time spent on queries per operation, at each server that serves queries",
     },
     headWork: { tex: "w_h", dimension: "time", meaning: "mean service time per operation at the head" },
     tailWork: { tex: "w_t", dimension: "time", meaning: "mean service time per operation at the tail" },

@@ -70,7 +70,7 @@ export const copysetCount = defineModel({
       dimension: "one",
       min: 0,
       default: 0,
-      meaning: "number of chunks placed at random across all nodes; used only for `scattered`",
+      meaning: "number of chunks placed at random across all nodes; used only for the output `scattered`",
     },
   },
   between: { all: { tex: "M", dimension: "one", meaning: "number of possible replica sets" } },
@@ -83,7 +83,8 @@ export const copysetCount = defineModel({
     random: {
       tex: "c_{\\mathrm{random}}",
       dimension: "one",
-      meaning: "number of copysets under random placement on a node and R − 1 of the next S nodes",
+      meaning:
+        "number of copysets under random placement, where each chunk is stored on one node and on R − 1 of the next S nodes",
     },
     scattered: {
       tex: "c_B",
@@ -129,7 +130,7 @@ export const copysetLoss = defineModel({
   cites: ["Cidon et al. 2013, §2–§3"],
   assumes: [
     "every set of F nodes is equally likely to fail",
-    "up to N/R copysets are disjoint; more are formed by splitting random permutations of the nodes into disjoint sets",
+    "if there are at most N/R copysets, they are disjoint; any further copysets are formed by splitting random permutations of the nodes into disjoint sets",
   ],
   inputs: {
     nodes: NODES,

@@ -101,7 +101,7 @@ export const partitionStaleness = defineModel({
       arguments: ["rate", "rate", "time"],
       result: "time",
       meaning:
-        "mean age of the first missed write, averaged over the time since the last local write or the start of the partition",
+        "mean age of the first missed write, averaged over how long ago the key was last written on the reader's side (or the partition began, if that is more recent)",
       compute: meanAge,
     },
   },

@@ -187,7 +187,8 @@ export const quorumLoad = defineModel({
     latency: {
       tex: "D",
       dimension: "time",
-      meaning: "lowest mean latency achievable at the optimal load plus the slack",
+      meaning:
+        "lowest mean latency of any strategy whose load exceeds the minimum by at most the slack input",
     },
   },
   functions: {

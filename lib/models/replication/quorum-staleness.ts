@@ -41,7 +41,7 @@ export const quorumStaleness = defineModel({
     "the coordinator is not a replica; it contacts all replicas and waits for the first replies",
     "all message delays are independent, and messages of the same kind have the same distribution",
     "there is no queueing or read repair, and the write that started last is the newest",
-    "staleRead considers a single write, while staleShare accounts for overlapping writes at any rate",
+    "the output staleRead considers a single write, while the output staleShare accounts for overlapping writes at any rate",
   ],
   inputs: {
     replicas: {
@@ -70,12 +70,15 @@ export const quorumStaleness = defineModel({
       meaning: "number of acknowledgments that a write waits for",
     },
     send: delayInput("W_i", "time for a write to reach a replica and be stored there"),
-    acknowledge: optionalDelayInput("A_i", "delay of a write acknowledgment; defaults to the same as send"),
+    acknowledge: optionalDelayInput(
+      "A_i",
+      "delay of a write acknowledgment; defaults to the value of the send input",
+    ),
     ask: optionalDelayInput(
       "R_i",
-      "time for a read request to reach a replica; defaults to the same as send",
+      "time for a read request to reach a replica; defaults to the value of the send input",
     ),
-    answer: optionalDelayInput("S_i", "delay of a read reply; defaults to the same as send"),
+    answer: optionalDelayInput("S_i", "delay of a read reply; defaults to the value of the send input"),
     after: {
       tex: "t",
       dimension: "time",

@@ -147,7 +147,7 @@ export const independentLoss = defineModel({
   cites: ["Cidon et al. 2015, §2", "Cidon et al. 2013, §3"],
   assumes: [
     ...ASSUMES,
-    "up to N/R copysets are disjoint; more are formed by splitting random permutations of the nodes into disjoint sets",
+    "if there are at most N/R copysets, they are disjoint; any further copysets are formed by splitting random permutations of the nodes into disjoint sets",
     "a loss lasts until one node of the lost copyset is rebuilt",
   ],
   inputs: {

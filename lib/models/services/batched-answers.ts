@@ -43,7 +43,11 @@ export const batchedAnswers = defineModel({
   },
   between: {
     held: { tex: "C", dimension: "one", meaning: "mean number of KV cache tokens per running request" },
-    work: { tex: "A", dimension: "time", meaning: "total time that one request adds over all its steps" },
+    work: {
+      tex: "A",
+      dimension: "time",
+      meaning: "total time that one request adds to the steps in which it runs",
+    },
   },
   outputs: {
     stepTime: {

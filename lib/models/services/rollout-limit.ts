@@ -21,7 +21,7 @@ export const rolloutLimit = defineModel({
   cites: ["Elhemali et al. 2022, §6"],
   assumes: [
     "requests go to idle servers, so a slow server receives fewer of them",
-    "the rollout upgrades one server at a time, until an alarm rolls all of them back",
+    "the rollout upgrades one server at a time, until an alarm triggers a rollback of all upgraded servers",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {

@@ -92,7 +92,8 @@ export const boundedLoad = defineModel({
       tex: "P_{\\mathrm{full}}",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "probability that some run of arcs ending at a node holds more keys than its nodes may store",
+      meaning:
+        "probability that a node is full, meaning that for some k, the k arcs of the ring that end at it hold more keys than k nodes may store",
       compute: fullShare,
     },
     passed: {

@@ -48,7 +48,7 @@ export const multiRaftThroughput = defineModel({
     arrivalRate: { tex: "\\lambda", dimension: "rate", min: 0, default: 0, meaning: "operations per second" },
   },
   between: {
-    whole: ratio("w", "number of groups that every node leads"),
+    whole: ratio("w", "number of groups per node, rounded down; every node leads at least this many"),
     more: ratio("e", "number of nodes that lead one extra group"),
     led: ratio("l", "fraction of operations for which the busiest node is the leader"),
     followed: ratio("f", "fraction of operations for which the busiest node is a follower"),

@@ -57,7 +57,7 @@ export const smallCache = defineModel({
   cites: ["Fan et al. 2011, §3", "Raab, Steger 1998, theorem 1"],
   assumes: [
     "the cache holds the most popular keys, and keys are placed on nodes at random",
-    "when many keys miss the cache, the busiest node's load equals its asymptotic bound, which overestimates it by up to 10%",
+    "when many keys miss the cache, the busiest node's load is taken from an asymptotic bound; this overestimates the load by up to 10%",
     "the adversary knows the cache size and the number of nodes, but not the hash function",
   ],
   inputs: {
@@ -90,7 +90,11 @@ export const smallCache = defineModel({
       dimension: "one",
       meaning: "worst imbalance with many uncached keys (asymptotic bound)",
     },
-    few: { tex: "y_1", dimension: "one", meaning: "worst number of uncached keys, among those up to 4n" },
+    few: {
+      tex: "y_1",
+      dimension: "one",
+      meaning: "number of uncached keys that causes the worst imbalance, considering only numbers up to 4n",
+    },
     fewLoad: { tex: "G_1", dimension: "one", meaning: "worst imbalance with at most 4n uncached keys" },
   },
   functions: {
@@ -106,7 +110,7 @@ export const smallCache = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "busiest node's load relative to an even split, treating nodes as independent but with a maximum of at least one key",
+        "busiest node's load relative to an even split; the nodes' key counts are treated as independent, and the busiest node has at least one key",
       compute: imbalance,
     },
   },

@@ -49,8 +49,8 @@ export const drainTime = defineModel({
   title: "Time to drain a batch",
   cites: ["reading of d = L/(n t) with t as a node's rate"],
   assumes: [
-    "all operations are present at the start, and each node has so many that fractional operations are acceptable",
-    "the busiest node has `imbalance` times its fair share",
+    "all operations are present at the start, and each node has so many that rounding to whole operations does not matter",
+    "the busiest node's load is the mean load multiplied by the imbalance input",
   ],
   ignores: allFeaturesBut("cpu"),
   inputs: {

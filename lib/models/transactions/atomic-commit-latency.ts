@@ -176,7 +176,7 @@ export const atomicCommitLatency = defineFlowModel({
       ...count,
       tex: "N",
       meaning:
-        "number of participants, counted from the first node or from the coordinating site; 0 means all nodes except a separate coordinator and acceptors",
+        "number of participants, which are consecutive nodes starting at the first node or at the coordinating site; 0 means all nodes except those dedicated to the coordinator and acceptors",
     },
     toleratedFaults: {
       ...count,

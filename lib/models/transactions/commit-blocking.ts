@@ -117,7 +117,8 @@ export const commitBlocking = defineModel({
     blockedTime: {
       tex: "T_b",
       dimension: "time",
-      meaning: "mean time that a blocked transaction waits; about 1e250 times `timeToFailure` means forever",
+      meaning:
+        "mean time that a blocked transaction waits; a value of about 1e250 times the time to failure means that it waits forever",
     },
     timeBlocked: one("B", "fraction of time that at least one transaction is blocked"),
   },

@@ -166,7 +166,7 @@ export const commitCosts = defineModel({
       default: "one",
       tex: "\\mathit{coordinator}",
       meaning:
-        "whether a participant sends the commit request to a dedicated coordinator (one), or the originating site coordinates (site); ignored by Paxos Commit",
+        "who coordinates: a dedicated coordinator, to which a participant sends the commit request (one), or the site where the transaction began (site); ignored by Paxos Commit",
     },
     noVoters: optionalCount("n", "number of participants that vote no"),
     readers: optionalCount(

@@ -48,7 +48,7 @@ export const ACCESSES = {
     min: 1,
     max: 1e15,
     meaning:
-      "number of equally popular keys; for skewed access, use 1/Σp², the reciprocal of keyConflict's sameKey",
+      "number of equally popular keys; for skewed access, use 1/Σp², the reciprocal of the sameKey output of the keyConflict model",
   },
   holdTime: {
     tex: "H",

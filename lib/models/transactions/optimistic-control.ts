@@ -33,7 +33,7 @@ const validates = {
   default: "accesses",
   tex: "\\mathit{validates}",
   meaning:
-    "which accesses are validated: all accesses or only reads, against writes since the access; or only writes, against writes since the transaction began (snapshot isolation)",
+    'which accesses are validated at commit; with "accesses" or "reads", all accesses or only reads are checked for writes since the access; with "writes" (snapshot isolation), only writes are checked, for other writes since the transaction began',
 } as const;
 
 const validatedFraction = (which: Validates, readShare: number): number =>
@@ -105,7 +105,7 @@ const POPULARITY = {
     max: 4,
     default: 0,
     meaning:
-      "Zipf exponent of key popularity, with `keys` as the actual number of keys; 0 means uniform keys, apart from `hottestShare`",
+      "Zipf exponent of key popularity; if positive, the keys input is the actual number of keys; 0 means that keys are equally popular, except for a hot key set by the hottestShare input",
   },
 } as const satisfies Record<string, NumberInput>;
 const TRANSACTION = "validates, transactionSize, readShare, keys, hottestShare, exponent";
@@ -193,7 +193,7 @@ export const optimisticControl = defineModel({
       arguments: ["choice", "one", "one", "one", "one"],
       result: "one",
       meaning:
-        "fraction of transactions that access the hottest key, or 0 if only reads are validated, because writes then cannot fail",
+        "fraction of transactions that access the hottest key; 0 if only reads are validated, because writes to that key then never fail",
       compute: (which: Validates, size: number, keys: number, hottestShare: number, exponent: number) =>
         which === "reads" ? 0 : hottestOf(size, { keys, hottestShare, exponent }),
     },
@@ -249,7 +249,7 @@ export const optimisticControlClosed = defineModel({
       arguments: ["one", "time", "time", "time", "time", ...OF_TRANSACTION],
       result: "rate",
       meaning:
-        "throughput X that solves X (S'n(X) + δ(n(X) − 1) + Z) = N, by bisection, where n is the open-loop attempt count against the other N − 1 clients",
+        "throughput X that solves X (S'n(X) + δ(n(X) − 1) + Z) = N, by bisection; n(X) is the mean number of attempts in the open-loop model, counting only conflicts with the other N − 1 clients",
       compute: closedThroughput,
     },
   },

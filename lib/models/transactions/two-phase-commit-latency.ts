@@ -224,7 +224,7 @@ export const twoPhaseCommitLatency = defineModel({
       arguments: ["choice", "one", "one"],
       result: "one",
       meaning:
-        "messages saved by combining the initiator's vote with its commit request, or because a site does not send to itself",
+        "number of messages saved, either because the initiating participant sends its vote with its commit request, or because a coordinating site sends no messages to itself",
       compute: (coordinator: string, ownPart: number, each: number): number =>
         coordinator === "site" ? each * ownPart : 1,
     },

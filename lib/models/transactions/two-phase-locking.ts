@@ -126,7 +126,7 @@ export const twoPhaseLocking = defineModel({
       arguments: ["rate", ...OF_LOCKING],
       result: "time",
       meaning:
-        "mean wait per lock request at a given rate of competing transactions, by bisection for the smaller root",
+        "mean wait per lock request at a given rate of competing transactions; the smaller of two solutions, found by bisection",
       compute: (others: number, ...of: Parameters<typeof locking>) =>
         rootOf((wait) => rateForWait(wait, locking(...of)) - others, waitAtMaxRate(locking(...of))),
     },

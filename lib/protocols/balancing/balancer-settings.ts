@@ -43,7 +43,7 @@ export const balancerParameters = {
   },
   choices: {
     ...countSetting(
-      "number of servers that d-choices compares for each request; 2 is the power of two choices",
+      "number of servers that the d-choices policy compares for each request; 2 gives the power of two choices",
       2,
       1,
     ),
@@ -52,7 +52,8 @@ export const balancerParameters = {
   replacement: {
     kind: "boolean",
     default: false,
-    meaning: "whether d-choices samples with replacement, so that it may pick the same server twice",
+    meaning:
+      "whether the d-choices policy samples with replacement, so that it may pick the same server twice",
   },
   information: {
     kind: "choice",
@@ -127,7 +128,7 @@ export const balancerParameters = {
     meaning: "whether timed-out attempts are canceled, so that a server drops those still in its queue",
   },
   reconnects: countSetting(
-    "number of times to retry a connection that was refused because the server's process was killed, one second apart",
+    "number of times to retry a refused connection, at intervals of one second; a server refuses connections if its process was killed",
     0,
   ),
   redispatch: {
@@ -180,7 +181,7 @@ export const balancerParameters = {
       'autoscaling algorithm: "immediate" acts on fresh metrics with no cooldown; "kubernetes" models the Horizontal Pod Autoscaler (HPA), with delayed metrics and a scale-down stabilization window',
   },
   scaleInterval: timeSetting(
-    "interval between autoscaler decisions; 0 disables autoscaling, or means 15 s with the kubernetes autoscaler",
+    "interval between autoscaler decisions; 0 means 15 s for the kubernetes autoscaler, and otherwise disables autoscaling",
     0,
   ),
   scaleTarget: {

@@ -46,7 +46,7 @@ const parameters = {
   },
   messages: countSetting("number of messages after which a node stops sending", 1000, 1),
   skew: timeSetting(
-    "how far the last node's physical clock is ahead of the first node's, which is exact; the other clocks are evenly spaced in between",
+    "how far the last node's physical clock is ahead of the first node's; the first node has the true time, and the other clocks are evenly spaced in between",
     0,
   ),
   tick: {
@@ -297,7 +297,7 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
     },
     hybridWithinSkew: fractionMetric(
       "hybrid timestamps within the skew",
-      "fraction of events whose hybrid timestamp is at most skew ahead of the node's physical clock",
+      "fraction of events whose hybrid timestamp is ahead of the node's physical clock by no more than the skew setting",
       counted.part("withinSkew", "events"),
     ),
     hybridCounter: fractionMetric(

@@ -38,7 +38,7 @@ const unusedRanges: Shortfall<Store> = {
   shortfall({ settings: { placement, keySpace, startServers }, workload: { keys } }) {
     const used = Math.ceil((keys * startServers) / keySpace);
     if (placement !== "range" || used >= startServers) return null;
-    return `requests go to ${used} of ${startServers} servers, because ${keysText(keys)} of keySpace ${keySpace}; set keys`;
+    return `requests go to ${used} of ${startServers} servers, because ${keysText(keys)} while keySpace is ${keySpace}; set keys`;
   },
 };
 

@@ -233,7 +233,8 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
     "endToEndLatency",
     observed({
       title: "end-to-end latency",
-      meaning: "consumer lag in time: from a client's request until a consumer has processed its records",
+      meaning:
+        "consumer lag, measured as the time from a client's request until a consumer has processed its records",
     }),
   ),
   consumerPause: observed({

@@ -61,7 +61,7 @@ export const parameters = {
   consumers: countSetting("number of consumers in the consumer group; they run on the last nodes", 1),
   pollRecords: {
     ...countSetting(
-      "maximum number of records that a consumer processes per poll, but at least one batch; does not limit fetching",
+      "maximum number of records that a consumer processes per poll; a poll always includes at least one whole batch, and this limit does not apply to fetching",
       500,
       1,
     ),
@@ -71,7 +71,8 @@ export const parameters = {
     dimension: "size",
     min: 1,
     default: 2 ** 20,
-    meaning: "maximum size of a consumer's fetch from one partition, but at least one batch",
+    meaning:
+      "maximum size of a consumer's fetch from one partition; a fetch always includes at least one whole batch",
     source: "Kafka, ConsumerConfig: max.partition.fetch.bytes",
   },
   work: timeSetting("time that a consumer takes to process one record", 0),
@@ -85,7 +86,7 @@ export const parameters = {
     choices: ["eager", "cooperative"],
     default: "eager",
     meaning:
-      "rebalance protocol: with eager, all consumers stop until every member has rejoined, which can take a heartbeat interval plus a poll; with cooperative, only reassigned partitions pause",
+      'rebalance protocol; "eager" stops all consumers until every member has rejoined, which can take a heartbeat interval plus one poll; "cooperative" pauses only the reassigned partitions',
     source: "Kafka, KIP-429",
   },
   heartbeatInterval: {
