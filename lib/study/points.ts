@@ -14,7 +14,7 @@ import { callAtPoint } from "./point-function.ts";
 export type PointValue = number | string | boolean;
 /** A point of a sweep, as a value for each parameter. */
 export type PointShape = Readonly<Record<string, PointValue>>;
-/** The default type of a point, in which every parameter is a number. */
+/** A point whose parameters are all numbers. */
 export type NumericPoint = Readonly<Record<string, number>>;
 /** The values to sweep for each parameter. */
 export type Axes<P> = { readonly [K in keyof P]?: readonly P[K][] };

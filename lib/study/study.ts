@@ -473,11 +473,17 @@ const KEYS = ["system", "workload", "name", "title", "units", "presets"];
 /**
  * Creates a study of a system under a workload, which can then be swept, compared with models, and run.
  *
+ * The values of a point are untyped, so a sweep can mix numbers, strings, and booleans. To have them checked,
+ * annotate the point: `(p: { rate: number }) => …`.
+ *
  * @param definition a system and a workload, or functions that build them from a point
  * @example
  * study({ system: raft({ network: network.lan({ nodes: 3, rtt: ms(1) }) }), workload: (p) => workload.poisson(p.rate) }).sweep({ rate: [100, 200] }).points(); // => [{ rate: 100 }, { rate: 200 }]
  */
-export function study<P extends PointShape = NumericPoint>(definition: StudyDefinition<P>): Study<P> {
+export function study<
+  // biome-ignore lint/suspicious/noExplicitAny: the sweep comes later, and no other type allows both `p.n * 2` and `p.name === "Zab"`
+  P extends PointShape = Readonly<Record<string, any>>,
+>(definition: StudyDefinition<P>): Study<P> {
   if (definition === null || typeof definition !== "object")
     throw new UsageError(`study: definition must be { system, workload }, got ${show(definition)}`);
   refuseMisplaced("study", "field", definition, KEYS);
