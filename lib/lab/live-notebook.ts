@@ -169,7 +169,7 @@ export class LiveNotebook {
   async #launch(): Promise<KernelClient> {
     this.#history = [];
     this.#emit({ kernel: "starting" });
-    const kernel = await KernelClient.start({ folder: projectRoot(dirname(this.file)) });
+    const kernel = await KernelClient.start({ folder: dirname(this.file) });
     kernel.onMessage = (message) => this.#handleMessage(message);
     const warm = { code: 'import "protolab";', silent: true, store_history: false, allow_stdin: false };
     void kernel.request("execute_request", warm).then(

@@ -7,7 +7,9 @@
  *   `require` does not need them.
  * - `export` before a declaration is replaced with spaces, so that code pasted from a file works. tslab
  *   already exports every declaration.
+ * - Relative imports get a prefix, because tslab resolves them from the working directory.
  */
+import { isRelative } from "./imported-files.ts";
 import { loadKernelTypeScript } from "./kernel-typescript.ts";
 
 export interface PreparedCell {
@@ -16,6 +18,8 @@ export interface PreparedCell {
   readonly endsInAssignment: boolean;
   /** Whether the cell has a top-level `for await`. tslab detects only plain `await`. */
   readonly awaitsInLoop: boolean;
+  /** Whether the cell has a relative import. */
+  readonly importsFiles: boolean;
   /** Names of top-level `using` declarations in reverse order, to be disposed of when the cell ends. */
   readonly disposables: readonly string[];
   /** Maps a column in `code` to the column in the original source. Lines and columns are 1-based. */
@@ -27,14 +31,19 @@ interface Insertion {
   readonly text: string;
 }
 
-/** Rewrites a cell for tslab. Invalid TypeScript is passed through for the compiler to report. */
-export function prepareCell(text: string): PreparedCell {
+/**
+ * Rewrites a cell for tslab. Invalid TypeScript is passed through for the compiler to report.
+ *
+ * @param prefixOf returns the text to insert before a relative import specifier
+ */
+export function prepareCell(text: string, prefixOf: (specifier: string) => string = () => ""): PreparedCell {
   const ts = loadKernelTypeScript();
   const insertions: Insertion[] = [];
   const disposables: string[] = [];
   const original = withoutUsing(ts, withoutExports(ts, withoutAttributes(ts, text)), insertions, disposables);
   const source = ts.createSourceFile("cell.ts", original, ts.ScriptTarget.ES2022, false);
   let awaitsInLoop = false;
+  let importsFiles = false;
   let functions = 0;
   const visit = (node: import("typescript").Node): void => {
     const inner = ts.isFunctionLike(node);
@@ -43,6 +52,12 @@ export function prepareCell(text: string): PreparedCell {
     // In a destructuring assignment, `({ n = 3 } = given)` becomes `({ n: n = 3 } = given)`.
     if (ts.isShorthandPropertyAssignment(node))
       insertions.push({ at: node.name.end, text: `: ${node.name.text}` });
+    const specifier = specifierOf(ts, node);
+    if (specifier !== undefined && ts.isStringLiteralLike(specifier) && isRelative(specifier.text)) {
+      importsFiles = true;
+      const prefix = prefixOf(specifier.text).replace(/["'`$\\]/g, "\\$&");
+      insertions.push({ at: specifier.getStart(source) + 1, text: prefix });
+    }
     ts.forEachChild(node, visit);
     if (inner) functions--;
   };
@@ -64,10 +79,24 @@ export function prepareCell(text: string): PreparedCell {
   return {
     code,
     awaitsInLoop,
+    importsFiles,
     disposables,
     endsInAssignment: operator !== undefined && operator >= FirstAssignment && operator <= LastAssignment,
     column: (line, column) => originalColumn(original, insertions, line, column),
   };
+}
+
+/** Returns the module specifier of an import declaration, an `import()` call or type, or a `require()` call. */
+function specifierOf(
+  ts: typeof import("typescript"),
+  node: import("typescript").Node,
+): import("typescript").Node | undefined {
+  if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) return node.moduleSpecifier;
+  if (ts.isImportTypeNode(node) && ts.isLiteralTypeNode(node.argument)) return node.argument.literal;
+  if (!ts.isCallExpression(node)) return undefined;
+  const { expression: called } = node;
+  const isRequire = ts.isIdentifier(called) && called.text === "require";
+  return isRequire || called.kind === ts.SyntaxKind.ImportKeyword ? node.arguments[0] : undefined;
 }
 
 /** Blanks out import attributes, which the old compiler parses as a `with` statement after the import. */

@@ -19,7 +19,13 @@ write("declare const a: number;");
 
 const BEFORE = "declare let x: number;";
 const compile = (text: string): CompiledCell => ({
-  prepared: { code: text, endsInAssignment: false, awaitsInLoop: false, disposables: [] },
+  prepared: {
+    code: text,
+    endsInAssignment: false,
+    awaitsInLoop: false,
+    importsFiles: false,
+    disposables: [],
+  },
   result: text === "wrong" ? { diagnostics: [{} as never] } : { output: `js of ${text}`, diagnostics: [] },
 });
 

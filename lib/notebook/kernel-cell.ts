@@ -1,21 +1,21 @@
 /** Runs cells on tslab's executor and captures their output, displays, result, and errors. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { format } from "node:util";
+import { CellCompiler, type Compilation } from "./cell-compiler.ts";
 import { type CellFailure, describeThrown, readableStack } from "./cell-failure.ts";
-import { type PreparedCell, prepareCell } from "./cell-source.ts";
+import type { PreparedCell } from "./cell-source.ts";
 import { type CellContext, CellStreams } from "./cell-streams.ts";
-import { CompiledCells } from "./compiled-cells.ts";
+import { ImportedFiles } from "./imported-files.ts";
 import type { WireContent } from "./jupyter-wire.ts";
 import { SHARED } from "./kernel-control.ts";
 import { Interrupted, interruptHelpers, type OwningCell, stopControl } from "./kernel-stop.ts";
 import { shareVariables } from "./kernel-variables.ts";
 import { asMimeBundle, type MimeBundle } from "./mime.ts";
 import { charactersBefore, unitsBefore } from "./positions.ts";
-import { statesOf, watchReads } from "./read-files.ts";
+import { fileState, statesOf, watchReads } from "./read-files.ts";
 import { loadTslab, type TslabParts } from "./tslab-parts.ts";
 
 type Converter = import("tslab/dist/converter.js").Converter;
-type ConvertResult = import("tslab/dist/converter.js").ConvertResult;
 type Executor = import("tslab/dist/executor.js").Executor;
 
 /** Per-cell state that async callbacks can still reach after the cell has finished. */
@@ -23,54 +23,59 @@ interface StartedCell extends OwningCell {
   readonly context: CellContext;
   /** Paths of the files that the cell has read. */
   readonly files: Set<string>;
+  /** The fingerprint of each file that the cell has imported, as it was loaded. */
+  readonly imports: Map<string, string>;
 }
 
-const NO_CELL: PreparedCell = {
-  code: "",
-  endsInAssignment: false,
-  awaitsInLoop: false,
-  disposables: [],
-  column: (_, column) => column,
+const NO_CELL: Compilation = {
+  cell: {
+    code: "",
+    endsInAssignment: false,
+    awaitsInLoop: false,
+    importsFiles: false,
+    disposables: [],
+    column: (_, column) => column,
+  },
+  result: { diagnostics: [] },
 };
 
 /** Runs cells sequentially in one JavaScript context. */
 export class CellRunner {
   readonly #tslab: TslabParts = loadTslab();
-  /**
-   * The compiler. It is created on the first cache miss, because loading the standard types takes a second.
-   */
-  #converter: Converter | undefined;
-  readonly #cache: CompiledCells;
+  readonly #compiler: CellCompiler;
   readonly #executor: Executor;
   #streams: CellStreams | undefined;
   #context: CellContext | undefined;
   readonly #owningCell = new AsyncLocalStorage<StartedCell>();
   readonly #folder: string;
   #files = new Set<string>();
+  #imports = new Map<string, string>();
   readonly #shared: Int32Array;
   #stop: AbortController | undefined;
   /** Type declarations accumulated from earlier cells. */
   #declarations = "";
-  #compiled:
-    | { readonly declarations: string; readonly code: string; readonly result: ConvertResult }
-    | undefined;
+  #compiled = NO_CELL;
   #source = "";
-  #cell: PreparedCell = NO_CELL;
   #interrupted = false;
   #problems: Problem[] = [];
   #pending: Promise<void> | undefined;
 
-  /** @param shared flags shared with the control thread; see `SHARED` */
-  constructor(folder: string, shared: Int32Array) {
+  /**
+   * @param folder the working directory
+   * @param notebookFolder the folder from which relative imports are resolved
+   * @param shared flags shared with the control thread; see `SHARED`
+   */
+  constructor(folder: string, notebookFolder: string, shared: Int32Array) {
     this.#shared = shared;
     this.#folder = folder;
-    this.#cache = new CompiledCells(folder);
+    const imported = new ImportedFiles(folder, notebookFolder);
+    this.#compiler = new CellCompiler(this.#tslab, folder, (specifier) => imported.prefixOf(specifier));
     const node: Converter = {
-      convert: (declarations, code) => this.#compile(declarations, code),
-      inspect: (...given) => this.#compiler().inspect(...given),
-      complete: (...given) => this.#compiler().complete(...given),
-      addModule: (...given) => this.#compiler().addModule(...given),
-      close: () => this.#converter?.close(),
+      convert: () => this.#compiled.result,
+      inspect: (...given) => this.#compiler.converter().inspect(...given),
+      complete: (...given) => this.#compiler.converter().complete(...given),
+      addModule: (...given) => this.#compiler.addModule(...given),
+      close: () => this.#compiler.close(),
     };
     const converters = { node, browser: node, close: () => node.close() };
     this.#executor = this.#tslab.executor.createExecutor(folder, converters, {
@@ -78,37 +83,45 @@ export class CellRunner {
       error: (...values: unknown[]) => this.#problems.push(readProblem(values)),
     });
     shareVariables();
-    Object.assign(cellScope(), interruptHelpers(this.#owningCell, shared));
+    Object.assign(cellScope(), interruptHelpers(this.#owningCell, shared), {
+      require: imported.track(cellScope().require, (path, state) =>
+        this.#owningCell.getStore()?.imports.set(path, state),
+      ),
+      importedText: (path: string) => imported.textOf(path),
+    });
     watchReads((path) => this.#owningCell.getStore()?.files.add(path));
   }
 
-  /** The JavaScript that the last cell compiled to. */
+  /** The JavaScript that the last cell compiled to. Empty if it did not compile. */
   get javascript(): string {
-    return this.#compiled?.result.output ?? "";
+    return this.#compiled.result.output ?? "";
   }
 
-  /** Returns a fingerprint of each file that the last cell read. */
+  /** Returns a fingerprint of each file that the last cell read or imported. */
   filesRead(): Readonly<Record<string, string>> {
-    return statesOf(this.#files, this.#folder);
+    const stateOf = (path: string): string => this.#imports.get(path) ?? fileState(path);
+    return statesOf([...this.#files, ...this.#imports.keys()], this.#folder, stateOf);
   }
 
-  /**
-   * Starts the compiler now if any upcoming cell misses the cache, so that its startup is not counted in a
-   * cell's time.
-   */
-  warmUp(cells: readonly string[]): void {
-    let declarations: string | undefined = this.#declarations;
-    for (const cell of cells) {
-      declarations = this.#cache.find(declarations, cell)?.result.declOutput;
-      if (declarations === undefined) return void this.#compiler();
-    }
+  /** Type-checks the upcoming cells without running them. Returns the first failure and its cell's index. */
+  check(cells: readonly string[]): (CellFailure & { readonly at: number }) | undefined {
+    const failed = this.#compiler.check(this.#declarations, cells);
+    if (failed === undefined) return undefined;
+    const { at, cell, result } = failed;
+    const messages = result.diagnostics.map(({ fileName = "", start, messageText }) => ({
+      file: fileName,
+      line: start.line + 1,
+      column: start.character + 1,
+      message: messageText,
+    }));
+    return { at, ...compileFailure(messages, cells[at], cell) };
   }
 
   /** Runs one cell. Resolves to its failure, or to `undefined` if it succeeded. */
   async run(code: string, context: CellContext): Promise<CellFailure | undefined> {
     this.#streams?.flush();
     this.#source = code;
-    this.#cell = this.#prepare(code);
+    this.#compiled = NO_CELL;
     this.#context = context;
     this.#problems = [];
     this.#pending = undefined;
@@ -126,20 +139,22 @@ export class CellRunner {
       const { data, metadata = {}, transient = {} } = display;
       context.publish(update ? "update_display_data" : "display_data", { data, metadata, transient });
     };
-    // A cell that is rerun moves to the end of the list. See `study/notebook-cells.ts`.
     const { cells = [] } = cellScope();
-    const ran = { name: `cell ${context.count}`, code: this.#cell.code };
-    cellScope().cells = [...cells.filter((cell) => cell.code !== ran.code), ran];
-    const earlier = this.#cell.disposables.map((name) => cellScope().exports[name]);
     // Evict the previous cell's JSON imports, so that they are read from disk again.
     for (const file of this.#files) delete cellScope().require.cache[file];
-    const files = new Set<string>();
-    this.#files = files;
+    this.#files = new Set();
+    this.#imports = new Map();
+    let earlier: readonly unknown[] = [];
     let ok = false;
     try {
-      ok = await this.#owningCell.run({ context, signal: stop.signal, files }, () =>
-        this.#execute(this.#cell.code, stop.signal),
-      );
+      this.#compiled = this.#compiler.compile(this.#declarations, code);
+      const { cell } = this.#compiled;
+      // A cell that is rerun moves to the end of the list. See `runs/code/notebook-cells.ts`.
+      const ran = { name: `cell ${context.count}`, code: cell.code };
+      cellScope().cells = [...cells.filter((other) => other.code !== ran.code), ran];
+      earlier = cell.disposables.map((name) => cellScope().exports[name]);
+      const started = { context, signal: stop.signal, files: this.#files, imports: this.#imports };
+      ok = await this.#owningCell.run(started, () => this.#execute(stop.signal));
       await this.#pending;
     } catch (error) {
       // tslab or a value's display method threw. Fail the cell, but keep the kernel running.
@@ -172,30 +187,27 @@ export class CellRunner {
   }
 
   /**
-   * Compiles a cell, loads its imports, and runs it.
+   * Loads the compiled cell's packages, and runs it.
    *
    * Interrupts take effect only between these steps. A module that is interrupted while loading stays half
    * initialized, and every later import of it would fail.
    */
-  async #execute(code: string, signal: AbortSignal): Promise<boolean> {
-    const { module, mode } = this.#tslab.metadata.getCodeMetadata(code);
-    if (module === undefined && mode !== "browser") {
-      const { output = "" } = this.#compile(this.#declarations, code);
-      for (const name of importedPackages(output)) {
-        await drainSignals();
-        signal.throwIfAborted();
-        try {
-          cellScope().require(name);
-        } catch {
-          // The cell's own import will fail too and report the error.
-        }
+  async #execute(signal: AbortSignal): Promise<boolean> {
+    const { cell, result } = this.#compiled;
+    for (const name of importedPackages(result.output ?? "")) {
+      await drainSignals();
+      signal.throwIfAborted();
+      try {
+        cellScope().require(name);
+      } catch {
+        // The cell's own import will fail too and report the error.
       }
     }
     await drainSignals();
     signal.throwIfAborted();
     Atomics.store(this.#shared, SHARED.inCell, 1);
-    const ok = await this.#executor.execute(code);
-    if (ok && this.#compiled?.code === code) this.#declarations = this.#compiled.result.declOutput ?? "";
+    const ok = await this.#executor.execute(cell.code);
+    if (ok) this.#declarations = result.declOutput ?? this.#declarations;
     return ok;
   }
 
@@ -206,7 +218,7 @@ export class CellRunner {
    */
   #dispose(earlier: readonly unknown[]): void {
     const { exports } = cellScope();
-    for (const [i, name] of this.#cell.disposables.entries()) {
+    for (const [i, name] of this.#compiled.cell.disposables.entries()) {
       if (exports[name] === earlier[i]) continue;
       try {
         (exports[name] as Partial<Disposable> | undefined)?.[Symbol.dispose]?.();
@@ -215,31 +227,6 @@ export class CellRunner {
       }
       delete exports[name];
     }
-  }
-
-  /** Rewrites a cell for tslab, or loads the rewritten and compiled code from the cache. */
-  #prepare(text: string): PreparedCell {
-    const cached = this.#cache.find(this.#declarations, text);
-    if (cached === undefined) return prepareCell(text);
-    const { prepared, result } = cached;
-    this.#compiled = { declarations: this.#declarations, code: prepared.code, result };
-    return { ...prepared, column: (line, column) => prepareCell(text).column(line, column) };
-  }
-
-  #compiler(): Converter {
-    this.#converter ??= this.#tslab.converter.createConverter({ isJS: false, isBrowser: false });
-    return this.#converter;
-  }
-
-  #compile(declarations: string, code: string): ConvertResult {
-    const known = this.#compiled;
-    if (known?.code === code && known.declarations === declarations) return known.result;
-    const converted = this.#compiler().convert(declarations, code);
-    const result = this.#cell.awaitsInLoop ? { ...converted, hasToplevelAwait: true } : converted;
-    if (code === this.#cell.code)
-      this.#cache.keep(declarations, this.#source, { prepared: this.#cell, result });
-    this.#compiled = { declarations, code, result };
-    return result;
   }
 
   /**
@@ -318,7 +305,7 @@ export class CellRunner {
    */
   #showResult(value: unknown): void {
     const context = this.#context;
-    if (context === undefined || this.#cell.endsInAssignment) return;
+    if (context === undefined || this.#compiled.cell.endsInAssignment) return;
     const publish = (data: MimeBundle): void => {
       this.#streams?.flush();
       context.publish("execute_result", { execution_count: context.count, data, metadata: {} });
@@ -337,10 +324,14 @@ export class CellRunner {
     const thrown = this.#problems.find((problem) => "thrown" in problem);
     if (thrown !== undefined && "thrown" in thrown) return describeThrown(thrown.thrown);
     const messages = this.#problems.filter((problem): problem is Diagnostic => "message" in problem);
-    const evalue = messages[0]?.message ?? "the cell failed without a message";
-    const traceback = describeDiagnostics(messages, this.#source, this.#cell);
-    return { ename: "TypeScriptError", evalue, traceback: traceback.length > 0 ? traceback : [evalue] };
+    return compileFailure(messages, this.#source, this.#compiled.cell);
   }
+}
+
+function compileFailure(messages: readonly Diagnostic[], source: string, cell: PreparedCell): CellFailure {
+  const evalue = messages[0]?.message ?? "the cell failed without a message";
+  const traceback = describeDiagnostics(messages, source, cell);
+  return { ename: "TypeScriptError", evalue, traceback: traceback.length > 0 ? traceback : [evalue] };
 }
 
 /** Returns the global from which tslab's cells get `exports` and `require`. */
@@ -355,9 +346,7 @@ interface CellScope {
   readonly exports: Record<string, unknown>;
 }
 
-/**
- * Returns the packages that a compiled cell imports at the top level. tslab loads relative imports itself.
- */
+/** Returns the packages that a compiled cell imports at the top level. */
 function importedPackages(javascript: string): string[] {
   const imports = /^(?:const [\w$]+ = )?(?:__import\w+\()?require\("([^"\\./][^"\\]*)"\)/gm;
   return [...javascript.matchAll(imports)].map((found) => found[1]!);

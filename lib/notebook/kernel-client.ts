@@ -42,7 +42,7 @@ export class KernelDied extends Error {
 }
 
 export interface KernelOptions {
-  /** The kernel's working directory. */
+  /** The notebook's folder. The kernel resolves imports from it, and works in its project root. */
   readonly folder: string;
   /** Startup timeout, in seconds. Defaults to 180, because the compiler starts slowly on a busy machine. */
   readonly startTimeout?: number;

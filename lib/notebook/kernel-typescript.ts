@@ -2,18 +2,20 @@
  * Loads tslab's TypeScript (5.0.4). This module patches it in two ways before tslab starts.
  *
  * First, it checks and emits only the notebook's own code. By default, tslab also checks and emits every
- * source file that a cell imports, which for "protolab" is the whole library. That takes many seconds and
- * fails on `.ts` import specifiers (error 5097). The library is instead checked by `checkUnderKernelCompiler`
- * and loaded by Node. Its types are still read, so an incorrect call in a cell is still an error. In a source
- * checkout, the compiler sees only each module's exported types (`library-types.ts`).
+ * source file that a cell imports, which for "protolab" is the whole library and takes many seconds. Node loads
+ * the library and the user's files instead, and `checkUnderKernelCompiler` checks the library. Their types
+ * are still read, so an incorrect call in a cell is still an error. In a source checkout, the compiler sees
+ * only each library module's exported types (`library-types.ts`).
  *
  * Second, it resolves this installation's packages from any folder. A notebook outside any project can still
  * import "protolab" and use the types in `@types/node`.
  */
+import { existsSync } from "node:fs";
 import { createRequire, Module } from "node:module";
 import { delimiter, dirname, join } from "node:path";
 import type ts from "typescript";
 import { loadCompiler, tslabRequire } from "../runs/code/compiler.ts";
+import { isUserFile } from "./imported-files.ts";
 import { KERNEL_LAUNCHER } from "./kernel-client.ts";
 import { installPolyfills, modernBuiltinTypes } from "./kernel-library.ts";
 import { insertInterruptChecks, LOOP_PREFIX } from "./kernel-stop.ts";
@@ -25,7 +27,6 @@ export const loadKernelTypeScript = loadCompiler;
 /** The subset of TypeScript's builder program that this module uses. */
 interface Builder {
   getProgram(): ts.Program;
-  getSourceFile(name: string): ts.SourceFile | undefined;
   getAllDependencies(file: ts.SourceFile): readonly string[];
 }
 type AfterProgramCreate = (builder: Builder) => void;
@@ -35,7 +36,7 @@ interface WatchHost {
 
 /** The parts of the TypeScript API that are patched, with the signatures that tslab uses. */
 interface PatchedApi {
-  createWatchCompilerHost(...settings: readonly unknown[]): WatchHost;
+  createWatchCompilerHost(files: string[], options: ts.CompilerOptions, ...rest: unknown[]): WatchHost;
   getDefaultTypeRoots(folder: string, host: object): string[] | undefined;
   sys: ts.System;
   transpileModule(input: string, options: ts.TranspileOptions): ts.TranspileOutput;
@@ -86,13 +87,16 @@ function installLazyCompiler(change: (original: PatchedApi) => PatchedApi): void
 function patchCompiler(original: PatchedApi, folder: string, packages: string): PatchedApi {
   const require = tslabRequire();
   const changes: PatchedApi = {
-    createWatchCompilerHost: (...settings) => withoutLibraries(original.createWatchCompilerHost(...settings)),
+    createWatchCompilerHost: (files, options, ...rest) =>
+      withCellsOnly(
+        original.createWatchCompilerHost(files, { ...options, allowImportingTsExtensions: true }, ...rest),
+      ),
     getDefaultTypeRoots: (from, host) => [
       ...(original.getDefaultTypeRoots(from, host) ?? []),
       dirname(dirname(require.resolve("@types/node/package.json"))),
     ],
     sys: systemWithPackages(
-      withLibraryTypes(withoutWatching(original.sys)),
+      withLibraryTypes(recordingInputs(withoutWatching(original.sys))),
       slashes(join(folder, "node_modules")),
       slashes(packages),
     ),
@@ -132,8 +136,8 @@ function withLibraryTypes(system: ts.System): ts.System {
 }
 
 /**
- * Disables file watching. Node loads each file once, so a change needs a kernel restart anyway, and a change
- * during a cell makes tslab's compiler fail with "Unexpected pending rebuildTimer".
+ * Disables file watching, because a change during a cell makes tslab's compiler fail with "Unexpected pending
+ * rebuildTimer". `forgetChangedInputs` detects changes instead.
  */
 function withoutWatching(system: ts.System): ts.System {
   const quiet = Object.create(system) as ts.System;
@@ -142,11 +146,41 @@ function withoutWatching(system: ts.System): ts.System {
   return quiet;
 }
 
+/** For each of the compiler's lookups among the user's files, a test of whether its result has changed. */
+const inputs = new Map<string, () => boolean>();
+
+/** Records the compiler's lookups in `inputs`. This includes failed ones, because a file may appear later. */
+function recordingInputs(system: ts.System): ts.System {
+  const recorded =
+    <Result>(kind: string, lookUp: (path: string) => Result) =>
+    (path: string): Result => {
+      const result = lookUp(path);
+      const key = `${kind} ${path}`;
+      if (isUserFile(path) && !inputs.has(key)) inputs.set(key, () => lookUp(path) !== result);
+      return result;
+    };
+  const recording = Object.create(system) as ts.System;
+  recording.readFile = recorded("text", (path) => system.readFile(path));
+  recording.fileExists = recorded("file", (path) => system.fileExists(path));
+  recording.directoryExists = recorded("folder", (path) => system.directoryExists(path));
+  return recording;
+}
+
+/**
+ * Returns true if one of the user's files was edited, created, or deleted since the compiler looked for it.
+ * The record then starts over, and the caller must replace the compiler.
+ */
+export function forgetChangedInputs(): boolean {
+  const hasChanged = [...inputs.values()].some((isChanged) => isChanged());
+  if (hasChanged) inputs.clear();
+  return hasChanged;
+}
+
 let latest: Builder | undefined;
 
 /**
  * Returns the files that the last cell's types came from, for cache invalidation. Returns undefined if they
- * include the user's own files, because tslab compiles those together with the first cell that imports them.
+ * include the user's own files, which can change while the kernel runs.
  */
 export function sourcesOfCell(): readonly string[] | undefined {
   const program = latest?.getProgram();
@@ -159,8 +193,8 @@ export function sourcesOfCell(): readonly string[] | undefined {
   return files.some(isOwn) ? undefined : files.map(({ fileName }) => fileName);
 }
 
-/** Intercepts the builder that tslab receives, so that it does not list package sources as dependencies. */
-function withoutLibraries(host: WatchHost): WatchHost {
+/** Intercepts the builder that tslab receives, so that it lists no file on disk as a dependency. */
+function withCellsOnly(host: WatchHost): WatchHost {
   let callback: AfterProgramCreate | undefined;
   return Object.defineProperty(host, "afterProgramCreate", {
     get: () => callback,
@@ -175,11 +209,7 @@ function withoutLibraries(host: WatchHost): WatchHost {
 
 function ownSourcesOf(builder: Builder): Builder {
   const own = Object.create(builder) as Builder;
-  own.getAllDependencies = (file) =>
-    builder.getAllDependencies(file).filter((name) => {
-      const source = builder.getSourceFile(name);
-      return source === undefined || !builder.getProgram().isSourceFileFromExternalLibrary(source);
-    });
+  own.getAllDependencies = (file) => builder.getAllDependencies(file).filter((name) => !existsSync(name));
   return own;
 }
 

@@ -26,6 +26,7 @@ import { PARENT_VARIABLE, parentProcess } from "./kernel-parent.ts";
 import { prepareKernelTypeScript } from "./kernel-typescript.ts";
 import type { MimeBundle } from "./mime.ts";
 import { projectRoot } from "./project-root.ts";
+import { fileState } from "./read-files.ts";
 import { StaleCellTracker, StaleNotice } from "./stale-cells.ts";
 import { loadZeroMq, OrderedSender, type ZmqSocket } from "./zeromq.ts";
 
@@ -55,7 +56,7 @@ class KernelServer {
   /** The resources that keep the event loop alive before any cell has run. */
   #baselineResources: readonly string[] | undefined;
 
-  constructor(connection: KernelConnection) {
+  constructor(connection: KernelConnection, notebookFolder: string) {
     this.#connection = connection;
     // Disable the high-water mark. By default, a publisher silently drops messages beyond 1,000.
     this.#publisher = new (loadZeroMq().Publisher)({ sendHighWaterMark: 0, linger: 500 });
@@ -69,7 +70,7 @@ class KernelServer {
     // Processes started by cells must not treat this kernel's parent as their own.
     delete process.env[PARENT_VARIABLE];
     process.on("exit", () => this.#control.close());
-    this.#cells = new CellRunner(process.cwd(), shared);
+    this.#cells = new CellRunner(process.cwd(), notebookFolder, shared);
   }
 
   async start(): Promise<void> {
@@ -150,11 +151,10 @@ class KernelServer {
       case "interrupt_request":
         this.interrupt();
         return { status: "ok" };
-      // The next two requests are Protolab extensions. They let the runner warm up the compiler and the
-      // browser.
+      // The next two requests are Protolab extensions. They let the runner type-check all cells before it runs
+      // any, and start the browser early.
       case "expect_request":
-        this.#cells.warmUp(content["cells"] as readonly string[]);
-        return { status: "ok" };
+        return { status: "ok", failure: this.#cells.check(content["cells"] as readonly string[]) };
       case "draw_request":
         startDrawingBrowser();
         return { status: "ok" };
@@ -220,16 +220,20 @@ class KernelServer {
     // `files` is a Protolab extension. Clients use it to flag outputs as stale when a file changes.
     const files = this.#cells.filesRead();
     if (storesHistory) this.#history.add(count, code, shown);
-    const { cellId } = message.metadata ?? {};
-    if (failure === undefined && typeof cellId === "string" && !silent) {
-      this.#staleTracker.recordRun(cellId, count, this.#cells.javascript, files);
-      this.#staleNotice.update(this.#staleTracker.old(), context);
+    if (failure !== undefined) context.publish("error", { ...failure });
+    const { cellId, deletedCells } = message.metadata ?? {};
+    if (Array.isArray(deletedCells)) for (const cell of deletedCells) this.#staleTracker.forget(cell);
+    if (typeof cellId === "string" && !silent) {
+      const { javascript } = this.#cells;
+      const ok = failure === undefined;
+      // A cell that throws may already have assigned variables. One that does not compile has not.
+      if (ok || javascript !== "") this.#staleTracker.recordRun(cellId, count, javascript, files, ok);
+      this.#staleNotice.update(this.#staleTracker.old(fileState), context);
     }
     if (failure === undefined) {
       const user_expressions = await this.#evaluate(message.content["user_expressions"], context);
       return { status: "ok", execution_count: count, user_expressions, payload: [], files };
     }
-    context.publish("error", { ...failure });
     return { status: "error", execution_count: count, ...failure, files };
   }
 
@@ -287,7 +291,8 @@ class KernelServer {
 /**
  * Starts the kernel with the given Jupyter connection file.
  *
- * It first changes the working directory to the project root (see `projectRoot`).
+ * Clients start it in the notebook's folder, from which relative imports are resolved. It then changes the
+ * working directory to the project root (see `projectRoot`).
  */
 export function startKernel(connectionFile: string | undefined): void {
   if (connectionFile === undefined) {
@@ -295,9 +300,10 @@ export function startKernel(connectionFile: string | undefined): void {
     process.exit(2);
   }
   const connection = JSON.parse(readFileSync(connectionFile, "utf8")) as KernelConnection;
-  process.chdir(projectRoot(process.cwd()));
+  const notebookFolder = process.cwd();
+  process.chdir(projectRoot(notebookFolder));
   prepareKernelTypeScript(process.cwd());
-  const server = new KernelServer(connection);
+  const server = new KernelServer(connection, notebookFolder);
   process.on("SIGINT", () => server.interrupt());
   process.on("uncaughtException", (thrown) => server.reportLateError("UncaughtException", thrown));
   process.on("unhandledRejection", (thrown) => server.reportLateError("UnhandledRejection", thrown));

@@ -97,7 +97,7 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
     const path = write(
       join(topic, "error.ipynb"),
       "console.log('before')",
-      "console.log('x');\nnope()",
+      "throw new RangeError('nope')",
       "'never'",
     );
     const output = join(folder, "error.ipynb");
@@ -114,8 +114,8 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
       {
         index: 2,
         id: "c2",
-        ename: "TypeScriptError",
-        evalue: "Cannot find name 'nope'.",
+        ename: "RangeError",
+        evalue: "nope",
         traceback: [],
       },
     );
@@ -126,6 +126,16 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
       [1, 2, null],
     );
     assert.equal((copy.metadata["papermill"] as Record<string, unknown>)["exception"], true);
+  });
+
+  test("reports a type error before any cell runs, using the types of the file next to the notebook", async () => {
+    writeFileSync(join(topic, "sizes.ts"), "export const nodes = 3;");
+    const cells = ["console.log('ran')", 'import { nodes } from "./sizes.ts"; nodes.length', "'never'"];
+    const run = await runNotebook(write(join(topic, "types.ipynb"), ...cells));
+    const evalue = "Property 'length' does not exist on type '3'.";
+    const traceback = [`cell:1:43 ${evalue}`, `    ${cells[1]}`, `${" ".repeat(46)}^`];
+    assert.deepEqual(run.failedCell, { index: 2, id: "c2", ename: "TypeScriptError", evalue, traceback });
+    assert.deepEqual(texts(run.notebook), ["", "error", ""]);
   });
 
   test("stops on abort and keeps the finished outputs", async () => {

@@ -4,6 +4,8 @@
  * The working directory is the project root (`projectRoot`), so relative paths such as `data/rtt/x.csv` work
  * from any notebook. A notebook outside any project runs in its own folder.
  *
+ * All cells are type-checked first, and none runs if one has a type error.
+ *
  * A run stops at the first error output, late exception, cell timeout, or kernel crash. It keeps the outputs
  * so far and clears those of later cells. A failed run never overwrites the last successful output file (see
  * `failedFile`).
@@ -14,6 +16,7 @@ import { dirname, parse, relative, resolve } from "node:path";
 import { refuseMisplaced } from "../core/errors.ts";
 import { FILE_FORMATS } from "../core/file-format.ts";
 import { checkNumber } from "../core/parameters.ts";
+import type { CellFailure } from "./cell-failure.ts";
 import { type CellOutputs, OutputCollector } from "./cell-outputs.ts";
 import { KernelClient, KernelDied } from "./kernel-client.ts";
 import {
@@ -152,7 +155,7 @@ export async function runNotebook(path: string, options: RunOptions = {}): Promi
   checkNumber("runNotebook", "cellTimeout", options.cellTimeout ?? DEFAULT_CELL_SECONDS, time);
   const { notebook, values } = injectParameters(readNotebook(path), options.parameters ?? {}, path);
   const folder = projectRoot(dirname(resolve(path)));
-  const run = new Run(notebook, folder, options, resultNames(notebook, path));
+  const run = new Run(notebook, dirname(resolve(path)), options, resultNames(notebook, path));
   const failed = await run.execute();
   const { started, ended, seconds } = run.times();
   const executed = run.executed();
@@ -200,6 +203,7 @@ class Run {
   results: NotebookRun["results"] = {};
   readonly #resultVariables: readonly string[];
   readonly #notebook: Notebook;
+  /** The notebook's own folder. */
   readonly #folder: string;
   readonly #options: RunOptions;
   readonly #collector = new OutputCollector();
@@ -227,10 +231,8 @@ class Run {
     });
     kernel.onMessage = this.#collector.take;
     try {
-      // Ignore errors here. If the kernel crashes, the first cell reports it.
-      await kernel
-        .request("expect_request", { cells: todo.map(({ source }) => joined(source)) })
-        .catch(() => {});
+      const illTyped = await this.#check(kernel, todo);
+      if (illTyped !== undefined) return illTyped;
       for (const [i, cell] of todo.entries()) {
         if (this.#options.signal?.aborted === true) return interrupted(i + 1, cell.id);
         // A browser takes seconds to start, so start it while an earlier cell is still running.
@@ -249,6 +251,22 @@ class Run {
     } finally {
       await kernel.shutdown();
     }
+  }
+
+  /** Type-checks all cells, and returns the first one with an error. */
+  async #check(kernel: KernelClient, cells: readonly CodeCell[]): Promise<FailedCell | undefined> {
+    // Ignore errors here. If the kernel crashes, the first cell reports it.
+    const reply = await kernel
+      .request("expect_request", { cells: cells.map(({ source }) => joined(source)) })
+      .catch(() => undefined);
+    if (reply?.["failure"] === undefined) return undefined;
+    const { at, ...failure } = reply["failure"] as CellFailure & { readonly at: number };
+    const [index, { id }] = [at + 1, cells[at]];
+    const outputs = this.#collector.open(id);
+    outputs.add({ output_type: "error", ...failure });
+    this.#done.set(id, { index, outputs });
+    this.cells.push({ index, id, ok: false, seconds: 0 });
+    return { index, id, ...failure };
   }
 
   /** Waits for late exceptions. If the kernel crashes or hangs meanwhile, the last cell fails. */

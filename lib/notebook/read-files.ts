@@ -2,7 +2,7 @@
  * Tracks the files that each cell reads, so that its outputs can be marked stale when one changes.
  *
  * It wraps the read functions of `node:fs` in the kernel process. This pattern matches paths to ignore:
- * source code, which Node loads only once, and tool and system files.
+ * source code, which `imported-files.ts` tracks, and tool and system files.
  */
 import { createHash } from "node:crypto";
 import fs from "node:fs";
@@ -58,12 +58,18 @@ export function fileState(path: string): string {
 
 /**
  * Fingerprints the given files. Keys are relative to `folder` for files inside it, and absolute otherwise.
+ *
+ * @param stateOf returns the fingerprint of one file
  */
-export function statesOf(paths: Iterable<string>, folder: string): Record<string, string> {
+export function statesOf(
+  paths: Iterable<string>,
+  folder: string,
+  stateOf = fileState,
+): Record<string, string> {
   const names = [...paths].map((path) => {
     const inside = relative(folder, path);
     const isInside = !inside.startsWith("..") && !isAbsolute(inside);
-    return [isInside ? inside.replaceAll(sep, "/") : path, fileState(path)] as const;
+    return [isInside ? inside.replaceAll(sep, "/") : path, stateOf(path)] as const;
   });
   return Object.fromEntries(
     names.filter(([, state]) => state !== "none").sort(([a], [b]) => (a < b ? -1 : 1)),

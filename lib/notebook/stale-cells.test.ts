@@ -5,7 +5,8 @@ import { StaleCellTracker } from "./stale-cells.ts";
 const parameters = (nodes: number): string =>
   `let nodes = ${nodes};\nexports.nodes = nodes;\nlet seed = 1;\nexports.seed = seed;`;
 const NONE = {};
-const counts = (cells: StaleCellTracker): number[] => cells.old().map(({ count }) => count);
+const counts = (cells: StaleCellTracker, state = ""): number[] =>
+  cells.old(() => state).map(({ count }) => count);
 
 test("rerunning a cell with different code makes its dependents stale, transitively", () => {
   const old = new StaleCellTracker();
@@ -35,5 +36,16 @@ test("redefining a name in another cell makes nothing stale, but a changed input
   old.recordRun("d", 4, "const rows = exports.read();\nexports.rows = rows;", { "rows.csv": "1" });
   old.recordRun("e", 5, "exports.tsLastExpr = exports.rows.length;", NONE);
   old.recordRun("d", 6, "const rows = exports.read();\nexports.rows = rows;", { "rows.csv": "2" });
-  assert.deepEqual(counts(old), [5]);
+  assert.deepEqual(counts(old, "2"), [5]);
+  assert.deepEqual(counts(old, "3"), [5, 6], "the file has changed again since it was read");
+});
+
+test("the readers of a deleted cell are stale until they are rerun", () => {
+  const old = new StaleCellTracker();
+  old.recordRun("a", 1, parameters(5), NONE);
+  old.recordRun("b", 2, "exports.tsLastExpr = exports.nodes;", NONE);
+  old.forget("a");
+  assert.deepEqual(counts(old), [2]);
+  old.recordRun("b", 3, "exports.tsLastExpr = exports.nodes;", NONE);
+  assert.deepEqual(counts(old), []);
 });

@@ -3,8 +3,9 @@
  * out-of-date markers.
  *
  * Both frontends send a cell ID with each request. When a cell is rerun with different code, inputs, or
- * files, every cell that read its old values becomes stale. Redefining a name in a different cell makes
- * nothing stale, because the kernel does not know the order of the cells.
+ * files, every cell that read its old values becomes stale. So does a cell whose files have changed since it
+ * ran. Redefining a name in a different cell makes nothing stale, because the kernel does not know the order
+ * of the cells.
  */
 import { createHash, randomUUID } from "node:crypto";
 import type { CellContext } from "./cell-streams.ts";
@@ -15,6 +16,7 @@ interface RanCell {
   readonly version: string;
   /** For each name that the cell read, the cell that defined it and that cell's version at the time. */
   readonly reads: ReadonlyMap<string, Definition>;
+  readonly files: Readonly<Record<string, string>>;
 }
 
 /** A stale cell's ID and execution count. */
@@ -56,21 +58,39 @@ export class StaleCellTracker {
    * @param cell the frontend's ID for the cell
    * @param javascript the compiled code
    * @param files the fingerprint of each file that the cell read
+   * @param ok false if the cell threw, and so may have assigned only some of its names
    */
-  recordRun(cell: string, count: number, javascript: string, files: Readonly<Record<string, string>>): void {
+  recordRun(
+    cell: string,
+    count: number,
+    javascript: string,
+    files: Readonly<Record<string, string>>,
+    ok = true,
+  ): void {
     const { reads, makes } = namesIn(javascript);
     const made = [...reads].flatMap((name) => {
       const definition = this.#definitions.get(name);
       return definition === undefined || definition.cell === cell ? [] : [[name, definition] as const];
     });
-    const key = JSON.stringify([javascript, made, files]);
+    const key = JSON.stringify([javascript, made, files, ok]);
     const version = createHash("sha256").update(key).digest("hex").slice(0, 16);
-    this.#cells.set(cell, { count, version, reads: new Map(made) });
+    this.#cells.set(cell, { count, version, reads: new Map(made), files });
     for (const name of makes) this.#definitions.set(name, { cell, version });
   }
 
-  /** Returns the stale cells in execution order. */
-  old(): StaleCell[] {
+  /** Forgets a deleted cell. The cells that read its names are stale until they are rerun. */
+  forget(cell: string): void {
+    this.#cells.delete(cell);
+    for (const [name, definition] of this.#definitions)
+      if (definition.cell === cell) this.#definitions.delete(name);
+  }
+
+  /**
+   * Returns the stale cells in execution order.
+   *
+   * @param stateOf returns a file's current fingerprint
+   */
+  old(stateOf: (path: string) => string): StaleCell[] {
     const known = new Map<string, boolean>();
     const isStale = (cell: string): boolean => {
       const cached = known.get(cell);
@@ -78,12 +98,15 @@ export class StaleCellTracker {
       // Guard against cycles, which occur when two cells modify the same name.
       known.set(cell, false);
       const reads = [...(this.#cells.get(cell)?.reads.values() ?? [])];
-      const staleCells = reads.some(
-        (definition) =>
-          this.#cells.get(definition.cell)?.version !== definition.version || isStale(definition.cell),
-      );
-      known.set(cell, staleCells);
-      return staleCells;
+      const files = Object.entries(this.#cells.get(cell)?.files ?? {});
+      const stale =
+        files.some(([path, state]) => stateOf(path) !== state) ||
+        reads.some(
+          (definition) =>
+            this.#cells.get(definition.cell)?.version !== definition.version || isStale(definition.cell),
+        );
+      known.set(cell, stale);
+      return stale;
     };
     return [...this.#cells]
       .filter(([cell]) => isStale(cell))

@@ -5,6 +5,7 @@
  * current value, not its initializer. This covers parameters that a later cell changed and tables that were
  * read from a file.
  */
+import { readFileSync } from "node:fs";
 import type ts from "typescript";
 import type { OwnProtocol } from "../../protocols/registry.ts";
 import { changesOf, type PureModule, parse, pureModule } from "./pure-module.ts";
@@ -20,6 +21,8 @@ interface Cell {
 interface Notebook {
   readonly cells: readonly Cell[];
   readonly exports: Readonly<Record<string, unknown>>;
+  /** Returns a file's source as it was loaded, or undefined if no cell has imported it. */
+  importedText?(path: string): string | undefined;
 }
 
 /** A notebook's cells as modules, addressed by cell name. */
@@ -36,6 +39,13 @@ const notebook = (): Notebook | undefined => {
   const { __tslab__: kernel } = globalThis as { readonly __tslab__?: Partial<Notebook> };
   return kernel?.cells === undefined ? undefined : (kernel as Notebook);
 };
+
+/**
+ * Reads a source file. In a notebook, this is the version that was last imported, so that workers run the
+ * same code as the kernel even if the file has been edited since.
+ */
+export const sourceText = (path: string): string =>
+  notebook()?.importedText?.(path) ?? readFileSync(path, "utf8");
 
 /** Returns whether a value is the protocol's builder, or an array that contains it. */
 function containsProtocol(value: unknown, own: OwnProtocol): boolean {

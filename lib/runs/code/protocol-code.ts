@@ -5,7 +5,6 @@
  * study or calling `console.log`, is dropped. TypeScript and esbuild take half a second to load, so they are
  * loaded only when the first user-defined protocol runs.
  */
-import { readFileSync } from "node:fs";
 import { SourceMap } from "node:module";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -17,7 +16,7 @@ import { ANEW, loadProtocols } from "../../protocols/load-protocol.ts";
 import { type OwnProtocol, ownProtocol } from "../../protocols/registry.ts";
 import { loadCompiler } from "./compiler.ts";
 import { leaveLibraryOut, loadEsbuild, type PluginBuild } from "./esbuild.ts";
-import { cellModules } from "./notebook-cells.ts";
+import { cellModules, sourceText } from "./notebook-cells.ts";
 import { changesOf, declaredAt, keepsState, parse, pureModule, withValues } from "./pure-module.ts";
 
 /** The bundled code of a user-defined protocol. */
@@ -54,7 +53,7 @@ async function bundleFromFile(
 ): Promise<ProtocolCode | NoCode> {
   const file = path.startsWith("file:") ? fileURLToPath(path) : path;
   const compiler = loadCompiler();
-  const source = parse(compiler, basename(file), readFileSync(file, "utf8"));
+  const source = parse(compiler, basename(file), sourceText(file));
   const name = declaredAt(compiler, source, line, column);
   const where = `${basename(file)}:${line}`;
   if (name === undefined) return { reason: `${where} does not assign the protocol to a top-level constant` };
@@ -181,7 +180,7 @@ function loadDeclarationsOnly(
 ): void {
   build.onLoad({ filter: /\.[cm]?[jt]s$/, namespace: "file" }, ({ path }) => {
     if (/[\\/]node_modules[\\/]/.test(path)) return undefined;
-    const source = parse(compiler, basename(path), readFileSync(path, "utf8"));
+    const source = parse(compiler, basename(path), sourceText(path));
     const isWanted = path === wanted?.file;
     const { code } = pureModule(compiler, source, !isWanted, changesOf(compiler, source));
     const contents = isWanted ? `${code}\nexport { ${wanted.name} as protocol };\n` : code;
