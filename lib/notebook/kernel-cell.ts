@@ -105,7 +105,13 @@ export class CellRunner {
 
   /** Type-checks the upcoming cells without running them. Returns the first failure and its cell's index. */
   check(cells: readonly string[]): (CellFailure & { readonly at: number }) | undefined {
-    const failed = this.#compiler.check(this.#declarations, cells);
+    let failed: ReturnType<CellCompiler["check"]>;
+    try {
+      failed = this.#compiler.check(this.#declarations, cells);
+    } catch {
+      // tslab threw. It will throw again when the cell runs, and the cell will report it.
+      this.#compiler.close();
+    }
     if (failed === undefined) return undefined;
     const { at, cell, result } = failed;
     const messages = result.diagnostics.map(({ fileName = "", start, messageText }) => ({

@@ -255,10 +255,14 @@ class Run {
 
   /** Type-checks all cells, and returns the first one with an error. */
   async #check(kernel: KernelClient, cells: readonly CodeCell[]): Promise<FailedCell | undefined> {
+    // The compiler cannot be interrupted, and nothing has run yet that a kill would lose.
+    const kill = (): void => kernel.kill();
+    this.#options.signal?.addEventListener("abort", kill);
     // Ignore errors here. If the kernel crashes, the first cell reports it.
     const reply = await kernel
       .request("expect_request", { cells: cells.map(({ source }) => joined(source)) })
       .catch(() => undefined);
+    this.#options.signal?.removeEventListener("abort", kill);
     if (reply?.["failure"] === undefined) return undefined;
     const { at, ...failure } = reply["failure"] as CellFailure & { readonly at: number };
     const [index, { id }] = [at + 1, cells[at]];
