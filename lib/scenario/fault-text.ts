@@ -14,7 +14,8 @@ export const TIMES = ["at", "lasts", "every", "until", "mttf", "mttr"] as const;
 
 const BYZANTINE: Kind = {
   options: ["node", "role", "bug"],
-  make: (w) => fault.byzantine({ ...times(w), ...targetNodes(w), ...(w.bug === undefined ? {} : { bug: w.bug }) }),
+  make: (w) =>
+    fault.byzantine({ ...times(w), ...targetNodes(w), ...(w.bug === undefined ? {} : { bug: w.bug }) }),
 };
 
 /** Fault kinds by their command-line names. The builders in `fault` validate the option values. */

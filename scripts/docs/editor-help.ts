@@ -144,7 +144,8 @@ function settingsType(type: string, builder: string, { parameters }: AnyProtocol
 
 const settingLines = ({ parameters }: AnyProtocol): string[] =>
   Object.entries(parameters).map(
-    ([name, p]) => `- \`${preferredName(parameters, name)}: ${unitOf(p)} = ${defaultOf(p)}\`${meaningOfZero(p)}`,
+    ([name, p]) =>
+      `- \`${preferredName(parameters, name)}: ${unitOf(p)} = ${defaultOf(p)}\`${meaningOfZero(p)}`,
   );
 
 /**
