@@ -1,9 +1,10 @@
 /**
  * `npm test`: runs every `*.test.ts` file under `lib` and `scripts`, except the long-running
- * `*.campaign.test.ts` files. With arguments, it runs only the files whose paths contain one of them.
+ * `*.campaign.test.ts` files. With arguments, it runs only the files whose paths contain one of the
+ * arguments.
  *
- * `--changed [REVISION]` runs the tests that depend on changed files, most direct dependents first, for up to
- * one minute.
+ * `--changed [REVISION]` runs the tests that depend on changed files, for up to one minute. It starts with
+ * the tests that import those files most directly.
  */
 import { spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";

@@ -17,7 +17,10 @@ export type Step = readonly [kind: "r", key: number] | readonly [kind: "w", key:
 export interface TransactionAnswer {
   /** The value that each step read, or -1 for a key that was never written. */
   readonly saw: readonly number[];
-  /** The value written, if it differs from the steps' values. A store that retries writes one per attempt. */
+  /**
+   * The value that was written, if it differs from the values in the steps. This happens in a store that
+   * retries a transaction, because each attempt writes its own value.
+   */
   readonly wrote?: number;
 }
 

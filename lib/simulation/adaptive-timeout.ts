@@ -3,8 +3,8 @@
  *
  * A simulated link sends whole messages one after another, so a large message looks like silence until its
  * last byte arrives, and it delays the heartbeats behind it. Real nodes see data trickle in, and TCP does not
- * resend data that is still queued. An adaptive timeout models that knowledge. It returns to its configured
- * length once no slow transfer has been in progress for that long.
+ * resend data that is still queued. An adaptive timeout models this by growing while transfers are slow. It
+ * returns to its configured length once a period of that length has passed without a slow transfer.
  */
 
 /**

@@ -43,24 +43,32 @@ export interface ResourceState {
   /** True if batches grow with the load, in which case 100% utilization does not imply overload. */
   readonly batches?: boolean;
   /**
-   * Depth of the chain of other resources that a job can wait for while it holds this one. Defaults to 0. If
-   * several resources are saturated, the one with the lowest depth is the bottleneck, because it blocks the
-   * others.
+   * Length of the longest chain of other resources that a job can wait for while it holds this one. Defaults
+   * to 0. If several resources are saturated, the one with the shortest chain is the bottleneck, because it
+   * blocks the others.
    */
   readonly layers?: number;
 }
 
 export interface Capacity<Settings, Node> {
-  /** Lists lower bounds on demand. A study reports an overload if an unbounded resource reaches 100%. */
+  /**
+   * Lists a lower bound on the demand for each resource. A study reports an overload if the demand reaches
+   * 100% of the capacity, unless the resource drops excess work.
+   */
   readonly demands?: (settings: Settings, load: OfferedLoad) => readonly Demand[];
-  /** Minimum number of calls to other nodes that the client's node makes per request. Defaults to 0. */
+  /**
+   * Minimum number of calls to other nodes that one request causes at the node that receives it from the
+   * client. Defaults to 0.
+   */
   readonly callsPerRequest?: (settings: Settings) => number;
   /**
-   * Whether a request can finish faster than its own service time (see `brings`), as with retries or hedging.
+   * Returns whether a request can finish in less than the service time that was drawn for it (see
+   * `Protocol.brings`). This can happen with retries or hedging.
    */
   readonly beatsServiceTime?: (settings: Settings) => boolean;
   /**
-   * Returns the name of the hardware on which the settings were measured, or null. Prices do not affect it.
+   * Returns the name of the hardware on which the timings in the settings were measured, or null. The machine
+   * type chosen for pricing does not change these timings.
    */
   readonly hardware?: (settings: Settings) => string | null;
   /** Lists the resources of a node other than its CPU, links, and disk. `now` is in seconds. */
@@ -68,14 +76,14 @@ export interface Capacity<Settings, Node> {
   /** Lists the TTL of each cache, in seconds, or Infinity if entries never expire. Empty without caches. */
   readonly cacheExpiries?: (settings: Settings) => readonly number[];
   /**
-   * Counts the entries in a node's caches. The simulation of a day skips no time until this count stops
-   * growing.
+   * Counts the entries in a node's caches. A simulation of a whole day saves work by skipping stretches of
+   * time, but only after this count has stopped growing.
    */
   cachedEntries?(node: Node): number;
   /**
    * Returns the class of a node, such as "fast server". Nodes with the same class, site, and machine must be
-   * interchangeable, because sizing tests crashes of only the first few of them. If absent, sizing tests more
-   * nodes.
+   * interchangeable, because the sizing search tests crashes of only the first few of them. Without this
+   * method, the search has to test more nodes.
    */
   nodeClass?(node: NodeId, settings: Settings): string;
 }

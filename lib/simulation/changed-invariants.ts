@@ -21,7 +21,7 @@ export class ChangedInvariants {
   private engine: EngineView | null = null;
   private readonly protocol: AnyProtocol;
   private readonly conditions: readonly [string, AnyProtocol["always"][string]][];
-  /** Each node's revision when the invariants last held. */
+  /** Each node's revision number (see `Protocol.revision`) at the time when the invariants last held. */
   private readonly revisions = new WeakMap<object, number>();
 
   constructor(protocol: AnyProtocol) {
@@ -34,7 +34,10 @@ export class ChangedInvariants {
     this.engine = engine;
   }
 
-  /** Returns the protocol with a check after each handler. Its `always` keeps only the other invariants. */
+  /**
+   * Returns a copy of the protocol that runs the incremental checks after each handler. The copy's `always`
+   * lists only the invariants that cannot be checked incrementally.
+   */
   watched(): AnyProtocol {
     const { protocol, conditions } = this;
     if (conditions.length === 0) return protocol;

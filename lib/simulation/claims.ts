@@ -19,7 +19,10 @@ export interface Contradiction {
 
 /** Maximum number of slots remembered per name. Must be a power of two. */
 const DEFAULT_WINDOW = 1 << 14;
-/** Initial number of slots per name. It is small because most runs are short and claim only a few dozen. */
+/**
+ * Initial number of slots remembered per claim name. It is small because most runs are short and claim only a
+ * few dozen slots.
+ */
 const FIRST_WINDOW = 64;
 
 /** Allocates a table of (slot, value) pairs, indexed by slot mod size. A newer slot evicts an older one. */

@@ -37,7 +37,10 @@ export type Condition<Settings> = Requirement<Settings> | Shortfall<Settings>;
 export const SHARED_NAMES = ["cores", "cpuPerByte", "cpuDelay", "fsync", "payload"] as const;
 export type SharedName = (typeof SHARED_NAMES)[number];
 
-/** Conditions by setting name. The first one that fails produces the warning. */
+/**
+ * For each setting, the conditions under which it has an effect. If several of them fail, only the first
+ * produces a warning.
+ */
 export type Conditions<Settings> = {
   readonly [Name in keyof Settings | SharedName]?: readonly Condition<Settings>[];
 };

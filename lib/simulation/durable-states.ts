@@ -4,7 +4,10 @@ import type { NodeId } from "../core/system.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 export class DurableStates {
-  /** State by node. Null until the node first writes or crashes, which `boot` treats as a first boot. */
+  /**
+   * Each node's on-disk state. An entry is null until the node first writes or crashes. The protocol's `boot`
+   * handler treats null as a first boot.
+   */
   readonly held: (object | null)[];
   private readonly protocol: AnyProtocol;
   private readonly settings: ValuesOf<ParameterTable>;

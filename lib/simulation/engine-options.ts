@@ -8,7 +8,10 @@ import type { Tracer } from "./timed/tracer.ts";
  */
 export interface LongRun {
   readonly from: number;
-  /** Called once when the run reaches `from` events. Returns the number of events to handle per loop call. */
+  /**
+   * Called once, when the run has handled `from` events. Returns the number of events that each call of the
+   * event loop should handle from then on.
+   */
   begins(): number;
 }
 
@@ -18,7 +21,10 @@ export interface EngineOptions {
   /** Limit on virtual time. The engine lowers it to stop the run immediately. */
   maxSeconds: number;
   readonly tracer: Tracer | null;
-  /** Sends single-core CPUs through the event queue too. This is slower, and cross-checks the fast path. */
+  /**
+   * Whether to schedule the work of single-core CPUs through the event queue, as for multi-core CPUs. This is
+   * slower, but it serves to cross-check the single-core fast path.
+   */
   readonly queuedCpu: boolean;
   readonly long: LongRun | null;
   readonly observation: Observation | null;

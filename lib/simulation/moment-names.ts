@@ -1,6 +1,6 @@
 /**
- * Parses the names of recovery metrics, which time a condition from a fault. For example,
- * `leaderElectedAfterCrash` is the time from a run's first crash until there is a leader.
+ * Parses the names of recovery metrics. A recovery metric measures the time from a fault until a condition
+ * holds. For example, `leaderElectedAfterCrash` is the time from a run's first crash until there is a leader.
  * `leaderElectedNeverAfterCrash` is the fraction of runs that ended without one.
  *
  * The name fully describes the metric, so studies, tables, and stored results need no registry.

@@ -18,11 +18,15 @@ export type Observation = (name: string, value: number) => void;
 export type RoleObserver = (role: string, latency: number) => void;
 
 /**
- * Size of the table of open durations. Must be a power of two. IDs are mostly consecutive and rarely collide.
+ * Size of the hash table that holds the start times of unfinished durations. Must be a power of two. The
+ * table is keyed by ID, and collisions are rare because IDs are mostly consecutive.
  */
 const TABLE_SIZE = 1024;
 
-/** Start times of open durations, by ID. Collisions overflow into a `Map`, which is five times slower. */
+/**
+ * Start times of unfinished durations, in a hash table keyed by ID. An entry that collides goes into a `Map`
+ * instead, which is five times slower.
+ */
 class OpenTimes {
   private readonly ids = new Float64Array(TABLE_SIZE).fill(Number.NaN);
   private readonly since = new Float64Array(TABLE_SIZE);
@@ -144,8 +148,9 @@ export class Observations {
 }
 
 /**
- * Creates the recorder for a run's `observed` metrics and per-role latencies. It is created even if there are
- * none, so that using an undeclared metric is an error. Without clients, measuring starts immediately.
+ * Creates the recorder for a run's `observed` metrics and per-role latencies. The recorder is created even if
+ * the run has no such metrics, so that it can reject samples of an undeclared metric. Without clients,
+ * measuring starts immediately.
  */
 export function observationsOf(
   { name, measures }: { readonly name: string; readonly measures?: Readonly<Record<string, OwnMeasure>> },

@@ -20,7 +20,10 @@ export interface RunFacts {
   reach(): readonly number[];
   /** Returns the messages that were sent and have been neither handled nor dropped. */
   inFlight(): readonly { readonly kind: string }[];
-  /** Discards a duration that `began` started and that will never end, so it does not count as unfinished. */
+  /**
+   * Discards a duration that was started with `context.began` but will never end, so that it is not reported
+   * as unfinished.
+   */
   abandon(metric: string, id: number): void;
 }
 

@@ -31,8 +31,8 @@ export const COMMON_MEASURES: readonly string[] = [
 export type Counts = Readonly<Record<string, number>>;
 
 /**
- * The circumstances in which `counts` is called at the end of a run. For a node that is down, the times are
- * those of its crash.
+ * The information that a protocol's `counts` method receives at the end of a run. For a node that is down,
+ * the clock readings are those at the time of its crash.
  */
 export interface CountedAt<Settings> {
   /** The node's monotonic clock, in seconds. */
@@ -113,7 +113,10 @@ export interface Tally {
   readonly among: number;
   /** True if each trial has at most one event, so that the metric cannot exceed 1. */
   readonly isShare: boolean;
-  /** True if `events` is seconds spent in some state, so the number of independent events is unknown. */
+  /**
+   * True if `events` holds the seconds spent in some state instead of a count. The number of independent
+   * events is then unknown.
+   */
   readonly isTime?: true;
   /** The metric's value when there are no events, such as 1 attempt per request. Defaults to 0. */
   readonly least?: number;
@@ -150,7 +153,8 @@ export const tallied = (
     tally: (counts: readonly Counts[], seconds: number) => {
       const seen = events(counts, seconds);
       const all = among(counts, seconds);
-      // Events can exceed trials: a request sent during warm-up may be rejected after measuring starts.
+      // The count of events can exceed the count of trials. For example, a request that was sent during the
+      // warm-up is not a trial, but it may be rejected after measuring starts.
       return { events: seen, among: kind.isShare ? Math.max(all, seen) : all, ...kind };
     },
     isShare: kind.isShare,
@@ -171,7 +175,8 @@ export const perOther = (part: string, whole: string): TalliedMeasure =>
   tallied(ratio(part, whole), sumOf(part), sumOf(whole), RATE);
 
 /**
- * Like `perOther`, for ratios of at least 1, such as attempts per request. Only the excess counts as events.
+ * Like `perOther`, but for ratios that are at least 1, such as attempts per request. Only the amount by which
+ * `part` exceeds `whole` (the retries, in this example) counts as events.
  */
 export const atLeastOnePer = (part: string, whole: string): TalliedMeasure =>
   tallied(ratio(part, whole), (counts) => Math.max(0, sum(counts, part) - sum(counts, whole)), sumOf(whole), {
@@ -202,7 +207,8 @@ export const meanOfNodes =
     sum(counts, name) / counts.length;
 
 /**
- * Returns the metric for the largest fraction of a counter's total at any one node. NaN if the total is 0.
+ * Returns a metric that measures imbalance: the largest value of a counter at any one node, divided by the
+ * counter's total over all nodes. The metric is NaN if the total is 0.
  */
 export const largestShare =
   (name: string): OwnMeasure["of"] =>
@@ -228,8 +234,8 @@ export const largestShare =
 export const counted = { total, per: perOther, part: partOf, share: shareOf, largestShare } as const;
 
 /**
- * Returns the event counts behind each metric, by name. Covers only dimensionless metrics and rates, because
- * seconds and bytes are not events.
+ * Returns the event counts from which each metric is computed, by metric name. Only dimensionless metrics and
+ * rates have them. Metrics in seconds or bytes do not count events.
  *
  * @param of the counters of each node, or those of a history checker
  */
@@ -265,7 +271,10 @@ export const ownCountsOf = (
 export class OwnCounts {
   private readonly protocol: AnyProtocol;
   private readonly states: readonly object[];
-  /** Counters by node: `before` at the start of measuring, and `kept` from before the last restart. */
+  /**
+   * Counters by node. `before` holds their values when measuring started. `kept` holds the counts that were
+   * saved when the node restarted.
+   */
   private readonly before: Counts[] = [];
   private readonly kept: Counts[] = [];
   private began = 0;

@@ -38,7 +38,10 @@ export interface Operation {
   readonly client: number;
   /** The highest version that this client has seen in a reply. Absent if replies carry no version. */
   readonly seen?: number;
-  /** The call, if this is not a plain read or write. `kind` then indicates whether it can modify state. */
+  /**
+   * The call to execute, if this operation is not a plain read or write. The operation's `kind` then
+   * indicates whether the call can modify state.
+   */
   readonly call?: Call;
   /** The client's role in `workload.roles`. Absent if the workload has no roles. */
   readonly role?: string;
@@ -69,7 +72,10 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   readonly rules: Rules;
   /** True while a fault makes this node Byzantine. Its handlers may then equivocate or do anything else. */
   readonly isByzantine?: boolean;
-  /** The original name of `isByzantine`. Built-in protocols read it, because custom contexts may set only this. */
+  /**
+   * An older name for `isByzantine`. Built-in protocols still read it, because a custom context may set this
+   * field and not the newer one.
+   */
   readonly lies?: boolean;
   /** The protocol's random stream, independent of the streams for arrivals, links, and faults. */
   readonly random: RandomStream;
@@ -271,7 +277,10 @@ export interface Protocol<
   readonly defaults?: UsualSettings | ((given: Readonly<Record<string, unknown>>) => UsualSettings);
   /** Validates constraints between settings, such as heartbeat < election timeout. Throws `DomainError`. */
   readonly check?: (settings: ValuesOf<Table>, nodes: number) => void;
-  /** The largest clock drift that these settings tolerate, as with leases. No limit if absent or infinite. */
+  /**
+   * Returns the largest clock drift at which the protocol is still correct, for example because it uses
+   * leases. If this member is absent or returns Infinity, any drift is tolerated.
+   */
   readonly driftBound?: (settings: ValuesOf<Table>) => number;
   /** Resolves defaults that depend on the system. For example, a quorum size of 0 becomes a majority. */
   readonly derive?: (settings: ValuesOf<Table>, facts: SystemFacts) => ValuesOf<Table>;
@@ -284,8 +293,8 @@ export interface Protocol<
   /** Whether retrying a write is unsafe, especially at another node, because it could be applied twice. */
   readonly asksOnce?: boolean | ((settings: ValuesOf<Table>) => boolean);
   /**
-   * Describes service times for protocols in which each request has its own. Returns null if the settings
-   * rule that out.
+   * Describes the service times of a protocol that draws one service time for each request. Returns null if
+   * the protocol does not work that way under the given settings.
    *
    * - `law`: the service-time distribution.
    * - `random`: the stream from which a run with these `streams` draws service times, one per request.
@@ -303,8 +312,8 @@ export interface Protocol<
   } | null;
   /**
    * Returns a lower bound on the utilization of the busiest server under `load`, or null if queues are
-   * bounded. At 1 or above there is no steady state, which a study reports without waiting for the queue to
-   * grow.
+   * bounded. At a utilization of 1 or more, there is no steady state. A study can then report the overload
+   * without waiting for a queue to grow.
    */
   readonly leastUtilisation?: (settings: ValuesOf<Table>, load: ServedLoad) => number | null;
   /**
@@ -363,12 +372,16 @@ export interface Protocol<
   isBilled?(node: NodeId, settings: ValuesOf<Table>): boolean;
   /** Returns whether a node is a leader. Faults and diagrams use this to find "the leader". */
   leads?(node: Node): boolean;
-  /** Invariants by name. If `changed` is given, no other node has changed since all of them last held. */
+  /**
+   * Invariants by name. If an invariant receives the argument `changed`, that node is the only one that has
+   * changed since all invariants last held.
+   */
   readonly always: Readonly<Record<string, (nodes: readonly Node[], changed?: Node) => boolean>>;
   /**
-   * Returns a number that changes whenever any state that `always` reads on this node changes. Walks and
-   * large timed runs skip the invariants while it stays the same. A walk still checks them at its end. If
-   * absent, walks and large runs check them after every handler.
+   * Returns a revision number for the node. It must change whenever the node changes any state that the
+   * invariants in `always` read. Random walks and large timed runs skip the invariants while the number stays
+   * the same, although a walk still checks them at its end. Without this method, both check the invariants
+   * after every handler.
    */
   revision?(node: Node): number;
   /** Conditions that must be reachable, by name. Fuzzing runs report how often each one occurred. */
@@ -384,9 +397,9 @@ export interface Protocol<
   /** Summarizes a node in one line for scripts and diagrams: `leader of term 3, log 1 1 3, committed 2`. */
   describe?(node: Node): string;
   /**
-   * Returns the node's counters since it started, from which `measures` are computed. `at` is given at the
-   * end of the run. Include unfinished waits then, at their length so far, or the longest waits will be
-   * missed.
+   * Returns the node's counters since it started, from which `measures` are computed. The argument `at` is
+   * passed at the end of the run. In that call, also count the time spent so far in waits that have not
+   * finished. Otherwise, the longest waits will be missed.
    */
   counts?(node: Node, at?: CountedAt<ValuesOf<Table>>): Counts;
   /**
@@ -412,7 +425,10 @@ export interface Protocol<
   readonly liars?: (nodes: number, settings: ValuesOf<Table>) => number;
   /** Actions per random walk in `protolab check`. Defaults to 200. Raise it for message-heavy protocols. */
   readonly walkLength?: number;
-  /** Known bugs by name, which a fault can make a node run. `defineProtocol` builds them from `mutants`. */
+  /**
+   * Variants of the protocol that each contain a known bug, by name. A fault can make a node run one of them.
+   * `defineProtocol` builds them from `mutants`.
+   */
   readonly bugs?: Readonly<Record<string, AnyProtocol>>;
   /** False if the protocol commits nothing, like a queue. Commit latency is then labeled response time. */
   readonly commits?: false;

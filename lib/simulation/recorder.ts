@@ -24,7 +24,10 @@ type Draft = { -readonly [K in keyof TraceMessage]: TraceMessage[K] };
 type Span = { -readonly [K in keyof TraceSpan]: TraceSpan[K] };
 type Mark = { -readonly [K in keyof TraceMark]: TraceMark[K] };
 
-/** Claims that do not represent a commit. Every other claim is drawn as one. */
+/**
+ * Names passed to `context.claim` that do not represent a commit. The diagram draws every other claim as a
+ * commit.
+ */
 const NON_COMMIT_CLAIMS: readonly string[] = ["leader", "proposed"];
 /** Maximum number of messages recorded in a window. */
 const MAX_MESSAGES = 1_000_000;
@@ -178,7 +181,8 @@ export class Recorder {
     const here = ways?.get(engine.self);
     this.handling = -1;
     if (ways === undefined || here === undefined || from === engine.self) return;
-    // Among duplicates, pick the one that arrived first. A message sent before the window has no match.
+    // If the message was duplicated, pick the copy that arrived first. A message that was sent before the
+    // recorded time window has no entry.
     let best = -1;
     for (const at of here) {
       const { arrived } = this.messages[at];
@@ -227,8 +231,8 @@ export class Recorder {
   }
 
   /**
-   * Relabels a commit that is immediately followed by a reply. The reply's operation ID replaces the log
-   * index, so that the diagram uses one number for both.
+   * Relabels a commit in the diagram if a reply immediately follows it. The commit then shows the operation's
+   * ID instead of the log index, so that the commit and the reply carry the same number.
    */
   private labelCommit(operation: Operation): void {
     const [committed, another] = this.commitsSinceReply;
@@ -341,7 +345,8 @@ export class Recorder {
   }
 
   /**
-   * Adds the reason why a message was never handled. One that arrives after the window is shown in flight.
+   * Annotates a message with the reason why it was never handled. A message that arrives after the recorded
+   * time window is shown as in flight.
    */
   private withFate(message: Draft, down: DownSpans, end: number): TraceMessage {
     const { to, arrived, handled, fate } = message;

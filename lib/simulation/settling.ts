@@ -14,14 +14,15 @@ export interface LoadHistory {
 
 export interface Settling<Settings> {
   /**
-   * Returns the seconds that a request spends in the system without any queueing. Define it if that exceeds a
-   * few round trips. Runs then last many times as long, so that the empty initial state does not bias them.
+   * Returns the seconds that a request spends in the system without any queueing. Define this member if that
+   * time exceeds a few round trips. Each run then lasts a large multiple of that time, so that starting with
+   * an empty system does not bias the results.
    */
   readonly stay?: (settings: Settings) => number;
   /**
-   * Describes state that starts empty, such as caches. For each, returns the number of requests needed to
-   * fill it (`warmUp`) and the number in one expiry cycle (`cycle`). Studies warm up and measure for at least
-   * that many requests.
+   * Describes state that starts empty, such as caches. For each such piece of state, returns the number of
+   * requests needed to fill it (`warmUp`) and the number of requests in one expiry cycle (`cycle`). Studies
+   * warm up and measure for at least that many requests.
    *
    * `rate` is in requests per second, and is infinite for a closed-loop workload. Without `popularity`, keys
    * are uniformly distributed.
@@ -32,7 +33,8 @@ export interface Settling<Settings> {
   ) => readonly { readonly warmUp: number; readonly cycle: number }[];
   /**
    * Returns the seconds that the system needs to detect and route around a node that is down from the start.
-   * Sizing measures only after that. Defaults to 1.5 times the longest time setting.
+   * The sizing search starts measuring only after that time. Defaults to 1.5 times the longest duration among
+   * the protocol's settings.
    */
   readonly noticesCrash?: (settings: Settings) => number;
   /** Describes how the system adapts to its load, as an autoscaler does. */
@@ -41,7 +43,10 @@ export interface Settling<Settings> {
     seconds(settings: Settings): number;
     /** Returns the settings that start the system in its steady state for this request rate. */
     to(settings: Settings, rate: number): Readonly<Record<string, number>>;
-    /** Like `to`, but after a changing load. Define it if the system's state depends on more than the current rate. */
+    /**
+     * Like `to`, but returns the settings that match the system's state after the given history of load.
+     * Define it if that state depends on more than the current rate.
+     */
     after?(settings: Settings, history: LoadHistory): Readonly<Record<string, number>>;
   };
 }

@@ -33,7 +33,10 @@ export interface ControlLine {
   readonly unexplained: number;
 }
 
-/** A control is treated as collinear if the others explain all but this fraction of its sum of squares. */
+/**
+ * Tolerance for collinearity. A control variate is treated as collinear if the other controls leave at most
+ * this fraction of its sum of squares unexplained.
+ */
 const ROUNDING = 1e-9;
 
 function productsOf({ values, controls }: ControlledParts, origin: number): Products {

@@ -17,7 +17,8 @@ import { criticalValue } from "./critical-value.ts";
 import { DEFAULT_LEVEL, type Interval, replicationInterval } from "./interval.ts";
 
 /**
- * Minimum mean number of events per run for the normal approximation. A proportion needs as many non-events.
+ * Minimum mean number of events per run for the normal approximation to apply. For a proportion, the same
+ * minimum also applies to the trials without an event.
  */
 const MIN_EVENTS_PER_RUN = 10;
 /**
@@ -77,11 +78,15 @@ function lowerProportionBound(events: number, trials: number, level: number): nu
   const bound = (probability: number): number =>
     inverse((x) => incompleteBeta(events, rest + 1, x), probability, 1);
   const zeroLimit = 1 - (2 * tail) ** (1 / trials);
-  // With very few trials, a small proportion can also produce only events, so both tails are needed.
+  // With very few trials, every trial can be an event even if the true proportion is small. The interval can
+  // then miss on either side, so the tighter lower bound does not apply.
   return zeroLimit < 0.5 ? lowerBound(bound, tail, zeroLimit) : bound(tail);
 }
 
-/** Estimates the variance of the ratio Σ events / Σ among from the variation between runs. */
+/**
+ * Estimates the variance of the pooled ratio, total events divided by the total denominator (`among`), from
+ * the variation between runs.
+ */
 function varianceBetween(
   events: readonly number[],
   among: readonly number[],

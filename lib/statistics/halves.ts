@@ -5,10 +5,10 @@ import { checkInteger } from "./checks.ts";
 const MAX_BATCHES = 2 ** 16;
 
 /**
- * Accumulates a series of unknown length as sums of equal batches. When the buffer fills, adjacent batches
- * are merged.
+ * Computes the means of the first and second halves of a series of unknown length. The series is stored as
+ * sums of equal batches. When the buffer fills, adjacent batches are merged.
  *
- * The halves are exact until the first merge, which happens after about `expected` values or 65,536,
+ * The two means are exact until the first merge, which happens after about `expected` values or 65,536,
  * whichever is smaller. After that, the split point is off by less than one batch. With a full-size buffer,
  * that is less than 1/32,768 of the series.
  */

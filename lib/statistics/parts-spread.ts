@@ -1,6 +1,6 @@
 /**
- * Estimates the variance between runs from the parts of each run. A few runs can agree by coincidence, but
- * dozens of parts rarely do.
+ * Estimates the variance between runs by splitting each run into consecutive parts (batches). The means of a
+ * few runs can agree by coincidence, but those of dozens of parts rarely do.
  */
 import type { Series } from "./checks.ts";
 import { criticalValue } from "./critical-value.ts";
@@ -33,8 +33,8 @@ function varianceByParts(replications: readonly Series[]): number {
 }
 
 /**
- * Widens a confidence interval over runs if the variation between their parts implies a wider one. Without
- * this, sequential stopping would tend to stop when a few runs happen to agree.
+ * Widens a confidence interval that was computed from run means, if the batch means within the runs imply a
+ * wider one. Without this, sequential stopping would tend to stop when a few runs happen to agree.
  *
  * @param replications for each run, the means of its equal consecutive parts
  */

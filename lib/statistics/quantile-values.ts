@@ -1,11 +1,12 @@
 /**
- * Linearizes a quantile into one value per run, so that quantiles can be compared with paired tests, like
- * means.
+ * Converts a quantile estimate into one value per run, so that quantiles can be compared with paired tests,
+ * like means.
  *
- * To first order, each run shifts the pooled quantile by its excess fraction of larger observations, divided
- * by the density at the quantile (S. Asmussen and P. W. Glynn, Stochastic Simulation, 2007, §III.4). Per-run
- * quantiles are not used, because they are biased if a run is short compared with the queue's correlation
- * time.
+ * The conversion is a linear approximation. If a run has a larger fraction of observations above the pooled
+ * quantile than expected, it pulls that quantile up. The shift is the excess fraction divided by the
+ * probability density at the quantile (S. Asmussen and P. W. Glynn, Stochastic Simulation, 2007, §III.4).
+ * Per-run quantiles are not used, because they are biased if a run is short compared with the queue's
+ * correlation time.
  */
 import { BucketCounts } from "./bucket-counts.ts";
 import { checkEnough } from "./checks.ts";

@@ -52,8 +52,8 @@ export function sectionedQuantiles(
   const n = replications.length;
   return list.map((p) => {
     const bucket = merged.quantileBounds(p);
-    // If many tied values fall in this bucket, the fractions at its two edges vary differently. Use the
-    // larger variance.
+    // If many tied values fall in the quantile's bucket, the fraction of values above its lower edge varies
+    // differently between runs than the fraction above its upper edge. Use the larger variance.
     const variance = Math.max(
       shareVariance(replications, bucket.low),
       shareVariance(replications, bucket.high),

@@ -102,8 +102,9 @@ function nextCheckpoint(n: number): number {
 }
 
 /**
- * Returns the next total number of runs: the first checkpoint that suffices at the current variance, up to
- * 2n.
+ * Returns the total number of runs to perform before the next precision check. Checks happen at checkpoints
+ * that are 25% apart. This picks the first checkpoint at which the current variance would meet the target,
+ * but does not go beyond 2n.
  */
 function nextTotal(target: PrecisionPlan["target"], n: number, intervals: readonly Interval[]): number {
   const critical = (df: number) => studentQuantile((1 + target.level) / 2, df);

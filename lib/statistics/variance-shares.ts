@@ -28,7 +28,10 @@ export interface PointPair {
 export interface PairOutputs {
   readonly a: Series;
   readonly b: Series;
-  /** For each input, the output at `a` with that input's value taken from `b`. */
+  /**
+   * One series of outputs per input. Entry i is evaluated at point `a`, except that input i takes its value
+   * from point `b`.
+   */
   readonly mixed: readonly Series[];
 }
 

@@ -19,8 +19,9 @@ export function defaultMetricsWithoutWorkload(protocol: string): MeasureReferenc
 }
 
 /**
- * Returns the default metric for a study with a workload. This is the commit latency, unless the compared
- * models all lack it, in which case it is the first metric that they predict.
+ * Returns the default metric for a study with a workload. This is normally the commit latency. If the study
+ * is compared with models and none of them predicts the commit latency, it is the first metric that they do
+ * predict.
  */
 export function defaultMetricsWithWorkload(compared: readonly CompareSpec[]): MeasureReference[] {
   const predicted = compared.flatMap((spec) => spec.map.map(({ reference }) => reference));
@@ -38,8 +39,8 @@ function hasRemoteClients(system: SystemSpec, { clients }: WorkloadSpec): boolea
 }
 
 /**
- * Maximum number of points to check for remote clients. A sample is enough, because parameters that move
- * clients or leaders have few values.
+ * Maximum number of a sweep's points to inspect for clients that are not colocated with their target node. A
+ * sample of points is enough, because the parameters that place clients or leaders take few distinct values.
  */
 const MAX_POINTS_CHECKED = 100;
 

@@ -1,6 +1,6 @@
 /**
- * Sizes runs for recurring faults. Such faults are part of the steady state, so a run must contain them in
- * their long-run proportion.
+ * Chooses run lengths for systems with recurring faults. Such faults are part of the steady state, so a run
+ * must spend the same fraction of its time under them as the system does in the long run.
  */
 import { meanOf } from "../core/distributions.ts";
 import type { FaultSpec } from "../core/fault-types.ts";
@@ -28,7 +28,10 @@ interface Lengths {
 
 /** Upper limit on the default run length for recurring faults, in requests. */
 const MAX_REQUESTS = 200_000;
-/** Number of fault periods in a run above which an incomplete period has a negligible effect. */
+/**
+ * If a run spans more than this many periods of a recurring fault, it does not matter that the last period is
+ * incomplete.
+ */
 const MANY_PERIODS = 20;
 
 export function faultCycles({ faults = [], network }: SystemSpec): FaultCycle[] {
@@ -51,7 +54,7 @@ function cycleOf(fault: FaultSpec, nodes: number): FaultCycle | null {
 
 /**
  * Returns the seconds that a run must measure to represent a recurring fault. Every run starts with all nodes
- * up, so it must be long enough to make that bias negligible.
+ * up, which biases the result. The run must be long enough to make that bias negligible.
  */
 export const secondsFor = ({ period, lasts, first, sources, isMemoryless }: FaultCycle): number =>
   first !== null ? period : Math.max(10 * lasts, isMemoryless ? (2 * period) / sources : 3 * period);
@@ -81,9 +84,9 @@ export function coveringFaults(lengths: Lengths, system: SystemSpec, rate: numbe
 }
 
 /**
- * Returns the next time that lies three quarters of the way from the end of a scheduled fault to its next
- * start. Run lengths are counted in requests, so their boundaries vary in time. Aiming for this quiet time
- * keeps a boundary out of the fault and its backlog.
+ * Returns the next quiet time after `time`, which lies three quarters of the way from the end of a scheduled
+ * fault to its next start. Measuring should start and end at such times. Run lengths are counted in requests,
+ * so the actual times vary, and the margin keeps them clear of the fault and its backlog.
  */
 function quietTimeAfter(time: number, { first, period, lasts }: FaultCycle): number {
   const quiet = (first ?? 0) - (period - lasts) / 4;

@@ -30,8 +30,9 @@ export class IdleError extends DomainError {
 const MAX_PROBED_POINTS = 8;
 
 /**
- * Rejects a resource only if it is unused at every probed point of a study. A single point may leave it
- * unused for good reason, such as having one node or serving all reads locally.
+ * Rejects hardware settings that have no effect, such as a disk that is never written. A setting is rejected
+ * only if its resource is unused at every point that was probed. A single point may leave it unused for good
+ * reason, such as having one node or serving all reads locally.
  */
 export class IdleMachines {
   private readonly plans: readonly PointPlan[];

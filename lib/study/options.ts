@@ -49,16 +49,25 @@ export interface RunOptions {
   /** Alias of `maxRuns`. */
   readonly maxReplications?: number;
   /**
-   * Number of operations to measure per run. Defaults to 5000, or more if needed to cover five times the
-   * longest round trip plus service time, 20 operations per closed-loop client, 20 bursts, a cache expiry
-   * cycle, recurring faults, or an autoscaler's reaction time. If the default proves too short, a point is
-   * rerun with 4 or 16 times as many. Below 10, each run counts as a one-time event and has no warm-up.
+   * Number of operations to measure per run. Defaults to 5000. The default is raised if needed to cover each
+   * of these:
+   *
+   * - five times the sum of the longest round trip and the service time
+   * - 20 operations per closed-loop client
+   * - 20 bursts of arrivals
+   * - one cache expiry cycle
+   * - recurring faults
+   * - an autoscaler's reaction time
+   *
+   * If the default proves too short, a point is rerun with 4 or 16 times as many operations. With fewer than
+   * 10 operations, each run counts as a one-time event and has no warm-up.
    */
   readonly operations?: number;
   /**
-   * Tries short runs of this many operations first. If they estimate the means to half of `precision`, the
-   * point is done. Otherwise, it restarts with full-length runs. This saves the most time when latency varies
-   * little. Quantiles become less precise and need enough operations, such as 500 for p99. Off by default.
+   * Number of operations in the short runs that are tried before full-length ones. A point is done if the
+   * short runs estimate the means within half of `precision`. Otherwise, it restarts with full-length runs.
+   * This saves the most time when latency varies little. Quantiles become less precise and need enough
+   * operations, such as 500 for p99. By default, no short runs are tried.
    */
   readonly minOperations?: number;
   /**
@@ -113,8 +122,8 @@ export interface RunOptions {
   readonly maxEvents?: number;
   /**
    * Simulated time limit of a run without a workload. A recovery condition that is not reached by then counts
-   * as "never". Protocols without such conditions run for exactly this long. Defaults to ten minutes after
-   * the last fault.
+   * as "never". If the protocol has no recovery conditions, each run lasts exactly this long. Defaults to ten
+   * minutes after the last fault.
    */
   readonly horizon?: TimeInput;
   /**
@@ -130,10 +139,10 @@ export interface RunOptions {
    */
   readonly commonRandomNumbers?: boolean;
   /**
-   * Uses control variates to remove the sampling noise of arrivals, service times, and disk writes from mean
-   * latencies, at points where that saves operations. Applies to Poisson workloads without faults. Tables
-   * note the adjustment, and rows also keep the unadjusted means. Defaults to false, so that seeded results
-   * match earlier versions.
+   * Whether to use control variates, which remove the sampling noise of arrivals, service times, and disk
+   * writes from mean latencies. They apply to Poisson workloads without faults, and are used only at points
+   * where they reduce the number of operations needed. Tables note the adjustment, and rows also keep the
+   * unadjusted means. Defaults to false, so that seeded results match earlier versions.
    */
   readonly controlVariate?: boolean;
   /** Maximum number of points in the grid, before filtering. Defaults to 10^6. */
@@ -358,7 +367,7 @@ export function quantilesWith(settings: RunSettings, references: readonly Measur
 
 /**
  * Merges a scenario's default options with the caller's. If the caller sets a number of runs or a precision,
- * the scenario's numbers of runs are dropped.
+ * the scenario's minimum and maximum number of runs are ignored.
  */
 export function mergeRunOptions(defaults: Partial<RunOptions>, stated: RunOptions): RunOptions {
   const { minReplications: _, maxReplications: __, ...others } = defaults;

@@ -25,7 +25,10 @@ export interface PointPlan {
   readonly index: number;
   readonly point: PointShape;
   readonly key: string;
-  /** Rebuilt on every access, because storing the systems of a million points would exhaust memory. */
+  /**
+   * The system to simulate. It is rebuilt on every access, because storing the systems of a million points
+   * would exhaust memory.
+   */
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
   readonly protocol: string;
@@ -57,8 +60,9 @@ export interface PointBuilder {
 export const MIN_OPERATIONS = 5000;
 const MIN_WARM_UP = 1000;
 /**
- * Warm-up operations per parallel queue, so that each queue can leave its empty initial state. If this is not
- * enough, the runs are lengthened later.
+ * Number of warm-up operations for each parallel queue, such as each server behind a load balancer. Every
+ * queue starts empty and needs requests of its own to reach a steady state. If this number is too low, the
+ * runs are lengthened later.
  */
 const WARM_UP_PER_QUEUE = 50;
 /** Upper limit on the default warm-up for an autoscaler, in requests. */
@@ -115,8 +119,8 @@ export function* planPoints(
 }
 
 /**
- * Rejects workloads with more than one request per client for single-decree protocols. Later requests would
- * return immediately and dilute the mean.
+ * Rejects workloads with more than one request per client for single-decree protocols. Once the value is
+ * decided, further requests would return immediately and pull the mean latency down.
  */
 function rejectLaterRequests(
   protocol: string,
@@ -269,8 +273,8 @@ export function defaultLengths(
     operations = Math.max(operations, 5 * inFlight, 20 * burst, 20 * users);
   }
   const { caches, autoscaler } = startUpOf(system, workload);
-  // Extend the warm-up for an autoscaler only if no fault could fall inside it. If the autoscaler needs more
-  // time than it gets, the diagnosis warns.
+  // Extend the warm-up to let an autoscaler adapt, but only if no fault could then occur during the warm-up.
+  // If the warm-up is too short for the autoscaler, the diagnosis gives a warning.
   const scaling =
     (system.faults ?? []).every(isPermanent) && autoscaler <= MAX_AUTOSCALER_WARM_UP ? autoscaler : 0;
   warmUp = Math.max(warmUp, caches.warmUp, scaling);
@@ -323,7 +327,8 @@ export function runTimeLimit(
   if (arrivals.process === "closed" || operations < MIN_STEADY_OPERATIONS) return null;
   const count = warmUp + operations;
   const most = count + 6 * Math.sqrt(count) + 10;
-  // A schedule's rate can be far below its mean, such as at night, so use the schedule itself.
+  // A scheduled load can be far below its mean rate, such as at night. Compute the time that the operations
+  // take to arrive from the schedule rather than from the mean.
   const arrivalTime =
     arrivals.process === "schedule" ? new LoadSchedule(arrivals).timeOf(most) : most / arrivals.rate;
   const bursts = arrivals.process === "on-off" ? 10 * (arrivals.onMean + arrivals.offMean) : 0;
@@ -377,8 +382,8 @@ function rejectUnusedPayload({ network, cpu, disk, prices }: SystemSpec, { paylo
 }
 
 /**
- * Maximum number of points, and of values per parameter, to sample when checking that a parameter has an
- * effect.
+ * A study checks on a sample that each swept parameter has an effect. This is the maximum number of points in
+ * that sample, and also the maximum number of values tried per parameter.
  */
 const MAX_SAMPLES = 24;
 
@@ -421,7 +426,7 @@ function fingerprint(point: PointShape, builder: PointBuilder): string {
   try {
     return canonicalJson([builder.system(point), builder.workload(point)]);
   } catch (error) {
-    // A bug in the user's function.
+    // Any other error indicates a bug in the user's function, so rethrow it.
     if (!(error instanceof DomainError || error instanceof UsageError)) throw error;
     return `refused: ${show(error.message)}`;
   }

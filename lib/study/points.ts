@@ -186,8 +186,8 @@ export function withQuantities(
 }
 
 /**
- * Replaces or adds axes. If a parameter is zipped, keeps only the entries of its factor that have one of the
- * new values.
+ * Replaces or adds axes of a sweep. A parameter that is zipped with others cannot be replaced on its own.
+ * Instead, the zipped combinations are filtered to those in which it has one of the new values.
  */
 export function replaceAxes(factors: readonly GridFactor[], axes: readonly GridFactor[]): GridFactor[] {
   const result = [...factors];

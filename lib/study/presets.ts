@@ -14,7 +14,8 @@ export interface StudyQuestion {
   /** The swept parameters. */
   readonly factors?: readonly GridFactor[];
   /**
-   * Name of a method, such as "filter", whose argument was a function or a model and so cannot be printed.
+   * The name of a `Study` method, such as "filter", that was called with a function or a model. Such a call
+   * cannot be printed as a command or a script.
    */
   readonly unprintable?: string | undefined;
 }

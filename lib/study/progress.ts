@@ -45,8 +45,9 @@ export class ProgressMeter {
   private readonly expected = new Map<number, number>();
   private readonly points: number;
   /**
-   * Expected number of runs, summed over the points whose precision has been checked. `knownWork` is the same
-   * sum in operations. `restWork` is the operations in one run of every other point.
+   * Expected number of runs, summed over the points whose precision has been checked. `knownWork` is the
+   * number of operations in those runs. `restWork` is the number of operations in a single run, summed over
+   * the remaining points.
    */
   private known = 0;
   private knownWork = 0;
@@ -89,7 +90,10 @@ export class ProgressMeter {
     this.expected.set(plan.index, replications);
   }
 
-  /** Assumes that each unchecked point needs as many runs as the average checked point. */
+  /**
+   * Returns the current progress. To estimate the remaining time, it assumes that each point whose precision
+   * has not been checked yet needs the average number of runs of the checked points.
+   */
   report(): ProgressReport {
     const count = this.expected.size;
     const mean = count === 0 ? this.minRuns : this.known / count;

@@ -25,12 +25,18 @@ import type { Replication } from "./estimation/task.ts";
 import { type PointPlan, queuesOf } from "./plan.ts";
 import { isPermanent } from "./requests.ts";
 
-/** Number of times that a relevant tail event must be expected to occur. */
+/**
+ * Runs must be long enough that each rare event that affects the latency is expected to occur this many
+ * times.
+ */
 const MIN_TAIL_EVENTS = 10;
 /** Resolution of the grid of tail probabilities. The grid ends at `RAREST`, which no run would reach. */
 const STEPS_PER_DECADE = 10;
 const RAREST = 1e-9;
-/** Fraction of the operations beyond a quantile that may come from events too rare to be sampled. */
+/**
+ * Tolerance for ignoring very rare delays when estimating a quantile. They may be left unsampled if they
+ * account for at most this fraction of the operations that are slower than the quantile.
+ */
 const QUANTILE_SLACK = 0.25;
 /**
  * If a fault occurs in a run with at least this probability, the variance between runs already reflects it.
@@ -44,8 +50,8 @@ export interface Delay {
   /** Probability that an operation incurs the delay. */
   readonly chance: number;
   /**
-   * Rate of operations that queue up behind a delayed one, per second, or 0 if none do. The next field limits
-   * their number.
+   * Rate of operations that queue up behind a delayed one, per second, or 0 if none do. The field `most`
+   * limits their number.
    */
   readonly arriving: number;
   readonly most: number;
@@ -99,8 +105,9 @@ function tailsOf(spec: DistributionSpec): readonly Tail[] {
 }
 
 /**
- * Returns how much a delay of `x` seconds adds to the sum of all latencies (for a mean) or to the number of
- * operations beyond the quantile.
+ * Returns the impact of one delay of `x` seconds on a statistic. For a mean, this is the increase in the sum
+ * of all latencies. For a quantile, it is the number of additional operations that are slower than the
+ * quantile.
  */
 function costOf(x: number, { arriving, most }: Delay, { value, quantile }: LatencyStatistic): number {
   if (quantile === undefined) return x + (Math.min(arriving * x, most) * x) / 2;
@@ -108,8 +115,9 @@ function costOf(x: number, { arriving, most }: Delay, { value, quantile }: Laten
 }
 
 /**
- * Returns the number of operations after which the rarest relevant tail of a delay is expected to have
- * occurred ten times, or 0 if no rare tail is relevant.
+ * Returns the number of operations needed to sample the tail of a delay's distribution. After that many, the
+ * rarest delay that still affects the statistic is expected to have occurred ten times. Returns 0 if no rare
+ * delay affects the statistic.
  *
  * For a mean, the result is also at least the sample size that the precision requires. Otherwise, the
  * stopping rule would favor samples with too few tail events, because their confidence intervals are narrow.
@@ -117,7 +125,8 @@ function costOf(x: number, { arriving, most }: Delay, { value, quantile }: Laten
 export function operationsToSee(delay: Delay, statistic: LatencyStatistic): number {
   const { law, chance, arriving, isExact } = delay;
   const { quantile, value, precision, level } = statistic;
-  // A tail of probability p shifts the mean by at most √p standard deviations.
+  // Values that occur with total probability p can shift a distribution's mean by at most √p standard
+  // deviations.
   const isEven = arriving === 0 && chance === 1 && quantile === undefined;
   if (isEven && distributionFrom(law).variance <= (precision * value) ** 2) return 0;
   const tails = tailsOf(law);

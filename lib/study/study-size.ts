@@ -17,7 +17,10 @@ export function checkGridSize(factors: readonly GridFactor[], settings: RunSetti
   );
 }
 
-/** Operations per thread above which workers compile the simulator for long runs. */
+/**
+ * Number of operations per thread above which a study counts as long. Its workers then tune the JIT compiler
+ * for long runs.
+ */
 export const LONG_STUDY = 3e6;
 
 /**

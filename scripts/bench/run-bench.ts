@@ -171,7 +171,7 @@ function operationsOf(workload: Workload, engine: Engine, options: BenchOptions)
     throw new DomainError(`bench: pace must be a number, got ${show(engine.pace)}`);
   // Never shorten a memory benchmark, because its limit applies to the full run.
   const share = options.quick && workload.reading !== "peak" ? whole / 5 : whole;
-  // Apply the minimum only to derived counts. A workload may specify very few operations, such as 8 table
-  // builds.
+  // Apply the minimum only if the operation count was derived from the engine's speed. A workload may
+  // deliberately specify very few operations, such as 8 table builds.
   return Math.max(workload.operations === undefined ? MIN_OPERATIONS : 1, Math.round(share));
 }

@@ -52,8 +52,8 @@ export interface Workload {
   /** Operations per run. Defaults to the engine's `pace` times its `length`. */
   readonly operations?: number;
   /**
-   * The quantity that is averaged to check the engines, and its expected mean. If null, the baseline's mean
-   * is expected.
+   * The check that all engines compute the same result. `of` names the quantity that is averaged, and
+   * `expected` is its expected mean. If `expected` is null, the baseline engine's mean is used.
    */
   readonly mean: { readonly of: string; readonly expected: number | null };
   /** The engines, in order of preference as a baseline. Ratios are relative to the first available one. */
@@ -282,8 +282,8 @@ const FUZZED_PROTOCOLS = [
   ["mencius", 6e3, 200],
 ] as const;
 
-// The prototype was timed on 200,000 Raft walks and 10,000 Raft fault schedules. Use the same counts here, so
-// that JIT compilation is amortized equally.
+// The reference timings below come from an early prototype that ran 200,000 Raft walks and 10,000 Raft fault
+// schedules. Use the same counts here, so that JIT compilation is amortized equally.
 const walks: Workload = {
   name: "walks",
   title: "untimed random walks of 200 actions on 3 nodes, checked after every action",

@@ -1,6 +1,6 @@
 /**
- * The table of detection rates for mutants (deliberately injected bugs). It is committed to reveal checks
- * that weaken.
+ * The table of detection rates for mutants (deliberately injected bugs). The table is committed, so that a
+ * drop in a rate reveals that a check has become weaker.
  */
 
 import { type CampaignResult, runsFor95 } from "../../lib/campaign/campaign.ts";
@@ -102,7 +102,10 @@ export function parseMutantTable(text: string, path: string): MutantRow[] {
   });
 }
 
-/** Allowance for sampling noise, in standard errors below half of the recorded rate. */
+/**
+ * A detection rate counts as having dropped only if it is this many standard errors below half of its
+ * recorded value. The margin allows for sampling noise.
+ */
 const STANDARD_ERRORS = 3;
 
 /** Returns a message for each detection rate that is significantly below half of its recorded value. */

@@ -23,7 +23,10 @@ export interface CampaignPart {
   readonly sources: string;
 }
 
-/** Test files that have one test per notebook, each with the prefix for its part names. */
+/**
+ * Test files that have one test per notebook. Each notebook is run and recorded separately, under a name that
+ * starts with the prefix given here.
+ */
 const BY_NOTEBOOK: Readonly<Record<string, string>> = {
   "scripts/notebooks.campaign.test.ts": "",
   "scripts/workbench-notebooks.campaign.test.ts": "workbench-",
@@ -78,7 +81,8 @@ function notebookCode(name: string): string {
 /** Matches the index files, which only list other modules: the public API, the protocols, and the models. */
 const INDICES = /^lib\/(index|api\/\w+|protocols\/(index|builders|mutants)|models\/index)\.ts$/;
 /**
- * Matches a use of a whole index. A test that does this depends on every entry, not just those that it names.
+ * Matches code that uses a whole index, such as `protocolIndex`. Such a test depends on every module in that
+ * index, not just on the modules that it names.
  */
 const USES_WHOLE_INDEX = /\b(protocol|mutant|model)Index\b/;
 

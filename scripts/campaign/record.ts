@@ -18,8 +18,8 @@ export interface TriedPart {
   /** Hash of the source files that were tested. */
   readonly sources: string;
   /**
-   * Number of seeds per system. `160000+40000` means seeds 0 to 159,999 for one system and 0 to 39,999 for
-   * another.
+   * Number of seeds that were tested with random walks, for each system. `160000+40000` means seeds 0 to
+   * 159,999 for one system and 0 to 39,999 for another.
    */
   readonly walks: string;
   readonly schedules: string;

@@ -150,7 +150,8 @@ function verdict(
     }
   }
   for (const [i, task] of tasks.entries()) {
-    // With `--mutants`, every task is expected to fail, so skip the replay commands.
+    // With `--mutants`, every task is expected to fail, so do not print the commands that replay each
+    // failure.
     if (task.mutant !== null && flags.mutant === undefined) continue;
     const lines = replayLines(task, results[i], flags.set);
     for (const line of lines) terminal.err(`${line}\n`);

@@ -9,7 +9,10 @@ const KINDS: readonly (readonly [string, readonly string[]])[] = [
   ["chart", [".svg", ".png", ".pdf"]],
   ["data", [".json", ".ipynb"]],
 ];
-/** A folder with more files of one kind is shown as a count. Data files are counted across all folders. */
+/**
+ * Maximum number of files of one kind to list for a folder. If there are more, only their count is shown.
+ * Data files are counted across all folders.
+ */
 const MAX_LISTED = 4;
 
 /**
@@ -44,7 +47,10 @@ function commonFolder(folders: readonly string[]): string {
   return common;
 }
 
-/** Formats a folder for display. The root means that the files have no common folder. */
+/**
+ * Formats a folder for display. If it is the file system root, the files have no folder in common, and the
+ * text says so.
+ */
 function folderText(folder: string): string {
   return dirname(folder) === folder ? "in several folders" : `${displayPath(folder)}/`;
 }

@@ -186,8 +186,8 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
     };
   } catch (error) {
     if (!isRefusal(error) && !isFileError(error)) throw error;
-    // Record the error and continue with the other notebooks. An invalid notebook or parameter name exits
-    // with 2.
+    // Record the error and continue with the other notebooks. If the notebook is invalid or a parameter name
+    // is unknown, the exit code is 2.
     const code = error instanceof DomainError || isFileError(error) ? 1 : 2;
     const seconds = (Date.now() - startTime) / 1000;
     return {
@@ -315,8 +315,8 @@ function findingsOf(executed: Notebook): string[] {
 }
 
 /**
- * Prints the cell count and the expected duration, from `expectedSeconds` or else from the last successful
- * run.
+ * Prints a notebook's cell count and expected duration. The duration comes from its `expectedSeconds`
+ * metadata, or else from its last successful run.
  */
 function announce(terminal: Terminal, file: string, { cells, metadata }: Notebook): void {
   const { protolab, papermill } = metadata as {

@@ -46,7 +46,8 @@ async function runMethod<Method extends Exclude<StudyMethod, "run">>(
     return null;
   }
   const progress = progressOf(terminal, flags.quiet ?? false);
-  // The note waits for the first run, so that invalid input gets only its error.
+  // Print the chosen seed only after the first run, so that invalid input produces nothing but its error
+  // message.
   let notes = seed === undefined ? [] : [`seed ${seed} (chosen)`];
   const noteSeed = (): void => {
     for (const note of notes) progress.note(note);

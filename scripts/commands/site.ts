@@ -8,8 +8,8 @@ export interface SiteFlags {
 }
 
 /**
- * Returns the workbench's pages. The builder takes a second to load all models, so it runs only if they are
- * stale.
+ * Returns the workbench's pages. Building them takes a second, because it loads all models, so they are
+ * rebuilt only if they are stale.
  */
 export async function madePages(): Promise<Pages> {
   return readyPages() ?? (await (await import("../../lib/lab/build-pages.ts")).buildPages());

@@ -84,7 +84,7 @@ export function processTerminal(): Terminal {
 /** Exits with 0 on a closed pipe, as in `protolab models | head -1`, and with 1 on other write errors. */
 function exitOnWriteError(error: NodeJS.ErrnoException): void {
   if (error.code === "EPIPE") {
-    // A command that still has files to write carries on without its output.
+    // If the command still has files to write, let it continue although its standard output is gone.
     if (process.argv.some((word) => /^(--out|--journal|--in-place)(=|$)|^out=/.test(word))) return;
     process.exit(0);
   }

@@ -27,7 +27,10 @@ function score(all: Cases, field: "agree" | "constant" = "agree"): string {
   return counts.counted === 0 ? "" : `${counts[field]}/${counts.counted}`;
 }
 
-/** Summarizes how well simulations predict real systems, beside the trivial baseline. */
+/**
+ * Summarizes how well simulations predict real systems, compared with a baseline that predicts one constant
+ * per table and metric.
+ */
 export function accuracyHeadline(): string {
   const { agree, counted, constant, tolerance } = tally(predictions());
   const excluded = byTable(predictions()).reduce((sum, all) => sum + headerOf(all).excludedRows, 0);
@@ -135,13 +138,19 @@ export function randomSystems(): string {
 const formulaOf = (test: string, file: string): string =>
   [...`${test} ${file}`.matchAll(/\w+/g)].map(([word]) => word).find((word) => modelIndex.has(word)) ?? "";
 
-/** Treats explanations that differ only in their numbers as one. */
+/**
+ * Returns a key for grouping the cases that miss their reference value by explanation. Explanations that
+ * differ only in their numbers get the same key.
+ */
 const reasonOf = ({ table: name, note = "" }: ClassifiedCase): string =>
   `${name} ${note.replace(/\d[\d.,]*/g, "#")}`;
 
 const digits = (value: number): string => `${Number(value.toPrecision(4))}`;
 
-/** Lists the worst miss for each explanation. */
+/**
+ * Tabulates the cases that disagree with their reference values. Cases with the same explanation share a row,
+ * which shows the largest difference among them.
+ */
 export function reproducedMisses(): string {
   const missed = cases().filter(
     ({ verdict, evidence }) => (verdict === "differs" || verdict === "undecided") && evidence !== "duplicate",

@@ -168,7 +168,8 @@ function settingDocstring(p: Parameter): string {
 function typeOf(p: Parameter): string {
   if (p.kind === "boolean") return "boolean";
   if (p.kind !== "choice") return "number | string";
-  // A long list is one that grows: its names are checked when the program runs.
+  // Type a long list of choices as `string`, because such lists tend to grow. The value is still checked at
+  // run time.
   return p.choices.length > 6 ? "string" : p.choices.map((choice) => JSON.stringify(choice)).join(" | ");
 }
 

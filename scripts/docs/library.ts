@@ -6,7 +6,10 @@ import { libraryProgram } from "../record/declarations.ts";
 import { code, plain, table } from "./markdown.ts";
 import { AUDIENCES, CORE, UNLISTED } from "./visible-names.ts";
 
-/** The project root, spelled as in `npm run record` and its test. */
+/**
+ * The project root. It must be spelled exactly as in `npm run record` and its test, because the path is the
+ * key of a shared compiler cache.
+ */
 const root = process.cwd().replaceAll("\\", "/");
 
 interface Library {
@@ -34,7 +37,10 @@ function library(): Library {
 const commentOf = (symbol: ts.Symbol): string =>
   ts.displayPartsToString(symbol.getDocumentationComment(library().checker));
 
-/** Lists the core names by task, and then the other values by audience, each with its first sentence. */
+/**
+ * Lists the most commonly used public names, grouped by task, and then all other public values, grouped by
+ * audience. Each entry shows the first sentence of its docstring.
+ */
 export function publicNames(): string {
   const values = new Map([...library().names].filter(([, symbol]) => symbol.flags & ts.SymbolFlags.Value));
   const core = Object.values(CORE).flat();

@@ -10,7 +10,7 @@ export interface Source {
 /** Returns every TypeScript file under the given folders, sorted by path. */
 export function sources(...folders: readonly string[]): Source[] {
   return folders
-    .filter((folder) => existsSync(folder)) // A listed module may have no folder yet.
+    .filter((folder) => existsSync(folder)) // A requested folder may not exist yet.
     .flatMap((folder) =>
       readdirSync(folder, { recursive: true }).map((file) => `${folder}/${file}`.replaceAll("\\", "/")),
     )

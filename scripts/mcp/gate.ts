@@ -138,11 +138,12 @@ function systemInList(name: string, files: AllowedFiles): string {
   return admitted;
 }
 
-/** Checks the system that a design may start with, as in `zab nodes=5`. */
+/** Checks the description of a design, which may start with the name of a system, as in `zab nodes=5`. */
 function design(text: string, files: AllowedFiles): string {
   const [first] = text.split(/\s/);
   if (first === "" || first.includes("=")) return text;
   const admitted = system(first, files);
-  // A design is split at spaces, so a path that has one cannot replace the protocol's name.
+  // The command splits a design at spaces. If the protocol file's path contains a space, keep the protocol's
+  // name instead of substituting the path.
   return /\s/.test(admitted) ? text : admitted + text.slice(first.length);
 }

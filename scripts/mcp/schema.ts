@@ -3,7 +3,10 @@ import type { ErrorObject } from "ajv";
 import { show, unknownName } from "../../lib/core/errors.ts";
 
 const STRING = { type: "string", maxLength: 1000 };
-/** A setting may hold a whole table or JSON document. */
+/**
+ * Schema of a setting's value. The length limit is high because a setting may hold a whole table or JSON
+ * document.
+ */
 const LONG_STRING = { type: "string", maxLength: 100_000 };
 const LIST = { type: "array", maxItems: 100 };
 const OBJECT = { type: "object", maxProperties: 200, propertyNames: { maxLength: 200 } } as const;

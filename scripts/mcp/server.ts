@@ -69,7 +69,10 @@ function loadSdk(): Sdk {
 const quoted = (word: string): string =>
   /^[\w./:=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 
-/** An assistant may run a suggested command in any folder, where npx would install an unrelated package. */
+/**
+ * The command that starts Protolab, for use in the commands that are suggested to the assistant. It uses an
+ * absolute path because the assistant may run it in any folder, where npx would install an unrelated package.
+ */
 const LAUNCHER = `node ${quoted(PROGRAM)}`;
 
 const repeatLine = (words: readonly string[]): string => `Repeat: ${LAUNCHER} ${words.map(quoted).join(" ")}`;
@@ -123,7 +126,8 @@ async function runCommand(
   const progressToken = request._meta?.progressToken;
   const start = performance.now();
   let message = "running";
-  // Progress must increase with every notification. A command's fraction can fall, so report elapsed seconds.
+  // MCP requires progress to increase with every notification. A command's estimate of the fraction completed
+  // can decrease, so report elapsed seconds instead.
   const ticker = setInterval(() => {
     if (progressToken === undefined) return;
     const progress = Math.round(performance.now() - start) / 1000;

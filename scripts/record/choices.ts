@@ -10,8 +10,8 @@ import ts from "typescript";
 import type { Declarations } from "./declarations.ts";
 
 /**
- * Lists of choices by location (see `locationOf`). Each maps a choice's text to a type expression that other
- * files can use.
+ * The lists of choices, keyed by where they are declared (see `locationOf`). In each list, the text of a
+ * choice maps to a type expression by which other files can refer to that choice.
  */
 export type Choices = ReadonlyMap<string, ReadonlyMap<string, string>>;
 

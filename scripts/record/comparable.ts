@@ -49,17 +49,21 @@ const RESULT_CLASSES = new Set([
 export const LIBRARY_IMPLEMENTED: ReadonlySet<string> = new Set(["Context", "SystemFacts"]);
 
 /**
- * Interfaces that users implement and the library calls. Users may pass the library's instances along, but
- * not call them.
+ * Interfaces that users implement and the library calls. User code may pass the library's own implementations
+ * back to the library, but may not call their methods.
  */
 export const USER_IMPLEMENTED: ReadonlySet<string> = new Set(["Protocol"]);
 
-/** A string constant with this many words is a description, which may be reworded. */
+/**
+ * A string constant with at least this many words is treated as a description. Rewording it is not a breaking
+ * change.
+ */
 const SENTENCE_WORDS = 8;
 
 /**
- * Types that map each choice of a union to another type. A released union is extended by its later choices, so its map
- * must be too. `released-programs.test.ts` checks that the released choices still map to the same types.
+ * Types that map each choice of a union to another type. Before the comparison, each released union is
+ * extended with the choices added since the release, so these maps must be extended too.
+ * `released-programs.test.ts` checks that the released choices still map to the same types.
  */
 export const BY_CHOICE: ReadonlySet<string> = new Set(["ValueOf"]);
 

@@ -17,7 +17,10 @@ function oneLine(text: string): string {
   return line.length < ABBREVIATE_AT ? line : line.replace(/(?<=: )\{[^{}]*\}/g, "{…}");
 }
 
-/** Matches interfaces that exist only to give a group of builders a short name in editors. */
+/**
+ * Matches the names of interfaces such as `NetworkBuilders`. They exist only so that editors show a short
+ * type name for a group of builder functions.
+ */
 const FAMILY = /^\w+Builders$/;
 
 /** Returns whether a type is a plain namespace object, as opposed to a function, class, or array. */

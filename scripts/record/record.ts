@@ -16,7 +16,7 @@ const FOLDER = join("data", "golden");
 const RELEASED = join(FOLDER, "released.json.gz");
 const GIVEN_UP = join(FOLDER, "given-up.txt");
 
-/** Paths of the two lists. */
+/** Paths of the recorded lists of library names and of CLI features. */
 const FILES = { library: join(FOLDER, "library.txt"), commands: join(FOLDER, "commands.txt") } as const;
 
 type Lists = Readonly<Record<keyof typeof FILES, readonly string[]>>;
@@ -83,8 +83,8 @@ export function lostCommands(known: readonly string[], now: readonly string[]): 
     if (present === undefined) return [`${name}: is gone`];
     return isCompatible(words, present) ? [] : [`${name}: was ${words.join(", ")}; is ${present.join(", ")}`];
   });
-  // A new required item breaks only an owner that already existed. For example, `model mm1` owns `model mm1
-  // input servers`.
+  // A new required item is a breaking change only if the thing that it belongs to already existed. For
+  // example, a new `model mm1 input servers` breaks scripts only if `model mm1` is not new itself.
   const newlyRequired = [...after].flatMap(([name, words]) => {
     const owner = name.split(" ").slice(0, -2).join(" ");
     return words[0] === "required" && !before.has(name) && before.has(owner)

@@ -30,8 +30,8 @@ const SHARED = new RegExp(
     "products|semantics|scenario|catalog)/|^scripts/(reproduce|entry-points|as-meant|bad-|campaign/|docs/|house/|tests/|commands/(listing|names|notebook|set))",
 );
 /**
- * Matches the exceptions, which start a browser, kernel, or server, terminate worker threads, or change JIT
- * flags.
+ * Matches tests that need a process of their own even if `SHARED` matches them. They start a browser, kernel,
+ * or server, terminate worker threads, or change JIT flags.
  */
 const ALONE = /(browser|export|execution|worker-bundle|long-runs|\/kernel|notebook-run|server)\.test\.ts$/;
 /**

@@ -59,7 +59,8 @@ class OnOff implements ArrivalProcess {
         this.left -= gap;
         return passed + gap;
       }
-      // The process is memoryless, so the rest of the gap can be redrawn in the next on period.
+      // The on period ends before the next arrival. The process is memoryless, so the time to that arrival
+      // can be drawn again in the next on period.
       passed += this.left + this.offMean * this.random.exponential();
       this.left = this.onMean * this.random.exponential();
     }

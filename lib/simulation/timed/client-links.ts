@@ -20,9 +20,9 @@ export class ClientLinks {
   }
 
   /**
-   * Returns whether the clients at location `place` are cut off from the node that they are talking to.
+   * Returns whether the clients at location `place` are cut off from their target node.
    *
-   * @param isCut whether a given node is cut off from that same node
+   * @param isCut returns whether a given node is cut off from that target node
    */
   areCut(place: number, isCut: (node: NodeId) => boolean): boolean {
     const { colocated } = (this.clients as Clients).places[place];

@@ -56,8 +56,9 @@ export class Clients {
   readonly marks = new SessionVersions();
   readonly answers = new CallAnswers();
   /**
-   * When each operation's latest attempt reaches a node (Infinity before the first), and when an earlier
-   * attempt did.
+   * Arrival times of attempts, by operation handle. `reaches` holds the time at which the latest attempt
+   * reaches a node, or Infinity before the first attempt. The next array holds that time for an earlier
+   * attempt.
    */
   private reaches = new Float64Array(FIRST_CAPACITY);
   private reachedBefore = new Float64Array(FIRST_CAPACITY);
@@ -73,8 +74,8 @@ export class Clients {
   /** Number of operations that succeeded at or after `measuredFrom`. */
   endedInWindow = 0;
   /**
-   * End times recorded during warm-up. Handlers can run ahead of the event clock, so some of these times may
-   * turn out to be after `measuredFrom`.
+   * End times of the operations that ended during the warm-up. Handlers can run ahead of the event clock, so
+   * some of these times may turn out to be after `measuredFrom`.
    */
   private earlyEnds: number[] = [];
   /** Latency breakdown of the operation that is ending, if tracing is on. */
@@ -88,7 +89,10 @@ export class Clients {
   private placeAt = new Int32Array(FIRST_CAPACITY);
   private userAt = new Int32Array(FIRST_CAPACITY);
   private free: number[] = Array.from({ length: FIRST_CAPACITY }, (_, i) => FIRST_CAPACITY - 1 - i);
-  /** ID of the first measured request. It keeps increasing until `warmUpUntil` has passed. */
+  /**
+   * ID of the first measured request. The ID is raised for as long as the virtual time is before
+   * `warmUpUntil`, which extends the warm-up.
+   */
   warmUp: number;
   /** Called when the run's load should be sampled. */
   onSample: ((time: number) => void) | null = null;
@@ -97,7 +101,10 @@ export class Clients {
   /** ID of the next request that ends the warm-up or triggers a sample. */
   private nextMilestone: number;
   private readonly warmUpUntil: number;
-  /** Sum of latencies and number of successes in each eighth of the measured requests. */
+  /**
+   * The measured requests are split into eight consecutive groups. These arrays hold each group's sum of
+   * latencies and number of successes.
+   */
   private readonly partSeconds = new Float64Array(PARTS);
   private readonly partCounts = new Float64Array(PARTS);
   private readonly measured: number;
@@ -281,7 +288,10 @@ export class Clients {
     };
   }
 
-  /** Ends the warm-up or takes a load sample. `issue` triggers both with one comparison to stay fast. */
+  /**
+   * Ends the warm-up or takes a load sample. The two share this method so that `issue`, which is on the hot
+   * path, needs only one comparison to detect either.
+   */
   private onMilestone(id: number, time: number): void {
     if (time < this.warmUpUntil) {
       this.warmUp = id + 1;

@@ -15,7 +15,8 @@ const NONE = -1;
 
 export class Cores {
   /**
-   * By slot: the job's original event type, and when it reached the NIC, entered the CPU queue, and started.
+   * Arrays indexed by event slot. They hold the job's original event type and the times at which the job
+   * reached the NIC, entered the CPU queue, and started.
    */
   type = new Uint8Array(FIRST_CAPACITY);
   arrived = new Float64Array(FIRST_CAPACITY);
@@ -74,7 +75,10 @@ export class Cores {
     return true;
   }
 
-  /** Called when a message is handled. Returns its successor if that was waiting for it, or -1. */
+  /**
+   * Called when a message is handled. Returns the next message on the same link if that message was waiting
+   * for this one, or -1 otherwise.
+   */
   released(slot: number, from: number, to: number): number {
     if (this.perNode === 1) return NONE;
     const next = this.after[slot];
@@ -143,7 +147,8 @@ export class Cores {
   }
 
   /**
-   * Returns whether a slot holds a message that a core is receiving. Queued jobs keep their original type.
+   * Returns whether an event slot holds a message that a core is currently receiving. A job that is still
+   * waiting for a core does not match, because its slot still has the original event type.
    */
   isMessage(type: number, slot: number): boolean {
     return type === TAKEN_IN && (this.type[slot] === MESSAGE || this.type[slot] === PASSED);

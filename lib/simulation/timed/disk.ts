@@ -57,7 +57,10 @@ export class Disk {
     this.random = random;
   }
 
-  /** Submits a record of `bytes` at `time`. Returns the holder for the sends that must wait for it. */
+  /**
+   * Submits a record of size `bytes` at `time`. Returns an object that collects the sends that must wait
+   * until the record is durable.
+   */
   write(time: number, bytes: number): Held {
     const held: Held = { actions: [], begun: time };
     this.waiting.push({ time, bytes, held });

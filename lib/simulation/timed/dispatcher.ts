@@ -21,7 +21,10 @@ export class Dispatcher {
   private count3 = 0;
   private readonly counts: number[];
   private readonly handlers: readonly Handler[];
-  /** Index of each kind, for kinds after the first four. Composite protocols have dozens. */
+  /**
+   * Maps a message kind to its index, for the kinds after the first four. Composite protocols have dozens of
+   * kinds.
+   */
   private readonly indexOf: ReadonlyMap<string, number>;
   private readonly k0: string;
   private readonly k1: string;

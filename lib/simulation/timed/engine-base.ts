@@ -37,7 +37,10 @@ const MAX_IN_FLIGHT = 1e6;
  */
 const MAX_PENDING = 4e6;
 const MAX_PENDING_PER_NODE = 16;
-/** A run counts as stuck if time does not advance for this many checks, about a million events. */
+/**
+ * A run counts as stuck if virtual time does not advance during this many periodic checks, which is about a
+ * million events.
+ */
 const MAX_CHECKS_WITHOUT_PROGRESS = 256;
 
 /** A protocol's settings, with their types erased. */
@@ -65,7 +68,10 @@ export abstract class EngineBase {
    * Dispatches the messages that a node sends to itself, which are counted separately from network traffic.
    */
   readonly selfDispatcher: Dispatcher;
-  /** By kind: dropped messages minus duplicates. Corrects the handled counts in `sentByKind`. */
+  /**
+   * Number of dropped messages minus the number of duplicates, by message kind. `sentByKind` adds this to the
+   * number of handled messages to count the messages sent.
+   */
   protected readonly unhandled: ByKind = new Map();
   readonly cpuBusy: Float64Array;
   /** Total busy seconds of each node's worker. */
@@ -83,8 +89,8 @@ export abstract class EngineBase {
   /** Number of messages that were never handled. */
   dropped = 0;
   /**
-   * The virtual time of the current handler. It runs ahead of `now`, the event's time, as the handler uses
-   * CPU.
+   * The virtual time of the current handler. It starts at the event's time, `now`, and advances as the
+   * handler uses CPU time.
    */
   protected clock = 0;
   protected now = 0;
@@ -104,7 +110,10 @@ export abstract class EngineBase {
   /** The latest time that any handler has reached on a CPU that is simulated through the event queue. */
   protected latest = 0;
   protected nextArrival = Number.POSITIVE_INFINITY;
-  /** Events between full checks. At least the number of nodes, so that the amortized cost is constant. */
+  /**
+   * Number of events between full invariant checks. It is at least the number of nodes, so that the amortized
+   * cost per event is constant.
+   */
   private readonly checkInterval: number;
   /** The event count at which `check` runs next. */
   protected nextCheck = 1;
@@ -129,14 +138,14 @@ export abstract class EngineBase {
   protected readonly fixedReceive: number;
   protected readonly fixedSend: number;
   /**
-   * CPU time to receive a client request and to send a reply. The `fixed` fields are -1 unless it is
-   * constant.
+   * Distributions of the CPU time to receive a client request and to send a reply. If such a time is
+   * constant, the matching `fixed` field holds it. Otherwise, that field is -1.
    */
   protected readonly requestTime: Distribution;
   protected readonly replyTime: Distribution;
   protected readonly fixedRequest: number;
   protected readonly fixedReply: number;
-  /** Extra delay for each client request that uses no resource. Null if there is none. */
+  /** Extra delay added to each client request. The delay occupies no resource. Null if there is none. */
   protected readonly requestDelay: Distribution | null;
   protected readonly perByte: number;
   /** Per-node overrides of the default CPU. Null if no node has one. */
@@ -392,7 +401,10 @@ export abstract class EngineBase {
     this.nextCheck = this.nextCheckAt();
   }
 
-  /** Returns the event count of the next check. Until the workload starts, every event is followed by one. */
+  /**
+   * Returns the event count at which the next periodic check runs. Until the workload starts, a check runs
+   * after every event.
+   */
   protected nextCheckAt(): number {
     if (!this.workloadStarted) return this.events + 1;
     return Math.min(

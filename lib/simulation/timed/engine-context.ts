@@ -50,7 +50,10 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     this.sendSlowPath(to, message);
   }
 
-  /** The general send path, which models disk holds, CPU cost, bandwidth, and ordering. */
+  /**
+   * The general send path. Unlike the fast path, it models waiting for the disk, CPU cost, bandwidth, and
+   * message ordering.
+   */
   private sendSlowPath(to: NodeId, message: MessageShape): void {
     if (this.holding !== null) {
       this.transfers.recordHeld(this.self, to, this.clock);

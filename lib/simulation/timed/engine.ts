@@ -53,7 +53,8 @@ export class TimedEngine extends EngineClients {
     const longFrom = long?.from ?? Number.POSITIVE_INFINITY;
     while (this.events < longFrom && this.advance()) this.check();
     if (long !== null && this.events >= longFrom) {
-      // Exercise the check path once before V8 optimizes the loop. An unseen branch would deoptimize it.
+      // Trigger a periodic check before V8 optimizes the event loop. Taking that branch for the first time
+      // later would deoptimize the loop.
       this.nextCheck = this.events + 1;
       const piece = long.begins();
       while (this.advanceLongRun(piece)) {}
@@ -356,7 +357,8 @@ export class TimedEngine extends EngineClients {
     }
     for (let job = slot; job >= 0; ) {
       const next = cores.released(job, this.slots.ints[job * INTS + FROM], node);
-      // If a message had to wait for its predecessor, attribute that wait to queueing before its service.
+      // A message may have had to wait for an earlier message on the same link. Attribute that wait to CPU
+      // queueing, as if it came before the service time.
       const begun = job === slot ? cores.begun[job] : this.clock - (cores.ends[job] - cores.begun[job]);
       this.runJob(job, cores.type[job], node, cores.arrived[job], cores.offered[job], begun);
       job = next;

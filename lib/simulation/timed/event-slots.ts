@@ -51,8 +51,9 @@ export const TIMERS = 2 ** 29;
 const FIRST_CAPACITY = 256;
 const NONE = -1;
 /**
- * Largest array that `renewed` copies. From 2^14 entries, V8 allocates separate pages for each copy, which
- * took half the time of a run with 10,000 messages in flight.
+ * Length of the largest array that `renewed` copies. For arrays of 2^14 entries or more, V8 allocates
+ * separate memory pages for each copy. Those allocations took half the time of a run with 10,000 messages in
+ * flight.
  */
 const MAX_COPIED_LENGTH = 2 ** 12;
 

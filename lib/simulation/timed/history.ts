@@ -97,8 +97,8 @@ export class HistoryRecorder {
   /** Returns the earliest invocation time of any operation in flight. `Clients` sets this. */
   openSince: () => number = () => Number.NEGATIVE_INFINITY;
   /**
-   * Returns the number of operations in flight. `openSince` scans them all, so chunks grow to at least this
-   * size to amortize the cost.
+   * Returns the number of operations in flight. Every flush calls `openSince`, which scans all of them, so a
+   * chunk grows to at least this many rows to amortize the scan.
    */
   open: () => number = () => 0;
   private chunk = newChunk(FIRST_ROWS);

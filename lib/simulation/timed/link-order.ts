@@ -65,7 +65,10 @@ export class LinkOrder {
     return at;
   }
 
-  /** Rebuilds the hash table with only the links that have a message in flight, at most a quarter full. */
+  /**
+   * Rebuilds the hash table, keeping only the links that have a message in flight. The new table is at most a
+   * quarter full.
+   */
   private rehash(): void {
     const { links, arrivals, passed } = this;
     let left = 0;

@@ -21,10 +21,13 @@ export interface LoadSample {
   readonly open: Readonly<Record<string, number>>;
 }
 
-/** The size of a backlog at 50%, 75%, and 100% of the measured requests. */
+/** The size of a backlog at three times: when 50%, 75%, and 100% of the measured requests have been sent. */
 export type Backlog = readonly [middle: number, threeQuarters: number, end: number];
 
-/** The busiest resource among those with the same name and role. */
+/**
+ * Usage of one kind of resource, such as the CPUs of all nodes with a given role. It describes the busiest of
+ * them.
+ */
 export interface ResourceUse {
   readonly name: string;
   /** The node's role, or null if the protocol has no roles. */

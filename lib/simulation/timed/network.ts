@@ -71,7 +71,7 @@ export class Network {
   private readonly random: RandomStream;
   /** Bytes sent between each pair of sites. Null unless traffic has a price. */
   carried: Float64Array | null = null;
-  /** Extra software delay on each message between nodes, which uses no resource. */
+  /** Extra software delay added to each message between nodes. The delay occupies no resource. */
   private readonly software: SoftwareDelay | null;
   /** Payload bytes per packet, or 0 if framing is not modeled. */
   private readonly packet: number;
@@ -157,8 +157,9 @@ export class Network {
   }
 
   /**
-   * Estimates the seconds that a node's NIC has spent sending up to `time`. If the CPU has yet to produce
-   * some of the scheduled messages, the NIC is assumed to idle between them as much as it has so far.
+   * Estimates the seconds that a node's NIC has spent sending up to `time`. Handlers run ahead of the event
+   * clock, so some messages may be scheduled that the CPU has not produced by `time`. The estimate assumes
+   * that the NIC idles between those messages as much as it has so far.
    */
   sentUntil(time: number, node: number, cpuFree: number, cpuBusy: number): number {
     const [free, busy] = [this.egressFree[node], this.egressBusy[node]];

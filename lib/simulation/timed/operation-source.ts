@@ -41,7 +41,7 @@ export class PlainSource implements OperationSource {
   /** Draws keys from a separate stream, so that popularity does not affect arrivals or the read/write mix. */
   private readonly sampler: KeySampler | null;
   private readonly keyStream: RandomStream;
-  /** The sampler again if reads are range scans. Otherwise null. */
+  /** The same object as `sampler` if reads are range scans, and null otherwise. */
   private readonly scanner: KeySampler | null;
   /** Generates calls, from a separate stream. Null for plain reads and writes. */
   private readonly semantics: Semantics | null;
@@ -108,7 +108,8 @@ export class PlainSource implements OperationSource {
     const key = this.semantics?.together ? 0 : this.drawKey(id, time);
     const bytes = this.fixedPayload >= 0 ? this.fixedPayload : Math.round(this.payload.sample(this.sizes));
     const kind = isRead ? "read" : "write";
-    // Put added fields before a spread. After it, V8 would give each object its own hidden class.
+    // List extra fields before the spread. If they came after it, V8 would give each object its own hidden
+    // class.
     const single: Operation =
       seen < 0 ? { id, kind, key, bytes, client, handle } : { id, kind, key, bytes, client, handle, seen };
     const span = isRead && this.scanner !== null ? this.scanner.length(this.keyStream, key) : 1;

@@ -21,7 +21,8 @@ interface Role {
 class MergedArrivals implements ArrivalProcess {
   private readonly merged: readonly ArrivalProcess[];
   /**
-   * Seconds until each process's next arrival. Relative times keep a single role's gaps bit-for-bit exact.
+   * Seconds until each process's next arrival. The times are relative rather than absolute, so that with a
+   * single role the interarrival times pass through without rounding error.
    */
   private readonly left: number[];
   /** Index of the process that produced the last `gap`, or -1 before the first. */

@@ -67,13 +67,16 @@ export interface SimulateOptions {
   readonly maxEvents?: number;
   /** Limit on virtual time, in seconds. Unlimited by default. */
   readonly maxSeconds?: number;
-  /** Sends single-core CPUs through the event queue too, to cross-check the fast path. */
+  /**
+   * Whether to schedule the work of single-core CPUs through the event queue, as for multi-core CPUs. Use it
+   * to cross-check the single-core fast path.
+   */
   readonly queuedCpu?: boolean;
   /** A hook that fires once the run has handled many events. */
   readonly long?: LongRun;
   /**
-   * Advances the run step by step and sets its arrivals, instead of `maxSeconds`. The run ends when this
-   * function returns.
+   * A function that advances the run step by step and controls its arrivals. Use it instead of `maxSeconds`.
+   * The run ends when the function returns.
    */
   readonly drive?: (run: SteppedRun) => void;
 }

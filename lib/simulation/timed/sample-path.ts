@@ -8,7 +8,8 @@
  */
 
 /**
- * Events between rebases. It is small so that V8 sees this branch before optimizing, and need not deoptimize.
+ * Number of events after which the base time is moved forward. It is small so that this happens before V8
+ * optimizes the code. A branch that is first taken later would force a deoptimization.
  */
 const REBASE_EVERY = 256;
 

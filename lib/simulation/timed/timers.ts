@@ -53,7 +53,9 @@ export class TimerTable {
     this.fired[index] = 0;
   }
 
-  /** Marks a timer as a work timer, which pauses delay. */
+  /**
+   * Marks a timer as a work timer. Unlike other timers, a work timer is delayed while its process is paused.
+   */
   markAsWork(index: number): void {
     this.isWork[index] = 1;
   }

@@ -63,7 +63,10 @@ export class Tracer {
   private parent = new Float64Array(FIRST_CAPACITY);
   private node = new Int32Array(FIRST_CAPACITY);
   private isHandler = new Uint8Array(FIRST_CAPACITY);
-  /** By step: its nearest ancestor of the other kind (a handler for a message, and vice versa). */
+  /**
+   * For each handler step, its nearest ancestor that is a message step. For each message step, its nearest
+   * ancestor that is a handler step.
+   */
   private otherKind = new Float64Array(FIRST_CAPACITY);
   private start = new Float64Array(FIRST_CAPACITY);
   private end = new Float64Array(FIRST_CAPACITY);
@@ -289,9 +292,9 @@ export class Tracer {
   }
 
   /**
-   * Returns the nearest handler step, or message step, at or before `id`. This is precomputed because a
-   * search could be unbounded: on a server that is never idle, the chain of handlers goes back to the start
-   * of the run.
+   * Returns the nearest step at or before `id` that is a handler step (if `handler` is true) or a message
+   * step (if not). The result is precomputed because a search could be unbounded. On a server that is never
+   * idle, the chain of handlers goes back to the start of the run.
    */
   private nearest(id: number, handler: boolean): number {
     if (!this.has(id)) return NONE;
@@ -378,7 +381,10 @@ export class Tracer {
     return { sums: cut.sums, round: cut.round, roundPropagation: cut.propagation };
   }
 
-  /** Clips a step that started before the request was received. Its remainder counts as batch wait. */
+  /**
+   * Accounts for a step that started before the request was received. Only the part after that time is
+   * counted, and it counts as batch wait.
+   */
   private clipped(sums: number[], start: number, taken: number, at: number) {
     const inStep = this.end[at] - start;
     for (let part = 0; part < WIDTH; part++) sums[part] -= this.parts[at * WIDTH + part];

@@ -11,18 +11,21 @@ import { lengthenedTimeout } from "../adaptive-timeout.ts";
 
 /** Shortest delay that is recorded, in seconds. */
 const MIN_DELAY = 1e-3;
-/** A node's memory of a delay decays linearly to 0 over this multiple of the delay. */
+/**
+ * Each node remembers the transfer delays that it has recently seen. A remembered delay decays linearly to 0
+ * over a period this many times as long as the delay itself.
+ */
 const MEMORY = 16;
 /** A postponed timer is checked again after this fraction of its length. */
 const CHECK_AFTER = 0.25;
 
 export class TransferDelays {
   /**
-   * Monotonic queue of the transfers that are longer than every later one. Delays decrease as end times
-   * increase.
+   * The transfers whose delay is longer than that of every later transfer. This is a monotonic queue, so
+   * delays decrease as end times increase.
    */
   private readonly longest: { readonly delay: number; readonly end: number }[] = [];
-  /** By node: when its memory of recent delays decays to 0. */
+  /** For each node, the time at which the transfer delay that it remembers will have decayed to 0. */
   private readonly fadedAt: Float64Array;
   /** By node: when its disk will have written all submitted bytes. */
   private readonly writtenAt: Float64Array;
@@ -37,8 +40,8 @@ export class TransferDelays {
   }
 
   /**
-   * Returns the longest delay of any transfer in the last `window` seconds, capped by the delays that the
-   * node has seen.
+   * Returns the longest delay of any transfer in the cluster during the last `window` seconds. The result is
+   * capped at the longest delay that this node has recently seen itself.
    */
   of(node: number, window: number, now: number): number {
     const seen = (this.fadedAt[node] - now) / MEMORY;

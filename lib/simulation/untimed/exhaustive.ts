@@ -183,8 +183,8 @@ class BoundedWorld extends WalkWorld {
   }
 
   /**
-   * Hashes all state that affects the future: nodes, disks, messages in flight, timers, claims, and used
-   * bounds.
+   * Hashes all state that affects future behavior: the nodes, disks, messages in flight, timers, and claims.
+   * It also includes how much of each search bound, such as the number of crashes, has been used.
    */
   key(): string {
     const flights: string[] = [];

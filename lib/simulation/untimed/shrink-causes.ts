@@ -25,7 +25,10 @@ export interface Step {
   readonly cause: number;
 }
 
-/** How a step finds its target: by the name in its action, or by its cause. */
+/**
+ * How a replayed action finds its target, such as the message to deliver. "name" matches the position that
+ * the action names. "cause" matches the step that created the target.
+ */
 export type MatchBy = "name" | "cause";
 
 /** Tracks which step created each message, write, and operation during a replay. */

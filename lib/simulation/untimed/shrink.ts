@@ -67,9 +67,9 @@ const actionsOf = (steps: readonly Step[]): readonly WalkAction[] => steps.map((
 const MAX_REPLAYS = 20_000;
 
 /**
- * Returns the shortest sequence found whose violation has the same kind and name as the walk's. Unless the
- * replay limit was reached, no single action or pair of actions can be removed from it. If an action throws,
- * it is the last one.
+ * Returns the shortest action sequence found that causes a violation of the same kind and name as the
+ * original walk. Unless the replay limit was reached, no single action or pair of actions can be removed from
+ * the result. If an action throws, the sequence ends with that action.
  */
 export function shrink(
   protocol: AnyProtocol,
@@ -127,7 +127,8 @@ class Shrinker {
     });
     const wanted = this.walk.violation;
     if (violation?.kind !== wanted?.kind || violation?.name !== wanted?.name) return null;
-    // The final script would otherwise replay with a different disk mode.
+    // Reject the candidate if the performed actions imply a different disk mode (see `hasSlowDisk`). The
+    // final script would not replay in the same way.
     if (slowDisk !== hasSlowDisk(actionsOf(done))) return null;
     this.violation = violation;
     return done;

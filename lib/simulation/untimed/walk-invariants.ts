@@ -18,7 +18,10 @@ export class WalkInvariants {
    */
   private changed: object | null | undefined = undefined;
   private node: NodeId = 0;
-  /** Each node's revision when the invariants last held, or NaN if unknown. */
+  /**
+   * Each node's revision number (see `Protocol.revision`) at the time when the invariants last held, or NaN
+   * if unknown.
+   */
   private readonly revisions: Float64Array;
 
   constructor(protocol: AnyProtocol, nodes: number) {

@@ -65,8 +65,8 @@ export class WalkOperations {
   }
 
   /**
-   * Handles a rejection. It is a definite failure only on the first attempt, since an earlier one may have
-   * been applied.
+   * Handles the rejection of an operation. The operation has definitely failed only if this was its first
+   * attempt. Otherwise, an earlier attempt may have been applied.
    */
   refuse(operation: Operation, step: number): void {
     const record = this.all[operation.id];

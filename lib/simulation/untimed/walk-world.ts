@@ -137,7 +137,8 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.step = 0;
     this.rates = this.clockRates ?? drawRates(this, seed);
     this.violation = null;
-    this.holding = null; // A handler that threw may have left this and the local messages behind.
+    // A handler that threw in the previous walk may have left `holding` and `localCount` set.
+    this.holding = null;
     this.localCount = 0;
     this.durable.clear();
     for (let node = 0; node < this.nodes; node++) {

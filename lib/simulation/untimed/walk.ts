@@ -96,8 +96,8 @@ export class Walker {
   readonly world: WalkWorld;
   private readonly weights = new Float64Array(KINDS);
   /**
-   * Cumulative weights for each combination of enabled action kinds. `summed` flags those computed for this
-   * walk.
+   * Cumulative weights for each combination of enabled action kinds. They are computed on demand, and
+   * `summed` marks the combinations that have been computed for the current walk.
    */
   private readonly sums: Float64Array[];
   private readonly summed: Uint8Array;

@@ -77,8 +77,9 @@ exit $code
 `;
 
 /**
- * Name of the file that lists a folder's jobs. Each line has `ID` or `ID;CLUSTER`, followed by the offset
- * unless it is 0.
+ * Name of the file that lists the Slurm job arrays submitted for a study folder. Each line has `ID` or
+ * `ID;CLUSTER`. If the array's task 0 simulates a part other than part 0, the line ends with that part's
+ * number.
  */
 const JOBS_FILE = "job";
 
@@ -155,8 +156,8 @@ export async function submitParts(submission: Submission): Promise<PartsJob[]> {
 }
 
 /**
- * Returns the next smaller array size to try. It is a power of ten, so that Slurm's file name pattern can
- * produce the full part number.
+ * Returns the next smaller job array size to try. The size is a power of ten, so that a log file can be named
+ * after its part number by putting a fixed prefix before the zero-padded task index.
  */
 const nextSize = (size: number, highestPart: number): number =>
   size === Number.POSITIVE_INFINITY ? 10 ** Math.floor(Math.log10(highestPart)) : size / 10;

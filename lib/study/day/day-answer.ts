@@ -31,7 +31,7 @@ export interface DayPartAnswer {
   /** Fraction of the day's requests that arrive in this part. */
   readonly share: number;
   readonly pieces: number;
-  /** Number of this part's pieces (time slices) that at least one run simulated. */
+  /** Number of pieces (time slices) in this part of the day that were simulated by at least one run. */
   readonly simulated: number;
   /** Mean arrival rate, in requests per second. */
   readonly rate: number;

@@ -23,7 +23,8 @@ export interface Sample {
 
 interface Component {
   /**
-   * One variant of the day's totals per run. Each takes this component from that run, and averages the rest.
+   * The day's totals, recomputed once per run. Entry r uses run r's value for this component and the mean
+   * over all runs for every other component. The entries therefore differ only by this component's noise.
    */
   readonly variants: readonly Totals[];
   readonly weight: number;
@@ -32,8 +33,8 @@ interface Component {
 export type Metric = (totals: Totals) => number;
 
 /**
- * Coverage of each prediction interval. A day has about ten metrics, so at 99% each, all of them hold
- * together about 90% of the time.
+ * Confidence level of each prediction interval. A day has about ten metrics, so at 99% each, all ten
+ * intervals hold together about 90% of the time.
  */
 export const DAY_LEVEL = 0.99;
 /** Late and lost requests come in bursts. Intervals allow for one unobserved burst of this many requests. */
@@ -100,7 +101,8 @@ export class DayEstimator {
   }
 
   /**
-   * Size of a burst of late or lost requests that every run could have missed, as a fraction of all requests.
+   * The number of late or lost requests that could occur in a burst without any run sampling it, as a
+   * fraction of all requests in the day.
    */
   get unseenFraction(): number {
     return (BURST * this.unseenWeight(this.components)) / Math.max(1, this.day.get("requests"));
@@ -126,10 +128,10 @@ export class DayEstimator {
   }
 
   /**
-   * Returns the interval of a latency quantile, wide enough to cover two estimates. One comes from the spread
-   * of the quantile across runs. The other is Woodruff's interval (JASA 47, 1952): all latencies whose tail
-   * fraction could be 1 − p. Woodruff's matters when the quantile can jump between normal and overload
-   * latencies.
+   * Returns the interval of a latency quantile. Two intervals are computed, and the result covers both. The
+   * first comes from the spread of the quantile across runs. The second is Woodruff's interval (JASA 47,
+   * 1952), which contains every latency that could be exceeded by a fraction 1 − p of the requests.
+   * Woodruff's interval matters when the quantile can jump between normal and overload latencies.
    */
   quantile(p: number): Interval {
     const { mean, low, high } = this.mean((totals) => totals.quantile(p));
@@ -146,7 +148,7 @@ export class DayEstimator {
     );
   }
 
-  /** Returns how many times a day an event could occur and still be missed by every run. */
+  /** Returns the number of times that an event could occur during the day without any run sampling it. */
   private unseenWeight(components: readonly Component[]): number {
     return 1 + Math.max(0, ...components.map(({ weight }) => weight)) / this.runs;
   }

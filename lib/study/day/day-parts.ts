@@ -48,7 +48,10 @@ export function piecesOf(schedule: ScheduleSpec, length: number): DayPiece[] {
 export const requestsOf = (pieces: readonly DayPiece[]): number =>
   pieces.reduce((sum, { requests }) => sum + requests, 0);
 
-/** Load levels, busiest first. Each number is the fraction of pieces at that level or above. */
+/**
+ * Load levels, busiest first. Each number is the fraction of the day's pieces (time slices) that are at that
+ * level or a busier one.
+ */
 const LOAD_LEVELS = [
   ["highest load", 0.06],
   ["high load", 0.2],

@@ -8,10 +8,14 @@ export interface DayPlan {
   readonly runs: number;
   /** Pieces that every run simulates. */
   readonly required: readonly number[];
-  /** Required pieces that may leave a backlog. A run continues for at least one warm-up period after each. */
+  /**
+   * Indexes of the required pieces (time slices) in which a backlog may build up. After each of them, a run
+   * keeps simulating for at least one warm-up period.
+   */
   readonly stressed: readonly number[];
   /**
-   * Groups of similar pieces, sorted by load. Each run samples one not yet simulated piece from each group.
+   * Groups of similar pieces (time slices), sorted by load. From each group, a run samples one piece that it
+   * has not simulated yet.
    */
   readonly strata: readonly (readonly number[])[];
 }
@@ -22,23 +26,30 @@ export interface PlanInput extends Pick<Probed, "safeRate" | "lead"> {
   readonly parts: readonly DayPart[];
   /** Target number of simulated requests, summed over all runs. */
   readonly budget: number;
-  /** Maximum number of requests that a run simulates continuously, not counting those during a backlog. */
+  /**
+   * Maximum number of requests that a run may simulate in continuous stretches of the day. Requests that
+   * arrive during a backlog do not count.
+   */
   readonly limit: number;
   /** Arrival rate that saturates the bottleneck, in requests per second. Null if unknown. */
   readonly capacity: number | null;
   readonly isAutoscaled: boolean;
   /** Whether a fault begins or ends during the day. */
   readonly hasEvents: boolean;
-  /** Pieces in which an earlier attempt found an unexpected backlog. */
+  /** Pieces (time slices) in which an earlier attempt at simulating the day found an unexpected backlog. */
   readonly surprises: readonly DayPiece[];
 }
 
 export const DEFAULT_RUNS = 6;
 const [MIN_RUNS, MAX_RUNS] = [4, 10];
-/** Minimum budget, in requests over all runs, for pieces that accuracy depends on. Applies at any effort. */
+/**
+ * Minimum number of requests, summed over all runs, that may be spent on the pieces (time slices) that an
+ * accurate result needs. The `effort` option cannot lower it.
+ */
 export const MIN_BUDGET = 3e6;
 /**
- * This many requests simulate in under a second, so they are spent on extra runs even at the lowest effort.
+ * A number of requests that takes under a second to simulate. Extra runs are added up to this total, even if
+ * the `effort` option is very low.
  */
 const NEGLIGIBLE_REQUESTS = 1e5;
 /** The number of runs is reduced if the default number would simulate more than this many requests. */
@@ -50,7 +61,10 @@ const SURGE_FACTOR = 1.3;
  * If sampling would cover at least this fraction of the day's requests, the whole day is simulated instead.
  */
 const FULL_DAY_THRESHOLD = 0.7;
-/** Target relative error of one run. Strata are split until it is met, even if that exceeds the budget. */
+/**
+ * Target relative sampling error of one run. The groups of pieces to sample from (strata) are split until
+ * this target is met, even if the plan then simulates more requests than its budget allows.
+ */
 const TARGET_ERROR = 0.1;
 const [MAX_STRATA_OVER_BUDGET, MAX_STRATA] = [24, 60];
 
@@ -87,7 +101,8 @@ export function planDay(input: PlanInput): DayPlan {
     runs: clamp(Math.floor(Math.max(budget, NEGLIGIBLE_REQUESTS) / cost), runsFor(cost), MAX_RUNS),
     required: indexesOf(required).sort((a, b) => a - b),
     stressed: indexesOf(stressed),
-    // Add the required pieces as a last stratum. Only a run that stopped before reaching them all samples it.
+    // Add the required pieces as a final stratum. A run samples from it only if the run stopped early and so
+    // did not simulate all of them.
     strata: [...strata, sortDescending([...required], ({ peak }) => -peak)].map(indexesOf),
   };
 }
@@ -117,9 +132,10 @@ function stressedPieces(input: PlanInput): DayPiece[] {
 }
 
 /**
- * Returns a function that roughly estimates the total time a piece's requests spend in the system. It models
- * the system as an M/M/1 queue that reaches 90% utilization in the busiest sampled piece. The estimate only
- * guides stratification, so an error widens the intervals but does not bias them.
+ * Returns a function that roughly estimates the total time that the requests of a piece (time slice) spend in
+ * the system. It models the system as an M/M/1 queue that reaches 90% utilization in the busiest sampled
+ * piece. The estimate is used only to group pieces for sampling, so an error in it widens the intervals but
+ * does not bias them.
  */
 function difficultyOf(input: PlanInput, required: ReadonlySet<DayPiece>): (piece: DayPiece) => number {
   const { pieces, capacity, isAutoscaled } = input;
@@ -152,7 +168,8 @@ function stratify(
     const variances = strata.map((stratum) => samplingVariance(stratum.map(difficulty)));
     const error = Math.sqrt(variances.reduce((sum, variance) => sum + variance, 0));
     if (error <= TARGET_ERROR * total && strata.length >= affordable) break;
-    // Once the load is nearly uniform within each stratum, halve the largest one, which is then the noisiest.
+    // Once the load is nearly uniform within each stratum, split the largest stratum in half. It then
+    // contributes the most sampling noise.
     const isFlat = error <= 0.1 * TARGET_ERROR * total;
     const sizes = isFlat ? strata.map((stratum) => requestsOf(stratum) * (stratum.length - 1)) : variances;
     const at = sizes.indexOf(Math.max(...sizes));

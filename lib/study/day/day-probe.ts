@@ -51,7 +51,10 @@ export interface Probed {
 const MIN_RELAXATION_TIMES = 6;
 const POLLS_PER_LEAD = 30;
 const [MIN_POLLS, MAX_POLLS] = [120, 600];
-/** A probe takes more than the minimum number of polls only if it stays within this many requests. */
+/**
+ * A probe polls the backlog a minimum number of times. It takes additional polls only if it then still
+ * simulates no more than this many requests.
+ */
 const CHEAP_REQUESTS = 20_000;
 /** A probe shortens its polling interval if it would otherwise simulate more than this many requests. */
 const COSTLY_REQUESTS = 300_000;
@@ -59,9 +62,15 @@ const COSTLY_REQUESTS = 300_000;
  * A probe fails once the backlog exceeds this many jobs. High arrival rates raise the limit up to tenfold.
  */
 const BACKLOG_LIMIT = 50_000;
-/** Safety margin for noisy probes. The safe rate is at most this fraction of the lowest rate that failed. */
+/**
+ * Safety margin against noise in the probes. The rate that is reported as safe is at most this fraction of
+ * the lowest rate at which a probe failed to reach a steady state.
+ */
 const MARGIN = 0.95;
-/** Factor by which the warm-up is extended if that avoids simulating hours of the day continuously. */
+/**
+ * Factor by which the warm-up before each piece (time slice) may be extended. A longer warm-up lets busier
+ * pieces be sampled in isolation, which can avoid simulating hours of the day continuously.
+ */
 const LEAD_EXTENSION = 4;
 const MAX_WARMING_REQUESTS = 3e6;
 
@@ -91,10 +100,12 @@ class Prober {
   }
 
   /**
-   * Returns the normal backlog at `rate`, or null if the system does not settle in `factor` warm-up periods.
+   * Probes the system at a constant `rate` and returns the largest backlog that is normal at that rate.
+   * Returns null if the system does not reach a steady state within `factor` warm-up periods.
    *
-   * A bounded queue settles quickly under heavy overload, because it is always full, and most slowly right at
-   * its capacity. A rate above capacity therefore passes only if a probe at capacity also passes.
+   * A bounded queue settles quickly under heavy overload, because it is always full. It settles most slowly
+   * when the load equals its capacity. A rate above capacity therefore passes only if a probe at capacity
+   * also passes.
    */
   probe(rate: number, factor: number): number | null {
     const { overloadRate, capacity } = this.task;

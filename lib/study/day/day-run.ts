@@ -18,8 +18,8 @@ export interface DayTask extends DaySystemTask {
   readonly partOf: readonly number[];
   readonly plan: DayPlan;
   /**
-   * A random offset from 0 to 1 per stratum. Run r samples the piece at relative position (r + offset) /
-   * runs.
+   * One random offset from 0 to 1 for each stratum (group of similar pieces). Run r samples the piece at
+   * relative position `(r + offset) / runs` within the stratum.
    */
   readonly offsets: readonly number[];
   /** Warm-up before each piece, in seconds. */
@@ -30,7 +30,10 @@ export interface DayTask extends DaySystemTask {
    */
   readonly jitter: number;
   readonly normalBacklog: number;
-  /** Maximum number of requests that a run simulates continuously, not counting those during a backlog. */
+  /**
+   * Maximum number of requests that a run may simulate in continuous stretches of the day. Requests that
+   * arrive during a backlog do not count.
+   */
   readonly limit: number;
   readonly within: number | null;
 }
@@ -55,7 +58,8 @@ export interface DayRun {
   /** Indexes of sampled pieces that had an unexpected backlog lasting at least one warm-up period. */
   readonly surprises: readonly number[];
   /**
-   * Metrics such as `clockError`. They cannot be summed over pieces, so they come from the first session only.
+   * Clock metrics, such as `clockError`. They cannot be summed over pieces (time slices), so they are taken
+   * from the first simulator session of the run only.
    */
   readonly clocks: Readonly<Record<string, number>>;
   readonly simulated: number;
@@ -107,8 +111,8 @@ class DayRunner {
   }
 
   /**
-   * Simulates continuously from piece `first`, until the caches are warm and a full warm-up period has passed
-   * without a backlog or a high-load piece.
+   * Simulates the day continuously from the piece with index `first`. Stops once the caches are warm and a
+   * full warm-up period has passed with neither a backlog nor a high-load piece.
    */
   private follow(first: number): void {
     const { pieces, partOf, plan, lead } = this.task;

@@ -60,7 +60,10 @@ export interface DaySetup extends Pick<DaySystemTask, "system" | "load"> {
   readonly within: number | null;
   /** Target number of simulated requests, summed over all runs. */
   readonly budget: number;
-  /** Maximum number of requests that a run simulates continuously, not counting those during a backlog. */
+  /**
+   * Maximum number of requests that a run may simulate in continuous stretches of the day. Requests that
+   * arrive during a backlog do not count.
+   */
   readonly limit: number;
   /** Time allowed for queues to reach a steady state, in seconds. */
   readonly settle: number;
@@ -172,8 +175,8 @@ function timeScalesOf(
       `${WHERE}: piece must be at most a quarter of the day (${day.length / 4} s), got ${length} s`,
     );
   const expiry = Math.max(0, ...(cacheExpiries?.(settings) ?? []).filter((time) => time < day.length));
-  // Extend the warm-up by two cache TTLs, if affordable. The first flushes entries left by earlier pieces,
-  // and the second leaves room to randomize when the new entries expire.
+  // If the request limit allows, extend the warm-up by two cache TTLs. During the first TTL, entries left by
+  // earlier pieces expire. The second leaves time to randomize when the new entries expire.
   const affordable = day.whole <= limit ? day.length : ((limit / day.whole) * day.length) / WARM_UPS_PER_RUN;
   return { settle, lead: given ?? adapt + Math.min(2 * expiry, affordable), expiry, length };
 }

@@ -55,7 +55,7 @@ export interface StretchSettings {
 export const MAX_BACKLOG = 900_000;
 const POLL_SECONDS = 5;
 const MAX_REQUESTS_PER_POLL = 50_000;
-/** A small but above-normal backlog counts only after it has lasted this many seconds. */
+/** A backlog that is only slightly above normal is ignored until it has lasted this many seconds. */
 const LASTING_SECONDS = 30;
 
 export class Stretch {

@@ -78,8 +78,8 @@ export function capacityWarnings(
 }
 
 /**
- * Returns a warning about backlogs. Among the runs that had any, it describes the one with the median
- * duration.
+ * Returns a warning about backlogs. The warning describes one typical run: among the runs that had a backlog,
+ * the one whose backlog duration is the median.
  */
 export function backlogWarnings(runs: readonly DayRun[], dayLength: number): Warning[] {
   const affected = runs

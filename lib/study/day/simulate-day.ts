@@ -61,8 +61,8 @@ export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
   const { system, survive = [] } = options;
   const { load, within } = setupOf(options);
   const failures = readFailures(survive, system).flatMap((failure) => failure(system));
-  // Reject unused settings only without failures. A setting such as a health check may matter only in a
-  // failure.
+  // Reject settings that have no effect, but only if no failure is simulated. A setting such as a health
+  // check may matter only during a failure.
   if (failures.length === 0) rejectIdleSettings([options]);
   const { requests: _, ...scaled } = options;
   const days: DayAnswer[] = [];
@@ -72,8 +72,8 @@ export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
 }
 
 /**
- * Whether the first day is worse: it loses significantly more requests, or loses about as many with a higher
- * p99.
+ * Returns whether the first result is worse than the second. It is worse if it loses significantly more
+ * requests, or if it loses about as many and has a higher p99 latency.
  */
 function isWorse({ measures: one }: DayAnswer, { measures: other }: DayAnswer): boolean {
   if (one["answeredShare"].high < other["answeredShare"].low) return true;

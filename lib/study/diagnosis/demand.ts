@@ -18,7 +18,10 @@ import { percent } from "./state.ts";
 
 /** Allowance for rounding in products of rates and times. */
 const ROUNDING = 1e-9;
-/** Ratio of demand to capacity at which a run would only fill memory with waiting requests. */
+/**
+ * Ratio of demand to capacity at which a system is too overloaded to simulate. A run would do nothing but
+ * fill memory with waiting requests.
+ */
 const FLOOD_UTILIZATION = 1000;
 
 /** Which crashed nodes count as down: those that are down for the whole run, or all that never restart. */
@@ -63,7 +66,8 @@ export function floodOf(system: SystemSpec, workload: WorkloadSpec): Demand | nu
     const overload = provenOverload(system, workload);
     return overload !== null && overload.utilization >= FLOOD_UTILIZATION ? overload : null;
   } catch (error) {
-    // Leave an invalid load for the run to report, because its error also names the point.
+    // Ignore an invalid workload here. The run will throw the same error and also say at which point of the
+    // study it occurred.
     if (error instanceof UsageError) return null;
     throw error;
   }

@@ -72,7 +72,10 @@ export const UNDIAGNOSED: Diagnosis = {
 };
 /** Fraction of lost requests above which a warning is given. */
 const NOTABLE_LOSS = 0.001;
-/** A bounded queue with at least this utilization may take long to fill. */
+/**
+ * Utilization from which a resource with a bounded queue counts as nearly saturated. Its queue may then take
+ * a long time to fill.
+ */
 const NEARLY_FULL = 0.9;
 
 const KIND_OF_STATE: Readonly<Partial<Record<LoadState, WarningKind>>> = {
@@ -94,8 +97,8 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
   const proven = provenOverload(runs.system, runs.workload, staysFaulty(runs) ? "end" : "whole run");
   const steadiness = stateOf(runs, resources, busiest, proven && overloadText(proven), limit);
   const cause = busiest && rootCause(busiest, resources);
-  // If the system is overloaded while its resources are mostly idle, the bottleneck is one that the runs do
-  // not measure.
+  // If the system is overloaded while all measured resources are mostly idle, the bottleneck must be a
+  // resource that the runs do not measure.
   const isKnown =
     cause !== undefined && (steadiness.state !== "unstable" || proven !== null || mayLimit(cause));
   const measured = isKnown
@@ -190,8 +193,9 @@ function loadState(
 }
 
 /**
- * Classifies a growing metric. It indicates overload if a resource is saturated or the runs cannot be
- * lengthened. Otherwise, the point is unsettled.
+ * Determines the state of a point at which a metric keeps growing. The growth counts as overload if a
+ * resource is saturated or the runs cannot be lengthened. Otherwise, the point is `unsettled`, which means
+ * that it needs longer runs.
  */
 function metricState(
   runs: Runs,
@@ -209,9 +213,9 @@ function metricState(
 const losesWork = (runs: Runs): boolean => metrics.lostWorkWarnings(runs).length > 0;
 
 /**
- * Marks a point as unsettled if a resource is too close to capacity for the runs to show whether it keeps up.
- * Skips clear overloads, which are reported elsewhere, and systems that drop requests, whose backlogs are
- * bounded.
+ * Marks a point as unsettled if a resource is so close to capacity that the runs cannot show whether it keeps
+ * up. Two cases are skipped. Clear overloads are reported elsewhere, and systems that drop requests have
+ * bounded backlogs.
  */
 function nearCapacity(runs: Runs, resources: readonly MeasuredResource[]): Steadiness | null {
   const { requests, answers } = countRequests(runs.replications);
@@ -227,7 +231,10 @@ function nearCapacity(runs: Runs, resources: readonly MeasuredResource[]): Stead
   );
 }
 
-/** Whether a busy resource has a bounded queue. Growth then ends once that queue is full. */
+/**
+ * Returns whether a busy resource has a bounded queue. If so, the backlog stops growing once that queue is
+ * full.
+ */
 const isCapped = ({ system, workload }: Runs): boolean =>
   demandsOf(system, workload).some(({ isBounded, utilization }) => isBounded && utilization >= NEARLY_FULL);
 

@@ -1,6 +1,6 @@
 /**
- * Reports resource costs that a system omits. Unlike `scenario`, the typed builders make resources free by
- * default.
+ * Reports resources that cost nothing in a system, such as CPU time. Systems built with `scenario` charge for
+ * these resources by default, but those built with the typed builder functions do not.
  */
 import { meanOf } from "../../core/distributions.ts";
 import { hasClients } from "../../core/no-clients.ts";
@@ -12,7 +12,10 @@ const COSTED_RESOURCES = ["CPU time", "link bandwidth", "payloads"] as const;
 /** Maximum number of points to inspect. Larger sweeps are sampled at even intervals. */
 const MAX_SAMPLED_POINTS = 100;
 
-/** Returns one sentence if any of the systems has a free resource that `scenario` would charge for. */
+/**
+ * Returns a one-sentence note if any of the systems treats a resource as free although `scenario` would
+ * charge for it by default. Otherwise, returns an empty list.
+ */
 export function freeResources(cases: readonly Case[]): string[] {
   const stride = Math.ceil(cases.length / MAX_SAMPLED_POINTS);
   const sample = cases.filter((_, i) => i % stride === 0).map(freeIn);

@@ -15,7 +15,7 @@ import { requestsIn } from "../requests.ts";
 import { spanText } from "../span-text.ts";
 import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
 
-/** Fraction of timeouts below which they do not indicate overload. */
+/** Timeouts indicate overload only if more than this fraction of the requests time out. */
 const FEW_TIMEOUTS = 0.02;
 /**
  * At 100% utilization, a queue grows with the square root of time. Over n requests, its latency then grows by
@@ -23,28 +23,37 @@ const FEW_TIMEOUTS = 0.02;
  */
 const OVERLOAD_SLOPE = 1.4;
 /**
- * A mean slope above this constant divided by √n makes a point `unsettled` if latency rises in nearly all
- * runs.
+ * Threshold for latency growth that is suspicious but does not prove overload. A point is marked `unsettled`
+ * if latency rises in nearly all runs and the mean slope exceeds this constant divided by √n. Here, n is the
+ * number of requests per run.
  */
 const SUSPECT_SLOPE = 0.5;
 /** Smallest fraction of the runs that counts as nearly all. */
 const NEARLY_ALL = 0.8;
 /**
- * Minimum number of requests per parallel queue before growth is meaningful, since all queues start empty.
+ * Latency growth is meaningful only after each parallel queue has received this many requests. All queues
+ * start empty, so latency always grows at first.
  */
 const MIN_REQUESTS_PER_QUEUE = 200;
 /**
- * Minimum effective sample size of a run. A few long busy periods dominate a queue's mean. With only a dozen
- * of them, the variance between runs is often underestimated.
+ * Minimum effective sample size of a run, which is the number of independent samples that its correlated
+ * latencies are worth. A few long busy periods dominate a queue's mean. With only a dozen of them, the
+ * variance between runs is often underestimated.
  */
 const MIN_EFFECTIVE_SIZE = 10;
-/** Effective sample size required of runs that can still be lengthened. */
+/**
+ * Stricter minimum for a run's effective (independent) sample size. It applies while the runs can still be
+ * lengthened.
+ */
 const TARGET_EFFECTIVE_SIZE = 100;
-/** Latency drift tolerated with parallel queues if runs can be lengthened, as a fraction of the precision. */
+/**
+ * Largest tolerated drift of the latency during a run, as a fraction of the requested precision. This strict
+ * limit applies only to systems with parallel queues, and only while the runs can still be lengthened.
+ */
 const NEGLIGIBLE_DRIFT = 0.1;
 /**
- * Under sustained overload, each increase between consecutive batch means is at least this fraction of the
- * average increase.
+ * Tests whether latency rises evenly, as it does under sustained overload. Each increase from one batch mean
+ * to the next must be at least this fraction of the average increase.
  */
 const MIN_STEP_FRACTION = 1 / 3;
 /** Smallest change in the fraction of lost requests that counts as drift. */
@@ -202,8 +211,9 @@ export function cutShort({ replications, system: { faults = [] } }: Runs): Stead
 }
 
 /**
- * Checks for a drift between the halves that moves the mean by more than the precision. Parallel queues get a stricter
- * test: while they fill, the mean is precise but too low.
+ * Checks whether latency drifts between the first and second halves of the runs by enough to move the mean by
+ * more than the requested precision. Systems with parallel queues get a stricter test. While their queues are
+ * still filling, the mean has a narrow confidence interval but is too low.
  */
 export function latencyDrift(runs: Runs): Steadiness | null {
   const { mean } = intervalOverRuns(runs, ({ latencies }) => latencies.clientLatency.moments.mean);

@@ -12,18 +12,24 @@ import { grows } from "./resources.ts";
 import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
 
 /**
- * Relative rise from the second to the last quarter that indicates overload. Linear growth gives at least
- * 0.36.
+ * A metric indicates overload if it rises by this fraction from the second quarter of a run to the last. For
+ * comparison, a metric that grows linearly rises by at least 0.36.
  */
 const OVERLOAD_RISE = 0.2;
 /**
- * Minimum number of unfinished measurements per run that indicates a growing backlog when too few have
- * finished for a trend test.
+ * Threshold for detecting a backlog when too few measurements have finished for a trend test. A growing
+ * number of unfinished measurements is then reported only if every run ends with at least this many.
  */
 const MANY_PENDING = 100;
-/** A mean above this fraction of the run's duration is biased, because the longest values never finish. */
+/**
+ * If the mean of a timed metric exceeds this fraction of the run's duration, the mean is biased low. The
+ * longest measurements do not finish before the run ends.
+ */
 const LONG_VALUE = 0.2;
-/** Fraction of unfinished measurements, beyond those normally in progress, above which a warning is given. */
+/**
+ * Fraction of all measurements that may be unfinished at the end of a run before a warning is given. In a
+ * steady state, an allowance for the measurements that are normally in progress is subtracted first.
+ */
 const NOTABLE_UNFINISHED = 0.01;
 
 const metricsOf = ({ system }: Pick<Runs, "system">): [string, OwnMeasure][] =>
@@ -117,7 +123,10 @@ export function unfinishedOf(runs: Runs): Record<string, number> {
   return Object.fromEntries(counts.filter(([, count]) => count > 0));
 }
 
-/** Warns if a mean omits more unfinished measurements than are normally in progress at the end of a run. */
+/**
+ * Warns if a metric's mean leaves out too many measurements because they never finished. The measurements
+ * that are normally in progress at the end of a run do not cause a warning.
+ */
 export function unfinishedWarnings(runs: Runs, isSteady: boolean): Warning[] {
   // Without clients, an unfinished measurement is a valid outcome, such as an alert that never fires.
   if (!hasClients(runs.workload)) return [];

@@ -12,7 +12,10 @@ import { percent, type Runs } from "./state.ts";
 
 /** Relative error in the time spent under a scheduled fault above which a warning is given. */
 const NOTABLE = 0.15;
-/** Minimum expected number of random faults across all runs. */
+/**
+ * A random fault is adequately sampled only if it is expected to occur at least this many times, summed over
+ * all runs.
+ */
 const MIN_EXPECTED_FAULTS = 10;
 
 const timeText = (seconds: number): string => formatQuantity(seconds, "time", 2);

@@ -21,18 +21,19 @@ export interface MeasuredResource {
 }
 
 /**
- * Utilization at which a resource counts as saturated. A run cannot detect less spare capacity than this
- * leaves.
+ * Utilization at which a resource counts as saturated. The remaining 2% of spare capacity is too little for a
+ * run to detect.
  */
 const SATURATED = 0.98;
-/** Below this utilization, fluctuations cannot make a resource the cause of an overload. */
+/** Minimum utilization for a resource to be named as the cause of an overload. */
 const BUSY = 0.9;
 const HALF_BUSY = 0.5;
 /** Difference in utilization below which two resources count as equally busy. */
 const TIE = 0.05;
 /**
- * Minimum mean utilization and upper confidence bound of a resource that may be saturated. Both are below 1,
- * because short runs give wide intervals and polling leaves small idle gaps.
+ * A resource may be saturated if its mean utilization reaches `mean` and the upper confidence bound reaches
+ * `high`. Both thresholds are below 1, because short runs give wide intervals and polling leaves small idle
+ * gaps.
  */
 const POSSIBLY_FULL = { mean: 0.8, high: 0.97 };
 /**
@@ -40,16 +41,19 @@ const POSSIBLY_FULL = { mean: 0.8, high: 0.97 };
  */
 const CRITICAL_BACKLOG = 0.25;
 /**
- * Growth over the second half of a run, relative to the backlog at its midpoint, that indicates overload.
- * Linear growth from the start gives 0.71 with the default warm-up, and 0.33 with a warm-up as long as the
- * run.
+ * A backlog indicates overload if it grows by this fraction of its mid-run size during the second half of a
+ * run. For comparison, a backlog that grows linearly from the start gives 0.71 with the default warm-up, and
+ * 0.33 with a warm-up as long as the run.
  */
 const OVERLOAD_GROWTH = 0.25;
-/** Fraction of the runs in which a slowly growing backlog may be empty at one of the samples. */
+/**
+ * A slowly growing backlog can happen to be empty when it is sampled. It still counts as growing if that
+ * happens in at most this fraction of the runs.
+ */
 const FEW_EMPTIED = 0.1;
 
 /**
- * Returns the resources that at least half of the runs list among their busiest, in descending order of
+ * Returns the resources that are among the busiest in at least half of the runs, in descending order of
  * utilization.
  */
 export function measuredResources({ replications, level }: Runs): MeasuredResource[] {
@@ -81,8 +85,8 @@ export function measuredResources({ replications, level }: Runs): MeasuredResour
 const busiestText = (role: string | null): string => `the busiest ${role === null ? "" : `${role} `}node`;
 
 /**
- * Returns the busy resource on which the given resource's jobs are blocked, or the given resource if there is
- * none.
+ * Traces a backlog to its cause. If the given resource's jobs are blocked on another busy resource, returns
+ * that other resource. Otherwise, returns the given one.
  */
 export function rootCause(
   resource: MeasuredResource,
@@ -94,13 +98,19 @@ export function rootCause(
     .reduce((root, one) => (one.layers < root.layers ? one : root), resource);
 }
 
-/** Whether a resource is busy enough to limit a protocol that leaves it idle between rounds. */
+/**
+ * Returns whether a resource is busy enough to be the bottleneck although it is not saturated. This can
+ * happen if the protocol leaves the resource idle between rounds.
+ */
 export const mayLimit = ({ utilization }: Pick<MeasuredResource, "utilization">): boolean =>
   utilization.mean >= HALF_BUSY;
 
 export const isSaturated = ({ utilization }: MeasuredResource): boolean => utilization.mean >= SATURATED;
 
-/** Whether the runs show no spare capacity at all. A resource that batches can be always busy and still have some. */
+/**
+ * Returns whether the runs show that a resource has no spare capacity at all. Being always busy is not enough
+ * for a resource that batches its work, because it can still absorb more load with larger batches.
+ */
 export const neverRests = (resource: MeasuredResource): boolean =>
   !resource.batches && isSaturated(resource) && resource.utilization.high >= 0.999;
 

@@ -29,8 +29,8 @@ export function settingWarnings(system: SystemSpec, workload: WorkloadSpec, mayS
 }
 
 /**
- * Returns false if the runs rule out saturation. Mean utilizations can do so only if the load is constant and
- * every run measured them.
+ * Returns false if the runs show that no resource is saturated. Mean utilizations can show that only if the
+ * load is constant and they were measured in every run.
  */
 function maySaturate(runs: Runs): boolean {
   const { replications, workload } = runs;
@@ -50,7 +50,10 @@ function missedFaults({ system: { faults = [] }, replications }: Runs): Warning[
   return [{ kind: "no-effect", message }];
 }
 
-/** Warns if a timeout would have expired at its configured length. */
+/**
+ * Warns if an adaptive timeout was extended during a slow transfer. A fixed timeout of the configured length
+ * would have expired.
+ */
 function extendedTimeouts({ replications }: Runs): Warning[] {
   if (!replications.some(({ postponedTimeouts = 0 }) => postponedTimeouts > 0)) return [];
   const message =

@@ -1,6 +1,6 @@
 /**
- * Short initial runs, which can finish an easy point early: eligibility, run length, and confidence
- * intervals.
+ * A study can start with a few short runs, which are enough to finish an easy point. This module decides
+ * which points qualify, chooses the length of those runs, and computes their confidence intervals.
  */
 import { changes } from "../../core/features.ts";
 import { hasClients } from "../../core/no-clients.ts";
@@ -25,8 +25,9 @@ export function canBeBrief({ system, workload }: PointPlan, measures: readonly M
 }
 
 /**
- * Returns the number of operations in a short run. The minimum is scaled up for systems whose default run is
- * longer (slow links, closed loops, or long bursts). It also leaves at least 5 samples beyond each quantile.
+ * Returns the number of operations in a short run. It starts from `least` and scales that up for systems
+ * whose default run is longer (slow links, closed loops, or long bursts). The result is also large enough to
+ * leave at least 5 samples beyond each quantile.
  */
 export function briefLength(plan: PointPlan, least: number, quantiles: readonly number[]): number {
   const { operations } = defaultLengths(plan.system, plan.workload);

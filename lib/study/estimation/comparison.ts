@@ -242,8 +242,8 @@ export function* predictAll(
 }
 
 /**
- * Returns true if the user supplies the model's inputs, which may then account for a setting without reading
- * it.
+ * Returns true if the user supplies the model's inputs. Those inputs may reflect a protocol setting even
+ * though the model never reads the setting itself.
  */
 const hasOwnInputs = (
   { inputs }: CompareSpec,

@@ -38,14 +38,15 @@ import { LATENCY_NAMES, type LatencyName, type MeasureReference } from "./measur
 import type { Replication } from "./task.ts";
 
 /**
- * Number of runs needed before the stopping rule trusts the sample variance of the adjusted means. Fewer runs
- * may agree by chance, and sequential stopping favors those that do. Without this minimum, one in eight Raft
- * studies at 90% load stopped that way, and a third of those were wrong.
+ * Number of runs needed before the stopping rule trusts the sample variance of the means that control
+ * variates have adjusted. Fewer runs may agree by chance, and sequential stopping tends to stop just when
+ * they do. Without this minimum, one in eight Raft studies at 90% load stopped early for that reason, and a
+ * third of those gave a wrong result.
  */
 export const PILOT_RUNS = 13;
 /**
- * Minimum fraction of the variance that the controls must explain to be used. A smaller gain is lost to the
- * error in the estimated regression coefficients.
+ * Control variates are used only if they explain at least this fraction of the variance. A smaller gain would
+ * be canceled by the error in the estimated regression coefficients.
  */
 export const MIN_EXPLAINED_VARIANCE = 0.36;
 /** Utilization at which the reference queue counts as saturated, so that its mean wait is unusable. */
@@ -65,8 +66,8 @@ const BATCHES = 8;
 export type ControlValues = readonly (readonly number[])[];
 
 /**
- * Control variates for one point's latencies. Once they show a large enough gain, they stay in use for that
- * point.
+ * Control variates for the latencies at one point of a study. They are enabled once they reduce the variance
+ * enough, and then stay enabled for that point.
  */
 export class ControlVariates {
   private readonly plan: PointPlan;
@@ -85,7 +86,7 @@ export class ControlVariates {
 
   /** Refits the regression to all runs so far, and enables the controls if they explain enough variance. */
   update(replications: readonly Replication[]): void {
-    // No batch means: a short run or an older journal.
+    // The regression needs batch means, which very short runs and runs from older journals lack.
     if (!replications.every(({ eighths }) => eighths)) return;
     this.reference ??= {
       queue: referenceQueue(this.plan, replications),
@@ -125,9 +126,9 @@ export class ControlVariates {
   }
 
   /**
-   * Returns the confidence interval for the stopping rule. With fewer than `PILOT_RUNS` runs, it is about as wide
-   * as the unadjusted interval. The variance due to the controls is then computed from `PILOT_RUNS` seeds, because
-   * a few runs may underestimate it.
+   * Returns the confidence interval that the stopping rule uses. Until there are `PILOT_RUNS` runs, it is
+   * about as wide as the interval without control variates. A few runs may underestimate how much the
+   * controls vary, so that part of the variance is computed by replaying the controls for `PILOT_RUNS` seeds.
    */
   stoppingInterval(
     replications: readonly Replication[],

@@ -134,8 +134,8 @@ export const scalarInterval = (
 
 /**
  * Estimates the protocol-specific metrics that every run could measure, and the recovery times after faults.
- * For a recovery time, it estimates the fraction of runs that never recovered, and the time itself if all of
- * them did.
+ * For each recovery time, it estimates the fraction of runs that never recovered. It estimates the time
+ * itself only if every run recovered.
  */
 export function estimateOwn(
   replications: readonly Replication[],
@@ -243,8 +243,9 @@ export const intervalOnly = ({ mean, low, high, halfWidth, level, n }: Interval)
 });
 
 /**
- * Returns the confidence interval that the stopping rule uses for a recovery time. It is that of the mean or
- * quantile, or, if any run is censored, that of the fraction of runs that never recovered.
+ * Returns the confidence interval that the stopping rule uses for a recovery time. This is normally the
+ * interval of the requested mean or quantile. If any run ended before recovering, it is instead the interval
+ * of the fraction of runs that never recovered.
  */
 function recoveryInterval(
   values: readonly number[],

@@ -166,7 +166,7 @@ const observedMeasures = (): string[] =>
  */
 export const isCountedShare = (name: string, protocols: readonly string[]): boolean =>
   (SHARE_NAMES as string[]).includes(name) ||
-  // A decision can define metrics that are not registered here.
+  // The name may be unknown here, because a design decision can define metrics of its own.
   (
     (measureInfo(name, protocols) as Partial<OwnMeasure> | undefined)?.of as
       | Partial<TalliedMeasure>
@@ -188,7 +188,10 @@ const RESPONSE_TIME = { name: "responseTime", title: "response time" } as const;
 const commitsNothing = (protocols: readonly string[]): boolean =>
   protocols.length > 0 && protocols.every((name) => findProtocol(name)?.commits === false);
 
-/** Returns the term that titles use for the observed node, since not every protocol has a leader. */
+/**
+ * Returns the phrase that metric titles use for the node whose utilization is reported. It is "the leader"
+ * only for protocols that have one.
+ */
 function firstNode(protocols: readonly string[]): string {
   if (protocols.every((name) => name === "balancer")) return "the load balancer";
   return commitsNothing(protocols) ? "the first node" : "the leader";

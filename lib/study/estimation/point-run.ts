@@ -53,7 +53,9 @@ export interface RunContext {
    * @param isWhole whether the runs are expected to include enough of the rare events that affect the metrics
    */
   readonly isSettled?: (soFar: PointOutcome & { readonly canLengthen: boolean }, isWhole: boolean) => boolean;
-  /** Rejects machine settings that have no effect. Absent in searches that try many systems. */
+  /**
+   * The check that rejects machine settings that have no effect. Absent in searches, which try many systems.
+   */
   readonly idle?: IdleMachines;
 }
 
@@ -77,8 +79,8 @@ const TASK_OPERATIONS = 25_000;
 /** Number of pilot runs used to estimate the warm-up. */
 const WARM_UP_PILOTS = 5;
 /**
- * A relative precision that no point reaches. With it, only the custom stopping rule or the limit on runs
- * ends a point.
+ * A relative precision that no point can reach. Requesting it leaves only the custom stopping rule and the
+ * maximum number of runs to end a point.
  */
 const UNREACHABLE_PRECISION = 1e-9;
 
@@ -87,14 +89,14 @@ export const LENGTHEN = 4;
 /** Number of times that runs may be lengthened. Systems with many queues may get more. */
 export const LONGER_RUNS = 2;
 /**
- * Operations per parallel queue up to which runs may be lengthened. This is enough to distinguish a queue
- * that is still warming up from an overloaded one.
+ * Runs may be lengthened until they have this many operations for each parallel queue. That is enough to
+ * distinguish a queue that is still warming up from an overloaded one.
  */
 const MAX_OPERATIONS_PER_QUEUE = 1000;
 /**
- * Minimum number of lengthened runs before the first precision check. When long runs are needed, rare
- * congestion episodes dominate the mean. A few runs that all miss them would agree by chance and give too
- * narrow a confidence interval.
+ * After runs have been lengthened, at least this many are performed before the first precision check. A point
+ * needs long runs when rare congestion episodes dominate its mean. A few runs that all miss those episodes
+ * would agree by chance and give too narrow a confidence interval.
  */
 const MIN_LENGTHENED_RUNS = 13;
 
@@ -134,8 +136,9 @@ export function runsOf(
 }
 
 /**
- * Short runs must reach this fraction of the requested half-width. A wider interval would leave a slightly
- * biased model undecided, and might meet the target only by chance.
+ * Short runs finish a point only if their confidence interval is at most this fraction of the requested
+ * width. With a wider interval, the comparison with a slightly biased model would stay undecided, and the
+ * requested precision might be met only by chance.
  */
 const BRIEF_PRECISION_FACTOR = 0.5;
 
@@ -196,7 +199,7 @@ async function runAtLength(
     precision: context.isSettled === undefined ? precision : UNREACHABLE_PRECISION,
     level,
     minReplications,
-    // Keep the total budget of operations the same at every run length.
+    // Longer runs get a lower limit on their number, so that the total number of operations stays the same.
     maxReplications: Math.max(minReplications, Math.ceil(maxReplications / factor)),
   });
   const warmUp = plan.warmUp ?? (await findWarmUp(plan, context));
@@ -219,7 +222,8 @@ async function runAtLength(
     const limit = await runRound(plan, context, round, replications);
     const diagnosis = diagnose(runsOf(plan, context, replications, warmUp, canLengthen), limit);
     if (!hasMeans(diagnosis.state) && diagnosis.state !== "unsettled") return done(diagnosis, false);
-    // Check only after ruling out overload, since an overloaded node may never get to send a message.
+    // Check for machine settings without effect only after ruling out overload. An overloaded node may never
+    // get to send a message, which would make its link settings look unused.
     if (replications.length === minReplications) await refuseIdle(plan, context, replications);
     control?.update(replications);
     if (replications.length === minReplications) forTails = replicationsForTails(plan, context, replications);
@@ -241,7 +245,8 @@ async function runAtLength(
     );
     context.looked(plan, check.relative, replications.length + check.next);
     if (check.done) return done(diagnosis, check.reached && isWhole);
-    // Stop at the pilot size to check again, because the adjusted interval may then be narrow enough.
+    // With control variates, check the precision again at `PILOT_RUNS` runs. From then on their narrower
+    // interval is trusted, and it may already meet the target.
     const isPilot = control?.isUsed && replications.length < PILOT_RUNS;
     next = isPilot ? Math.min(check.next, PILOT_RUNS - replications.length) : check.next;
   }

@@ -86,8 +86,8 @@ const TREND_BATCHES = 256;
 class Recorder {
   readonly commit = new LatencyRecorder();
   /**
-   * Client latencies, or null while they are identical to the commit latencies, as with colocated clients.
-   * Recording both slows a run by 5%.
+   * Client latencies, or null as long as they are identical to the commit latencies, as with colocated
+   * clients. Recording both kinds of latency would slow a run by 5%.
    */
   private client: LatencyRecorder | null = null;
   readonly counts = [0, 0, 0];
@@ -230,8 +230,8 @@ function monitorOf(
 }
 
 /**
- * Returns the protocol's metrics. Any that the nodes' counters leave undefined are computed from the history
- * checker's counts.
+ * Returns the protocol's metrics. Each is computed from the nodes' counters if possible, and otherwise from
+ * the history checker's counts.
  */
 function measuresOf(
   { measures = {} }: AnyProtocol,

@@ -72,8 +72,8 @@ function partsAt({ control, replications }: PairedPoint, measure: string): Contr
 }
 
 /**
- * Adjusts the differences of a quantile. The controls are the adjustments to the two means, since the same
- * noise shifts both means and quantiles.
+ * Applies control variates to the paired differences of a quantile. It uses as controls the adjustments that
+ * were made to the two designs' mean latencies, because the same noise shifts both means and quantiles.
  */
 function adjustQuantile(
   before: readonly ControlledParts[],

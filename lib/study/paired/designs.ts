@@ -146,8 +146,8 @@ function simulated(
 }
 
 /**
- * Returns each design's difference from the first, for every metric. `size` is the first design's mean, which
- * sets the scale for the required precision.
+ * Returns each design's difference from the first design, for every metric. Each entry's `size` is the first
+ * design's mean of that metric, which sets the scale for the required precision.
  */
 function differencesFrom(
   [first, ...others]: readonly PairedPoint[],

@@ -108,8 +108,9 @@ function withControlVariates(
 }
 
 /**
- * Bounds a difference by the two separate confidence intervals. Used if neither side varies, as when no run
- * saw a rare event, because the paired interval would then have zero width.
+ * Bounds a difference by combining the separate confidence intervals of the two points. This is used if the
+ * metric has the same value in every run at each point, as when no run saw a rare event. The paired interval
+ * would then have zero width.
  */
 function unpairedBounds(
   a: PairedPoint,

@@ -46,14 +46,14 @@ export type PrecisionTargets = (points: readonly PairedPoint[]) => readonly Prec
  */
 const DRIFT = 0.05;
 /**
- * Factor that turns the requested precision into a floor relative to the metric itself. Without a floor, a
- * difference near zero would never be precise enough.
+ * A difference near zero can never be estimated to a relative precision. Its target half-width is therefore
+ * never less than this factor times the requested precision times the metric's own value.
  */
 const METRIC_FLOOR_FACTOR = 0.1;
 
 /**
- * Returns the target half-width: about `precision` times the difference, but at least a tenth of `precision`
- * times the metric.
+ * Returns the half-width to which a difference must be estimated. It is about `precision` times the
+ * difference, but never less than `precision / 10` times the metric's own value.
  */
 export const targetHalfWidthOf = (precision: number, difference: number, measure: number): number =>
   precision * Math.max(Math.abs(difference) / (1 + precision), METRIC_FLOOR_FACTOR * Math.abs(measure)) ||
@@ -90,7 +90,7 @@ async function runAtLength(
 ): Promise<readonly PairedPoint[] | null> {
   const { level, minReplications, maxReplications } = context.settings;
   const stop = precisionPlan({
-    precision: 0.5, // No effect: the intervals below are centered on 0.
+    precision: 0.5, // This value is unused in effect, because the intervals below are centered on 0.
     absolute: 1,
     level,
     minReplications,

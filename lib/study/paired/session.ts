@@ -32,9 +32,9 @@ export interface DifferenceOptions extends JobOptions {
    */
   readonly measure?: string | readonly string[];
   /**
-   * Target half-width of each confidence interval, relative to the difference. Defaults to 0.1. For small
-   * differences, a tenth of this relative to the metric itself is enough, so by default differences below 1%
-   * are not resolved.
+   * Target half-width of each confidence interval, relative to the difference. Defaults to 0.1. A small
+   * difference would need too many runs, so a half-width of `precision / 10` times the metric's own value is
+   * always accepted. By default, differences below 1% of the metric are therefore not resolved.
    */
   readonly precision?: number;
   /** Simultaneous confidence level of all the intervals. Defaults to 0.95. */

@@ -84,8 +84,8 @@ export interface ExtraText {
 const MAX_WARNINGS_PER_KIND = 2;
 
 /**
- * Returns the warnings about points that are plotted with a value. The chart marks the other points as not
- * steady.
+ * Returns the warnings for the points whose values the chart shows. The remaining points need no warning,
+ * because the chart marks them as having no steady state.
  */
 function drawnWarnings(result: StudyResult): string[] {
   const rows = result.rows.filter(({ state }) => hasMeans(state));
@@ -119,7 +119,7 @@ export function chartText(
   return withOverrides(own, Object.fromEntries(words.map((key) => [key, given[key as keyof FigureWords]])));
 }
 
-/** Parameters that are the same at all rows shown, in words. */
+/** Describes the parameters that have the same value in all rows shown. */
 export function fixedText(
   result: StudyResult,
   rows: readonly StudyRow[],
@@ -132,7 +132,7 @@ export function fixedText(
   return pointText(result, Object.fromEntries(fixed));
 }
 
-/** Logarithmic where values are positive and span more than a factor of 20. */
+/** Chooses an axis scale. It is logarithmic if the values are positive and span more than a factor of 20. */
 export function scaleOf(values: readonly number[]): "linear" | "log" {
   const [low, high] = extent(values);
   return low > 0 && high / low > 20 ? "log" : "linear";

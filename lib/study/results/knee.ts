@@ -72,13 +72,14 @@ export interface KneeRow {
   readonly side: KneeSide;
   readonly simulated: {
     /**
-     * The last value up to which every point's whole confidence interval meets the target, counting from the
-     * side that meets it. Null if even the first point does not.
+     * The last swept value that clearly meets the target. Starting from the side that meets the target, the
+     * whole confidence interval of every point up to this one meets it. Null if even the first point does
+     * not.
      */
     readonly meets: number | null;
     /**
-     * The next value that is unstable or whose whole confidence interval misses the target. Null if there is
-     * none.
+     * The first swept value after `meets` that clearly misses the target. Its point is unstable, or its whole
+     * confidence interval misses the target. Null if there is none.
      */
     readonly misses: number | null;
     /**
@@ -120,7 +121,8 @@ export function kneesOf(
     throw new DomainError(`${where}: ${parameter} must be a number at every point`);
   const target = readTarget(where, result, request);
   const parts = groupsOf(rows, parameter).flatMap((group) => sidesOf(group, target));
-  // If a group's points do not show which side meets the target, use the side of the other groups.
+  // A group's points may not show whether low or high values meet the target. Such a group uses the direction
+  // that another group shows.
   const defaultSide = parts.find(({ side }) => side !== null)?.side ?? "up to";
   return parts.map(({ group, side = null }) => {
     const { [parameter]: _, ...point } = group[0].point;
@@ -185,8 +187,8 @@ interface Search {
 }
 
 /**
- * A run of points with at most one capacity limit. `side` is null if the points do not show which side meets
- * the target.
+ * A sequence of adjacent points that contains at most one capacity limit. `side` is null if the points do not
+ * show whether low or high values meet the target.
  */
 interface OneSide {
   readonly group: readonly StudyRow[];
@@ -207,8 +209,8 @@ function spanAt(row: StudyRow, { reference }: Target): Span | undefined {
 }
 
 /**
- * Determines whether latency rises or falls along a group. If only the middle meets the target, splits the
- * group in two at its lowest latency.
+ * Determines whether latency rises or falls as the swept parameter increases within a group of rows. If only
+ * intermediate values meet the target, splits the group in two at its lowest latency.
  */
 function sidesOf(group: readonly StudyRow[], target: Target): OneSide[] {
   const { limit } = target;

@@ -1,6 +1,6 @@
 /**
- * Manages the folder of a study that is simulated in parts. The processes either share the folder or have
- * their folders merged afterward.
+ * Manages the folder of a study whose points are split into parts, each simulated by a separate process. The
+ * processes either share the folder or have their folders merged afterward.
  *
  * `FOLDER/parts` contains the bundled study (`study.mjs`), its manifest (`asked.json`), and one journal per
  * part. These files contain no machine-specific paths, so the study can be resumed wherever the folder is
@@ -17,7 +17,7 @@ import { copyOfStudy } from "../study-copy.ts";
 import { loadStudyFile, type StudyFile } from "../study-file.ts";
 import { protolabVersion } from "../version.ts";
 
-/** The manifest of a study in parts, stored as `asked.json`. */
+/** The manifest of a study that is split into parts, stored as `asked.json`. */
 export interface PartsManifest {
   /** Name of the original study file. */
   readonly file: string;
@@ -31,7 +31,7 @@ export interface PartsManifest {
   readonly protolab: string;
 }
 
-/** A study in parts, ready to run. */
+/** A study that is split into parts and is ready to run. */
 export interface StudyInParts extends Pick<StudyFile, "study"> {
   readonly asked: PartsManifest;
   /** The run options that all parts and the final merge share. */
@@ -39,15 +39,16 @@ export interface StudyInParts extends Pick<StudyFile, "study"> {
 }
 
 /**
- * Maximum default number of parts, which is enough for most clusters. Smaller studies get one part per point.
+ * Upper limit on the default number of parts, which is enough for most clusters. A study with fewer points
+ * than this gets one part per point.
  */
 const MAX_DEFAULT_PARTS = 100;
 
 export const inParts = (folder: string, name: string): string => join(folder, "parts", name);
 
 /**
- * Returns the path of a part's journal. The `rest` journal holds runs that are simulated while collecting the
- * parts.
+ * Returns the path of a part's journal. The special part `"rest"` holds the missing runs that are simulated
+ * when the results of all parts are collected.
  */
 export const journalOf = (folder: string, part: number | "rest"): string =>
   inParts(folder, `${part}.journal`);
@@ -92,9 +93,9 @@ function prepared({ study, run }: StudyFile, asked: PartsManifest): StudyInParts
 }
 
 /**
- * Opens an existing study in parts.
+ * Opens the folder of an existing study that is split into parts.
  *
- * @throws DataError if the folder does not contain one
+ * @throws DataError if the folder does not contain such a study
  */
 export async function openParts(folder: string): Promise<StudyInParts> {
   const asked = readManifest(folder);

@@ -1,6 +1,6 @@
 /**
- * Finds the runs that a study in parts still lacks, by running the study against its journals without
- * simulating anything.
+ * Finds the runs that are still missing from a study that is split into parts. To do so, it runs the study
+ * against its journals without simulating anything.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { type Executor, NotDoneError } from "../../runs/executor.ts";

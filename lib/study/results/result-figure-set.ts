@@ -69,8 +69,8 @@ const valuesOf = (rows: readonly StudyRow[], name: string): PointValue[] => [
 ];
 
 /**
- * Downsamples a result that has too many points to plot, by keeping evenly spaced values of the parameter
- * that has the most.
+ * Downsamples a result that has too many points to plot. It takes the swept parameter with the most values
+ * and keeps an evenly spaced subset of them.
  */
 function downsample(result: StudyResult): StudyResult {
   const { rows } = result;
@@ -124,7 +124,10 @@ function alongParameters(result: StudyResult): Suggestion[] {
   ]);
 }
 
-/** Splits series values into the fewest groups of similar size in which each series gets its own color. */
+/**
+ * Splits the series into groups of similar size, one per chart. It uses as few groups as possible such that
+ * every series in a group gets its own color.
+ */
 function splitByPalette(values: readonly PointValue[]): PointValue[][] {
   const size = Math.ceil(values.length / Math.ceil(values.length / SERIES_COLOURS.length));
   return Array.from({ length: Math.ceil(values.length / size) }, (_, i) =>

@@ -162,8 +162,8 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
 }
 
 /**
- * Returns the axis title. It includes the statistic only if there is just one, because the legend names
- * several.
+ * Returns the axis title. If the chart shows one statistic, such as p99, the title names it. If it shows
+ * several, the legend names them instead.
  */
 const titleOf = (
   references: readonly MeasureReference[],
@@ -245,7 +245,8 @@ const xPosition = (row: StudyRow, { x, names }: LineRequest): number =>
   names === null ? (row.point[x] as number) : names.indexOf(row.point[x]);
 
 /**
- * Returns the simulated series paired with the first model, followed by one series for each additional model.
+ * Returns the chart's series. The first holds the simulated values and the first model's predictions. Each
+ * further model gets a series of its own.
  */
 function linesOf(result: StudyResult, rows: readonly StudyRow[], request: LineRequest): SeriesInput[] {
   const { name, measure, reference, transient } = request;

@@ -39,7 +39,10 @@ function holdsCompleteResult(folder: string): boolean {
 
 /** The destination folder of one export. */
 export class ResultFolder {
-  /** The staging folder. It is the destination itself, unless that holds a complete result. */
+  /**
+   * The folder that files are first written to. This is the destination itself, unless the destination
+   * already holds a complete result. In that case, it is a subfolder.
+   */
   readonly place: string;
   private readonly folder: string;
   private readonly options: FolderOptions;
@@ -106,7 +109,10 @@ export class ResultFolder {
     this.stale.push(name);
   }
 
-  /** Reports the staged files to `onFile` when they will not be published, such as after an abort. */
+  /**
+   * Passes the files in the staging folder to `onFile`. Call it if they will not be moved to the destination,
+   * such as after an abort.
+   */
   reportStaged(): void {
     if (this.place !== this.folder) for (const file of this.files) this.options.onFile?.(file);
   }

@@ -142,7 +142,10 @@ export interface ColumnUnit {
   readonly factor: number;
 }
 
-/** Chooses the largest unit in which the median of a column's nonzero magnitudes is at least 1. */
+/**
+ * Chooses a column's display unit. It takes the median of the nonzero absolute values, and picks the largest
+ * unit in which that median is at least 1.
+ */
 export function columnUnit(dimension: Dimension, values: readonly number[]): ColumnUnit {
   const ladder = DISPLAY_UNITS[dimension];
   const sizes = values.map(Math.abs).filter((value) => value > 0);
@@ -181,8 +184,8 @@ export function plusMinus(mean: number, halfWidth: number, { factor }: ColumnUni
 }
 
 /**
- * Maximum distance between an interval's midpoint and its estimate for the ± notation, relative to the
- * half-width.
+ * An interval is printed with ± only if it is nearly symmetric. Its midpoint may differ from the estimate by
+ * at most this fraction of the half-width.
  */
 const MAX_ASYMMETRY = 0.1;
 

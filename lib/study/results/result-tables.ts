@@ -101,8 +101,8 @@ function parameterText(value: number, dimension: Dimension, unit: ColumnUnit): s
 }
 
 /**
- * Returns the metrics to show. The default is the study's main metrics, plus p99 and throughput if no model
- * is compared.
+ * Returns the metrics to show. By default, these are the study's main metrics. If the study is not compared
+ * with a model, the default also includes the p99 latency and the throughput.
  */
 function shownMeasures(result: StudyResult, requested: readonly string[] | undefined): MeasureReference[] {
   if (requested !== undefined) return requested.map((text) => readMeasure("study: table", text));
@@ -140,9 +140,9 @@ function titleOf({ measure, statistic }: MeasureReference, rows: readonly StudyR
 }
 
 /**
- * Returns the cell for a missing estimate. For a recovery time, this is the fraction of runs that never
- * reached the condition. Otherwise, it is the row's state, or empty if the row is steady and just did not
- * measure the metric.
+ * Returns the text of a table cell that has no estimate. For a recovery time, it shows the fraction of runs
+ * that never recovered. For other metrics, it shows the row's state. If the row is steady and just did not
+ * measure the metric, the cell is empty.
  */
 function missingEstimateText({ state, measures }: StudyRow, { measure }: MeasureReference): string {
   const never = readMomentName(measure) === undefined ? null : measures[neverName(measure)];

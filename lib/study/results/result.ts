@@ -113,7 +113,10 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
     return sourceOf(this).script();
   }
 
-  /** The first metric that `precision` applies to. Tables and charts show it by default. */
+  /**
+   * The study's main metric, which is the first one to which the `precision` option applies. Tables and
+   * charts show it by default.
+   */
   get mainMeasure(): MeasureReference {
     return this.facts.measures[0];
   }

@@ -60,8 +60,9 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
    */
   readonly measures: ByMeasure<Estimate | null>;
   /**
-   * Latencies of a point that has no steady state, plus protocol-specific times if it is unstable. They
-   * depend on the run length. Null if the point is steady or has too few successful requests.
+   * Latency estimates for a point that has no steady state. If the point is unstable, they also include the
+   * protocol's own time metrics. All of these values depend on the run length. Null if the point is steady or
+   * has too few successful requests.
    */
   readonly transient: Readonly<Record<(typeof LATENCY_NAMES)[number], Estimate>> | null;
   readonly replications: number;

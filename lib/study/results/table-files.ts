@@ -70,8 +70,8 @@ export async function parquetBytes(columns: readonly DataColumn[]): Promise<Uint
 }
 
 /**
- * Returns whether `JSON.stringify` preserves every number without a replacer, which makes it several times
- * faster.
+ * Returns whether `JSON.stringify` would preserve every number in a value without a replacer function.
+ * Serializing without a replacer is several times faster.
  */
 function isPlain(value: unknown): boolean {
   if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);

@@ -28,8 +28,8 @@ interface SensitivityData {
   readonly corners: Corners | null;
   readonly warnings: readonly Warning[];
   /**
-   * Sobol' indices in parameter order, a string that says why they are unavailable, or null if they were not
-   * computed.
+   * The Sobol' indices, in parameter order. If they were requested but are unavailable, this is a string that
+   * gives the reason. Null if they were not computed.
    */
   readonly shares: readonly VarianceShare[] | string | null;
   readonly models: readonly string[];
@@ -57,7 +57,10 @@ const WHERE = "study: sensitivity";
 /** Relative amount by which the joint effect must exceed the sum of the individual effects to be reported. */
 const NOTABLE_INTERACTION = 0.1;
 
-/** Returns the sort key of an effect. A range end with no steady state ranks above any finite swing. */
+/**
+ * Returns the sort key of an effect, which is the change in the metric over the parameter's range. If an end
+ * of the range has no steady state, the effect ranks above all others.
+ */
 const sizeOf = ({ swing }: ParameterEffect): number => swing?.mean ?? Number.POSITIVE_INFINITY;
 
 /** The result of `sensitivity`. `String(result)` gives a text summary. */
@@ -65,8 +68,8 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
   /** One effect per parameter and metric, grouped by metric, with the largest first. */
   readonly effects: readonly ParameterEffect[];
   /**
-   * Lowest and highest values of the first metric with every parameter at an end of its range. Null if there
-   * is only one parameter or the base point has no value.
+   * The lowest and highest values that the first metric takes when all parameters are set to ends of their
+   * ranges at once. Null if there is only one parameter or the base point has no value.
    */
   readonly together: Corners | null;
   /**
@@ -147,7 +150,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
       : `The ${name} and the ${toWords(second.parameter)} matter about equally. The ${name} alone explains ${part}.`;
   }
 
-  /** Formats a swing, such as `clientLatency.p99 by 42 to 48 ms`. */
+  /** Formats the change in a metric over a parameter's range, such as `clientLatency.p99 by 42 to 48 ms`. */
   private swingText({ measure, swing }: ParameterEffect): string {
     const { dimension } = measureInfo(readMeasure(WHERE, measure).measure, [this.facts.protocol]);
     const by = swing === null ? "without bound" : `by ${spanText(swing.low, swing.high, dimension)}`;
@@ -225,8 +228,8 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
   }
 
   /**
-   * Returns true if varying all parameters at once moves a metric clearly more than the sum of their
-   * individual swings.
+   * Returns true if varying all parameters at once changes a metric clearly more than the sum of the changes
+   * from varying them one at a time.
    */
   private interact(measure: string, lowest: Corner, highest: Corner): boolean {
     if (lowest.value === null || highest.value === null) return false;

@@ -79,8 +79,9 @@ export function effectsOf(
 }
 
 /**
- * Returns the absolute change in a metric between the two ends of a range. If the base point is a significant
- * peak or valley, returns the change from there to the end that differs most.
+ * Returns the absolute change in a metric between the two ends of a parameter's range. The metric may instead
+ * be significantly higher, or lower, at the base point than at both ends. In that case, returns the change
+ * from the base point to the end that differs most.
  */
 export function swingOf(outcomes: Outcomes, [from, to]: readonly [number, number]): Interval | null {
   const whole = outcomes.change(from, to);

@@ -18,8 +18,8 @@ export interface Corner {
 }
 
 /**
- * The corners of the parameter ranges at which a metric is lowest and highest, as predicted from the
- * one-at-a-time effects.
+ * The two combinations of range ends (corners) that give a metric its lowest and highest values. Each
+ * parameter's end is chosen from the effect of varying that parameter alone.
  */
 export interface Corners {
   readonly lowest: Corner;
@@ -64,7 +64,10 @@ export async function cornersOf(
 
 /** Target half-width of a Sobol' index. */
 const TARGET_HALF_WIDTH = 0.02;
-/** Looser target half-width, used if there are no interactions and one parameter clearly dominates. */
+/**
+ * Looser target half-width of a Sobol' index. It applies if the parameters do not interact and one of them
+ * clearly dominates.
+ */
 const ADDITIVE_HALF_WIDTH = 0.1;
 
 function isPreciseEnough(shares: readonly VarianceShare[]): boolean {

@@ -145,8 +145,9 @@ function isValidPoint(from: PairedSystems, point: PointShape): boolean {
 }
 
 /**
- * Returns each parameter's swing with its target half-width. All targets are relative to the largest swing,
- * since small swings need no more absolute precision.
+ * Returns each parameter's swing, which is the change in the metric over the parameter's range, and the
+ * half-width to which it must be estimated. All half-widths are relative to the largest swing, because a
+ * small swing needs no more absolute precision than a large one.
  */
 function swingsOf(outcomes: Outcomes, parameters: number, precision: number): PrecisionTarget[] {
   const swings = Array.from({ length: parameters }, (_, i) =>

@@ -61,7 +61,10 @@ export interface SizingScenario {
   readonly scenario: string;
   /** IDs of the crashed nodes in the chosen candidate, or in the last candidate if none passes. */
   readonly crashed: readonly number[];
-  /** The value that this scenario alone requires. Null if no candidate meets the targets in it. */
+  /**
+   * The value of the sized parameter that would be enough for this scenario alone. Null if no candidate meets
+   * the targets in this scenario.
+   */
   readonly needs: PointValue | null;
   /** Timeouts, retries, and health checks that Protolab added so that the system can handle the failure. */
   readonly added: readonly string[];

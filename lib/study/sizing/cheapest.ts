@@ -9,7 +9,10 @@ import { isAutoscaled, machineCost } from "../run-cost.ts";
 import type { SizingAnswer } from "./answer.ts";
 import { type RunTrial, Search, type SizingProblem } from "./decide.ts";
 
-/** Returns a lower bound on a candidate's cost, in US dollars per month. It is 0 for an autoscaled fleet. */
+/**
+ * Returns a lower bound on a candidate's cost, in US dollars per month. The bound is 0 for an autoscaled
+ * fleet, whose size is not known before simulating.
+ */
 function minCostOf({ from, points }: SizingProblem, index: number): number {
   const system = from.systemAt(points[index]);
   return isAutoscaled(system) ? 0 : (machineCost(system) ?? 0);

@@ -17,11 +17,14 @@ interface NodeClass {
 }
 
 /**
- * If the protocol does not declare which nodes are interchangeable, groups up to this size have each node
- * crashed separately.
+ * If the protocol does not declare which nodes are interchangeable, the crash of each node is tested
+ * separately. This is the largest group of nodes for which that is done.
  */
 const MAX_NODES_TRIED_SINGLY = 7;
-/** Above this many combinations, only crashes that are concentrated in one class of nodes are tried. */
+/**
+ * If a failure can be spread over the classes of interchangeable nodes in more than this many ways, not all
+ * are tested. Only those that concentrate the crashes in one class are.
+ */
 const MAX_COMBINATIONS = 35;
 
 const listed = (names: readonly string[]): string => new Intl.ListFormat("en-US").format(names);

@@ -35,9 +35,9 @@ const complement = (one: Interval): Interval => ({
 /**
  * Simulates a day for one candidate in one scenario, and checks the targets.
  *
- * An overload at the peak fails the candidate only if it causes enough latency or loss to miss a target. The
- * first client latency percentile target counts lost requests as late. If there is no such target, at most
- * 0.5% of requests may be lost.
+ * An overload at the peak fails the candidate only if it causes enough latency or loss to miss a target. If
+ * there are targets on percentiles of the client latency, the first of them counts lost requests as late. If
+ * there is no such target, at most 0.5% of requests may be lost.
  */
 export async function runDayTrial(
   from: TrialSystem,

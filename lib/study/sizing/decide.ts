@@ -54,7 +54,8 @@ export class Search {
   private impossible: string | null = null;
   private formula: SearchFindings["formula"] = null;
   /**
-   * Indexes of the first candidate that passes without failures, and of the first that passes every scenario.
+   * Index of the first candidate that passes when nothing fails. The next field holds the index of the first
+   * candidate that passes every scenario.
    */
   private undisturbed: number | null = null;
   private index: number | null = null;
@@ -76,7 +77,10 @@ export class Search {
     return this.cost();
   }
 
-  /** Returns whether the last affordable candidate meets the targets in every scenario. */
+  /**
+   * Returns whether the last candidate within the cost limit (see `affordable`) meets the targets in every
+   * scenario.
+   */
   async canMeet(): Promise<boolean> {
     return (await this.firstMiss(this.count - 1)) === null;
   }
@@ -133,7 +137,7 @@ export class Search {
       const meets = async (i: number): Promise<boolean> => {
         const ofFailure = this.scenariosAt(i).filter(({ asked }) => asked === scenario.asked);
         // A smaller candidate may not have this exact scenario, for example if it has no spare servers. In
-        // that case, it must pass every scenario of the same failure.
+        // that case, it must pass every scenario that the same failure, such as "1 server", expands into.
         const same = ofFailure.filter(({ text }) => text === scenario.text);
         for (const one of same.length > 0 ? same : ofFailure) if (!(await this.meets(i, one))) return false;
         return true;
@@ -200,8 +204,9 @@ export class Search {
 const keyOf = (index: number, { text, load }: Scenario): string => `${index} ${text} ${load}`;
 
 /**
- * Estimates the result with the first analytical model that finds a passing candidate. If none does, returns
- * the first model's result, whose `index` is null. Returns null if no model applies.
+ * Uses analytical models to estimate which candidate the search will choose. Returns the result of the first
+ * model that finds a passing candidate. If no model finds one, returns the first model's result, whose
+ * `index` is null. Returns null if no model applies.
  */
 async function estimateFromModel({
   from,

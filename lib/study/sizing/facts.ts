@@ -23,7 +23,8 @@ export interface SearchFindings {
   /** One entry per scenario, with the failure-free one first. Empty if the targets are infeasible. */
   readonly needs: readonly ScenarioRequirement[];
   /**
-   * A failed trial of the candidate just before the chosen one. For non-numeric values, one per earlier
+   * Trials that show why earlier candidates fail. For a numeric parameter, this is one failed trial of the
+   * candidate just before the chosen one. For a non-numeric parameter, there is one for each earlier
    * candidate.
    */
   readonly misses: readonly Trial[];

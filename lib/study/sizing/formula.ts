@@ -31,7 +31,10 @@ export interface FormulaAnswer {
 /** A model, together with the outputs that predict the targets. */
 interface TargetPredictor {
   readonly spec: CompareSpec;
-  /** The original comparison, before its `probability` input was set to the target's percentile. */
+  /**
+   * The model comparison as originally specified, before its `probability` input was set to the target's
+   * percentile.
+   */
   readonly stated: CompareSpec;
   /** Name of the model output that predicts each target. */
   readonly outputs: readonly string[];

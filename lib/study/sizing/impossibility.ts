@@ -8,14 +8,15 @@ import type { SizingProblem } from "./decide.ts";
 import { allowsRejections, isLatency } from "./target-verdict.ts";
 
 /**
- * A target is infeasible only if slow requests exceed the allowed fraction by this factor, to allow for
- * rounding.
+ * A percentile target allows a certain fraction of slow requests. It counts as infeasible only if service
+ * times alone exceed that fraction by this factor, which allows for rounding errors.
  */
 const INFEASIBILITY_MARGIN = 1.0001;
 
 /** Returns the reason that no candidate can meet the targets, or null if none is known. */
 export function infeasibilityReason({ from, points, requirements }: SizingProblem): string | null {
-  // Rejected requests do not count toward latency targets, and the rejected ones could be the slow ones.
+  // If the targets allow rejections, rejected requests do not count toward latency targets. The slow requests
+  // could then all be rejected, so nothing can be ruled out.
   if (allowsRejections(requirements)) return null;
   const [service, other] = [points[0], points[points.length - 1]].map((point) => {
     const { protocol, settings } = from.systemAt(point);

@@ -26,7 +26,10 @@ function scaledOne(load: WorkloadSpec, factor: number): WorkloadSpec {
   return { ...load, arrivals: { ...arrivals, rate } };
 }
 
-/** The peak window of a trace spans 1/24 of its duration, but contains at least 1000 arrivals. */
+/**
+ * Minimum number of arrivals in the peak window of a trace. The window normally spans 1/24 of the trace's
+ * duration.
+ */
 const MIN_PEAK_ARRIVALS = 1000;
 const PEAK_FRACTION = 1 / 24;
 

@@ -134,7 +134,10 @@ function bottleneckText({ bottleneck, failure, added }: Trial): string[] {
   ];
 }
 
-/** Returns a caveat for each deciding trial whose verdict falls short of the requested confidence. */
+/**
+ * Returns a caveat for each trial that the result depends on, if the trial's verdict is less certain than
+ * requested.
+ */
 export function uncertaintyText(
   { sought, confidence }: SearchFindings,
   deciding: readonly Trial[],

@@ -12,7 +12,8 @@ import { replicationSeed } from "../../runs/seeds.ts";
 import type { PointPlan } from "../plan.ts";
 
 /**
- * Caches the control variate across candidates, which share random numbers and usually their service times.
+ * Computes the control variate for late requests, and caches it across candidates. Candidates use the same
+ * random numbers, so they usually have the same service times.
  */
 export class ServiceTimeControl {
   private readonly seed: number;

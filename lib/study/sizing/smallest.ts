@@ -60,7 +60,8 @@ export interface SizingOptions extends JobOptions {
   readonly survive?: string | readonly string[];
   /**
    * How to size for a time-varying load. `"peak"` sizes for its highest rate. `"day"` checks the targets over
-   * the whole schedule, sampled as in `simulateDay`. By default, every run simulates the whole load.
+   * the whole schedule by sampling it, as `simulateDay` does. By default, every run simulates the whole
+   * schedule without sampling.
    */
   readonly during?: "peak" | "day";
   /**
@@ -77,7 +78,10 @@ export interface SizingOptions extends JobOptions {
   readonly highest?: boolean;
   /** Required probability that the result is correct. Defaults to 0.95. */
   readonly confidence?: number;
-  /** Multiplier on the simulation budget for candidates that are close to a target. Defaults to 1. */
+  /**
+   * Multiplier on the amount of simulation spent on a candidate whose metrics are close to a target. Defaults
+   * to 1.
+   */
   readonly effort?: number;
 }
 
@@ -105,8 +109,8 @@ export async function findSmallest(
   const problems = others.map((fixed) => problemOf(where, from, count, fixed, options));
   rejectUnusedParameters(where, from, all);
   const [{ points, requirements, confidence, failures }] = problems;
-  // Some settings matter only during a failure. With failures, unused settings get a warning instead of an
-  // error.
+  // Reject settings that have no effect, but only if no failure is simulated. Some settings matter only
+  // during a failure, so with failures they get a warning instead.
   if (failures.length === 0) rejectIdleSettings(casesOf(from, problems));
   if (problems.length > 1 && machineCost(from.systemAt(points[0])) === null)
     throw new UsageError(

@@ -27,8 +27,9 @@ export interface Staged {
 /** Health check interval in seconds for scenarios with a recovery deadline. This is HAProxy's default. */
 const DEFAULT_CHECK_INTERVAL = 2;
 /**
- * Without a recovery deadline, health checks are spaced by request count so that they add little load. These
- * are the minimum requests per interval, in total and per server.
+ * Minimum number of client requests between two health checks, so that the checks add little load. This
+ * constant counts requests to all servers together, and the next one counts them per server. Both apply only
+ * to scenarios without a recovery deadline.
  */
 const REQUESTS_PER_CHECK = 100;
 const REQUESTS_PER_CHECK_AND_SERVER = 10;

@@ -60,7 +60,10 @@ export const MAX_INTERIM_CHECKS = 8;
 export const LOST = "lostShare";
 
 const LEVEL = 0.95;
-/** Default limits on the fraction of lost requests: 0.5% with a mean latency target, and 1% otherwise. */
+/**
+ * Default limit on the fraction of lost requests if there is a target on the mean latency. The next constant
+ * is the default limit otherwise.
+ */
 export const MAX_LOSS_WITH_MEAN_LATENCY = 0.005;
 const MAX_LOSS_OTHERWISE = 0.01;
 const REJECTION_METRICS = ["failedShare", "refusedShare", "rejectedShare", "abortShare"];
@@ -131,8 +134,8 @@ function checkPercentile(
   });
   const controlled = applyControlVariate(fractions, lateServices(limit));
   const { mean, variance, count } = Moments.of(controlled);
-  // Without a control variate, use at least the binomial variance of independent requests that are exactly on
-  // target.
+  // Without a control variate, put a floor under the variance. The floor is the binomial variance that
+  // independent requests would have if the fraction of late ones were exactly at its limit.
   const least = controlled === fractions || variance === 0 ? (p * (1 - p)) / operations : 0;
   const halfWidth = criticalValue(LEVEL, count - 1) * Math.sqrt(Math.max(variance, least) / count);
   const late = { mean, low: mean - halfWidth, high: mean + halfWidth, halfWidth, level: LEVEL, n: count };

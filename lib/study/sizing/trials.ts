@@ -30,8 +30,8 @@ export interface Trial {
   /** Estimated probability that `isMet` is wrong. */
   readonly doubt: number;
   /**
-   * False if the runs were too short to include enough rare events, such as long service times, to trust a
-   * pass.
+   * Whether the runs were long enough to include enough rare events, such as long service times. If false, a
+   * passing verdict cannot be trusted.
    */
   readonly isWhole: boolean;
   readonly judgements: readonly TargetVerdict[];
@@ -77,12 +77,15 @@ export interface TrialContext {
 type Verdict = Pick<Trial, "isMet" | "doubt">;
 type Measured = Omit<Trial, "point" | "scenario" | "added">;
 
-/** The headroom check is only advisory, so it gets a looser error bound and a smaller budget. */
+/**
+ * Maximum error probability of the headroom check, which tests a candidate with extra load. That check is
+ * only advisory, so it gets a looser error bound and fewer runs.
+ */
 const HEADROOM_ERROR = 0.2;
 const HEADROOM_EFFORT = 1 / 8;
 /**
- * Minimum error probability reported for runs that missed rare events, hit a limit, or never reached a steady
- * state.
+ * Lower bound on the reported probability that a verdict is wrong if its runs are inconclusive. Runs are
+ * inconclusive if they saw too few rare events, hit a limit, or never reached a steady state.
  */
 const INCONCLUSIVE_DOUBT = 0.5;
 const MIN_RUNS = 8;
@@ -91,7 +94,7 @@ const MAX_RUNS = 512;
 const MIN_WINDOW_SECONDS = 1;
 const MIN_WINDOW_REQUESTS = 20;
 
-/** Simulates a candidate until its verdict is conclusive or the budget is used up. */
+/** Simulates a candidate until its verdict is conclusive or the maximum number of runs is reached. */
 export async function runTrial(
   from: TrialSystem,
   point: PointShape,
@@ -136,8 +139,8 @@ export function overloaded({ system, workload }: Staged): Measured | null {
  * Simulates a prepared scenario and checks the targets.
  *
  * With a recovery deadline, the targets must hold in two windows that both start at the deadline. The first
- * is only as long as the deadline itself, so that a long run cannot hide a slow recovery. The second has the
- * normal run length.
+ * window is only as long as the time allowed for recovery, so that a long run cannot hide a slow recovery.
+ * The second has the normal run length.
  */
 async function simulateScenario(
   point: PointShape,
@@ -156,8 +159,8 @@ async function simulateScenario(
     const warmUp = (planned.warmUp ?? 0) + Math.ceil(expected);
     return measure({ ...planned, warmUp, warmUpUntil: measureFrom }, settings, context);
   }
-  // Keep the warm-up count six standard deviations below the expected arrivals, so that the warm-up ends
-  // exactly at `measureFrom`.
+  // The warm-up ends once both its request count and the time `measureFrom` have been reached. Set the count
+  // six standard deviations below the expected number of arrivals, so that the time decides.
   const warmUp = Math.max(0, Math.floor(expected - 6 * Math.sqrt(expected)));
   const fixed = (operations: number): Promise<Measured> =>
     measure(
@@ -203,8 +206,9 @@ async function measure(plan: PointPlan, settings: RunSettings, context: TrialCon
       const { state, isImproving = false, isAtCapacity } = soFar.diagnosis;
       if (failureOf(soFar.diagnosis) !== null && state !== "unsettled") return true;
       const { isMet, doubt } = combineVerdicts(checkAll(soFar));
-      // A run that has not settled usually looks better than the steady state, so a miss is final. The
-      // exception is a run that is still draining a backlog, such as one left by a crash.
+      // A run that has not reached a steady state usually looks better than the steady state would. If it
+      // already misses a target, the miss is therefore final. The exception is a run that is still draining a
+      // backlog, such as one left by a crash.
       const mayRecover = isImproving || (isAtCapacity && plan.warmUpUntil !== undefined);
       if (state === "unsettled" && (isMet || mayRecover) && soFar.canLengthen) return false;
       // Rare events only make the metrics worse, so there is no need to wait for them once a target is
@@ -256,8 +260,9 @@ function failureOf({ state, reason, warnings, isAtCapacity, bottleneck }: Diagno
 }
 
 /**
- * Combines the verdicts on all targets. The error probability of a pass is the sum over all targets. That of
- * a miss is the minimum over the missed targets.
+ * Combines the verdicts on all targets into one. If all targets are met, the probability that the verdict is
+ * wrong is the sum of the individual error probabilities. Otherwise, it is the smallest error probability
+ * among the missed targets.
  */
 export function combineVerdicts(judgements: readonly TargetVerdict[]): Verdict {
   const missed = judgements.filter(({ isMet }) => !isMet);

@@ -69,7 +69,10 @@ export function electionInputs(system: SystemSpec): ElectionInputs & { readonly 
   };
 }
 
-/** Number of one-way delay quantiles that are summed pairwise to approximate the round trip to about 0.1%. */
+/**
+ * The round-trip distribution is approximated by summing all pairs of this many quantiles of the one-way
+ * delay. The result is accurate to about 0.1%.
+ */
 const DELAY_QUANTILES = 60;
 
 /** Returns the distribution of the sum of two independent one-way delays. */

@@ -28,15 +28,15 @@ export interface Election {
 }
 
 /**
- * Default number of heartbeat intervals before the crash. It lets heartbeats become regular, since a new
- * leader skips its first heartbeat and sends a log entry instead.
+ * Default number of heartbeat intervals before the crash. The wait lets heartbeats become regular, because a
+ * new leader sends a log entry in place of its first heartbeat.
  */
 export const HEARTBEATS_BEFORE_CRASH = 4;
 /** Maximum number of times that the crash is postponed because there is no leader to crash. */
 const MAX_POSTPONEMENTS = 50;
 /**
- * Maximum number of attempts to see a new leader commit. The first simulates about one election timeout, and
- * each later one doubles that.
+ * Maximum number of times that a run is repeated to wait for a new leader's first commit. The first attempt
+ * simulates about one election timeout after the crash, and each later attempt doubles that time.
  */
 const MAX_DOUBLINGS = 12;
 
@@ -55,8 +55,8 @@ export const electionRuns: Work<ElectionTask, Election> = {
 };
 
 /**
- * Returns the worker entry point for an unregistered protocol. Other threads can run it only if `at` names an
- * exported function that does the same.
+ * Returns the worker entry point for elections with a protocol that is not registered by name. Other threads
+ * can run these elections only if `at` names an exported function that runs the same protocol.
  */
 export const electionRunsOf = (
   protocol: AnyProtocol,
@@ -72,8 +72,8 @@ export function runElection(protocol: AnyProtocol, task: ElectionTask, seed: num
   const random = new RandomStream(1, 2, 3, 4);
   random.restart(seed);
   let crash = after + within * random.uniform();
-  // If there is no leader to crash, postpone by whole heartbeat intervals, which keeps the crash's phase
-  // uniform.
+  // If there is no leader to crash, postpone the crash by whole heartbeat intervals. Its position between two
+  // heartbeats then stays uniformly distributed.
   for (let moved = 0; ; moved++, crash += HEARTBEATS_BEFORE_CRASH * within) {
     const election = electionOf(protocol, task.system, task.workload, seed, crash);
     if (election !== null) return election;

@@ -114,7 +114,10 @@ class PartitionHistory {
   private readonly parted: readonly HistoryRow[];
   /** Writes that were both invoked and acknowledged during the partition, by key. */
   private readonly acknowledged = new Map<number, HistoryRow[]>();
-  /** For each side, the last value read from each key after the replicas converged, ignoring newer writes. */
+  /**
+   * For each side of the partition, the last value read from each key after the replicas converged. Reads of
+   * values that were written after the partition are ignored.
+   */
   private readonly survivingValues: readonly ReadonlyMap<number, number>[];
   private readonly ok: readonly HistoryRow[];
   private readonly writes: ReadonlyMap<number, HistoryRow>;
@@ -196,8 +199,9 @@ class PartitionHistory {
   }
 
   /**
-   * Returns the reads after the partition healed, by key. Reads of later writes are excluded, because they do
-   * not show which write survived the partition. Reads of the initial value (−1) are included.
+   * Returns the reads that happened after the partition healed, by key. Reads that return a value written
+   * after the healing are excluded, because they do not show which write survived the partition. Reads of the
+   * initial value (−1) are included.
    */
   private readAfterwards(): Map<number, HistoryRow[]> {
     const found = new Map<number, HistoryRow[]>();

@@ -1,10 +1,12 @@
 /**
- * Times whole studies on one thread, from definition to result rows. Variants:
+ * Times whole studies on one thread, from their definition to the result rows. Variants:
  *
- * - `plain`, `controlled`: Raft's mean latency at `size`% load to ±2%, without and with control variates.
- * - `full`, `brief`: Raft's mean latency over a WAN at `size` rates to ±5%, with full-length runs or with
- *   short runs first.
- * - `alone`, `points`: many points of `size` operations each, as bare simulations or as a study.
+ * - `plain` and `controlled` estimate Raft's mean latency to ±2% at a load of `size` percent. Only
+ *   `controlled` uses control variates.
+ * - `full` and `brief` estimate Raft's mean latency over a WAN to ±5%, at `size` different request rates.
+ *   `full` uses full-length runs, and `brief` tries short runs first.
+ * - `alone` and `points` simulate many points of `size` operations each. `alone` calls the simulator
+ *   directly, and `points` runs a study.
  */
 import { exponential } from "../../../lib/core/distributions.ts";
 import { cpu, disk } from "../../../lib/core/machines.ts";

@@ -65,7 +65,8 @@ const small = balancer({
   serviceTime: 1,
   policy: policy as BalancerSettings["policy"],
   ...(policy === "static-split" ? { plannedRate: 8 } : {}),
-  // The policy requires an interval, but it is unused here: decide() reports the load after every request.
+  // This policy requires a report interval, but the value is unused, because `decide` reports the load after
+  // every request.
   ...(policy === "least-loaded" ? { reportInterval: 1 } : {}),
 }).settings as unknown as BalancerSettings;
 const planned = policy === "static-split" ? 0.8 * servers : small.plannedRate;

@@ -191,7 +191,10 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     }
   }
 
-  /** Drops a job if its node is down, or defers it if the node is paused. Colocated clients enter here. */
+  /**
+   * Submits a job to a node's CPU. Drops the job if the node is down, and defers it if the node is paused.
+   * Requests from colocated clients skip the network, so they are first checked here.
+   */
   protected override reachCpu(slot: number, node: NodeId, arrived: number): void {
     if (this.isUp[node]) {
       if (this.now < this.pausedUntil[node]) this.queue.push(this.pausedUntil[node], slot);

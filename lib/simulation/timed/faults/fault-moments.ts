@@ -36,7 +36,10 @@ export class FaultMoments {
   /** Metrics whose fault has not occurred yet. */
   private notStarted: readonly (MomentName & { readonly name: string })[];
   private awaited: readonly PendingCondition[] = [];
-  /** Time of the earliest unchecked state change that happened outside a handler, or NaN if there is none. */
+  /**
+   * Time of the earliest state change that happened outside a handler and after which the recovery conditions
+   * have not been evaluated. NaN if there is none.
+   */
   private changed = Number.NaN;
   private engine: FaultEngine | null = null;
   private clients: Clients | null = null;
@@ -154,8 +157,8 @@ export class FaultMoments {
 }
 
 /**
- * Returns since when (no earlier than `begun`) there has been a live leader that can reach a majority, or
- * Infinity if there is none.
+ * Returns the time at which the current leader claimed leadership, or `now` if it has made no such claim
+ * since `begun`. Returns Infinity if there is no live leader that can reach a majority.
  */
 function leaderSince(engine: FaultEngine, begun: number, now: number): number {
   const leader = engine.leader();

@@ -29,7 +29,7 @@ const LENGTH = 10;
 export const PROGRESS = 15;
 /** Operations per second. */
 const RATE = 12;
-/** One in this many schedules pins clients to their nodes. */
+/** In one out of this many fault schedules, each client is pinned to one node and cannot fail over. */
 const PIN_CLIENTS_EVERY = 4;
 
 /** Checks a history. Returns a description of the violation, or null if there is none. */
@@ -47,8 +47,8 @@ export interface ScheduleResult {
 }
 
 /**
- * Builds the workload: a few clients with timeouts that contend on a few keys. Unless `stay` pins them, they
- * retry at the next node.
+ * Builds the workload, in which a few clients with timeouts contend on a few keys. If `stay` is true, each
+ * client is pinned to its node. Otherwise, clients retry at the next node.
  */
 function loadOf(nodes: number, stay: boolean, semantics: SemanticsSpec | undefined): WorkloadSpec {
   const places = stay ? nodes : Math.min(nodes, 3);

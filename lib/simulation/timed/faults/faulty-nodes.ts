@@ -126,7 +126,8 @@ export class FaultyNodes extends TimedEngine {
     const before = this.states[node];
     this.states[node] = this.protocol.boot(this, this.durable.held[node]);
     this.protocol.countOn?.(this.states[node], before);
-    this.isUp[node] = true; // Only now, because `states` held the pre-crash state during `boot`.
+    // Mark the node as up only after `boot`, during which `states` still held its pre-crash state.
+    this.isUp[node] = true;
     this.ends.delete(node);
     this.started[node] = this.now;
     this.upCache = null;
@@ -185,8 +186,8 @@ export class FaultyNodes extends TimedEngine {
   }
 
   override setTimer(name: string, delay: number, kind?: "adaptive"): void {
-    // A clock that is behind has finer floating-point resolution than the true time. Round tiny delays up so
-    // that time advances, or a node could wait forever.
+    // If the node's clock is behind, it has finer floating-point resolution than the true time. A delay can
+    // then be too small to advance the true time, and the node could wait forever. Round such delays up.
     const step = delay > 0 ? this.clock * Number.EPSILON : delay;
     super.setTimer(name, Math.max(step, delay / this.clocks.rate[this.self]), kind);
   }

@@ -33,7 +33,8 @@ export class LinkSet {
   }
 
   /**
-   * Returns a node's equivalence class. The fault treats nodes in one class alike, except those in `ends`.
+   * Returns a node's equivalence class. The fault affects all nodes of a class in the same way. The
+   * exceptions are the endpoints of explicitly listed links (see `ends`).
    */
   classOf(node: NodeId): number {
     return this.groupOf === null ? 0 : this.groupOf[node];

@@ -191,7 +191,7 @@ export class Nemesis {
     const end = this.endOf(instance, now);
     if (Number.isFinite(end)) this.engine.callAt(end, index);
     const { node } = instance;
-    // There is no target, as with a leader fault while there is no leader.
+    // The fault has no target node. This happens, for example, if it targets the leader while there is none.
     if ("node" in spec && node < 0) return;
     if (node >= 0) this.enter(instance);
     if (spec.fault !== "command") instance.span = this.engine.note(spec, node);

@@ -7,10 +7,11 @@
  * baseline. The system has recovered when the first outage after the fault ends. This includes an overload
  * that starts late or outlasts its trigger (a metastable failure).
  *
- * Outages are detected with CUSUM (Page, "Continuous inspection schemes", Biometrika 41, 1954) over the
- * requests in issue order. An outage starts when the sum reaches three times its pre-fault maximum, and at
- * least the sum for nine consecutive bad requests. It ends once it has been followed by as many good requests
- * as it had bad ones.
+ * Outages are detected with a cumulative sum (CUSUM; Page, "Continuous inspection schemes", Biometrika 41,
+ * 1954). The sum runs over the requests in issue order. It rises with each bad request and falls with each
+ * good one. An outage starts when the sum reaches three times its pre-fault maximum, but the threshold is
+ * never lower than the sum of nine consecutive bad requests. An outage ends once it has been followed by as
+ * many good requests as it had bad ones.
  */
 import { UsageError } from "../../../core/errors.ts";
 import type { Operation } from "../../protocol.ts";
@@ -22,10 +23,14 @@ const MAX_BASELINE = 10_000;
 const MIN_BASELINE = 100;
 /** Latency limit for a good request, as a multiple of the baseline p99. */
 const LATENCY_FACTOR = 2;
-/** Fraction of the baseline rate of good requests that still counts as healthy. */
+/**
+ * The system counts as healthy while its fraction of good (successful and timely) requests is at least this
+ * multiple of the pre-fault fraction.
+ */
 const HEALTHY_FRACTION = 0.9;
 /**
- * Outage threshold, as a multiple of the highest pre-fault sum. Queueing causes bursts of slow requests even
+ * Threshold at which the cumulative sum (CUSUM) of bad requests signals an outage, as a multiple of the sum's
+ * highest value before the fault. The margin is needed because queueing causes bursts of slow requests even
  * without a fault.
  */
 const MARGIN = 3;
@@ -42,7 +47,8 @@ export class Recovery {
   private readonly baseline: Ended[] = [];
   private count = 0;
   /**
-   * IDs still to be scored: those in flight at the first fault, then `next` onward. Null before the fault.
+   * The requests that have yet to be classified as good or bad. `open` lists the IDs that were in flight at
+   * the first fault, and all IDs from `next` onward follow them. Null before the fault.
    */
   private due: { readonly open: number[]; next: number } | null = null;
   private readonly outOfOrder = new Map<number, Ended>();
@@ -139,7 +145,7 @@ export class Recovery {
 
   private score(request: Ended): void {
     if (this.isOver) return;
-    // The outage ends when the first request after the last bad one was issued.
+    // The end time of the outage is the time at which the request that follows the last bad one was issued.
     if (this.lastWasPeak) this.since = request.invoked;
     this.lastWasPeak = false;
     const { allowed, bound } = this;

@@ -10,8 +10,9 @@ import type { NodeId, Operation } from "../../protocol.ts";
 import type { Clients } from "../clients.ts";
 
 /**
- * Interval between probes of the nearest node, in retry timeouts. Keeps down the number of operations that
- * wait on a dead node.
+ * After a failover, clients periodically probe their nearest node with one operation. This is the interval
+ * between probes, as a multiple of the retry timeout. A long interval means that few operations wait on a
+ * dead node.
  */
 const PROBE_INTERVAL = 5;
 
