@@ -174,7 +174,7 @@ function addCatalog(add: Add, choose: Choose): void {
     .option("--over <key=values>", "an input to sweep and its values, as for sweep; repeatable", collect, [])
     .option(
       "--grid <key=from:to:count[log]>",
-      "like --over, with count values spaced linearly or logarithmically",
+      "like --over, but with the given number of values, spaced linearly or logarithmically",
       collect,
       [],
     )
@@ -191,7 +191,7 @@ function addCatalog(add: Add, choose: Choose): void {
     );
   add(
     "fit <kind> <file> [others...]",
-    "fit a model to measurements; kind is latency (a distribution), usl (the universal scalability law), or a product (its processing costs)",
+    'fit a model to measurements; <kind> is "latency" (fits a distribution), "usl" (fits the universal scalability law), or a product name (fits its processing costs)',
     "fit latency ping.txt",
   )
     .option(...JSON_OPTION)
@@ -206,7 +206,7 @@ function addLab(add: Add, choose: Choose): void {
     .option("--no-open", "print the address without opening a browser")
     .option(
       "--app",
-      "given a notebook instead of a folder, open it as an app, with sliders and results but no code",
+      "with a notebook instead of a folder: open it as an app, with sliders and results but no code",
     )
     .action((folder: string | undefined, options: LabFlags) =>
       choose(async (t) => (await import("./commands/lab.ts")).lab(t, folder ?? ".", options)),
@@ -314,7 +314,11 @@ interface BenchFlags {
 
 function addCoverage(add: Add, choose: Choose): void {
   add("coverage", "measure how often confidence intervals contain the true value", "coverage --seeds 100")
-    .option("--seeds <count>", "number of studies per load, or per kind of event", "400")
+    .option(
+      "--seeds <count>",
+      "number of studies to run for each load or, with --counted, for each kind of event",
+      "400",
+    )
     .option("--loads <list>", "utilizations of the M/M/1 queue", "0.5,0.9,0.95")
     .option("--counted", "check the intervals for event fractions and rates instead of latencies")
     .option("--out <file>", "write the table to this CSV file")

@@ -247,7 +247,7 @@ test("a fault in a simulated day occurs at its scheduled time", async () => {
     [0, 0, 5, 0, 0],
   );
   const large = [...FLEET, "timeout=1s", "--fault", "crash node=1 at=4min", "--requests", "1e9"];
-  assert.match(await printed(["day", ...large], 1), /a day with faults must have at most 10000000 requests/);
+  assert.match(await printed(["day", ...large], 1), /a day with faults must have at most/);
 });
 
 test("day --survive and size --during day agree with M/M/1", async () => {

@@ -148,7 +148,7 @@ echo "sbatch: error: Batch job submission failed: Invalid partition name specifi
   assert.equal(await runCli(["collect", at("empty")], terminal), 1);
   assert.equal(
     terminal.written.err,
-    `protolab: ${at("empty")}: must contain a study in parts, but ${at("empty", "parts", "asked.json")} is missing\n`,
+    `protolab: ${at("empty")}: must contain a study that was split into parts, but ${at("empty", "parts", "asked.json")} is missing\n`,
   );
 });
 

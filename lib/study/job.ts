@@ -56,7 +56,7 @@ export async function runJob<G extends JobTask, Value>(
   const { codes, portable } = await protocolCodes(where, names, { journal, warn });
   if (variant !== null && journal !== null)
     throw new UsageError(
-      `${where}: journal needs a protocol that is given by name, got a variant of ${variant}`,
+      `${where}: the journal option needs a protocol that is given by name, got a variant of ${variant}`,
     );
   if (variant !== null)
     warn(`${where}: ${variant} runs on a single thread because it was passed as an object, not by name`);

@@ -13,7 +13,7 @@ test("oversized workloads, runs, and grids are rejected before any simulation", 
   const system = raftSystem();
   await assert.rejects(study({ system, workload: workload.poisson(1e300) }).run(run), {
     message:
-      /^study: a run must have <= 200000000 operations including its warm-up, got [\d.]+e\+29\d for 1e\+300 1\/s with round trips of 1 ms; set operations and warmUp to shorten it$/,
+      /^study: a run must have <= 200000000 operations including its warm-up, got [\d.]+e\+29\d for 1e\+300 1\/s with round trips of 1 ms; set the operations and warmUp options to shorten it$/,
   });
   await assert.rejects(
     load.sweep({ rate: [100] }).run({ ...run, warmUp: { rule: "fixed", operations: 1e15 } }),

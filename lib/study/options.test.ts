@@ -165,12 +165,12 @@ test("compareWith rejects incomplete or invalid options", () => {
     [
       () => base.compareWith(mm1, { tolerance: 0.05, map }),
       "UsageError",
-      "study: compareWith mm1: inputs is required, because this model cannot derive its inputs from a system. Pass { inputs: (p) => ({ … }) }",
+      "study: compareWith mm1: the inputs option is required, because this model cannot derive its inputs from a system. Pass { inputs: (p) => ({ … }) }",
     ],
     [
       () => base.compareWith(mm1, { tolerance: 0.05, inputs }),
       "UsageError",
-      /^study: compareWith mm1: map must say which output predicts which metric \(metrics: commitLatency, .*; outputs: utilisation, .*\)$/,
+      /^study: compareWith mm1: the map option must say which output predicts which metric \(metrics: commitLatency, .*; outputs: utilisation, .*\)$/,
     ],
     [
       () => base.compareWith(mm1, { tolerance: 0.05, inputs, map: { clientLatency: null as never } }),

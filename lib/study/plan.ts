@@ -146,7 +146,7 @@ function rejectOverlongRun(
   const over = formatQuantity(longestRtt(system.network, "sites"), "time");
   const length = `${operations.toPrecision(3)} for ${load} with round trips of ${over}`;
   throw new DomainError(
-    `study: a run must have <= ${2 * MAX_OPERATIONS} operations including its warm-up, got ${length}${pointText(point)}; set operations and warmUp to shorten it`,
+    `study: a run must have <= ${2 * MAX_OPERATIONS} operations including its warm-up, got ${length}${pointText(point)}; set the operations and warmUp options to shorten it`,
   );
 }
 
@@ -202,7 +202,7 @@ function rejectUnusedLengthOptions(
   );
   if (idle !== undefined)
     throw new UsageError(
-      `study: ${idle[0]} has no effect ${hasWorkload ? "with" : "without"} a workload; remove it`,
+      `study: the ${idle[0]} option has no effect ${hasWorkload ? "with" : "without"} a workload; remove it`,
     );
 }
 

@@ -154,7 +154,9 @@ export async function loadStudyFile(
   }
   const run = module["run"] ?? {};
   if (run === null || typeof run !== "object" || Array.isArray(run))
-    throw new UsageError(`${path}: the run export must be an object of run options, got ${show(run)}`);
+    throw new UsageError(
+      `${path}: the export named "run" must be an object of run options, got ${show(run)}`,
+    );
   const seed = study.statedSeed;
   return { path, study, run: seed === undefined ? run : { seed, ...run } };
 }

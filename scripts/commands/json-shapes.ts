@@ -160,13 +160,13 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
 
 /** Notes on units and fields that the shapes do not explain. */
 const NOTES: Readonly<Record<string, string>> = {
-  sweep: "units gives the unit of each swept parameter and metric.",
-  collect: "units gives the unit of each swept parameter and metric.",
-  reproduce: "measure is the metric's name, followed by its unit in brackets.",
+  sweep: 'The field "units" gives the unit of each swept parameter and metric.',
+  collect: 'The field "units" gives the unit of each swept parameter and metric.',
+  reproduce: `The field "measure" holds the metric's name, followed by its unit in brackets.`,
   policies: "Times are in multiples of the mean service time.",
   bench:
-    "spread is the lowest and highest rate among the runs, and ratioSpread is the same for the ratio. An engine passes if mean is within tolerance of expected.",
-  model: "set is false for an input that has its default value.",
+    'The field "spread" holds the lowest and highest rate among the runs, and "ratioSpread" holds the lowest and highest ratio. An engine passes if "mean" differs from "expected" by at most "tolerance".',
+  model: 'The field "set" is false for an input that has its default value.',
 };
 
 const WIDTH = 96;

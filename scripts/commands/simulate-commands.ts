@@ -100,13 +100,13 @@ export function addSizing(add: Add, choose: Choose): void {
     .option("--highest", "find the highest value that meets the targets, such as the highest rate")
     .option(
       "--during <period>",
-      "with a time-varying load: meet the targets at its peak (peak) or over the whole day (day)",
+      'with a time-varying load: "peak" meets the targets at the highest rate, and "day" meets them over the whole day',
     )
     .addOption(new Option("--machine <name>", "alias of the price setting").hideHelp())
     .option("--confidence <probability>", "confidence level of the result (default: 0.95)")
     .option(
       "--effort <factor>",
-      "multiplier for the operations spent on candidates that are close to a target (default: 1)",
+      "multiplier for the number of operations simulated for candidates that are close to a target (default: 1)",
     );
   withScenario(size, choose, async () => (await questions()).size).addHelpText(
     "after",

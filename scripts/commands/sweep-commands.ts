@@ -53,7 +53,7 @@ function addSweep(add: Add, choose: Choose): void {
     )
     .option(
       "--part <3/8>",
-      "run only one part of the sweep, such as part 3 of 8; with --out, collect can merge the parts",
+      "run only one part of the sweep, such as part 3 of 8; with --out, the collect command can merge the parts",
     )
     .option(
       "--on <backend>",

@@ -160,7 +160,7 @@ test("a product's configuration file is not read", async (t) => {
     ["compare", { system: "raft", designs: ["nodes=3", "etcd"], settings: { config } }],
     ["what_matters_most", { system: "etcd", vary: { config } }],
   ] as const)
-    await assertRejected(tool, given, /config is not available/);
+    await assertRejected(tool, given, /the config setting is not available/);
 });
 
 test("a product is simulated with faults", async () => {

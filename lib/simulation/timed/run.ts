@@ -270,7 +270,7 @@ function checkLoad(where: string, protocol: AnyProtocol, system: SystemSpec, wor
   for (const { load } of workload.roles ?? []) checkLoad(where, protocol, system, load);
   if (workload.popularity?.kind === "scan" && protocol.scans !== true)
     throw new UsageError(
-      `${where}: popularity must not be a scan, because the protocol reads only one key at a time`,
+      `${where}: the popularity setting must not specify a scan, because the protocol reads only one key at a time`,
     );
   if (forbidsWriteRetry(protocol, system.settings) && workload.retry !== undefined && workload.reads < 1)
     throw new UsageError(

@@ -118,7 +118,8 @@ test("a protocol passed as an object runs on the calling thread with a warning, 
     "elections: raft, changed runs on a single thread because it was passed as an object, not by name",
   ]);
   await assert.rejects(runElections({ ...asked, journal: join(folder, "variant.journal") }), {
-    message: "elections: journal needs a protocol that is given by name, got a variant of raft, changed",
+    message:
+      "elections: the journal option needs a protocol that is given by name, got a variant of raft, changed",
   });
 });
 

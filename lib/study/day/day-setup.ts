@@ -107,7 +107,7 @@ export function setupOf(options: DayOptions): DaySetup {
   const hasEvents = !(system.faults ?? []).every(isPermanent);
   if (hasEvents && day.whole > limit)
     throw new DomainError(
-      `${WHERE}: a day with faults must have at most ${limit} requests, got ${Math.round(day.whole)}; such a day cannot be sampled, so increase effort, shorten the schedule, or use survive instead of faults`,
+      `${WHERE}: a day with faults must have at most ${limit} requests, got ${Math.round(day.whole)}; such a day cannot be sampled, so increase "effort", shorten the schedule, or use "survive" instead of faults`,
     );
   const { length, ...times } = timeScalesOf(options, day, limit);
   const pieces = piecesOf(load.arrivals, length);

@@ -159,7 +159,7 @@ export function cutWarnings(runs: readonly DayRun[], pieceLength: number): Warni
   if (messages.length === 0 && surprises.length > 0) {
     const at = clockText(Math.min(...surprises) * pieceLength);
     messages.push(
-      `the sample at ${at} had a backlog that was only partly simulated, ${UNDERESTIMATE_NOTE}; increase "effort"`,
+      `the time slice sampled at ${at} had a backlog that was only partly simulated, ${UNDERESTIMATE_NOTE}; increase "effort"`,
     );
   }
   return messages.map((message) => ({ kind: "short-run", message }));

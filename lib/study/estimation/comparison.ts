@@ -127,7 +127,7 @@ export function readCompare<P>(model: ComparableModel, options: CompareOptions<P
   checkTolerance(options.tolerance);
   if (options.inputs === undefined && model.fromSystem === undefined)
     throw new UsageError(
-      `${where}: inputs is required, because this model cannot derive its inputs from a system. Pass { inputs: (p) => ({ … }) }`,
+      `${where}: the inputs option is required, because this model cannot derive its inputs from a system. Pass { inputs: (p) => ({ … }) }`,
     );
   return {
     model,
@@ -155,7 +155,7 @@ function readMap(
       : Object.entries(given);
   if (named.length === 0)
     throw new UsageError(
-      `${where}: map must say which output predicts which metric (metrics: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,
+      `${where}: the map option must say which output predicts which metric (metrics: ${GENERAL_NAMES.join(", ")}; outputs: ${outputs.join(", ")})`,
     );
   return named.map(([measure, by]) => {
     const predicted = typeof by === "object" && by !== null ? by : { output: by, tolerance };

@@ -147,6 +147,6 @@ test("a recovery time is omitted where it does not apply, and rejected if it app
     message: "study: leaderStandsAfterPause needs a pause fault, but the system has none",
   });
   await assert.rejects(both.run({ ...options, measure: "someoneServedAfterCrash", horizon: 5 }), {
-    message: "study: horizon has no effect with a workload; remove it",
+    message: "study: the horizon option has no effect with a workload; remove it",
   });
 });

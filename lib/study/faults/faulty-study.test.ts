@@ -55,7 +55,7 @@ test("a leader crash appears in the tail latency, the notes, and the diagram, an
   assert.equal(replay.trace.title, "raft");
   assert.deepEqual(result.point({}).replay({ from: 4.9, to: 10 }).trace, replay.trace);
   assert.throws(() => result.point({}).replay({ from: "1 h" }), {
-    message: /^replay: from must be < \d[\d.]* s, when the run ends, got 3600 s$/,
+    message: /^replay: "from" must be < \d[\d.]* s, when the run ends, got 3600 s$/,
   });
 });
 

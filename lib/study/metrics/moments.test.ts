@@ -83,6 +83,6 @@ test("a protocol without conditions needs a workload, and operations is rejected
       "study: raft needs a workload or a horizon, because it has no recovery condition that would end a run",
   });
   await assert.rejects(spreading.run({ ...quiet, operations: 100 }), {
-    message: "study: operations has no effect without a workload; remove it",
+    message: "study: the operations option has no effect without a workload; remove it",
   });
 });

@@ -225,7 +225,7 @@ function measureColumns(result: StudyResult, rows: readonly StudyRow[]): DataCol
       ...intervalColumns(
         columnName(name, "transient"),
         "s",
-        `${meaning}; mean of runs that have no steady state, so it depends on the run length`,
+        `${meaning}; measured in runs that have no steady state, so the value depends on the run length`,
         rows,
         (row) => row.transient?.[name],
         "mean",

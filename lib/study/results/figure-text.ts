@@ -49,7 +49,7 @@ export function rowsAt(where: string, result: StudyResult, at: FixedValues = {})
   );
   if (rows.length === 0)
     throw new UsageError(
-      `${where}: at must match at least 1 finished point, got 0 for ${show(canonicalJson(at))}`,
+      `${where}: the "at" option must match at least 1 finished point, got 0 for ${show(canonicalJson(at))}`,
     );
   return rows;
 }
@@ -67,7 +67,7 @@ export function requireDistinct(where: string, rows: readonly StudyRow[], used: 
     }
     const others = parameterNames(rows).filter((name) => !used.includes(name));
     throw new UsageError(
-      `${where}: at must fix ${others.join(", ")}, for example { at: ${show(canonicalJson(Object.fromEntries(others.map((name) => [name, row.point[name]]))))} }`,
+      `${where}: the "at" option must select one value of ${others.join(", ")}, for example { at: ${show(canonicalJson(Object.fromEntries(others.map((name) => [name, row.point[name]]))))} }`,
     );
   }
 }

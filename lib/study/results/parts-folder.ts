@@ -101,7 +101,7 @@ export async function openParts(folder: string): Promise<StudyInParts> {
   const asked = readManifest(folder);
   if (asked === undefined)
     throw new DataError(
-      `${folder}: must contain a study in parts, but ${inParts(folder, "asked.json")} is missing`,
+      `${folder}: must contain a study that was split into parts, but ${inParts(folder, "asked.json")} is missing`,
     );
   return prepared(await loadStudyFile(inParts(folder, "study.mjs")), asked);
 }

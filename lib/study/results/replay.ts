@@ -63,7 +63,8 @@ export class PointResult<P extends PointShape = PointShape> {
       options.to === undefined
         ? from + this.defaultWindow()
         : parseQuantity("replay: to", options.to, "time");
-    if (!(from >= 0 && to > from)) throw new DomainError(`replay: from ${from} s must be < to ${to} s`);
+    if (!(from >= 0 && to > from))
+      throw new DomainError(`replay: "from" must be earlier than "to", got ${from} s and ${to} s`);
     const { settings } = result.facts;
     const seed = replicationSeed(settings.seed, settings.commonRandomNumbers ? "" : row.key, replication);
     const hasWorkload = hasClients(row.workload);
@@ -80,7 +81,7 @@ export class PointResult<P extends PointShape = PointShape> {
     );
     const end = run.trace?.to ?? 0;
     if (!(end > from))
-      throw new DomainError(`replay: from must be < ${end} s, when the run ends, got ${from} s`);
+      throw new DomainError(`replay: "from" must be < ${end} s, when the run ends, got ${from} s`);
     const { protocol } = row.system;
     const title = Object.keys(row.point).length === 0 ? protocol : `${protocol}, ${row.key}`;
     return new Replay(run, title, unsafeNotes([row]));

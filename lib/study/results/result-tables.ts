@@ -269,7 +269,7 @@ export function notesOf(result: StudyResult, shown?: string): string[] {
   const level = `${Number((100 * settings.level).toPrecision(4))}%`;
   const rule = settings.warmUp?.rule === "mser-5" ? "MSER-5" : "fixed";
   const lengths = rows.every((row) => !hasClients(row.workload))
-    ? "without clients, each lasting until the measured events occurred"
+    ? "without clients, each lasting until the events being timed had occurred"
     : `of ${range(rows.map((row) => row.operations))} operations after a warm-up of ${range(rows.map((row) => row.warmUp))} (${rule})`;
   const notes = [
     `± ${level} confidence intervals over ${range(rows.map((row) => row.replications))} runs ${lengths}; seed ${settings.seed}`,

@@ -104,13 +104,15 @@ test("charts are drawn from the rows, and invalid requests are rejected", () => 
   assert.ok(group.attributionPlot({ at: { nodes: 3 } }).data.length > 0);
   assert.throws(() => group.plot({ x: "rate" }), {
     name: "UsageError",
-    message: /^study: plot: at must fix nodes, payload, for example \{ at: /,
+    message: /^study: plot: the "at" option must select one value of nodes, payload, for example \{ at: /,
   });
   assert.throws(() => group.plot({ x: "speed" }), {
     name: "UsageError",
     message: 'study: plot: unknown parameter "speed" (known: nodes, rate, payload)',
   });
-  assert.throws(() => group.errorMap({ x: "rate", y: "payload" }), { message: /at must fix nodes/ });
+  assert.throws(() => group.errorMap({ x: "rate", y: "payload" }), {
+    message: /the "at" option must select one value of nodes/,
+  });
   assert.throws(() => group.errorMap({ x: "rate", y: "payload", at: { nodes: 3 } }), {
     message: "study: errorMap needs a model to compare, got none; add one with compareWith",
   });

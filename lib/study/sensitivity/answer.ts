@@ -222,7 +222,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     const all = `With all parameters at their extremes, ${this.shown(measure)} ranges from ${text(lowest)} to ${text(highest)}.`;
     return this.shares === null && this.interact(measure, lowest, highest)
       ? [
-          `${all} That exceeds the sum of the individual effects. Set interactions to true to see which parameters interact.`,
+          `${all} That exceeds the sum of the individual effects. Set the interactions option to true to see which parameters interact.`,
         ]
       : [all];
   }

@@ -87,7 +87,7 @@ function endsOf(
   if (!(from < to)) throw new DomainError(`${of} must go from low to high, got ${show(from)} to ${show(to)}`);
   if (typeof value === "number" && !(from <= value && value <= to))
     throw new DomainError(
-      `${of} must have its base value (option at) between ${show(from)} and ${show(to)}, got ${show(value)}`,
+      `${of} must have its base value (set with the "at" option) between ${show(from)} and ${show(to)}, got ${show(value)}`,
     );
   return { from, to };
 }
@@ -103,7 +103,9 @@ function around(
   if (distance === undefined)
     throw new UsageError(`${of} must be a range such as [800, 1200] or "±20%", got ${show(text)}`);
   if (typeof value === "string")
-    throw new DomainError(`${of} must have a number as its base value (option at), got ${show(value)}`);
+    throw new DomainError(
+      `${of} must have a number as its base value (set with the "at" option), got ${show(value)}`,
+    );
   if (typeof value !== "number")
     throw new UsageError(
       `${of} has the range ${show(text)} but no base value. Set one with { at: { ${name}: … } }, or give both ends, such as [800, 1200]`,

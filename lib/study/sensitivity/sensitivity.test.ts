@@ -125,9 +125,13 @@ test("ranges are rounded to integers where required, and invalid ranges are reje
     /rate has the range "±20%" but no base value\. Set one with \{ at: \{ rate: … \} \}/,
   );
   await refused({ rate: [60, 40] }, /rate must go from low to high, got 60 to 40/);
-  await refused({ rate: [60, 70] }, /rate must have its base value \(option at\) between 60 and 70, got 50/, {
-    at: AT,
-  });
+  await refused(
+    { rate: [60, 70] },
+    /rate must have its base value \(set with the "at" option\) between 60 and 70, got 50/,
+    {
+      at: AT,
+    },
+  );
   await refused({ rte: [1, 2] }, /rte must have an effect/, { at: AT });
   await refused({ serviceTime: ["9", "11"] }, /serviceTime needs a unit/, { at: AT });
 });

@@ -163,7 +163,7 @@ function checkOptions(where: string, ranges: unknown, options: SizingOptions): v
   if (ranges === null || typeof ranges !== "object" || Object.keys(ranges).length === 0)
     throw new UsageError(`${where} needs a parameter such as { servers: [1, 200] }, got ${show(ranges)}`);
   if (options === null || typeof options !== "object")
-    throw new UsageError(`${where} needs options with meet and seed, got ${show(options)}`);
+    throw new UsageError(`${where} needs the options "meet" and "seed", got ${show(options)}`);
   refuseMisplaced(where, "option", options, [...KEYS, ...JOB_KEYS]);
   checkListeners(where, options);
   if (options.seed === undefined)
@@ -178,7 +178,7 @@ function checkOptions(where: string, ranges: unknown, options: SizingOptions): v
   });
   checkNumber(where, "effort", effort, { dimension: "one", above: 0, max: 1000, meaning: "effort" });
   if (during !== undefined && during !== "peak" && during !== "day")
-    throw new UsageError(`${where}: during must be "peak" or "day", got ${show(during)}`);
+    throw new UsageError(`${where}: the "during" option must be "peak" or "day", got ${show(during)}`);
 }
 
 /** Wraps a study to apply the `price` option, and to use the peak load if `during` is "peak". */

@@ -244,7 +244,7 @@ function planElections(options: ElectionOptions): {
     options.within === undefined ? interval : parseQuantity(`${WHERE}: within`, options.within, "time");
   if (!(within >= 0))
     throw new UsageError(
-      `${WHERE}: within is required, because ${protocol.name} has no heartbeatInterval setting`,
+      `${WHERE}: the "within" option is required, because ${protocol.name} has no heartbeatInterval setting`,
     );
   const after =
     options.after === undefined

@@ -109,7 +109,7 @@ test("invalid options are rejected with the reason", async () => {
   );
   await refused(
     { sides: { all: ["a", "b", "c"] } },
-    /partitions: sides must split the 3 nodes into 2 or more groups, .* got 0 1 2$/,
+    /partitions: the "sides" option must split the 3 nodes into 2 or more groups, .* got 0 1 2$/,
   );
   await refused({ sides: { most: ["a"], one: ["d"] } }, /partitions: unknown place "d"/);
   await refused(

@@ -296,7 +296,7 @@ function groupsOf(sides: PartitionOptions["sides"], system: SystemSpec): number[
     assigned.size < system.network.placement.length
   )
     throw new DomainError(
-      `${WHERE}: sides must split the ${system.network.placement.length} nodes into 2 or more groups, with each node in exactly one, got ${groups.map((nodes) => nodes.join(" ")).join(" | ")}`,
+      `${WHERE}: the "sides" option must split the ${system.network.placement.length} nodes into 2 or more groups, with each node in exactly one, got ${groups.map((nodes) => nodes.join(" ")).join(" | ")}`,
     );
   return groups;
 }

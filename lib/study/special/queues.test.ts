@@ -110,7 +110,10 @@ test("unsupported settings are rejected with the reason", () => {
       { ...load, policy: "peak-ewma", servers: 2, workers: 2 },
       "queues: workers must be 1 for peak-ewma, got 2",
     ],
-    [{ ...load, keys: 5 }, "queues: keys has no effect unless policy is hash-affinity, got keys = 5"],
+    [
+      { ...load, keys: 5 },
+      "queues: the keys setting has no effect unless policy is hash-affinity, got keys = 5",
+    ],
     [{ ...load, servers: 0 }, "queues: servers must be an integer >= 1 and <= 1000000, got 0"],
     [{ ...load, serviceTime: 0 }, "queues: serviceTime must be > 0 s, got 0"],
     [

@@ -232,7 +232,7 @@ function checkSupported(run: {
     throw new DomainError(`queues: workers must be 1 for ${settings.policy}, got ${workers}`);
   if (keys > 1 && settings.policy !== "hash-affinity")
     throw new DomainError(
-      `queues: keys has no effect unless policy is hash-affinity, got keys = ${show(keys)}`,
+      `queues: the keys setting has no effect unless policy is hash-affinity, got keys = ${show(keys)}`,
     );
   const { servers, fastServers, fastSpeed } = settings;
   const capacity = (workers * (servers + fastServers * (fastSpeed - 1))) / service.mean;

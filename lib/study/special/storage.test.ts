@@ -61,6 +61,6 @@ test("a simulation without losses gives an upper bound, and invalid or unused se
   );
   refused({ racks: 3 }, /racks has no effect unless outageInterval is set/);
   refused({ fragments: 31 }, /fragments must be an integer >= 1 and <= 30, got 31/);
-  refused({ lifetime: "1 ms", objects: 1e6 }, /time must be shorter/);
+  refused({ lifetime: "1 ms", objects: 1e6 }, /the time setting must be shorter/);
   refused({ placement: "copyset" }, /copysets/);
 });

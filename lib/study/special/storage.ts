@@ -207,7 +207,7 @@ function taskOf(given: StorageGiven, options: StorageOptions): StorageTask {
   const rebuilds = (system.objects * fragments * system.time) / lifetime.mean;
   if (rebuilds > MAX_REBUILDS)
     throw new DomainError(
-      `storage: time must be shorter, because each run would rebuild about ${rebuilds.toPrecision(2)} fragments (the limit is ${MAX_REBUILDS})`,
+      `storage: the time setting must be shorter, because each run would rebuild about ${rebuilds.toPrecision(2)} fragments (the limit is ${MAX_REBUILDS})`,
     );
   const count = checkInteger("replications", options.replications ?? 20, 2, 1e6);
   return {

@@ -96,6 +96,7 @@ test("a protocol that reads one key at a time rejects scans", () => {
   });
   return assert.rejects(asked.run({ seed: 1, progress: false }), {
     name: "UsageError",
-    message: /popularity must not be a scan, because the protocol reads only one key at a time/,
+    message:
+      /the popularity setting must not specify a scan, because the protocol reads only one key at a time/,
   });
 });
