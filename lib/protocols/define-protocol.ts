@@ -59,8 +59,8 @@ interface Handlers<Table extends ParameterTable, Node, Message extends MessageSh
 }
 
 /**
- * A mutant's rule overrides. Inferred type predicates, as in `(node) => node === 0`, are widened to `boolean`
- * so that any condition can replace them.
+ * The rules that a mutant replaces. TypeScript infers a type predicate for a rule such as `(node) => node ===
+ * 0`. This type widens such return types to `boolean`, so that a mutant can supply any condition.
  */
 type RuleOverrides<Rules> = {
   readonly [Rule in keyof Rules]?: Rules[Rule] extends (...given: infer Given) => infer Answer
@@ -107,7 +107,10 @@ export interface ProtocolDefinition<
   readonly noWriteRetry?: Protocol<Table, Node, Message, Durable, Rules>["asksOnce"];
   /** Returns the number of Byzantine nodes tolerated. `protolab check` makes up to this many nodes Byzantine. */
   readonly maxByzantine?: Protocol<Table, Node, Message, Durable, Rules>["liars"];
-  /** Conditions to wait for after a fault. The condition `dataMoved` defines the metric `dataMovedAfterCrash`. */
+  /**
+   * Conditions that mark recovery from a fault, by name. Each one adds a metric for the time until it holds.
+   * For example, a condition named `dataMoved` defines the metric `dataMovedAfterCrash`.
+   */
   readonly recoveryConditions?: Protocol<Table, Node, Message, Durable, Rules>["moments"];
   /** Operator commands by name. Schedule one with `fault.command`. */
   readonly commands?: Readonly<
@@ -300,7 +303,8 @@ function checkSetting(name: string, key: string, setting: Parameter): void {
 }
 
 /**
- * Validates a setting's default now, so that the error does not first appear when a system omits the setting.
+ * Validates a setting's default value when the protocol is defined. Otherwise, an invalid default would go
+ * unnoticed until someone built a system without that setting.
  */
 function checkDefault(name: string, key: string, setting: Parameter): void {
   const where = `${name}: ${key}`;

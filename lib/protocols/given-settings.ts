@@ -1,9 +1,11 @@
 /**
  * Records which of a system's settings the user specified.
  *
- * A `SystemSpec` does not show this. Its defaults are filled in, `derive` resets some settings that it
- * ignores, and a product adds settings of its own. The record is keyed by the `settings` object, so it
- * survives `{ ...system, faults }` but not a round trip through JSON.
+ * A `SystemSpec` does not show this, for three reasons: its defaults are already filled in, the protocol's
+ * `derive` function resets some unused settings, and a product preset adds settings of its own.
+ *
+ * The record is keyed by the `settings` object, so it survives `{ ...system, faults }` but not a round trip
+ * through JSON.
  */
 import type { SystemSpec } from "../core/system.ts";
 
@@ -13,7 +15,8 @@ export interface ProductChange {
   /** The protocol settings that it maps to. */
   readonly changes: readonly string[];
   /**
-   * Why the setting has no effect, if the product alone determines that. In the message, it follows the name.
+   * The reason why the setting has no effect, if the product can tell without consulting the protocol's
+   * settings. The warning shows this text after the setting's name.
    */
   readonly reason?: string;
 }
@@ -26,7 +29,7 @@ export interface ProductOrigin {
 }
 
 export interface GivenSettings {
-  /** All of the protocol's settings before `derive`. */
+  /** All of the protocol's settings, before its `derive` function computes the derived defaults. */
   readonly settings: Readonly<Record<string, unknown>>;
   readonly product?: ProductOrigin;
 }

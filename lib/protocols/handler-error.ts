@@ -25,7 +25,8 @@ function locateError(
     const isOwn = path !== "" && path.endsWith(file ?? CODE_NAME);
     if (!isOwn && found) break;
     if (!isOwn) continue;
-    // The innermost user frame gives the location, and the outermost gives the handler.
+    // Among the stack frames in the user's code, the innermost gives the error's location, and the outermost
+    // identifies the handler.
     const own =
       file === null
         ? `${CODE_NAME}:${Number(line) - FUNCTION_HEADER_LINES}:${column}`

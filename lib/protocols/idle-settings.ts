@@ -32,7 +32,7 @@ export interface IdleSetting {
 /** The command line's default payload, in bytes. */
 const DEFAULT_PAYLOAD = 1024;
 
-/** Whether each shared setting differs from its default. */
+/** For each setting that all protocols share, a function that returns whether it differs from its default. */
 const IS_GIVEN: Readonly<Record<SharedName, (setup: Setup<Settings>) => boolean>> = {
   cores: ({ system }) => system.cpu.cores > 1,
   cpuPerByte: ({ system }) => system.cpu.perByte > 0,
@@ -42,7 +42,8 @@ const IS_GIVEN: Readonly<Record<SharedName, (setup: Setup<Settings>) => boolean>
 };
 
 /**
- * Lists the idle settings of a system under a workload.
+ * Lists the settings that the user specified but that have little or no effect on this system under this
+ * workload.
  *
  * @param maySaturate false if runs have shown that no resource is saturated
  */
@@ -66,8 +67,9 @@ export function idleSettings(system: SystemSpec, workload: WorkloadSpec, maySatu
 }
 
 /**
- * Rejects a setting whose condition has `rejects`, if it is idle in all `cases`. A sweep may need the setting
- * at only some of its points.
+ * Throws if the user specified a setting that has no effect in any of `cases`. This applies only to settings
+ * whose condition is marked `rejects`. All cases are considered together, because a sweep may need the
+ * setting at only some of its points.
  *
  * @throws DomainError if there is such a setting
  */
@@ -96,7 +98,10 @@ export function changedSettings(system: SystemSpec): string[] {
   });
 }
 
-/** Checks the conditions of a protocol's settings. The messages do not include the protocol's name. */
+/**
+ * Returns the protocol's settings that have little or no effect, according to the conditions that the
+ * protocol declares for them. The messages do not include the protocol's name.
+ */
 function idleOf(
   protocol: AnyProtocol,
   setup: Setup<Settings>,
@@ -111,8 +116,8 @@ function idleOf(
       ? firstFailure(name, conditions, setup, preferredName(protocol.parameters, name))
       : undefined;
     if (idle === undefined) return [];
-    // Report a shortfall in an explicit value even if it equals the derived default. A user who specifies
-    // five groups expects five.
+    // If the user gave a value that cannot take full effect, report it even when it equals the derived
+    // default. For example, a user who specifies five groups expects to get five.
     if (parameter === undefined || (given !== undefined && !idle.isExact)) return [idle];
     return isSame(value, derivedDefault(protocol, name, setup, given)) ? [] : [idle];
   });
@@ -146,8 +151,8 @@ function tableDefault({ name: where, parameters }: AnyProtocol, name: string): u
 }
 
 /**
- * Returns whether `value` is the default. A required setting always counts as one, since it cannot be
- * omitted.
+ * Returns whether `value` is the setting's default. Always returns true for a required setting, because the
+ * user could not have omitted it.
  */
 function isDefault(protocol: AnyProtocol, name: string, value: unknown): boolean {
   const fallback = tableDefault(protocol, name);
@@ -171,7 +176,9 @@ function derivedDefault(
   }
 }
 
-/** Reports a product's setting as idle if all the protocol settings that it maps to are idle. */
+/**
+ * Reports that a product's setting has no effect, if none of the protocol settings that it maps to has any.
+ */
 function idleChange(
   protocol: AnyProtocol,
   setup: Setup<Settings>,

@@ -9,7 +9,10 @@ import {
   total,
 } from "../simulation/own-measures.ts";
 
-/** Metrics for single-leader protocols. Nodes must count `timesLed`. */
+/**
+ * Metrics for single-leader protocols. Each node must keep the counter `timesLed`, the number of times that
+ * it became leader.
+ */
 export const leaderMeasures: Readonly<Record<string, OwnMeasure>> = {
   leaderChanges: {
     dimension: "one",
@@ -30,8 +33,8 @@ export const fastPathMeasures: Readonly<Record<string, OwnMeasure>> = {
 };
 
 /**
- * A metric for protocols that reply some time after committing. Nodes must count `commitSeconds` and
- * `ownCommits`.
+ * The time-to-commit metric, for protocols that reply to the client some time after they commit. Each node
+ * must keep the counters `ownCommits` (commands committed) and `commitSeconds` (their total time to commit).
  */
 export const timeToCommit: OwnMeasure = {
   dimension: "time",
@@ -76,7 +79,10 @@ export const refusedShare = (refused: string, requested: string): OwnMeasure => 
   of: partOf(refused, requested),
 });
 
-/** Builds the metric for the busiest server's fraction of the counter named by `served`. */
+/**
+ * Builds a metric for the fraction of all requests that the busiest server handled. `served` names the
+ * counter of requests that each server keeps.
+ */
 export const busiestShare = (served: string): OwnMeasure => ({
   dimension: "one",
   title: "load on the busiest server",
@@ -108,8 +114,8 @@ export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" 
 };
 
 /**
- * A metric for failure detectors. Nodes must count `mistakes` and `watched`, the seconds summed over all
- * monitored nodes.
+ * The false-suspicion rate of a failure detector. Each node must keep two counters: `mistakes`, its number of
+ * false suspicions, and `watched`, the seconds that it has spent monitoring, summed over its peers.
  */
 export const mistakeRateMeasure: OwnMeasure = {
   dimension: "rate",

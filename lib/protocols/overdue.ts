@@ -19,8 +19,9 @@ export function waitsSince(since: readonly number[], at: CountedAt<unknown> | un
 }
 
 /**
- * Totals the unfinished waits that have lasted longer than the protocol's `patience`, and so may never end.
- * Shorter ones would probably have finished soon, and counting them early would bias the mean.
+ * Returns the number and total duration of the unfinished waits that have outlasted the protocol's timeout
+ * (`patience`). Such waits may never end. Shorter ones are left out, because they would probably have
+ * finished soon, and counting their partial duration would bias the mean.
  */
 export function overdue(
   since: readonly number[],

@@ -8,7 +8,8 @@ interface SharedRandomSource {
 }
 
 /**
- * Returns the shared random stream for a numbered item in this run, reset to its start (see `Context.lots`).
+ * Returns the random stream that all nodes share for item `id`, such as a transaction. Every call restarts
+ * the stream, so all callers draw the same numbers (see `Context.lots`).
  *
  * @throws UsageError if a custom context does not implement `lots`
  */

@@ -30,8 +30,8 @@ export class NotDoneError extends Error {
 }
 
 /**
- * Runs tasks on the current thread. Timers and signals are blocked while tasks that were submitted together
- * run.
+ * Runs tasks on the current thread. Tasks that are submitted together run back to back, and no timer or
+ * signal is handled until they finish.
  */
 export const inThisThread: Executor = {
   workers: 1,
@@ -47,13 +47,18 @@ export const inThisThread: Executor = {
  * machine.
  */
 const INLINE_BUDGET_MS = 2000;
-/** Event limit for a run on the current thread, chosen to fit within that time. */
+/**
+ * Maximum number of simulation events in a run on the current thread, chosen so that the run fits within
+ * `INLINE_BUDGET_MS`.
+ */
 const INLINE_MAX_EVENTS = 1e6;
 
 /**
- * Returns an executor for work that is expected to be short. It runs tasks on the current thread until its
- * time budget is used up, then switches to another executor so that this thread can handle signals. A run
- * that exceeds the event limit is abandoned and restarted there.
+ * Returns an executor for work that is expected to be short.
+ *
+ * It runs tasks on the current thread for up to `INLINE_BUDGET_MS`. It then switches to another executor, so
+ * that this thread can handle signals. A run that exceeds `INLINE_MAX_EVENTS` is abandoned and restarted on
+ * the other executor.
  *
  * @param later returns the other executor. It is called only when needed.
  */
@@ -85,7 +90,7 @@ const isFinal = (error: unknown): boolean => error instanceof NotDoneError || er
 const runLabel = ({ kind }: Task): string => (kind === "measure" ? "replication" : kind);
 
 /**
- * Runs a task. If its worker is lost, retries it once, one run at a time.
+ * Runs a task. If the worker is lost, retries the task once, submitting each of its runs separately.
  *
  * @throws WorkerError if a run fails again. The message names the point, the run, and the seed.
  */

@@ -1,4 +1,7 @@
-/** Lock files that limit a journal to one process. Two processes would repeat and record the same runs. */
+/**
+ * Lock files that allow only one process to use a journal at a time. Two processes would otherwise execute
+ * and record the same runs twice.
+ */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname, resolve } from "node:path";
@@ -40,7 +43,10 @@ export function lockJournal(path: string): () => void {
   };
 }
 
-/** Creates the lock file. Returns false if it cannot be written, leaving the journal to report the error. */
+/**
+ * Creates the lock file. Returns false if the file cannot be written. The caller then continues, and the
+ * error is reported when the journal itself is opened.
+ */
 function takeLock(path: string, lock: string): boolean {
   try {
     mkdirSync(dirname(lock), { recursive: true });

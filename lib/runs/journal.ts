@@ -69,7 +69,8 @@ interface Contents {
 const keyOfRun = (task: Task, seed: number): string => keyOf({ ...task, seeds: [seed] });
 
 /**
- * Computes a line's checksum. It covers the code version, so lines stay usable if their header is corrupt.
+ * Computes a line's checksum. The checksum includes the simulator's code version, so a line can still be
+ * matched to its version if the section header is corrupt.
  */
 const checksum = (code: string, key: string, data: string): string =>
   crc32(`${code} ${key} ${data}`).toString(16).padStart(8, "0");
@@ -271,7 +272,7 @@ function withStoredOutcomes(
       return executor.workers;
     },
     async run(work, task, signal) {
-      // The key hashes the task, so a stored outcome has this task's result type.
+      // The lookup key is a hash of the task, so a stored outcome is known to have this task's result type.
       const results: Outcome<never>[] = [];
       for (const seed of task.seeds) {
         const one = find(keyOfRun(task, seed)) as Outcome<never> | undefined;
@@ -295,7 +296,7 @@ export interface Recalled {
   readonly count: number;
   /** Number of runs from other code versions, which are not used. */
   readonly foreign: number;
-  /** Wraps an executor so that it runs only the runs that the journals lack. */
+  /** Wraps an executor so that it executes only those runs that are not in the journals. */
   over(executor: Executor): Executor;
 }
 

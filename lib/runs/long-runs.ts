@@ -13,13 +13,14 @@ import { Halves } from "../statistics/halves.ts";
 import { setEngineFlags } from "./builtin.ts";
 
 /**
- * Number of events, across all of a thread's runs, after which the budget is raised. By this break-even
- * point, the time lost is at most twice the minimum possible.
+ * Number of events, across all of a thread's runs, after which V8's inlining budget is raised. By then, the
+ * slower code has cost about as much time as recompiling does. Switching at this point loses at most twice as
+ * much time as the best choice in hindsight.
  */
 const LONG_RUN_EVENTS = 2e7;
 /**
- * The lower threshold for when much more work is known to follow. It allows the loop's callees to be compiled
- * first.
+ * Number of events after which V8's inlining budget is raised, if the thread is known to have much more work
+ * ahead. The short delay lets V8 first compile the functions that the event loop calls.
  */
 const EXPECTED_LONG_RUN_EVENTS = 1e6;
 
@@ -33,9 +34,15 @@ const LONG_RUN_FLAGS = [
   "--max-inlined-bytecode-size-absolute=30000",
 ];
 
-/** Events per loop call when a run first becomes long. Few enough not to trigger on-stack replacement. */
+/**
+ * Number of events processed per call of the event loop, in the run during which V8's inlining budget is
+ * raised. It is small enough not to trigger on-stack replacement.
+ */
 const SMALL_BATCH = 500;
-/** Events per loop call in later runs, which is more than almost any run has. */
+/**
+ * Number of events processed per call of the event loop, once V8 has compiled the loop for long runs. Almost
+ * every run then fits in a single call.
+ */
 const LARGE_BATCH = 1e9;
 
 let eventsUntilLong = LONG_RUN_EVENTS;
@@ -62,7 +69,10 @@ export function withEagerFeedback<Result>(run: () => Result): Result {
   }
 }
 
-/** Warms up rare paths: an event queue with dense and widely spaced times, and a `Halves` that overflows. */
+/**
+ * Runs rarely taken code paths once, so that V8 has type feedback for them. It exercises an event queue with
+ * both dense and widely spaced times, and a `Halves` object that overflows.
+ */
 function exercise(): void {
   const halves = new Halves(2);
   for (let i = 0; i < 10; i++) halves.add(i);
@@ -78,7 +88,10 @@ function exercise(): void {
   exercised = true;
 }
 
-/** Calls `simulateRun` and counts its events toward this thread's threshold for raising the budget. */
+/**
+ * Calls `simulateRun` and adds the run's events to this thread's total. Once the total is high enough, V8's
+ * inlining budget is raised.
+ */
 export function simulateOneOfMany(
   ...[protocol, system, workload, options]: Parameters<typeof simulateRun>
 ): RunResult {
@@ -86,7 +99,8 @@ export function simulateOneOfMany(
     raiseUsualBudget();
     withEagerFeedback(exercise);
   }
-  // During warm-up, use the long-run loop, so that it has type feedback before the first long run.
+  // While V8 is collecting type feedback, use the event loop for long runs, so that this loop has feedback
+  // before the first long run starts.
   const long = isCollectingFeedback
     ? { from: 1, begins: () => SMALL_BATCH }
     : { from: eventsUntilLong, begins: raiseBudget };
@@ -95,20 +109,22 @@ export function simulateOneOfMany(
   return run;
 }
 
-/** Sets the inlining budget that every run of a study uses. */
+/** Raises V8's inlining budget to the moderate level that every run of a study uses. */
 export function raiseUsualBudget(): void {
   setEngineFlags(...DEFAULT_FLAGS);
 }
 
-/** Lowers the threshold for raising the budget, because this thread has long runs ahead. */
+/** Makes this thread raise V8's inlining budget after fewer events, because long runs are known to follow. */
 export function expectLongRuns(): void {
   eventsUntilLong = Math.min(eventsUntilLong, EXPECTED_LONG_RUN_EVENTS);
 }
 
 /**
- * Raises the budget and returns the number of events per loop call. The first run uses small batches, so that
- * V8 compiles the loop once, on a call, instead of also by on-stack replacement. Later runs use one batch, or
- * V8 would also compile the outer loop and inline this one into it.
+ * Raises V8's inlining budget, and returns the number of events to process per call of the event loop.
+ *
+ * The first long run uses small batches. V8 then compiles the loop once, when it is called, and not a second
+ * time by on-stack replacement. Later runs use one large batch. With small batches, V8 would also compile the
+ * calling loop and inline the event loop into it.
  */
 function raiseBudget(): number {
   if (raised) return LARGE_BATCH;

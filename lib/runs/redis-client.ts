@@ -44,7 +44,8 @@ export function shownUrl(url: string): string {
 export interface Connection {
   readonly client: Redis;
   /**
-   * Closes all of the connections, including any that is reconnecting, which would keep the process alive.
+   * Closes all of the connections. This includes any that are still reconnecting, because they would
+   * otherwise keep the process alive.
    */
   end(): void;
 }
@@ -66,8 +67,8 @@ export async function connectRedis(
     connectTimeout: CONNECT_TIMEOUT_MS,
     maxRetriesPerRequest: null,
     retryStrategy: () => (wasConnected ? RECONNECT_DELAY_MS : null),
-    // The ready check runs INFO and prints a warning if the user lacks permission. `checkRedis` waits for a
-    // loading server instead.
+    // Disable the ioredis ready check, because it runs INFO and prints a warning if the user lacks permission
+    // for that command. Instead, `checkRedis` waits until the server has loaded its data.
     enableReadyCheck: false,
     // After a failover, this connection may be stuck on the old primary, so reconnect to the address.
     reconnectOnError: ({ message }) => wasConnected && message.startsWith("READONLY"),

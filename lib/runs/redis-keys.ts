@@ -21,7 +21,10 @@ export const resultKey = (code: string, job: string): string => `${PREFIX}:resul
 export const packed = (value: unknown): Buffer => serialize(value);
 export const unpacked = <Value>(bytes: Buffer): Value => deserialize(bytes) as Value;
 
-/** The payload of a job. `name` is an exported function of the module that the queue is for. */
+/**
+ * The payload of a job. Each queue belongs to one worker module, and `name` is the exported function of that
+ * module to call.
+ */
 export interface JobData {
   readonly name: string;
   /** The serialized task, in base64. */

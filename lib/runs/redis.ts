@@ -97,8 +97,8 @@ interface Reporting {
 
 class RedisExecutor implements RemoteExecutor {
   /**
-   * Number of jobs that the live workers accept at once. At least 1, so that a job is queued even without
-   * workers.
+   * Number of jobs that the live workers accept at once. It is at least 1, so that a job gets queued even
+   * while no worker is connected.
    */
   workers = 1;
   private readonly pending = new Map<string, PendingJob>();

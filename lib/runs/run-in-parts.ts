@@ -16,7 +16,8 @@ const TARGET_BATCH_MS = 100;
 const GROWTH = 4;
 
 /**
- * Batches in progress across all tasks. They share one thread pool, so timings are corrected for queueing.
+ * Number of batches in progress across all tasks. They share one thread pool, so this count is used to
+ * correct a batch's measured duration for the time that it spent queued.
  */
 let batchesInProgress = 0;
 

@@ -1,6 +1,6 @@
 /**
- * Runs a list of function calls on workers. Used for fuzzing, the policy grid, and reproductions of published
- * tables.
+ * Runs a list of independent function calls ("pieces") on workers. It is used for fuzzing, for comparing
+ * policies over a grid of settings, and for reproducing published tables.
  */
 import { type Executor, runAll } from "./executor.ts";
 import type { Piece } from "./piece.ts";
@@ -23,7 +23,7 @@ export interface PiecesOptions<Value> {
 }
 
 /**
- * Runs pieces on workers, starting them in order.
+ * Runs a list of independent function calls ("pieces") on workers, starting them in order.
  *
  * @returns the result of each piece, or undefined for pieces that the signal stopped
  * @throws the first error of any piece

@@ -27,7 +27,8 @@ interface CommandResult {
 const COMMAND_TIMEOUT_MS = 60_000;
 
 /**
- * The `SLURM_*` variables needed to reach Slurm. The others describe an enclosing job or alter the output.
+ * Matches the `SLURM_*` environment variables that are needed to connect to Slurm. All other `SLURM_*`
+ * variables are removed, because they describe an enclosing job or change the commands' output.
  */
 const CONNECTION_VARIABLES = /^SLURM_(CONF|CONF_SERVER|JWT|SACK\w*|UMASK|CLUSTERS)$/;
 /**

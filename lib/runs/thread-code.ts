@@ -25,9 +25,9 @@ export function modulePath(module: string): string {
 /**
  * Returns how a thread should load a module: from a JavaScript bundle if one can be built, or else directly.
  *
- * Threads do not inherit this process's flags, because each would start a loader that it does not need. A
- * thread that must read TypeScript uses a `require` hook. An `import` hook would start an extra thread per
- * worker, raising the startup CPU time from 0.25 s to 0.4 s.
+ * Threads do not inherit this process's Node flags, because every thread would then start a TypeScript loader
+ * that it does not need. A thread that must read TypeScript uses a `require` hook. An `import` hook would
+ * start an extra thread per worker, raising the startup CPU time from 0.25 s to 0.4 s.
  */
 export function threadCode(module: string): ThreadCode {
   const bundle = workerBundle(module);

@@ -41,7 +41,10 @@ interface Manifest {
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const FOLDER = join(ROOT, ".protolab", "worker");
-/** A source modified within this many milliseconds before a build may have changed during it. */
+/**
+ * Safety margin for file timestamps, in milliseconds. If a source file's modification time is this close to
+ * the start of a build, the file may have changed during the build.
+ */
 const JUST_CHANGED = 2000;
 const DAY = 86_400_000;
 
@@ -128,7 +131,8 @@ export function bundle(source: string): { readonly contents: Uint8Array; readonl
     platform: "node",
     // Always target the oldest supported Node, so that the bundle's hash is the same on every machine.
     target: "node20.19",
-    // The package ships one bundle per worker module, and a quarter of each would be whitespace and comments.
+    // Minify to keep the package small. It ships one bundle per worker module, and a quarter of each bundle
+    // would otherwise be whitespace and comments.
     minifyWhitespace: true,
     lineLimit: 200,
     metafile: true,

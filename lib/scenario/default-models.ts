@@ -20,7 +20,10 @@ export const DEFAULT_TOLERANCE = 0.1;
 /** No default model is chosen above this node count, because some would take longer than the simulation. */
 const MAX_NODES = 50;
 
-/** Returns one model for each protocol that has any. A model is never compared with another protocol's systems. */
+/**
+ * Returns one default model for each protocol among `cases` that has a model. Each model is compared only
+ * with the systems that run its own protocol.
+ */
 export function defaultModels(cases: readonly Case[]): CompareSpec[] {
   const chosen = new Map<string, CompareSpec>();
   for (const protocol of new Set(cases.map(({ system }) => system.protocol))) {

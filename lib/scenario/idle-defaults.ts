@@ -3,7 +3,8 @@ import { IdleError, type IdlePart } from "../study/idle-machines.ts";
 import type { SimulateInput } from "./input.ts";
 
 /**
- * For each part of the system, the settings that configure it and the value to display once it is dropped.
+ * For each part of the simulated hardware, the settings that configure it. `without` is the value shown for
+ * those settings if the part is removed because it has no effect.
  */
 const SETTINGS: Readonly<Record<IdlePart, { readonly keys: readonly string[]; readonly without: string }>> = {
   egress: { keys: ["bandwidth", "egress"], without: "none" },
@@ -12,7 +13,10 @@ const SETTINGS: Readonly<Record<IdlePart, { readonly keys: readonly string[]; re
   payload: { keys: ["payload"], without: "0 B" },
 };
 
-/** Returns the parts that keep their defaults, given the names of the settings that the user specified. */
+/**
+ * Returns the parts of the simulated hardware that the user left at their defaults. `stated` lists the names
+ * of the settings that the user specified.
+ */
 export const defaultParts = (stated: readonly string[]): IdlePart[] =>
   (Object.keys(SETTINGS) as IdlePart[]).filter(
     (part) => !SETTINGS[part].keys.some((key) => stated.includes(key)),

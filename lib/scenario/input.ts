@@ -32,11 +32,11 @@ interface Run {
   /** Measured operations per run, or null to derive the number from the network and the quantiles. */
   readonly operations: number | null;
   readonly warmUp: WarmUp | null;
-  /** Metrics that the precision applies to, or null for the study's default. */
+  /** The metrics that the `precision` target applies to, or null for the study's default. */
   readonly measure: readonly string[] | null;
   /**
-   * Time limit in seconds for the events that a run without clients waits for, or null for the study's
-   * default.
+   * In a run without clients, the maximum simulated time to wait for the events being timed, such as a leader
+   * election. It is in seconds, or null for the study's default.
    */
   readonly horizon: number | null;
 }
@@ -54,7 +54,10 @@ export interface SimulateInput extends Run {
   readonly notes: readonly string[];
 }
 
-/** A confidence interval needs independent runs. The stopping rule also starts with five. */
+/**
+ * Minimum number of runs, because a confidence interval needs several independent runs. A study that runs
+ * until it reaches a target precision also starts with five.
+ */
 const MIN_RUNS = 5;
 
 /**
@@ -134,7 +137,8 @@ export function readRunSettings(where: string, settings: Settings): Partial<RunO
 }
 
 /**
- * Replaces file names with file contents, for list and table settings and for strings that end in `.json`.
+ * Replaces file names in a protocol's settings with the contents of those files. This applies to list and
+ * table settings, and to string settings whose value ends in `.json`.
  */
 function withFiles({ parameters }: AnyProtocol, given: Settings): Settings {
   const read = ([key, text]: readonly [string, string]): [string, string] => {
@@ -176,8 +180,9 @@ function readRun(reader: SettingReader, decision: number | null, withClients: bo
   const precision = replications === null ? (reader.number("precision", fraction) ?? null) : null;
   if (decision !== null) reader.rejectIfSet(["measure", "horizon"], "for a protocol that decides only once");
   const length = { dimension: "one", integer: true, min: 1, max: MAX_OPERATIONS } as const;
-  // A run with clients ends after its operations, and one without at its horizon. A protocol's default for the
-  // other kind of run is dropped. An explicit value is passed on, and the study rejects it.
+  // A run with clients ends after a number of operations, and a run without clients ends at a time limit
+  // (`horizon`). Ignore a protocol's default for the kind of run that this is not. If the user set such a
+  // value explicitly, pass it on so that the study rejects it.
   const applies = (key: SharedKey): boolean => reader.has(key) || withClients === (key !== "horizon");
   const defaultOperations = decision === null ? undefined : String(decision);
   return {

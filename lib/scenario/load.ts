@@ -125,8 +125,8 @@ function readWorkloadOptions(
   { network: net, cpu, disk }: SystemSpec,
   clients: readonly string[],
 ): WorkloadOptions {
-  // If no link, CPU, or disk charges per byte, a payload would be rejected as having no effect, so default to
-  // 0 B.
+  // Default to a payload of 0 B if no link, CPU, or disk has a per-byte cost. A nonzero payload would then
+  // have no effect, and the study would reject it.
   const hasPerByteCost =
     net.egress !== null || net.ingress !== null || cpu.perByte > 0 || (disk?.bandwidth ?? null) !== null;
   const payload = reader.distribution(

@@ -141,7 +141,10 @@ function readOptionalCosts(reader: SettingReader): Partial<CpuOptions> {
 /** Settings that `machine` can override for a node or role. */
 const CPU_OVERRIDES = ["cpuReceive", "cpuSend", "cpuPerByte", "cpuRequest", "cpuReply"] as const;
 const DISK_OVERRIDES = ["fsync", "diskBandwidth"] as const;
-/** Matches a comma that precedes another override, and so skips the commas inside a distribution. */
+/**
+ * Matches a comma that separates two overrides. It does not match the commas between a distribution's
+ * parameters.
+ */
 const OVERRIDE_SEPARATOR = new RegExp(`,(?=\\s*(?:${[...CPU_OVERRIDES, ...DISK_OVERRIDES].join("|")})\\s*=)`);
 
 /**

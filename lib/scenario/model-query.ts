@@ -76,8 +76,8 @@ function readInput(where: string, key: string, text: string, inputs: AnyModel["i
 }
 
 /**
- * Rejects a distribution given for a mean time. The error suggests its mean, and its SCV if the model accepts
- * one.
+ * Throws if the user gave a distribution for an input that takes only a mean time. The error suggests passing
+ * the distribution's mean, and also its squared coefficient of variation (SCV) if the model accepts one.
  */
 function rejectDistribution(where: string, key: string, text: string, inputs: AnyModel["inputs"]): void {
   const { dimension } = inputs[key] as NumberInput;

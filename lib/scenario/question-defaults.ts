@@ -41,8 +41,8 @@ export function questionDefaults(
   const paired = { ...seed, ...Object.fromEntries(run.filter(([, value]) => value !== null)) };
   if (method === "difference") return paired;
   const own = productIndex.get(systems[0])?.settings ?? {};
-  // A FROM:TO range does not use the setting's default. Unless the setting was given, the baseline is the
-  // midpoint.
+  // If a setting is varied over a FROM:TO range, its usual default is not the baseline. The baseline is the
+  // value that the user set or, failing that, the midpoint of the range.
   const at = Object.entries(subject).flatMap(([key, range]) => {
     const used = input.used.find((one) => one.key === key || one.name === key)?.text;
     const value = Object.hasOwn(own, key) ? (settings[key] ?? own[key].default) : used;

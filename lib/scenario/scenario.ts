@@ -156,8 +156,8 @@ function sampleOf(points: readonly PointShape[]): PointShape[] {
 }
 
 /**
- * Keeps only the options that are equal in all cases. They can differ because protocols have their own
- * defaults.
+ * Keeps only the run options that have the same value in every given set. The values can differ because each
+ * protocol has its own defaults.
  */
 function sharedOptions([first, ...others]: readonly Partial<RunOptions>[]): Partial<RunOptions> {
   const isShared = ([key, value]: readonly [string, unknown]): boolean =>

@@ -154,7 +154,7 @@ const SWITCHES: Readonly<Record<string, readonly [when: boolean, flag: string]>>
 const TIMES = ["within", "piece", "before", "horizon"];
 const SETTINGS = ["seed", "precision", "operations", "measure", "horizon"];
 
-/** Writes targets that were given as an object the way `--meet` takes them. */
+/** Converts performance targets from their object form to the text that the `--meet` flag accepts. */
 function targetTexts(targets: Targets, protocol: string): Targets {
   if (typeof targets === "string" || Array.isArray(targets)) return targets;
   return readRequirements("size", targets, protocol).map(

@@ -81,7 +81,8 @@ export const SYSTEM = "system";
 
 /**
  * Returns the dimension of each setting of the given systems. A product's own settings count as
- * dimensionless, because they use the units of its manual.
+ * dimensionless, because their values use the units of the product's documentation and are not converted to
+ * SI.
  */
 export function dimensionsOf(names: readonly string[]): Record<string, Dimension> {
   const dimensions: Record<string, Dimension> = {};

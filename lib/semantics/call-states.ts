@@ -1,4 +1,7 @@
-/** The per-key state that calls produce, plus a cache of results so that a retry gets the same reply. */
+/**
+ * Stores the state of each key for a data type such as a counter or a lock. Also caches the result of each
+ * call, so that a retry gets the same reply.
+ */
 import type { Call, Plain } from "./semantics.ts";
 
 /** Capacity of the result cache. A retry is expected to arrive long before this many other calls. */

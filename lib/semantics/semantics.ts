@@ -27,7 +27,10 @@ export interface Asker {
   /** The operation's ID. It is unique within a run, so it can serve as a unique value to write. */
   readonly id: number;
   readonly client: number;
-  /** Simulation time in seconds or, in an untimed walk, the action number. */
+  /**
+   * The simulation time, in seconds. In a random walk, which has no clock, it is the number of actions taken
+   * so far.
+   */
   readonly time: number;
   /** Key selection for multi-key calls. */
   readonly keys?: KeySelection;
@@ -130,7 +133,10 @@ export class Call {
   get tellsFromState(): boolean {
     return this.rule.answerFrom !== undefined;
   }
-  /** Computes the result from the state after the call. Returns undefined unless `tellsFromState`. */
+  /**
+   * Computes the call's result from the state after the call. Returns undefined if the call's definition has
+   * no `answerFrom` function.
+   */
   answerFrom(state: unknown): Plain | undefined {
     return this.rule.answerFrom?.(state);
   }
@@ -196,8 +202,9 @@ export class Semantics {
   }
 
   /**
-   * Generates a random call, chosen uniformly from the read-only calls if `reads` is true, and from the
-   * updates otherwise. Falls back to the other group if that one is empty.
+   * Generates a random call. If `reads` is true, it is chosen uniformly from the read-only calls, and
+   * otherwise from the calls that update the state. If the data type has no calls of the requested kind, the
+   * other kind is used.
    */
   draw(reads: boolean, random: RandomStream, asker: Asker): Call {
     const names =

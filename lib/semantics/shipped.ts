@@ -25,7 +25,8 @@ const counter = define<number>({
 });
 
 /**
- * A compare-and-set register, as in Jepsen's tests. etcd transactions and Redis WATCH mostly serve as one.
+ * A compare-and-set register, as in Jepsen's tests. It models the most common use of etcd transactions and of
+ * Redis WATCH.
  */
 const casRegister = define<number | null>({
   name: "cas-register",
@@ -90,7 +91,10 @@ interface Lease extends Lock {
   readonly until: number;
 }
 
-/** Lease duration, in seconds or in actions of a walk. Clients round their timestamps down to integers. */
+/**
+ * Lease duration, in seconds. In a random walk, which has no clock, the unit is one action. Clients round
+ * their timestamps down to integers.
+ */
 const LEASE_DURATION = 5;
 
 /**

@@ -11,7 +11,10 @@ function reachOf(nodes: readonly unknown[], end: RunEnd | undefined) {
   return { reach, quorum: Number(end?.settings.quorum ?? Math.floor(nodes.length / 2) + 1) };
 }
 
-/** Returns the leader with the highest term (or ballot, or epoch) that can reach a quorum, or -1. */
+/**
+ * Returns the ID of the current leader, or -1 if there is none. Of the leaders that can reach a quorum, this
+ * is the one with the highest term (or ballot, or epoch).
+ */
 export function leaderIn<Node>(
   nodes: readonly Node[],
   end: RunEnd | undefined,
@@ -28,8 +31,8 @@ export function leaderIn<Node>(
 }
 
 /**
- * Returns the maximum of `of` over the nodes that can reach a quorum. If there are none, uses the nodes that
- * are up or, failing that, all nodes.
+ * Calls the function `of` on each node that can reach a quorum, and returns the largest result. If no node
+ * can reach a quorum, uses the nodes that are up or, failing that, all nodes.
  */
 export function greatestIn<Node>(
   nodes: readonly Node[],

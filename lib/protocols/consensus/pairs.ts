@@ -1,4 +1,7 @@
-/** Pairwise invariants. Random walks check them after every action, so unchanged pairs are skipped. */
+/**
+ * Checks invariants over pairs of nodes. Randomized testing checks invariants after every action, so pairs in
+ * which neither node has changed are skipped to save time.
+ */
 
 /**
  * Returns whether the symmetric predicate `holds` is true for every pair of nodes.

@@ -38,8 +38,10 @@ export function isDue(checks: number, least: number): boolean {
 }
 
 /**
- * Returns the number of checks without progress before a message is presumed lost. That is `least`, or more
- * while transfers are slow. Use it where the timer itself cannot be adaptive because it also sends
+ * Returns how many periodic checks may pass without progress before a message is presumed lost. The result is
+ * normally `least`, and is higher while transfers on the link are slow.
+ *
+ * Use this function when the interval between checks cannot be lengthened, because the same timer also sends
  * heartbeats.
  */
 export function leastChecks(least: number, interval: number, link: Link): number {

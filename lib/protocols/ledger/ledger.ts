@@ -71,8 +71,8 @@ export class Ledger {
   private readonly clientRequests = new Map<number, Operation>();
 
   /**
-   * Accepts a client's request. Returns false if it was already executed, in which case the client gets a
-   * reply unless the execution is too old to be remembered.
+   * Accepts a client's request. Returns false if the request was already executed. In that case, the client
+   * gets a reply at once, unless the replica no longer remembers the execution.
    */
   ask(operation: Operation, context: Replies): boolean {
     const { applied } = this.machine;
@@ -96,8 +96,8 @@ export class Ledger {
   }
 
   /**
-   * Returns the transactions that this node must fetch. A timeout message only names transactions by their digests, because
-   * most receivers have them already.
+   * Returns the transactions in `named` that this node must fetch. Timeout messages list transactions by
+   * digest only, because most receivers already have the contents.
    */
   missing(named: readonly Operation[]): readonly Operation[] {
     return named.filter((operation) => !this.has(operation));

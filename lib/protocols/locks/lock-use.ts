@@ -1,7 +1,10 @@
 /** Lower bounds on the utilization of locks with a fixed hold time. */
 import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 
-/** Returns the demand on the busiest lock and on the busiest node, which holds one lock at a time. */
+/**
+ * Returns lower bounds on the utilization of the busiest lock and of the busiest node. A node counts as a
+ * resource because it holds only one lock at a time.
+ */
 export function lockDemand(
   { hold }: { readonly hold: number },
   { rate, rates, keys }: OfferedLoad,

@@ -96,7 +96,10 @@ const ROUNDING = 1e-9;
 /** Returns the wall clock for NFD-S, which needs synchronized clocks, and the monotonic clock otherwise. */
 const clockOf = (ctx: Ctx): number => (ctx.settings.detector === "nfd-s" ? ctx.wallTime() : ctx.localTime());
 
-/** Returns the sequence number of the latest due heartbeat. A paused process skips those that it missed. */
+/**
+ * Returns the sequence number of the most recent heartbeat on this node's schedule. After a process pause,
+ * the heartbeats that were missed are skipped.
+ */
 const lastDue = (node: DetectorNode, ctx: Ctx): number =>
   Math.floor((clockOf(ctx) - node.from) / ctx.settings.heartbeatInterval + ROUNDING);
 
@@ -140,7 +143,8 @@ function updateMetrics(node: DetectorNode, peer: Peer, now: number, isTrusted: b
     if (peer.isSuspected) node.mistaken += now - Math.max(from, peer.suspectedAt);
     if (peer.isSuspected && isTrusted) node.mistakes++;
   }
-  // Start counting only once the peer is trusted and the window is full, to exclude warm-up suspicions.
+  // Include a peer in the metrics only once it is trusted and its window of heartbeat samples is full. This
+  // excludes false suspicions during warm-up.
   if (!Number.isNaN(from) || (isTrusted && peer.samples.isFull)) peer.countedTo = now;
 }
 
@@ -228,7 +232,7 @@ function heartbeat(
 
 const isSuspectedBy = ({ peers }: DetectorNode, member: NodeId): boolean => peers[member].isSuspected;
 
-/** Returns the condition that at least one live node suspects every node that is down. */
+/** Returns a predicate that holds once every crashed node is suspected by at least one live node. */
 function failureDetected(): (nodes: readonly DetectorNode[]) => boolean {
   const downOf = downNodesFinder();
   return (nodes) => nodes.some((node) => downOf(nodes).every((member) => isSuspectedBy(node, member)));

@@ -24,8 +24,8 @@ export function downNodesFinder(): (up: readonly Member[]) => readonly NodeId[] 
 }
 
 /**
- * Returns the condition that every live node considers every down node failed. To save work, each check
- * resumes at the first node that did not satisfy it.
+ * Returns a predicate that holds once every live node has marked every crashed node as failed. To save work,
+ * each call resumes at the node where the previous call stopped.
  */
 export function untilAllKnow<Node extends Member>(
   considersFailed: (node: Node, member: NodeId) => boolean,

@@ -42,7 +42,8 @@ export type GossipMessage = {
 };
 
 /**
- * A node's state. All fields are numbers, so it doubles as its counters, which saves memory in large runs.
+ * A node's state. All fields are numbers, so the same object also serves as the node's metric counters. This
+ * saves memory in large runs.
  */
 type GossipNode = {
   /** 1 if the node knows the rumor. */
@@ -67,12 +68,18 @@ function beginRounds(ctx: Ctx): void {
   ctx.setTimer("round", aligned ? untilNextRound(ctx) : ctx.random.uniform() * round);
 }
 
-/** Returns the current round, at least `sent` for a received message. Returns 0 if rounds are not aligned. */
+/**
+ * Returns the current round, or 0 if rounds are not synchronized across nodes. For a received message, pass
+ * the round in which it was sent as `sent`. The result is never earlier than that round.
+ */
 const roundOf = (ctx: Ctx, sent = 0): number => (ctx.settings.aligned ? roundOfArrival(sent, ctx) : 0);
 
 const canSpreadIn = (node: GossipNode, round: number): boolean => node.knows === 1 && node.from <= round;
 
-/** Sends the rumor if the node may pass it on in this round, or else a pull request. */
+/**
+ * Sends the rumor to node `to`, if this node may pass it on in this round. Otherwise, sends a pull request
+ * for the rumor.
+ */
 function send(node: GossipNode, to: number, round: number, ctx: Ctx): void {
   node.sent++;
   const message = canSpreadIn(node, round) ? RUMOUR : ASK;

@@ -58,7 +58,8 @@ export type DetectorSettings = ValuesOf<typeof detectorSettings> & {
 };
 
 /**
- * Resolves the defaults. Zeroes the settings that the chosen detector ignores, so sweeping one is rejected.
+ * Resolves the defaults of the detector settings. Settings that the chosen detector ignores are reset to 0,
+ * so that a sweep over one of them is recognized as having no effect and rejected.
  */
 export function deriveDetector<S extends DetectorSettings>(settings: S): S {
   const { detector, heartbeatInterval: interval } = settings;

@@ -57,7 +57,7 @@ export type RumourMessage =
   | { readonly kind: "known" }
   | { readonly kind: "ask"; readonly round: number };
 
-/** A node's state. As in `gossip`, all fields are numbers, so it doubles as its counters. */
+/** A node's state. All fields are numbers, so the same object also serves as the node's metric counters. */
 type RumourNode = {
   knows: 0 | 1;
   /** 1 while the node is spreading the rumor. */
@@ -99,7 +99,10 @@ function sendRumor(node: RumourNode, other: number, round: number, ctx: Ctx): vo
   ctx.send(other, { kind: "rumour", round });
 }
 
-/** Advances to `round` and evaluates the previous one. A pull request can trigger this before the timer. */
+/**
+ * Starts round `round`, after checking whether the node lost interest in the previous round. An incoming pull
+ * request can trigger this before the round timer fires.
+ */
 function beginRound(node: RumourNode, round: number, ctx: Ctx): void {
   if (round <= node.round) return;
   node.round = round;
@@ -120,7 +123,8 @@ function losesInterest(node: RumourNode, { settings, random }: Ctx): boolean {
 }
 
 /**
- * Returns whether the measurement covers the whole epidemic. With clients, it may start late or end early.
+ * Returns whether the measurement period covers the whole spread of the rumor. In a run with clients, the
+ * period may start after the spread begins or end before it stops.
  */
 const coversEpidemic = (counts: readonly Counts[]): boolean =>
   counts[0]["knows"] > 0 && counts.every(({ tells }) => tells === 0);

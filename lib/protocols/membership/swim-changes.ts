@@ -118,7 +118,10 @@ function change(node: SwimNode, news: Change, ctx: Ctx): void {
   enqueueUpdate(node, news);
 }
 
-/** Announces that this node is alive, with a higher incarnation than the one in the key `doubted`. */
+/**
+ * Announces that this node is alive. `doubted` encodes the incarnation in which the node was suspected or
+ * declared failed, and the announcement uses a higher one.
+ */
 export function refute(node: SwimNode, doubted: number, isBack: boolean, ctx: Ctx): void {
   const key = keyOf(incarnationOf(doubted) + 1, ALIVE);
   node.known ??= new Map();

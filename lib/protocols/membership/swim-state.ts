@@ -163,8 +163,9 @@ export interface Suspicion {
 }
 
 /**
- * A shared list to which nodes add each member that they declare failed. Scanning all nodes after every event
- * would cost more than the simulation itself.
+ * A list, shared by all nodes, to which each node adds the members that it declares failed. The simulator
+ * reads this list to detect such declarations, because scanning all nodes after every event would cost more
+ * than the simulation itself.
  */
 export type Witness = NodeId[];
 
@@ -173,8 +174,8 @@ export interface SwimNode {
   /** Group size, including this node. */
   readonly members: number;
   /**
-   * Keys of the members that are no longer in the initial state (alive, incarnation 0), or null if there are
-   * none. Storing only these avoids n² entries in total.
+   * The encoded state (see `Change.key`) of each member that has left the initial state (alive, incarnation
+   * 0), or null if no member has. Storing only these members avoids n² entries across the cluster.
    */
   known: Map<NodeId, number> | null;
   /** Number of members in `known` that are marked failed. */

@@ -83,7 +83,10 @@ function nextTarget(node: SwimNode, ctx: Ctx): NodeId {
   }
 }
 
-/** Returns the updates for a probe of `member`. With the buddy system, they include any suspicion of it. */
+/**
+ * Returns the membership updates to piggyback on a probe of `member`. With Lifeguard's buddy system, they
+ * always include this node's suspicion of that member, if it has one.
+ */
 function changesFor(node: SwimNode, member: NodeId, ctx: Ctx): readonly Change[] {
   const changes = changesToSend(node, ctx);
   const key = keyIn(node, member);
@@ -176,8 +179,8 @@ function boot(ctx: Ctx): SwimNode {
   if (ctx.nodes === 1) return node;
   ctx.setTimer("period", ctx.random.uniform() * period);
   if (gossipInterval > 0) ctx.setTimer("gossip", ctx.random.uniform() * gossipInterval);
-  // A restarted node needs a higher incarnation than any before. Its clock in milliseconds works, because
-  // incarnations grow by less than one per millisecond.
+  // A restarted node needs an incarnation number higher than any that it used before. The local time in
+  // milliseconds is high enough, because incarnation numbers grow by less than one per millisecond.
   const incarnation = Math.ceil(1000 * ctx.localTime());
   if (incarnation > 0) refute(node, keyOf(incarnation, FAILED), true, ctx);
   return node;
@@ -185,7 +188,7 @@ function boot(ctx: Ctx): SwimNode {
 
 const considersFailed = (node: SwimNode, member: NodeId): boolean => stateOf(keyIn(node, member)) === FAILED;
 
-/** Returns the condition that some node has declared a crashed node failed. */
+/** Returns a predicate that holds once some node has marked a crashed node as failed. */
 function failureDetected(atFault: readonly SwimNode[]): (nodes: readonly SwimNode[]) => boolean {
   const witness: NodeId[] = [];
   for (const node of atFault) {

@@ -7,7 +7,10 @@
 import type { Context, MessageShape, NodeId } from "../../simulation/protocol.ts";
 import { isBusy, isDue } from "../consensus/retransmission.ts";
 
-/** Number of timer ticks before the first retry, which therefore comes after one to two timeout periods. */
+/**
+ * Number of ticks of the retry timer before a request is first retried. The timer is periodic, so the retry
+ * comes one to two timer periods after the request.
+ */
 const TICKS_BEFORE_RETRY = 2;
 
 /**

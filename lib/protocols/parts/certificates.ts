@@ -35,8 +35,8 @@ class SignedVote<Of extends object> implements Vote<Of> {
 }
 
 /**
- * A certificate that records the rule it was validated under, so that its receivers need not count the votes
- * again.
+ * A certificate that has already been validated. It records the validation rule, so that a receiver with the
+ * same rule need not count the votes again.
  */
 class VerifiedCertificate<Of extends object> implements Certificate<Of> {
   readonly of: Of;

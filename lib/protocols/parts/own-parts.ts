@@ -15,8 +15,8 @@ import {
 } from "./with-parts.ts";
 
 /**
- * A protocol definition with embedded protocols. `boot` also receives the node's parts, one for each of its
- * groups.
+ * A protocol definition that embeds other protocols. Its `boot` handler also receives the node's parts. A
+ * part is the node's instance of the embedded protocol in one group.
  */
 export type HolderDefinition<
   Table extends ParameterTable,

@@ -21,8 +21,8 @@ import { lotsOf } from "../shared-random.ts";
 type Settings = ValuesOf<ParameterTable>;
 
 /**
- * A part's reply or rejection. It is sent as a message to the enclosing node, so it waits for pending disk
- * writes.
+ * An embedded protocol's reply to an operation, or its rejection of one. It reaches the enclosing node as a
+ * message, so like any message it waits for pending disk writes.
  */
 export type PartAnswer =
   | {
@@ -39,7 +39,10 @@ export type PartAnswer =
       readonly leader: NodeId | null;
     };
 
-/** The messages that a user's protocol receives from its parts: a reply, or a rejection with a leader hint. */
+/**
+ * The messages that a user-defined protocol receives from its embedded protocols: a reply, or a rejection
+ * with a leader hint.
+ */
 export type PartReply =
   | Extract<PartAnswer, { kind: "replied" }>
   | (Omit<Extract<PartAnswer, { kind: "turnedAway" }>, "kind"> & { readonly kind: "rejected" });
@@ -48,8 +51,8 @@ export type PartReply =
 export type RejectionKind = "rejected" | "turnedAway";
 
 /**
- * Wraps a message that a part sends after a reply. It loops through the enclosing node first, which keeps it
- * behind the reply.
+ * Wraps a message that an embedded protocol sends after it has replied to an operation. The node first sends
+ * the wrapper to itself, so that the message cannot overtake the reply.
  */
 export interface DeferredSend {
   readonly kind: "onward";
@@ -58,8 +61,8 @@ export interface DeferredSend {
 }
 
 /**
- * Tags a message with its group, if nodes can be in several. It keeps the inner `kind` for metrics and
- * diagrams.
+ * A wrapper that tags a message with its group, used if a node can belong to several groups. The wrapper has
+ * the same `kind` as the message, so that metrics and diagrams show the original kind.
  */
 export class GroupMessage implements MessageShape {
   readonly kind: string;
@@ -73,7 +76,7 @@ export class GroupMessage implements MessageShape {
   }
 }
 
-/** Tags a record that a part writes to the enclosing node's disk. */
+/** A wrapper for a record that an embedded protocol writes to the enclosing node's disk. */
 export class PartRecord {
   readonly part: Part;
   readonly record: object;
@@ -116,15 +119,15 @@ export class Part implements HandlerContext<Settings, MessageShape> {
   readonly group: number;
   readonly members: readonly NodeId[];
   readonly state: object;
-  /** Whether the node can have several parts, in which case messages and timers are tagged with the group. */
+  /** Whether the node can belong to several groups. If so, messages and timers are tagged with the group. */
   private readonly isOneOfSeveral: boolean;
   private readonly rejectionKind: RejectionKind;
   private outer: Outer;
   /** Whether the running handler has sent a reply. */
   private hasReplied = false;
   /**
-   * Caches of group-qualified timer and claim names. The last claim is cached separately, since it usually
-   * repeats.
+   * Caches of timer names and claim names, with the group number added. The most recent claim name is also
+   * cached separately, because the same one is usually used again.
    */
   private readonly timers = new Map<string, string>();
   private readonly claims = new Map<string, string>();
@@ -203,7 +206,8 @@ export class Part implements HandlerContext<Settings, MessageShape> {
 
   lots(id: number): RandomStream {
     const lots = lotsOf(this.outer, id);
-    // Different groups use the same item numbers, so derive a stream per group.
+    // Different groups request shared random streams for the same item numbers, so mix in the group number to
+    // keep their streams independent.
     lots.restart(this.group, lots.nextInt32());
     return lots;
   }
@@ -314,7 +318,10 @@ export class Part implements HandlerContext<Settings, MessageShape> {
     return this.outer.slowness?.() ?? 1;
   }
 
-  /** Always true, because a group may serve the node's own operations, for which no client waits. */
+  /**
+   * Returns whether a client is still waiting for an operation. This is always true here, because the
+   * enclosing node may submit operations of its own, which have no client and must not be dropped.
+   */
   isAwaited(): boolean {
     return true;
   }

@@ -28,8 +28,9 @@ import {
 } from "./part.ts";
 
 /**
- * Placeholder system facts for deriving a part's settings. The enclosing protocol has already resolved the
- * defaults that depend on the real ones.
+ * Placeholder network and disk properties, used to derive an embedded protocol's settings. Their values do
+ * not matter, because the enclosing protocol has already resolved every default that depends on the real
+ * ones.
  */
 export const DERIVED: Omit<SystemFacts, "nodes"> = { longestRtt: 0, regions: 1, write: 0 };
 
@@ -53,7 +54,7 @@ export interface Parts<Settings> {
   seatsOf(node: NodeId, settings: Settings, nodes: number): readonly Seat[];
 }
 
-/** The enclosing protocol, before its parts are added. */
+/** The definition of the enclosing protocol, before the embedded protocols are added to it. */
 export type Own<
   Table extends ParameterTable,
   Node extends Holder,
@@ -78,8 +79,8 @@ export interface SharedDisk<Durable> {
 }
 
 /**
- * Resolves a part's settings. Takes those in `given` that the protocol declares, and uses defaults for the
- * rest.
+ * Resolves the settings of an embedded protocol. Values come from `given` for the settings that the protocol
+ * declares, and from its defaults otherwise.
  *
  * @throws DomainError if the embedded protocol rejects them
  */
@@ -116,7 +117,7 @@ export function withParts<
     "rejected" in own.messages && !("turnedAway" in own.messages) ? "rejected" : "turnedAway";
   return {
     ...own,
-    // The parts' messages are the most frequent, so they go first for faster dispatch.
+    // Messages of the embedded protocols are the most frequent, so list them first for faster dispatch.
     messages: {
       ...tableForParts(own, parts, "messages", (kind) => handlerOf(kind, parts)),
       onward: (_node: Node, { to, message }: DeferredSend, _from: NodeId, ctx: Outer) =>
@@ -143,7 +144,8 @@ export function withParts<
       const { self, settings, nodes } = ctx;
       const held = parts.seatsOf(self, settings, nodes).map((seat) => {
         const inner = innerOf(settings, seat.group);
-        // After a crash, a part that has written nothing gets an empty disk, not null.
+        // After a crash, an embedded protocol that has written nothing boots with an empty disk. Null would
+        // mean a first boot.
         const kept = disk && (disk.parts.get(seat.group) ?? emptyDisk(inner, seat));
         return new Part(inner, seat, several, kept, ctx as unknown as Outer, rejectionKind);
       });
@@ -251,7 +253,8 @@ function sharedDisk<Settings, Durable, Rules>(
 }
 
 /**
- * Lifts an embedded protocol's invariant so that it checks every group, or only the changed node's groups.
+ * Turns an embedded protocol's invariant into an invariant of the enclosing protocol. The result checks every
+ * group or, if only one node has changed, just that node's groups.
  */
 const invariantOf =
   (name: string) =>
@@ -274,7 +277,7 @@ function statesIn(group: number, nodes: readonly Holder[]): object[] {
   return states;
 }
 
-/** Returns one representative part for each group that has a member among `nodes`. */
+/** Returns one instance of the embedded protocol from each group that has a member among `nodes`. */
 function groupsOf(nodes: readonly Holder[]): Part[] {
   const groups = new Map<number, Part>();
   for (const { parts } of nodes) for (const part of parts) groups.set(part.group, part);

@@ -29,8 +29,8 @@ export type RepairMessage =
   /** Pushes newer cells to a stale replica. There is no reply. */
   | { readonly kind: "repair"; readonly cells: readonly Cell[] }
   /**
-   * Anti-entropy. `versions` is a digest of the sender's keys. The `cells` reply carries newer cells and
-   * lists the keys that the responder needs.
+   * Anti-entropy messages. `versions` lists the version of each of the sender's keys. The `cells` reply
+   * carries the values that are newer at the responder, and lists the keys that the responder needs.
    */
   | { readonly kind: "versions"; readonly versions: ReadonlyMap<number, number> }
   | { readonly kind: "cells"; readonly cells: readonly Cell[]; readonly wanted: readonly number[] };
@@ -95,7 +95,7 @@ export interface RepairedNode {
 const REPAIR_WINDOW = 1;
 
 /**
- * Records a replica's reply to a read, and sends the newest cell to every replica that returned a stale one.
+ * Records a replica's reply to a read, and sends the newest value to every replica that returned a stale one.
  */
 export function recordReadReply(
   node: RepairedNode,
@@ -141,8 +141,8 @@ export function mergeCell(
 }
 
 /**
- * Compares a peer's digest with the local store, then sends the cells it lacks and requests those it has
- * newer.
+ * Compares a peer's list of key versions with the local store. Sends the peer the values that are newer here,
+ * and requests the values that are newer there.
  */
 function exchange(node: RepairedNode, versions: ReadonlyMap<number, number>, from: NodeId, ctx: Ctx): void {
   const { rules } = ctx;
@@ -187,7 +187,7 @@ export const repairHandlers = <Node extends RepairedNode>(
     exchange(node, versions, from, ctx),
   cells(node: Node, { cells, wanted }: Of<"cells">, from: NodeId, ctx: Ctx): void {
     for (const cell of cells) takes(node, cell, ctx);
-    // A cell listed in this node's digest may have been lost in a crash since then.
+    // The peer may request a key that this node advertised but has since lost in a crash.
     const requested = wanted.flatMap((key) => node.cells.get(key) ?? []);
     if (requested.length > 0) ctx.send(from, { kind: "repair", cells: requested });
   },

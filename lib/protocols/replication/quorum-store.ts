@@ -118,7 +118,8 @@ function request(node: QuorumStoreNode, operation: Operation, ctx: Ctx): void {
 
 function put(node: QuorumStoreNode, { id, cell }: MessageOf<"put">, from: NodeId, ctx: Ctx): void {
   const [before, now] = mergeCell(node, cell, ctx);
-  // The cell that supersedes this one may not be durable yet.
+  // The write changed nothing, because this replica already has an equal or newer version. That version may
+  // not be durable yet, so wait for the disk before acknowledging.
   if (now === before) ctx.barrier();
   ctx.send(from, { kind: "stored", id });
 }

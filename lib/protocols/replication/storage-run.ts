@@ -141,8 +141,10 @@ class Storage {
   }
 
   /**
-   * Runs the simulation. An event below `nodes` is a node failure, `nodes` is an outage, and higher events
-   * are finished rebuilds.
+   * Runs the simulation and returns its results. Events are encoded as numbers:
+   * - A number below `nodes` is the failure of that node.
+   * - The number `nodes` is a rack outage.
+   * - A higher number is a finished rebuild.
    */
   totals(): StorageTotals {
     const { nodes, time, lifetime, outageInterval } = this.run;

@@ -18,8 +18,8 @@ const WARM_MISS_RATIO = 1.01;
 const GROUP_RATIO = 1.1;
 
 /**
- * The warm-up that one cache needs, and the shortest period that a run must measure. Both are in client
- * requests.
+ * The warm-up period that one cache needs, and the shortest period over which a run must then take
+ * measurements. Both are counted in client requests.
  */
 export interface CacheFill {
   readonly warmUp: number;
@@ -101,7 +101,8 @@ function throughCache(
   const lifetime = expires === 0 ? 0 : requestRate * expires;
   const steadyMiss = (rate: number): number =>
     Math.max(unseen(rate, full), 1 / (1 + (rate * lifetime) / copies));
-  // Keys that were loaded together expire together, so a run must measure a whole cycle.
+  // Keys that were loaded together expire together, so the miss rate cycles with the TTL. A run must then
+  // measure for at least one whole TTL.
   const cycle = missRate(steadyMiss) - withoutExpiry > NEGLIGIBLE ? lifetime : 0;
   const warmUp = traffic.warmUp + (cycle === 0 ? warm : Math.max(cycle, Math.min(warm, 2 * cycle)));
   const missed = groups.map(({ keys, rate }) => ({ keys, rate: rate > 0 ? rate * steadyMiss(rate) : 0 }));
@@ -109,8 +110,8 @@ function throughCache(
 }
 
 /**
- * Returns the run length needed to cover one shift of a moving hot spot, or zero if a shift causes few
- * misses.
+ * Returns how long a run must be to include one move of the workload's hot keys. Returns 0 if such a move
+ * causes few cache misses.
  */
 function shiftFill(
   popularity: PopularitySpec,

@@ -5,7 +5,7 @@
 import type { NodeId } from "../../core/system.ts";
 import type { Oracle } from "../../simulation/oracle.ts";
 
-/** The ticket of a one-way message, which gets no reply. */
+/** The ticket (request ID) used for a one-way message, which gets no reply. */
 export const NO_REPLY = -2;
 
 interface Traveling {

@@ -48,8 +48,8 @@ export class ServerPicker {
   }
 
   /**
-   * Picks the server for a hedged request, given the original's `server`. With `byKey`, only that server has
-   * the key.
+   * Picks the server for a hedged request. `server` is the one that got the original request. If the call is
+   * routed by key (`byKey`), the hedge goes to the same server, because no other has the key.
    */
   pickForHedge(call: ServiceCall, server: NodeId): NodeId {
     if (call.byKey) return server;
@@ -58,7 +58,10 @@ export class ServerPicker {
     return candidates[(candidates.indexOf(server) + 1) % candidates.length];
   }
 
-  /** For a store, sticks with the node that replied, because it is the leader or knows the leader. */
+  /**
+   * Records a successful call. If the callee is a replicated store, later calls go to the same node, because
+   * that node is the leader or knows the leader.
+   */
   succeeded(server: NodeId): void {
     if (this.callee.isStore) this.next = server - this.callee.first;
   }

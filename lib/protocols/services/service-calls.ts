@@ -31,7 +31,10 @@ export class ActiveCall {
    * queue.
    */
   epoch = 0;
-  /** Tickets of the attempt and of its hedge, or −1 if not in flight. */
+  /**
+   * The request IDs (tickets) of the current attempt and of its hedged request. Each is −1 while that request
+   * is not in flight.
+   */
   ticket = -1;
   hedge = -1;
   /** Whether the attempt is the probe of a half-open circuit breaker. */
@@ -82,12 +85,15 @@ interface Due extends AttemptRef {
 interface CallSite {
   readonly picker: ServerPicker;
   readonly breaker: CircuitBreaker;
-  /** Remaining retry budget. */
+  /** Tokens left in the retry budget, which limits how many retries this call site may send. */
   tokens: number;
   /** Number of connections in use, and the attempts that are waiting for one. */
   open: number;
   readonly waiting: Fifo<AttemptRef>;
-  /** Connection-seconds used up to the time `since`. */
+  /**
+   * Total time for which connections have been in use, summed over all connections, as of the time `since`.
+   * In seconds.
+   */
   held: number;
   since: number;
 }
@@ -143,7 +149,10 @@ export class ServiceCalls {
     return this.pending.size;
   }
 
-  /** Returns the mean busy seconds per connection and the queue length of a call's connection pool. */
+  /**
+   * Returns two measures of a call's connection pool: the mean time for which each connection has been busy,
+   * in seconds, and the number of attempts waiting for a connection.
+   */
   poolOf(call: ServiceCall, now: number): { readonly busy: number; readonly waiting: number } {
     const site = this.sites.get(call.id) as CallSite;
     return { busy: heldBy(site, now) / call.pool, waiting: site.waiting.length };
@@ -262,7 +271,10 @@ export class ServiceCalls {
     while (under.ticket >= 0) this.closeOne(under, under.ticket, context);
   }
 
-  /** Stops waiting for one ticket of an attempt, and hands its connection to the next waiting attempt. */
+  /**
+   * Stops waiting for the reply to one request, either the original or its hedge. Hands the request's
+   * connection to the next waiting attempt.
+   */
   private closeOne(under: ActiveCall, ticket: number, context: ServicesContext): void {
     const { site, call } = under;
     this.pending.delete(ticket);

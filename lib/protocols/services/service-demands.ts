@@ -4,7 +4,7 @@ import type { Service, ServiceCall, ServiceStep } from "../../core/service-graph
 import { stayOf } from "../../core/service-law.ts";
 import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 
-/** Lower bounds for one request to a service. */
+/** Lower bounds on the time and the downstream calls that one request to a service needs. */
 interface Visit {
   /** Mean work time, and mean time from the first step to the reply, in seconds. */
   readonly work: number;
@@ -24,8 +24,10 @@ const mayBeDropped = ({ deadline, breakAfter, pool, timeout }: ServiceCall): boo
   deadline || isSet(breakAfter) || (isSet(pool) && isSet(timeout));
 
 /**
- * Returns the demand on each pool. The bounds ignore retries, hedges, and network delay, which only add load. They
- * omit traffic that might not arrive, such as calls after a step that can fail.
+ * Returns a lower bound on the utilization of each worker pool and connection pool.
+ *
+ * The bounds ignore retries, hedged requests, and network delay, which only add load. They also omit traffic
+ * that might not arrive, such as calls after a step that can fail.
  */
 export function serviceDemands(services: readonly Service[], load: OfferedLoad): Demand[] {
   const visitOf = visitsOf(services, load);
@@ -43,8 +45,9 @@ export function serviceDemands(services: readonly Service[], load: OfferedLoad):
     if (service.store !== null) return [];
     const { work, duration, calls } = visitOf(index);
     const isSharded = index > 0 && inbound[index].every(([, call]) => call.byKey && !isSet(call.hedge));
-    // A cache upstream could absorb the hottest key. The bound still holds, because with skewed keys the rate
-    // behind a cache is taken to be 0.
+    // With sharding, the server that owns the hottest key gets at least that key's fraction of the traffic.
+    // An upstream cache could absorb that key, but the bound still holds, because with skewed keys the
+    // request rate behind a cache is taken to be 0.
     const servers = isSharded ? Math.min(service.servers, 1 / load.hottestKey) : service.servers;
     const workers: Demand = {
       resource: `worker pool of ${service.name}`,

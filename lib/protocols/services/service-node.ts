@@ -22,7 +22,7 @@ import { Workers } from "./workers.ts";
 
 const [WAITING, WORK, POOL, RETRIES, NETWORK] = KINDS.keys();
 
-/** The ticket of a request that came directly from a client. */
+/** The ticket (request ID) used for a request that came directly from a client. */
 export const CLIENT_TICKET = -1;
 
 const COUNTS = { asked: 0, answered: 0, failed: 0, refused: 0, expired: 0, hits: 0, misses: 0 };
@@ -41,7 +41,10 @@ export class ServiceNode {
    * delay.
    */
   readonly spent: number[];
-  /** Shared by all nodes of a run. Absent if the driver has no oracle. */
+  /**
+   * Tracks lost queue messages across all nodes of a run. Undefined if the simulator provides no state that
+   * nodes can share.
+   */
   readonly ledger: MessageLedger | undefined;
   readonly queue = new Fifo<Task>();
   /** Number of requests that hold a worker. */

@@ -31,7 +31,8 @@ export class StoreGateway {
   ask(task: Task, context: ServicesContext): void {
     const { operation, site } = task;
     const isRead = this.reads.get(site) ?? operation.kind === "read";
-    // Add 1 because the clients' call site is −1.
+    // Add 1 to keep the offset nonnegative, because requests that come directly from clients have call site
+    // −1.
     const id = operation.id * this.reads.size + site + 1;
     for (const [old, { came }] of this.open) {
       if (task.came - came < FORGET_AFTER) break;

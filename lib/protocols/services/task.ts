@@ -12,7 +12,9 @@ export interface LatencyBreakdown {
   readonly seconds: number;
   /** Seconds for each kind of delay, excluding time spent in the called services. */
   readonly parts: readonly number[];
-  /** The breakdown of its last call, and of the earlier ones. */
+  /**
+   * The latency breakdown of the request's last downstream call. The field below covers the earlier calls.
+   */
   readonly call: LatencyBreakdown | null;
   readonly earlier: readonly LatencyBreakdown[];
 }
@@ -29,18 +31,24 @@ export class Task {
   /** Number of parallel calls still in progress. */
   open = 0;
   failed = false;
-  /** Whether another node of the store forwarded it. */
+  /** Whether another node of the store forwarded this request. */
   isPassedOn = false;
   hasWorker = false;
-  /** Whether it has queued for a worker since its last work step or call. */
+  /** Whether the request has queued for a worker since its last work step or call. */
   wasQueued = false;
-  /** The caches that missed, and that its result will fill. */
+  /** The caches in which this request missed. They are filled when the request completes successfully. */
   fills: readonly KeyCache[] = NONE;
-  /** The times at which it last queued for a worker and last began a `work` step. */
+  /**
+   * The time at which the request last queued for a worker. The field below holds the time at which it last
+   * began a `work` step.
+   */
   since = 0.5;
   began = 0.5;
   readonly caller: NodeId;
-  /** The ticket to reply with. It is −1 for a client's request and −2 for a one-way message. */
+  /**
+   * The caller's ID for this request, which the reply must carry. It is −1 for a client's request and −2 for
+   * a one-way message.
+   */
   readonly ticket: number;
   readonly came: number;
   /** The caller's propagated deadline, or Infinity if there is none. */
@@ -49,7 +57,7 @@ export class Task {
   readonly operation: Operation;
   /** ID of the call site that sent this request. */
   readonly site: number;
-  /** Seconds by kind. */
+  /** Seconds that the request has spent on each kind of delay, in the order of `KINDS`. */
   readonly parts: number[] = ZEROS.slice();
   private call: LatencyBreakdown | null = null;
   private earlier: readonly LatencyBreakdown[] = NONE;

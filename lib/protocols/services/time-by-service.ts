@@ -3,7 +3,10 @@ import type { Service } from "../../core/service-graph.ts";
 import type { ServiceNode } from "./service-node.ts";
 import { KINDS } from "./task.ts";
 
-/** A callee is blamed for its caller's load if its utilization is at least this fraction of the caller's. */
+/**
+ * A service can be busy only because it waits for a service that it calls. The called service is taken to be
+ * the bottleneck if its utilization is at least this fraction of the caller's.
+ */
 const NEARLY_AS_BUSY = 0.9;
 
 const percent = (share: number): string => `${(100 * share).toFixed(1)}%`;
@@ -35,8 +38,8 @@ function bottleneck(services: readonly Service[], busy: ReadonlyMap<string, numb
 }
 
 /**
- * Describes a service's limiting resource: a connection pool that is nearly as busy as the workers and has a
- * queue, or else the workers.
+ * Describes the resource that limits a service. This is a connection pool, if one has a queue and is nearly
+ * as busy as the workers. Otherwise, it is the worker pool.
  */
 function limitOf(name: string, nodes: readonly ServiceNode[], workers: number): string {
   for (const node of nodes.filter(({ service, now }) => service.name === name && now > 0))

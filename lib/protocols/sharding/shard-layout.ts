@@ -1,6 +1,7 @@
 /**
- * The initial layout of a sharded store: the position of each key, and the first owner of each position. It
- * depends only on the settings, so every node can compute it without communication.
+ * The initial layout of a sharded store. The layout maps each key to a position (the key itself or its hash
+ * slot), and each position to its first owner. It depends only on the settings, so every node can compute it
+ * without communication.
  */
 import { DomainError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/system.ts";
@@ -84,8 +85,8 @@ function slotLayout({ keySpace, slots, routers, placement }: ShardedStoreSetting
 }
 
 /**
- * Returns a function that maps a slot to its owner. Modulo uses the slot number directly, as real slot tables
- * do, so shares are equal.
+ * Returns a function that maps a hash slot to its owner. Modulo placement uses the slot number without
+ * hashing it again, as real slot tables do, so every node gets the same number of slots.
  */
 function placedBy(name: string, nodes: readonly NodeId[]): (slot: number) => NodeId {
   if (name === "modulo") return (slot) => nodes[slot % nodes.length];

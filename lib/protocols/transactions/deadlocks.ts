@@ -59,8 +59,9 @@ export function wound(node: LockServer, attempt: number, before: readonly number
 }
 
 /**
- * Extends a wait-for path by probing each transaction that blocks its last element. A probe goes to the
- * blocker's coordinator, which knows the server where the blocker is itself waiting.
+ * Continues deadlock detection along a path of waiting transactions. Sends a probe for each transaction that
+ * blocks the last one in the path. The probe goes to the blocker's coordinator, which knows the server where
+ * the blocker is itself waiting.
  */
 function forwardProbe(node: StoreNode, path: readonly Waiter[], ctx: Ctx): void {
   for (const attempt of node.locks.waitForEdges(path[path.length - 1].attempt)) {

@@ -138,7 +138,10 @@ function conflictingHolders(
   return holders.length === 1 && holders[0] !== who ? holders.slice() : holders.filter((one) => one !== who);
 }
 
-/** Returns the queue index of `who`, or -1. Uses a plain loop, as overloaded queues hold thousands. */
+/**
+ * Returns the index of transaction `who` in the queue, or -1. Uses a plain loop for speed, because an
+ * overloaded queue can hold thousands of requests.
+ */
 function indexOf(queue: readonly LockRequest[], who: number): number {
   for (let i = 0; i < queue.length; i++) if (queue[i].who === who) return i;
   return -1;

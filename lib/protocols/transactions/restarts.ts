@@ -10,7 +10,10 @@ export const nextAttempt = (attempt: number): number => attempt + 1 / ATTEMPTS;
 /** Returns the ID of the previous attempt. For a first attempt, the result is an unused ID. */
 export const previousAttempt = (attempt: number): number => attempt - 1 / ATTEMPTS;
 
-/** Converts an attempt ID to an integer, for use as the slot of a claim. */
+/**
+ * Converts an attempt ID to an integer. The checker needs an integer slot number to compare nodes' claims
+ * about the attempt.
+ */
 export const slotOf = (attempt: number): number => attempt * ATTEMPTS;
 
 /** An aborted transaction that is waiting to restart. */

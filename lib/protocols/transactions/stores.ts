@@ -56,7 +56,10 @@ export function stepsOf({ id, kind, key, call }: Operation): readonly Step[] {
   return [kind === "read" ? ["r", key] : ["w", key, id]];
 }
 
-/** Replies to the client with the values read and the attempt ID, which is the value written. */
+/**
+ * Replies to the client with the values that the transaction read, and with its attempt ID. The attempt ID
+ * also serves as the value that the transaction wrote.
+ */
 export function replyToClient(
   operation: Operation,
   saw: readonly number[],
@@ -68,8 +71,8 @@ export function replyToClient(
 }
 
 /**
- * Returns a store's timeouts, all lengthened by the same `factor` while transfers are slow. A transaction spans many
- * requests, so its timeout must grow with that of a single request.
+ * Returns a store's timeouts. While network transfers are slow, all of them are lengthened by the same
+ * `factor`. A transaction spans many requests, so its timeout must grow whenever the request timeout does.
  */
 export function adaptiveTimeouts(context: {
   readonly settings: { readonly patience: number; readonly transactionTimeout: number };

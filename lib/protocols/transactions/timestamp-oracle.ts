@@ -46,7 +46,8 @@ export function begin(node: PercolatorNode, { attempt }: MessageOf<"begin">, fro
  */
 function oldestActiveStart({ active, clock }: PercolatorNode, attempt: number, start: number): number {
   active.delete(previousAttempt(attempt));
-  // After a duplicate request, the client may use the first reply, so keep the earlier timestamp.
+  // If this request is a duplicate, the client may be using the timestamp from the first reply, so keep that
+  // earlier timestamp.
   if (!active.has(attempt)) active.set(attempt, start);
   for (const [other, began] of active) {
     if (began > clock - WINDOW) return began;

@@ -30,7 +30,9 @@ export function systemUnderTest(task: CampaignTask): {
 }
 
 /**
- * Returns replay commands, with trace hashes, for the first failed walk, failed schedule, and stuck schedule.
+ * Returns the commands that replay a fuzzing task's failures, each with its trace hash. There is one command
+ * each for the first random walk that failed, the first fault schedule that failed, and the first fault
+ * schedule after which the system made no progress.
  */
 export function replayLines(
   task: CampaignTask,

@@ -49,7 +49,8 @@ function undecidedLines({ walks, schedules }: CampaignResult): string[] {
 }
 
 /**
- * Reports `sometimes` events that occurred in under 1% of runs, because their code paths were barely tested.
+ * Reports the protocol's coverage conditions (`sometimes`) that were reached in fewer than 1% of runs. The
+ * code paths behind them were barely tested.
  */
 function rareLines(task: CampaignTask, { walks, schedules }: CampaignResult): string[] {
   if (task.mutant !== null) return [];

@@ -7,7 +7,10 @@ import { signedPercent } from "../../study/results/result-table.ts";
 import { DEFAULT_TOLERANCE } from "../default-models.ts";
 import type { SimulateOutcome } from "./simulate.ts";
 
-/** Returns no lines if the protocol has no model that applies. */
+/**
+ * Formats the model's predictions and their errors as lines of text. Returns no lines if no model applies to
+ * the protocol.
+ */
 export function modelLines({ predictions: [prediction], comparisons, measures }: SimulateOutcome): string[] {
   if (prediction === undefined) return [];
   const row = ({ measure, prediction: value, error, verdict }: Comparison): string[] => [

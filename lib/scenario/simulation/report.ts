@@ -113,8 +113,8 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
     ...(input.decidesOnce ? [] : utilizationLines(first)),
     `messages ${operations === 0 ? "" : "per operation "}by kind, first run: ${kindText(first)}`,
     `all ${audits} self-checks passed`,
-    // Omit the protocol's own bottleneck line. It covers only the first run, and the one above covers all
-    // runs.
+    // Omit the bottleneck line that the protocol itself reports, because it covers only the first run. The
+    // report already has a bottleneck line that covers all runs.
     ...outcomeLines(first.outcome).filter((line) => !line.startsWith("bottleneck:")),
   ];
 }
@@ -155,7 +155,8 @@ function precisionLines(outcome: SimulateOutcome): string[] {
     return [
       `precision not reached: ${asked.title} depends on rare events (slow services, slow writes, large values, faults) that occurred too few times; increase operations`,
     ];
-  // Precision is relative to the true mean, which may be a half-width below the estimate.
+  // The precision target is relative to the true mean, which may be as low as the estimate minus the
+  // confidence interval's half-width.
   const off =
     halfWidth < mean / 2 ? `${significant((100 * halfWidth) / (mean - halfWidth), 2)}%` : "100% or more";
   return [
@@ -213,7 +214,8 @@ function bottleneckLines({ bottleneck }: SimulateOutcome): string[] {
   if (!bottleneck?.utilization) return [];
   const { utilization } = bottleneck;
   const { low, high } = utilization;
-  // Lock contention is not measured, so the busiest resource may not be the bottleneck if it is mostly idle.
+  // A mostly idle resource is not called the bottleneck, even if it is the busiest. The real limit may be
+  // lock contention, which is not measured.
   return [
     `${mayLimit({ utilization }) ? "bottleneck" : "busiest resource"}: ${bottleneck.resource}, ${percentSpan(low, high)} busy`,
   ];

@@ -47,8 +47,8 @@ export interface ShownMeasure {
 export interface SimulateOutcome
   extends Pick<StudyRow, "warnings" | "bottleneck" | "unfinished" | "predictions" | "comparisons"> {
   /**
-   * `steady`, `decided` for a protocol that decides once, or a state that explains why there is no valid
-   * mean.
+   * How the simulation ended. It is `steady` if a steady state was measured, and `decided` for a protocol
+   * that decides once. Any other value explains why there is no valid mean.
    */
   readonly state: string;
   readonly reason: string | null;
@@ -61,7 +61,9 @@ export interface SimulateOutcome
    * mean.
    */
   readonly precisionReached: boolean | null;
-  /** The first metric that the precision applies to. Absent for a protocol that decides once. */
+  /**
+   * The first of the metrics that the `precision` target applies to. Absent for a protocol that decides once.
+   */
   readonly measure?: string;
   /** Target half-width of the confidence interval, relative to the mean. */
   readonly precision: number;
@@ -77,7 +79,7 @@ export interface SimulateOutcome
 }
 
 const QUANTILES = [0.5, 0.9, 0.99] as const;
-/** Key of the empty sweep point, used to derive each run's seed. */
+/** The key of a sweep point with no swept values. A single simulation derives each run's seed from it. */
 const KEY = pointKey({});
 
 export interface SimulateOptions extends Pick<RunOptions, "workers" | "controlVariate"> {
@@ -87,8 +89,9 @@ export interface SimulateOptions extends Pick<RunOptions, "workers" | "controlVa
 }
 
 /**
- * Simulates one system. Returns the input with ineffective defaults removed, and the outcome. The outcome is
- * null if the signal aborted before there was a result.
+ * Simulates one system, and returns the outcome together with the input that was used. That input omits any
+ * default settings that turned out to have no effect. The outcome is null if the signal aborted before there
+ * was a result.
  */
 export async function simulateOnce(
   requested: SimulateInput,
@@ -170,8 +173,8 @@ const countsOf = ({ requests, answers, refused, unanswered }: RequestCounts): Re
 });
 
 /**
- * Lists the metrics, with the requested ones first. Includes the transient latencies of a run without a
- * steady state, which the report marks as dependent on run length.
+ * Lists the metrics, with the requested ones first. If the system reached no steady state, its latencies are
+ * still listed, and the report notes that they depend on the length of the run.
  */
 function measuresOf(
   row: StudyRow,
@@ -189,15 +192,18 @@ function measuresOf(
   });
 }
 
-/** Runs that decide once have no bottleneck analysis and no model to compare with. */
+/**
+ * Empty analysis results for a protocol that decides only once, such as single-decree Paxos. Its runs have no
+ * bottleneck analysis and no model to compare with.
+ */
 const NO_FINDINGS = { bottleneck: null, unfinished: {}, predictions: [], comparisons: [] } as const;
 
 /** Number of decisions between yields to the event loop, which let the abort signal fire. */
 const YIELD_INTERVAL = 25;
 
 /**
- * Event limit per operation. Dueling proposers that retry faster than a round trip would otherwise never
- * stop.
+ * Maximum number of simulation events per operation. Without this limit, a run would never end if dueling
+ * proposers retry faster than a round trip.
  */
 const MAX_EVENTS_PER_OPERATION = 1e5;
 

@@ -84,8 +84,8 @@ const blockerOf = (node: EPaxosNode, instance: Instance): Instance | null =>
 function knownBlockerOf(instance: Instance): Instance | null {
   let last = instance;
   while (last.waitsFor !== null && isCommitted(last.waitsFor)) last = last.waitsFor;
-  // Compress the path, but only up to the last committed instance, because its blocker may turn out not to
-  // interfere.
+  // Compress the path by pointing each instance at the last committed instance of the chain. Do not point at
+  // the uncommitted blocker itself, because its command may turn out not to interfere.
   for (let at = instance; at !== last; ) {
     const next = at.waitsFor as Instance;
     at.waitsFor = last;
@@ -95,9 +95,10 @@ function knownBlockerOf(instance: Instance): Instance | null {
 }
 
 /**
- * Wakes the waiters that may not depend on `known`, whose command has just become known. Until then, they had
- * to assume that it interferes. They include commands on other keys and, if `known` is a read, other reads
- * and indirect waiters.
+ * Wakes the instances that wait for `known` but may not depend on it. The command of `known` has just been
+ * learned, and until now its waiters had to assume that it interferes with them.
+ *
+ * Waiters on other keys are woken. If `known` is a read, so are other reads and indirect waiters.
  */
 export function wakeIndependentWaiters(node: EPaxosNode, known: Instance): void {
   if (known.waiters === null) return;
@@ -177,8 +178,8 @@ function hasNoPendingDependencies(node: EPaxosNode, root: Instance): boolean {
 const NO_INSTANCES: readonly Instance[] = [];
 
 /**
- * Returns the pending list that an instance's edge leads to. Edge 2r leads to replica r's writes, and edge 2r
- * + 1 to its reads, on which only a write depends.
+ * Returns the list of pending instances that a dependency edge leads to. For replica r, edge number 2r leads
+ * to its writes and edge number 2r+1 to its reads. Only a write can depend on reads.
  */
 function pendingListOf({ operation }: Instance, pending: PendingOfKey, edge: number): readonly Instance[] {
   if ((edge & 1) === 0) return pending.writes[edge >> 1];

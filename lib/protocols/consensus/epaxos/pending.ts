@@ -26,8 +26,8 @@ export interface PendingOfKey {
 }
 
 /**
- * Above this many pending instances on a key, hold back requests even if `patience` has not elapsed, because
- * it may be longer than the run.
+ * Maximum number of pending instances on a key before new requests for that key are held back. This limit
+ * applies in addition to the `patience` timeout, which may be longer than the whole run.
  */
 const MAX_PENDING_PER_KEY = 1000;
 
@@ -107,7 +107,10 @@ export function removePending(instance: Instance): void {
 const listOf = ({ operation, replica }: Instance, { writes, reads }: PendingOfKey): Instance[] =>
   (operation?.kind === "write" ? writes : reads)[replica];
 
-/** Returns the pending lists for an instance's key, whether or not the instance is in them, or null. */
+/**
+ * Returns the lists of committed but unexecuted instances on the same key as the given instance, or null if
+ * there are no such lists. The instance itself need not be in them.
+ */
 export const pendingOnSameKey = (node: EPaxosNode, { operation, pending }: Instance): PendingOfKey | null =>
   operation === null ? null : (pending ?? node.pending.get(operation.key) ?? null);
 

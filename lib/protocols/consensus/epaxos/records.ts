@@ -27,7 +27,9 @@ export function recordBytes(record: object, settings: Settings): number {
   return recordsOf(record).reduce((bytes, one) => bytes + bytesOfRecord(one, settings), 0);
 }
 
-/** Hashes a command and its attributes into one number, for use in claims. */
+/**
+ * Hashes a command and its attributes into one number, so that the checker can compare them across replicas.
+ */
 export function fingerprint({ operation, seq, deps }: Pick<Instance, "operation" | "seq" | "deps">): number {
   let hash = seq;
   for (const dep of deps) hash = (Math.imul(hash, 31) + dep + 1) | 0;

@@ -99,9 +99,12 @@ type FindTrace = (
 ) => Trace | null;
 
 /**
- * Finds a trace when any replicas can form the fast quorum. The possible members are those that voted for the
- * command leader's attributes and those that have not responded. A leader that has restarted cannot rule out
- * a commit, but its vote counts.
+ * Looks for identical votes that could belong to a fast commit, in the mode where any replicas can form the
+ * fast quorum. A replica may have been in that quorum if it voted for the command leader's attributes or has
+ * not responded.
+ *
+ * A command leader that has restarted may have forgotten a commit, so its promise does not rule one out. Its
+ * vote still counts.
  */
 const findTraceInAnyQuorum: FindTrace = (promises, leader, group, fastQuorum) => {
   const own = promises.find(({ by }) => by === leader)?.promise;
@@ -120,8 +123,9 @@ const findTraceInAnyQuorum: FindTrace = (promises, leader, group, fastQuorum) =>
 };
 
 /**
- * Finds a trace when the fast quorum is named. A fast commit is ruled out if the command leader has promised,
- * or if a responding member's vote is missing or different.
+ * Looks for identical votes that could belong to a fast commit, in the mode where the command leader names
+ * its fast quorum in advance. A fast commit is ruled out if the command leader has promised, or if a
+ * responding member's vote is missing or different.
  */
 const findTraceInNamedQuorum: FindTrace = (promises, leader) => {
   if (promises.some(({ by }) => by === leader)) return null;

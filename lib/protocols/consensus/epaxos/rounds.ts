@@ -50,7 +50,10 @@ export interface EPaxosRules {
    * Returns this replica's verdict on whether the attributes in `m` could have committed on the fast path.
    */
   verdict(node: EPaxosNode, instance: Instance, m: TryPreAccept): Verdict;
-  /** Persists learned commits before they are reported as executed, since peers may then drop them. */
+  /**
+   * Persists the commits learned from other replicas. This must happen before this replica reports those
+   * instances as executed, because its peers may then garbage-collect them.
+   */
   saveHeard(node: EPaxosNode, ctx: Ctx): void;
 }
 

@@ -50,8 +50,8 @@ export type EPaxosMessage =
   /** With `brief`, the message is sized as if it carried only the command's ID (the authors' CommitShort). */
   | (Command & { readonly kind: "commit"; readonly executed: readonly number[]; readonly brief: boolean })
   /**
-   * Requests Commit for an instance, if it has committed. `lacks` is true if the sender needs the command
-   * too.
+   * Asks the receiver to send a Commit message for an instance, if the instance has committed. `lacks` is
+   * true if the sender also needs the command itself.
    */
   | (InstanceId & { readonly kind: "ask"; readonly lacks: boolean })
   | (InstanceId & { readonly kind: "prepare"; readonly ballot: number })
@@ -113,7 +113,8 @@ export interface Instance {
    */
   quorum: NodeSet;
   /**
-   * True for this replica's own instance after a restart, when it may have committed without persisting that.
+   * True if this replica proposed the instance and has restarted since. It may then have committed the
+   * instance without persisting the commit.
    */
   forgot: boolean;
   /** The round that this replica is leading for the instance, or null. */
@@ -128,7 +129,10 @@ export interface Instance {
   queriedLeader: boolean;
   /** The instance that blocks this one's execution, directly or transitively, or null. */
   waitsFor: Instance | null;
-  /** The pending lists for this instance's key while the instance is in them, and null otherwise. */
+  /**
+   * The lists of committed but unexecuted instances on this instance's key. Null unless this instance is in
+   * one of those lists.
+   */
   pending: PendingOfKey | null;
   /** Instances whose execution is blocked on this one, or null if there are none. */
   waiters: Set<Instance> | null;
@@ -216,8 +220,8 @@ export interface EPaxosNode {
   unsaved: Instance[];
   readonly store: Map<number, KeyState>;
   /**
-   * The values of `store` as a list. Recently written keys are kept at the end, where the invariant checks
-   * them.
+   * The entries of `store` as a list. Recently written keys are kept at the end, because the invariant that
+   * compares replicas checks only the end of the list.
    */
   readonly stored: KeyState[];
   readonly applied: IdSet;
@@ -231,8 +235,8 @@ export interface EPaxosNode {
   /** Local time of the last PreAccept or Commit received from each replica. */
   readonly heardAt: number[];
   /**
-   * Committed instances that are waiting for dependencies. Each is in the `waiters` of an unexecuted
-   * instance.
+   * Committed instances that are waiting for their dependencies to execute. Each one is registered in the
+   * `waiters` set of an instance that blocks it.
    */
   readonly blocked: Set<Instance>;
   /** Instances to retry because their blocker has executed or turned out not to interfere. */
@@ -345,10 +349,11 @@ export const isCommitted = (instance: Instance): boolean =>
   instance.status === "committed" || instance.status === "executed";
 
 /**
- * Computes an instance's attributes from the interfering commands known here (§4.1).
+ * Computes an instance's attributes from the interfering commands that this replica knows (§4.1).
  *
- * The attributes of any earlier vote are kept. By now, the conflict table may list the instance itself in
- * place of an earlier dependency from the same replica.
+ * If the replica has already voted on the instance, the attributes of that vote are included. They cannot be
+ * recomputed, because the instance may since have overwritten one of its own dependencies in the key's
+ * conflict table.
  */
 export function attributesFor(
   node: EPaxosNode,

@@ -22,7 +22,8 @@ function penalizeUnresponsivePeers(node: EPaxosNode, lead: Round, now: number): 
 const MAX_BACKOFF = 8;
 
 /**
- * An instance times out no sooner than this multiple of the average commit time of its replica's commands.
+ * Lower bound on an instance's timeout, as a multiple of the average time that commands from the same replica
+ * take to commit.
  */
 const COMMIT_TIME_FACTOR = 2;
 

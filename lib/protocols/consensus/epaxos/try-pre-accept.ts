@@ -48,8 +48,9 @@ import {
 } from "./state.ts";
 
 /**
- * Returns the smallest safe fast quorum. Up to seven replicas, this is the paper's optimized size. Beyond
- * that, recoveries could wait in a cycle, so it is the basic protocol's size.
+ * Returns the smallest safe fast quorum size. For up to seven replicas, this is the size in the paper's
+ * optimized protocol. Larger clusters use the size in the paper's basic protocol, because recoveries could
+ * otherwise wait for each other in a cycle.
  */
 export function minFastQuorum(nodes: number): number {
   if (nodes > 7) return 2 * (nodes >> 1);
@@ -69,7 +70,7 @@ export interface Trace {
   readonly spare: number;
 }
 
-/** Starts TryPreAccept for the attributes in a trace. */
+/** Starts TryPreAccept for the attributes that may have committed on the fast path. */
 export function beginTryPreAccept(
   node: EPaxosNode,
   instance: Instance,
@@ -86,8 +87,8 @@ export function beginTryPreAccept(
 }
 
 /**
- * Evaluates TryPreAccept locally and then broadcasts it. Also used for retries, since open verdicts can
- * change.
+ * Evaluates TryPreAccept locally and then broadcasts it. Retries also use this function, because a replica
+ * that could not decide earlier may be able to decide now.
  */
 export function sendTryPreAccept(node: EPaxosNode, instance: Instance, lead: Round, ctx: Ctx): void {
   const m = lead.tried as TryPreAccept;
@@ -95,7 +96,10 @@ export function sendTryPreAccept(node: EPaxosNode, instance: Instance, lead: Rou
   if (instance.lead === lead) broadcastRound(instance, ctx);
 }
 
-/** Handles a verdict. One "impossible" restarts phase 1, and a majority of "possible" starts phase 2. */
+/**
+ * Handles a reply to TryPreAccept. A single "impossible" verdict restarts phase 1. Phase 2 starts once a
+ * majority has replied "possible".
+ */
 export function handleVerdict(
   node: EPaxosNode,
   instance: Instance,

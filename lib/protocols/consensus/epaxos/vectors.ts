@@ -6,8 +6,8 @@
  */
 
 /**
- * Creates one value per replica. Uses a plain loop because `Array.from` would take 10% of a random walk's
- * time.
+ * Creates an array with one value per replica. Uses a plain loop, because `Array.from` would account for 10%
+ * of the running time of randomized checking.
  */
 export function perReplica<T>(group: number, make: () => T): T[] {
   const all: T[] = [];

@@ -44,7 +44,8 @@ const isSettled = (node: FastPaxosNode, slot: number): boolean =>
   slot < node.tallies.first || slot < node.applied || node.log.get(slot)?.round === CHOSEN;
 
 /**
- * Yields the first few undecided slots. Each is checked lazily, since handling one slot can decide the next.
+ * Yields the first few undecided slots. A slot's status is checked just before it is yielded, because the
+ * caller's work on one slot can decide the next.
  */
 function* unsettled(node: FastPaxosNode): Generator<number> {
   const upTo = Math.max(node.tallies.end, node.next);

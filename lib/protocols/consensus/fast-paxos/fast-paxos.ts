@@ -65,7 +65,9 @@ import {
 
 /** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
 const ROUNDING_FACTOR = 1 - 1e-9;
-/** Minimum number of slots to fold into the stored state machine at once. */
+/**
+ * Minimum number of log slots to compact at once. Compaction applies the slots to the state machine on disk.
+ */
 const MIN_FOLD_BATCH = 64;
 
 const happened =
@@ -294,7 +296,7 @@ export const fastPaxos: Protocol<
     },
     promise: coordinator.handlePromise,
     refused(node, m, _from, ctx) {
-      // Ensures that this node's next ballot is higher.
+      // Adopt the higher ballot, so that this node's next ballot will exceed it.
       if (m.ballot > node.promised) follow(node, m.ballot, ctx);
     },
     fetch: (node, m, from, ctx) => member.sendSlot(node, m.slot, from, ctx),

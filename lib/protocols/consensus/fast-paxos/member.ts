@@ -89,8 +89,8 @@ export function voteFast(
     ctx.rules.saveVote(node, vote, ctx);
     sendVoted(node, vote, proposer, ctx);
   } else if (known?.round === fastRound(node.promised)) {
-    // Resend the vote in case it was lost. Only the coordinator also needs to know about a vote for another
-    // value.
+    // Resend the vote in case it was lost. If the vote was for a different value than this proposal, only the
+    // coordinator needs it.
     const isSame = idOf(known.operation) === idOf(operation);
     if (!isSame && proposer !== coordinatorOf(node)) return;
     ctx.barrier();
@@ -129,7 +129,8 @@ export function markChosen(node: FastPaxosNode, slot: number, operation: Operati
   ctx.claim("chosen", slot, idOf(operation) + 1);
   const entry = { slot, round: CHOSEN, operation };
   put(node, entry);
-  // Persist the value unless this node voted for it, so that an applied slot can be restored after a crash.
+  // An applied slot must be restorable after a crash, so persist the value. If this node voted for the value,
+  // it is already on disk.
   if (vote === undefined || idOf(vote.operation) !== idOf(operation)) ctx.rules.saveVote(node, entry, ctx);
   let next = node.log.get(node.applied);
   while (next?.round === CHOSEN) {

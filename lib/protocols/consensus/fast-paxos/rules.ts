@@ -22,17 +22,24 @@ import {
 export interface FastPaxosRules {
   mayPromise(node: FastPaxosNode, ballot: number): boolean;
   mayAccept(node: FastPaxosNode, ballot: number): boolean;
-  /** An acceptor votes at most once per slot in an open fast round, and never below its promise (§3.1). */
+  /**
+   * Returns whether the acceptor may vote for a slot in the fast round. The round must be open and must not
+   * be older than the promised ballot, and the acceptor votes at most once per slot (§3.1).
+   */
   mayVoteFast(node: FastPaxosNode, slot: number): boolean;
   /** `savePromise` and `saveVote` make the acceptor's state durable before it replies. */
   savePromise(node: FastPaxosNode, ctx: Ctx): void;
   saveVote(node: FastPaxosNode, vote: Vote, ctx: Ctx): void;
   /**
-   * Returns the number of votes that choose a value in a fast round. `classicNeeded` is for classic rounds.
+   * Returns the number of votes needed to choose a value in a fast round. `classicNeeded` returns the number
+   * needed in a classic round.
    */
   fastNeeded(settings: Settings): number;
   classicNeeded(settings: Settings): number;
-  /** Returns the number of promises, or fast votes used as promises (§3.2), needed to pick a value. */
+  /**
+   * Returns the number of promises that the coordinator needs before it picks a value. In collision recovery,
+   * votes from the fast round count as promises (§3.2).
+   */
   promisesNeeded(settings: Settings): number;
   /** A vote counts only in its own round. */
   isOfRound(round: number, expected: number): boolean;
@@ -76,7 +83,8 @@ export const fastPaxosRules: FastPaxosRules = {
   isOfRound: (round, expected) => round === expected,
   addVote: (votes, from) => including(votes, from),
   /**
-   * Considers only the highest round with a vote. A classic round has just one value.
+   * Picks a value that is safe to propose, using only the votes from the highest round reported. If that is a
+   * classic round, all of its votes are for the same value.
    *
    * In a fast round, a value may have been chosen only if at most `nodes - fastQuorum` of the responding
    * nodes did not vote for it. Quorum intersection allows at most one such value. If there is none, any value

@@ -136,13 +136,16 @@ export interface Tally {
 /** A proposal by this node that has not been applied yet. */
 export interface OwnProposal {
   readonly operation: Operation;
-  /** The ballot whose fast round `votes` belongs to. */
+  /** The ballot in whose fast round the votes in `votes` were cast. */
   ballot: number;
   votes: NodeSet;
   age: number;
 }
 
-/** Bit flags for `FastPaxosNode.happened`, which the `sometimes` conditions read. */
+/**
+ * Bit flags for `FastPaxosNode.happened`, which records notable events. The protocol's coverage conditions
+ * (`sometimes`) read them.
+ */
 export const [CHOSE_FAST, COLLIDED, RETRIED, TOOK_OVER, FILLED_GAP, CAUGHT_UP, REPEATED] = [
   1, 2, 4, 8, 16, 32, 64,
 ];
@@ -188,7 +191,10 @@ export interface FastPaxosNode {
   happened: number;
   /** Number of times that the node has become coordinator since it booted. */
   timesLed: number;
-  /** Slots that this coordinator saw chosen in the fast round. `slowCommits` counts collision recoveries. */
+  /**
+   * Number of slots that this coordinator saw chosen in the fast round. `slowCommits` counts collision
+   * recoveries.
+   */
   fastCommits: number;
   slowCommits: number;
 }

@@ -16,8 +16,9 @@ import {
 } from "./state.ts";
 
 /**
- * Suggests an operation in this server's next slot (Rule 1). If the slot is reserved, the local disk write
- * overlaps with replication. The server's own vote counts once it is durable.
+ * Proposes ("suggests") an operation in this server's next slot (Rule 1). If the server has reserved the slot
+ * in advance, it sends the suggestion while its own disk write is still in progress. Its own vote counts once
+ * that write is durable.
  */
 export function suggest(node: MenciusNode, operation: Operation, ctx: Ctx): void {
   const slot = node.next;
@@ -37,15 +38,18 @@ export function suggest(node: MenciusNode, operation: Operation, ctx: Ctx): void
 }
 
 /**
- * Extends the slot reservation now that `next` is durable. Reserved slots can be suggested before they are
- * written to disk.
+ * Extends the range of slots that this server has reserved, now that `next` is durable. The server may send a
+ * suggestion for a reserved slot before writing the suggestion to disk.
  */
 export function reserve(node: MenciusNode, next: number, ctx: Ctx): void {
   const reserved = next + reservedAhead(ctx.settings);
   if (reserved > node.reserved) node.reserved = reserved;
 }
 
-/** Extends the reservation before it runs out, which happens quickly when a server skips many slots. */
+/**
+ * Reserves more slots before this server's reserved range runs out. The range is used up quickly when the
+ * server skips many slots.
+ */
 export function maybeExtendReservation(node: MenciusNode, ctx: Ctx): void {
   if (node.next - node.savingNext < reservedAhead(ctx.settings) / 4 || ctx.settings.writeFirst) return;
   node.savingNext = node.next;

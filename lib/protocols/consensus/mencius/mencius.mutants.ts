@@ -28,8 +28,9 @@ function mutant(
     name,
     source: `${SOURCE}, ${section}`,
     kind: "safety",
-    // A small `revokeAhead` lets short random walks reach the end of a revoked range. With `writeFirst`, a
-    // restarted server resumes at its next slot, so any state that it lost matters immediately.
+    // A small `revokeAhead` lets even a short randomized run reach the end of a range of revoked slots. With
+    // `writeFirst`, a restarted server resumes exactly at its persisted next slot, so any state that it lost
+    // has an immediate effect.
     settings: { revokeAhead: 4, writeFirst: true },
     ...more,
     protocol: erased({ ...mencius, rules: { ...menciusRules, ...patch } }),

@@ -101,8 +101,8 @@ function updateSuspicions(node: MenciusNode, ctx: Ctx): void {
 }
 
 /**
- * Revokes the slots of suspected servers in advance (Rule 3 with Optimization 3). Only the unsuspected server
- * with the lowest ID does this.
+ * Revokes the slots of suspected servers in advance (Rule 3 with Optimization 3). Only one server does this:
+ * the one with the lowest ID among those that are not suspected.
  */
 function revokeAhead(node: MenciusNode, ctx: Ctx): void {
   if (node.suspected === 0 || node.revocation !== null) return;
@@ -182,7 +182,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       ctx.setTimer("beat", skipDelay * ctx.random.uniform());
       ctx.setTimer("watch", suspectAfter * (1 + ctx.random.uniform()), "adaptive");
       // Replay the log before writing anything. Peers have dropped the slots that this server reported as
-      // executed, so its next disk record must not report fewer.
+      // executed, so its next disk record must still show all of those slots as executed.
       executeReady(node, ctx);
       revokeOwnOpenSlots(node, ctx);
       return node;
@@ -258,7 +258,8 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       learn(node, m, from, ctx) {
         node.heard = including(node.heard, from);
         const known = node.slots.get(m.slot);
-        // The suggestion was lost. It will be fetched once it blocks execution.
+        // The suggestion for this slot was lost. This server will fetch the value once the slot blocks
+        // execution.
         if (known === undefined || known.ballot < 0) return;
         choose(node, m.slot, known.operation, ctx);
         executeReady(node, ctx);
@@ -282,8 +283,8 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         executeReady(node, ctx);
         const { skipDelay } = ctx.settings;
         const suspectAfter = adaptiveTimeout(ctx.settings.suspectAfter, ctx);
-        // The peer sends heartbeats, but its slot has long been blocked, so it probably cannot receive
-        // messages.
+        // Suspect a peer whose slot has blocked execution for a long time, even though its heartbeats arrive.
+        // Such a peer can probably send messages but not receive them.
         if (fetchMissing(node, from, m, ctx) * skipDelay >= 2 * suspectAfter) suspect(node, from);
       },
       fetch(node, m, from, ctx) {

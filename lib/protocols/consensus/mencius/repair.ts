@@ -32,8 +32,8 @@ export function sendChosen(node: MenciusNode, to: NodeId, slots: readonly number
 }
 
 /**
- * Returns the slot up to which this server needs to execute: one past its last unexecuted operation or, if it
- * knows of none, the furthest point that any server has executed.
+ * Returns the slot up to which this server needs to execute. This is the slot after its last unexecuted
+ * operation. If it knows of no such operation, it is the furthest point that any server has executed.
  */
 export function wantedUntil(node: MenciusNode): number {
   for (let slot = node.slots.end - 1; slot >= node.executed; slot--) {
@@ -52,9 +52,11 @@ export function settledUntil(node: MenciusNode): number {
 }
 
 /**
- * Retransmits this server's stalled suggestions from before the previous heartbeat, without their skip
- * information. If one was rejected, a peer may have started to revoke it and given up, so the server revokes
- * the slots itself.
+ * Retransmits the suggestions that this server made before the previous heartbeat and that are still
+ * undecided. The retransmissions do not announce skipped slots.
+ *
+ * If a suggestion was rejected, a peer may have started to revoke its slot and then given up. In that case,
+ * this server revokes its own open slots.
  */
 export function retransmitSuggestions(node: MenciusNode, ctx: Ctx): void {
   const { resends, nextAtLastBeat } = node;
@@ -77,11 +79,12 @@ export function retransmitSuggestions(node: MenciusNode, ctx: Ctx): void {
 }
 
 /**
- * Checks a heartbeat for signs of message loss, if its sender owns the slot that blocks execution.
+ * Fetches the slot that blocks execution, if a heartbeat from the slot's owner suggests that a message was
+ * lost.
  *
- * If the owner has decided the slot, the notification was lost. If the owner has not reached the slot, later
- * suggestions were lost or are still in flight, so this waits for one more heartbeat. Fetches back off
- * exponentially, to 1, 2, 4, … heartbeats.
+ * If the owner has decided the slot, its notification was lost. If the owner has not reached the slot, it has
+ * not seen the suggestions for later slots. Those may still be in flight, so this server waits for one more
+ * heartbeat. Repeated fetches back off exponentially (1, 2, 4, … heartbeats).
  *
  * @returns the number of heartbeats for which the slot has blocked execution
  */

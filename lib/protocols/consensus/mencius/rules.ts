@@ -39,8 +39,8 @@ export interface MenciusRules {
   /** Skips this server's slots below `to`, because they are being revoked. */
   passRevoked(node: MenciusNode, to: number): void;
   /**
-   * Returns the first slot that counts as skipped when `owner` reports skips from `from` on. It must not be
-   * below `from`.
+   * Returns the first slot to mark as skipped when `owner` reports that it has skipped its slots starting at
+   * `from`. The result must not be below `from`.
    */
   skipsBegin(node: MenciusNode, owner: NodeId, from: number): number;
   /** Returns whether a vote reported in phase 1 of a revocation supersedes the best one so far. */

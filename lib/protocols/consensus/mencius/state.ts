@@ -97,7 +97,7 @@ export type MenciusMessage =
       readonly kind: "suggest";
       readonly slot: number;
       readonly operation: Operation;
-      /** The sender has skipped its slots from here up to `slot` (Optimization 2). */
+      /** The sender has skipped its own slots from this one up to `slot` (Optimization 2). */
       readonly from: number;
     }
   /** The reply to a suggestion, with the sender's skips piggybacked (Optimization 1). */
@@ -112,7 +112,10 @@ export type MenciusMessage =
   /** Phase 2a of a revocation. Slots in the range that are missing from `votes` become no-ops. */
   | (Range & { readonly kind: "accept"; readonly votes: readonly Vote[] })
   | (Range & { readonly kind: "acceptedRange" })
-  /** Sent by a server to itself. Arrives once its pending disk writes, which cover `next`, are durable. */
+  /**
+   * Sent by a server to itself, and delivered once its pending disk writes are durable. `next` is the
+   * next-slot counter that those writes recorded.
+   */
   | { readonly kind: "saved"; readonly next: number }
   | { readonly kind: "refused"; readonly ballot: number };
 
@@ -124,14 +127,14 @@ export interface Slot {
   ballot: number;
   operation: Operation | null;
   /**
-   * In the server's own slots, the servers that accepted `suggestion`, which is kept until the slot is
-   * decided.
+   * The servers that have accepted `suggestion`. Both fields are used only in this server's own slots, and
+   * `suggestion` is kept until the slot is decided.
    */
   votes: NodeSet;
   suggestion: Operation | null;
 }
 
-/** The shared value of every skipped slot. */
+/** A single immutable `Slot` object that represents every skipped slot. */
 export const SKIPPED: Slot = Object.freeze({
   promised: 0,
   ballot: CHOSEN,
@@ -154,14 +157,17 @@ export interface MenciusNode {
   readonly slots: SlidingLog<Slot>;
   /** The slot for this server's next suggestion, I_p in the paper (persistent). */
   next: number;
-  /** The server has skipped its slots from here up to `next` since its last suggestion (persistent). */
+  /**
+   * Start of the range of own slots that this server has skipped since its last suggestion. The range ends at
+   * `next` (persistent).
+   */
   skippedFrom: number;
   /**
-   * Own slots below this one may be suggested before they are persisted, because a restart will not reuse
-   * them.
+   * End of this server's reserved range. For a slot below this one, the server may send a suggestion before
+   * persisting it, because the server will not reuse the slot after a restart.
    */
   reserved: number;
-  /** The value of `next` at the last request to extend the reservation. */
+  /** The value that `next` had when this server last started a disk write to reserve more slots. */
   savingNext: number;
   /** The first unexecuted slot. `executedAt` holds the value that each server last reported. */
   executed: number;
@@ -172,7 +178,8 @@ export interface MenciusNode {
   readonly notedFrom: number[];
   readonly notedTo: number[];
   /**
-   * Servers heard from since the last heartbeat. `heardWatched` covers the time since the last `watch` timer.
+   * Servers that this one has heard from since its last heartbeat. `heardWatched` holds those that it has
+   * heard from since the `watch` timer last fired.
    */
   heard: NodeSet;
   heardWatched: NodeSet;
@@ -187,8 +194,9 @@ export interface MenciusNode {
   /** True if this server must revoke its own open slots, usually because a suggestion was rejected. */
   mustRevokeOwnSlots: boolean;
   /**
-   * The slot that blocked execution at its owner's last heartbeat. `waited` counts the owner's heartbeats
-   * since it began to block, and `misses` those that indicated a lost message.
+   * The slot that was blocking execution when the last heartbeat from that slot's owner arrived. `waited`
+   * counts the owner's heartbeats since the slot began to block. `misses` counts the heartbeats that
+   * indicated a lost message.
    */
   blockingSlot: number;
   waited: number;
@@ -257,7 +265,7 @@ export interface MenciusDurable {
   executed: number;
   highestBallot: number;
   readonly slots: SlidingLog<Stored>;
-  /** The result of applying all dropped slots. */
+  /** The state machine after applying all slots that have been dropped from the log. */
   readonly machine: StateMachine;
 }
 
@@ -301,8 +309,8 @@ export function save(node: MenciusNode, slots: readonly number[], ctx: Ctx): voi
 }
 
 /**
- * Size of the slot reservation, as a multiple of `revokeAhead`. It far exceeds the slots used during one disk
- * write.
+ * Number of slots that a server reserves ahead of its persisted next slot, as a multiple of `revokeAhead`.
+ * The reservation is far larger than the number of slots used during one disk write.
  */
 const RESERVATION_FACTOR = 8;
 
@@ -324,8 +332,8 @@ export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: 
   for (let slot = first; slot < Math.max(disk.slots.end, disk.executed, written); slot++) {
     const stored = disk.slots.get(slot);
     if (stored === undefined || stored.ballot < 0) {
-      // A slot without a stored value was skipped if it has executed, or if this server owns it and had moved
-      // past it.
+      // A slot with no value on disk was skipped in two cases: it has already executed, or this server owns
+      // it and had moved past it before the crash.
       if (slot < disk.executed || (slot % group === id && slot < written && stored === undefined))
         slots.set(slot, SKIPPED);
       else if (stored !== undefined)

@@ -31,7 +31,7 @@ type MultiPaxosRecord =
 
 export interface MultiPaxosDurable {
   promised: number;
-  /** Accepted values of the slots that have not been folded. */
+  /** The accepted values of the slots that have not yet been compacted into `machine`. */
   accepted: SlidingLog<Accept>;
   /** `machine` and `configs` reflect all slots below `base`. */
   base: number;
@@ -49,7 +49,9 @@ export const initialConfigs = (settings: Settings, rules: MultiPaxosRules): read
   configuration(0, firstNodes(settings.members), settings, rules),
 ];
 
-/** Minimum number of slots to fold at once, if `keep` is 0. */
+/**
+ * Minimum number of log slots to compact into the stored state machine at once, when the `keep` setting is 0.
+ */
 const MIN_FOLD_BATCH = 64;
 
 function put(disk: MultiPaxosDurable, accept: Accept): void {

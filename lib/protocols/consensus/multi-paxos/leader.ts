@@ -139,7 +139,10 @@ function propose(node: MultiPaxosNode, operations: readonly Operation[], members
   ctx.send(ctx.self, vote);
 }
 
-/** Returns whether the window has a free slot and that slot's configuration has a quorum of promises (§3). */
+/**
+ * Returns whether the leader may propose in its next slot. The limit on open slots must allow another one,
+ * and a quorum of that slot's configuration must have promised (§3).
+ */
 function mayPropose(node: MultiPaxosNode, ctx: Ctx): boolean {
   if (node.next - node.chosen >= node.window) return false;
   return node.configs.length === 1 || ctx.rules.hasPromises(configOf(node, node.next), node.promises);
@@ -154,8 +157,8 @@ export function proposeOrQueue(node: MultiPaxosNode, operation: Operation, ctx: 
 }
 
 /**
- * Proposes the slots left open by earlier leaders and then the pending operations, as far as the window
- * allows.
+ * Proposes values for the slots that earlier leaders left open, and then proposes the pending operations.
+ * Stops when it reaches the limit on open slots.
  */
 export function flush(node: MultiPaxosNode, ctx: Ctx): void {
   const { batchMax } = ctx.settings;
@@ -259,11 +262,12 @@ function compactBefore(node: MultiPaxosNode, held: number, ctx: Ctx): void {
 }
 
 /**
- * Handles the leader's timer. Sends a heartbeat if nothing has been broadcast for a full interval, and checks
- * the followers once per interval.
+ * Handles the leader's timer. Sends a heartbeat if nothing has been broadcast for a full heartbeat interval,
+ * and checks the followers' progress once per interval.
  *
- * Timing heartbeats from the last broadcast limits every gap to one interval. The timer can therefore fire
- * more often than that, so the follower check has its own timestamp.
+ * The next heartbeat is timed from the last broadcast, so the leader is never silent for more than one
+ * interval. As a result, the timer can fire several times per interval, so the progress check keeps its own
+ * timestamp.
  */
 export function heartbeat(node: MultiPaxosNode, ctx: Ctx): void {
   if (node.role !== "leader") return;
@@ -319,8 +323,8 @@ function checkFollowers(node: MultiPaxosNode, ctx: Ctx): void {
     const promised = includes(node.promises, peer);
     stalled[peer] = upTo > before || (upTo === node.next && promised) ? 0 : stalled[peer] + 1;
     if (peer === ctx.self || stalled[peer] < leastStall || (promised && upTo >= node.chosen)) continue;
-    // The peer has not promised yet or lags behind the chosen slots. Its reply to Prepare reports its
-    // progress.
+    // The peer has not promised yet, or is missing chosen slots. Send it Prepare, because the reply will
+    // report how far the peer has progressed.
     ctx.send(peer, { kind: "prepare", ballot: node.promised, from: node.next });
     node.happened |= RESENT;
   }

@@ -50,7 +50,10 @@ export function applyUpTo(node: MultiPaxosNode, upTo: number, ballot: number, he
   }
 }
 
-/** Drops the applied slots that every node has and, with `keep`, those older than the retention limit. */
+/**
+ * Drops the applied slots that every node has. If the `keep` setting is above 0, also drops slots beyond that
+ * retention limit, even if some nodes lack them.
+ */
 export function compactLog(node: MultiPaxosNode, held: number, ctx: Ctx): void {
   if (held > node.held) node.held = held;
   const { keep } = ctx.settings;

@@ -26,7 +26,8 @@ const addMessage = (votes: NodeSet): NodeSet => (Number(votes) << 1) | 1;
 const { quorums, nextBallot } = multiPaxosRules;
 
 /**
- * Double counting needs five nodes to matter. With three, the leader and any one peer are already a quorum.
+ * Counting a vote twice has an effect only with five or more nodes. With three, the leader and any one peer
+ * are already a quorum.
  */
 const FIVE_NODES = { nodes: 5 } as const;
 

@@ -84,8 +84,8 @@ function acceptBallot(node: MultiPaxosNode, ballot: number, from: number, ctx: C
 }
 
 /**
- * Returns whether to ignore `candidate` because this node has a live leader (leader stickiness, on with
- * `checkQuorum`). Otherwise, a partitioned node could depose a healthy leader.
+ * Returns whether to ignore `candidate` because this node has a live leader. This is leader stickiness, which
+ * the `checkQuorum` setting enables. Without it, a partitioned node could depose a healthy leader.
  */
 function sticksToLeader(node: MultiPaxosNode, candidate: number, ctx: Ctx): boolean {
   const { checkQuorum, electionTimeoutMin } = ctx.settings;
@@ -113,7 +113,9 @@ function handleElectionTimer(node: MultiPaxosNode, ctx: Ctx): void {
   leader.campaign(node, ctx);
 }
 
-/** `sometimes` conditions that are reachable only if `alpha` or `keep` is above 0. */
+/**
+ * Coverage conditions (`sometimes`) that a run can reach only if the `alpha` or `keep` setting is above 0.
+ */
 export const multiPaxosOnRequest = {
   groupChanged: happened(RECONFIGURED),
   stateTransferred: happened(SNAPSHOT_INSTALLED),

@@ -41,8 +41,8 @@ export interface MultiPaxosRules {
   /** Discards the previous ballot's promises. */
   forget(node: MultiPaxosNode): void;
   /**
-   * Returns the phase 1 and phase 2 quorum sizes for `members` voters, given that there were initially
-   * `first`.
+   * Returns the phase 1 and phase 2 quorum sizes for a configuration with `members` voters. `first` is the
+   * number of voters in the initial configuration.
    */
   quorums(
     settings: Settings,
@@ -58,8 +58,8 @@ export interface MultiPaxosRules {
   /** Whether a new leader fills gaps in the log with no-ops (§3). */
   fillsGaps: boolean;
   /**
-   * Returns whether `accept` holds the chosen value, given that the leader of `ballot` reports its slot as
-   * chosen.
+   * Returns whether the locally accepted value `accept` is the one that was chosen. Called when the leader of
+   * `ballot` reports that the slot is chosen.
    */
   isChosen(accept: Accept, ballot: number, held: number): boolean;
   /**

@@ -181,7 +181,10 @@ export interface Configuration {
   readonly quorum: number;
 }
 
-/** Bit flags for `MultiPaxosNode.happened`, which the `sometimes` conditions read. */
+/**
+ * Bit flags for `MultiPaxosNode.happened`, which records notable events. The protocol's coverage conditions
+ * (`sometimes`) read them.
+ */
 export const [TOOK_OVER, FILLED_GAP, ADOPTED, CAUGHT_UP, REPEATED, RESENT, SNAPSHOT_INSTALLED, RECONFIGURED] =
   [1, 2, 4, 8, 16, 32, 64, 128];
 
@@ -218,9 +221,15 @@ export interface MultiPaxosNode {
   /** Nodes that have voted since the last follower check. `heardBefore` is the previous such set. */
   heard: NodeSet;
   heardBefore: NodeSet;
-  /** Nodes that did not vote in either of the last two intervals in which any peer voted. */
+  /**
+   * Nodes that appear unresponsive, because they did not vote in either of the last two heartbeat intervals.
+   * Intervals in which no peer voted are not counted.
+   */
   silent: NodeSet;
-  /** Nodes heard from since local time `answeredAt`, when CheckQuorum last counted a full quorum. */
+  /**
+   * Nodes that the leader has heard from since local time `answeredAt`. That is when CheckQuorum last found
+   * that a full quorum had responded.
+   */
   answered: NodeSet;
   answeredAt: number;
   pending: Operation[];
@@ -268,7 +277,10 @@ export const bytesOf = (operations: readonly Operation[]): number => {
 /** The largest prime below 2^53. */
 const FINGERPRINT_MODULUS = 9_007_199_254_740_881n;
 
-/** Hashes a slot's value for use in claims. A no-op is 0, and a configuration is negative. */
+/**
+ * Hashes a slot's value, so that the checker can compare it across nodes. A no-op hashes to 0, and a
+ * configuration to a negative number.
+ */
 export function fingerprint({ operations, members }: Accept): number {
   if (operations.length === 1) return operations[0].id + 1;
   // A large cluster's bit mask is a bigint, so reduce it to a safe integer.

@@ -173,8 +173,8 @@ function learn(node: PaxosNode, value: Value, ctx: Ctx): void {
 }
 
 /**
- * A run decides only one value, so by default every node proposes at once and the study uses many independent
- * runs.
+ * Default workload. A run decides only one value, so every node proposes at the same time, and statistics
+ * come from many independent runs.
  */
 const defaults = {
   arrivals: "closed",
@@ -311,8 +311,8 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
       ctx.send(from, { kind: "promise", ballot: m.ballot, acceptedBallot, value });
     },
     /**
-     * Phase 2a: once a quorum has promised, proposes the highest-ballot value reported, or its own if there
-     * is none.
+     * Phase 2a: once a quorum has promised, proposes the reported value with the highest ballot. If no
+     * acceptor reported a value, the proposer uses its own.
      */
     promise(node, m, from, ctx) {
       if (node.phase !== "prepare" || !ctx.rules.isPromiseTo(node, m.ballot)) return;

@@ -91,7 +91,10 @@ type PigCtx = Context<Settings, PigPaxosMessage, PigPaxosRules>;
 
 /** The Multi-Paxos safety rules, extended with the rules for relays. */
 export interface PigPaxosRules extends MultiPaxosRules {
-  /** Returns whether a vote in `ballot` belongs in this aggregate. */
+  /**
+   * Returns whether a vote cast in `ballot` may be added to the votes that the relay has collected for a
+   * slot.
+   */
   belongsTo(aggregate: Aggregate, ballot: number): boolean;
   addRelayed(voters: NodeSet, from: NodeId): NodeSet;
   /** Returns the voters that a relay reports to the leader. */
@@ -99,8 +102,8 @@ export interface PigPaxosRules extends MultiPaxosRules {
   /** Returns the voters that the leader counts for a relay's reply. */
   votersOf(m: Votes, from: NodeId, ctx: PigCtx): NodeSet;
   /**
-   * Called when an aggregate starts. It must not add the relay's own vote, which counts only once it is
-   * durable.
+   * Called when a relay starts collecting votes for a slot. It must not add the relay's own vote, which
+   * counts only once it is durable.
    */
   countsOwn(aggregate: Aggregate, relay: NodeId): void;
   /** Returns whether a follower's reply to an Accept is a vote, as opposed to a rejection. */
@@ -118,8 +121,9 @@ export const pigPaxosRules: PigPaxosRules = {
 };
 
 /**
- * Wraps a node's context so that the Multi-Paxos handlers run unchanged. It routes Accept broadcasts through
- * relays, and votes on relayed Accepts back to the relay.
+ * Wraps a node's context so that the Multi-Paxos handlers run unchanged. When the leader broadcasts an
+ * Accept, the wrapper sends it through the relays. When a follower replies to a relayed Accept, the wrapper
+ * sends the vote to the relay.
  *
  * All other calls go to the wrapped context, so sends still wait for earlier `persist` calls.
  */
@@ -272,7 +276,10 @@ function sendAggregate(node: PigPaxosNode, slot: number, aggregate: Aggregate, c
   ctx.send(leader, { kind: "votes", ballot, slot, voters: ctx.rules.answersFor(aggregate) });
 }
 
-/** Sends the aggregates that have timed out, oldest first, and sets the timer for the next one. */
+/**
+ * For each slot whose relay timeout has expired, sends the votes collected so far to the leader, oldest slot
+ * first. Then sets the timer for the next timeout.
+ */
 function handleRelayTimer(node: PigPaxosNode, ctx: PigCtx): void {
   const relayTimeout = adaptiveTimeout(ctx.settings.relayTimeout, ctx);
   const now = ctx.localTime();

@@ -49,7 +49,10 @@ export interface Aggregate {
 }
 
 export interface PigPaxosNode extends MultiPaxosNode {
-  /** This relay's open aggregates by slot. One is removed when its whole group has voted or it times out. */
+  /**
+   * The votes that this relay is collecting, by slot. An entry is removed when the whole group has voted or
+   * the relay times out.
+   */
   readonly relayed: Map<number, Aggregate>;
   /** Whether the relay timer is running. */
   relaying: boolean;
@@ -59,7 +62,10 @@ export interface PigPaxosNode extends MultiPaxosNode {
   askedIn: number;
 }
 
-/** Bit flags for `PigPaxosNode.relayHappened`, which the `sometimes` conditions read. */
+/**
+ * Bit flags for `PigPaxosNode.relayHappened`, which records notable events. The protocol's coverage
+ * conditions (`sometimes`) read them.
+ */
 export const [WHOLE_GROUP, TIMED_OUT, LATE_VOTE] = [1, 2, 4];
 
 /**

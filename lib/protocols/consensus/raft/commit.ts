@@ -22,7 +22,10 @@ import {
 } from "./state.ts";
 import { follow, observeTerm, save } from "./term.ts";
 
-/** Exclusive upper bound on operation IDs. A claim packs an entry's term and operation ID into one number. */
+/**
+ * Exclusive upper bound on operation IDs. It is used to pack an entry's term and operation ID into one
+ * number, which the checker compares across nodes.
+ */
 const OPERATION_ID_LIMIT = 2 ** 32;
 
 /**

@@ -8,8 +8,8 @@ import type { Settings } from "./settings.ts";
 import { type Configuration, configUpTo, lastIndex, type RaftNode } from "./state.ts";
 
 /**
- * Returns the quorum size for `group`. It exceeds a majority by the same margin as the `quorum` setting does
- * in the initial configuration.
+ * Returns the quorum size for the voters in `group`. This is normally a majority. If the `quorum` setting
+ * differs from a majority of the initial configuration, the same difference applies to `group`.
  */
 const quorumOf = (group: NodeSet, settings: Settings): number => {
   const nodes = countVotes(group);

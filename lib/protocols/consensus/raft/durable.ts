@@ -17,7 +17,10 @@ export interface RaftRecord {
   /** Index at which to truncate the log and append `entries`. If 0, the log is unchanged. */
   readonly from: number;
   readonly entries: readonly Entry[];
-  /** Entries through this index may be folded into the stored state machine. */
+  /**
+   * Entries through this index may be compacted, that is, applied to the stored state machine and removed
+   * from the stored log.
+   */
   readonly fold: number;
   /** A snapshot from the leader, which replaces all entries through its index. */
   readonly snapshot: InstallSnapshot | null;
@@ -28,7 +31,10 @@ export interface RaftRecord {
 export interface RaftDurable {
   term: number;
   votedFor: NodeId;
-  /** The state machine as of index `base`, as are `baseTerm` and `config`. `log[0]` is entry `base + 1`. */
+  /**
+   * The state machine after applying the entries through index `base`. `baseTerm` and `config` are the term
+   * and the configuration at that index. `log[0]` is entry `base + 1`.
+   */
   machine: StateMachine;
   base: number;
   baseTerm: number;
@@ -51,7 +57,10 @@ export function recordBytes(record: RaftRecord, settings: Settings): number {
   return settings.headerBytes + bytesOf(record.entries) + state;
 }
 
-/** Minimum number of entries to fold at once, because removing an array's prefix takes linear time. */
+/**
+ * Minimum number of log entries to compact at once. Compaction is batched because removing an array's prefix
+ * takes linear time.
+ */
 const MIN_FOLD_BATCH = 64;
 
 function fold(disk: RaftDurable, upTo: number, rules: RaftRules): void {

@@ -164,7 +164,10 @@ export const sometimes: Readonly<Record<string, (nodes: readonly RaftNode[]) => 
   preVoteLost: happened(PRE_VOTE_LOST),
 };
 
-/** Recovery conditions that a study can time after a fault. */
+/**
+ * Conditions that mark recovery from a fault. A simulation can measure how long each one takes to become
+ * true.
+ */
 export const moments = {
   /**
    * Every node that is up has reached the highest commit index that any node had at the time of the fault.

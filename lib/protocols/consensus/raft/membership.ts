@@ -70,9 +70,9 @@ function appendConfiguration(node: RaftNode, lead: LeaderState, config: Configur
 }
 
 /**
- * Acts on a newly committed configuration. A joint configuration is followed by the new one alone (thesis
- * §4.3). Otherwise, the leader stops replicating to removed servers, and steps down if it is one of them
- * (§4.2.2).
+ * Continues a membership change after a configuration entry commits. If it was the joint configuration, the
+ * leader appends the final one (thesis §4.3). Otherwise, the leader stops replicating to removed servers, and
+ * steps down if it was removed itself (§4.2.2).
  */
 function onConfigurationCommitted(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const { voters, next } = node.config;

@@ -59,8 +59,8 @@ export function read(node: RaftNode, lead: LeaderState, operation: Operation, ct
 }
 
 /**
- * Once per heartbeat interval, retransmits the current round or starts a new one, which renews the lease.
- * Returns the seconds until this is next due.
+ * Once per heartbeat interval, retransmits the current round of leadership confirmation or starts a new round
+ * to renew the lease. Returns the number of seconds until the function must be called again.
  */
 export function renew(node: RaftNode, lead: LeaderState, ctx: Ctx): number {
   const { heartbeatInterval } = ctx.settings;

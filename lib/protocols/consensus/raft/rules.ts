@@ -138,8 +138,8 @@ export const raftRules: RaftRules = {
   mayChangeMembers: (node) => node.configIndex <= node.commit && hasCommittedInTerm(node),
   isRepeated: (machine, write) => machine.applied.mayHave(write.id),
   /**
-   * The lease must expire on the slowest clock before the minimum election timeout does on the fastest. One
-   * tick is subtracted because a follower's first tick may come immediately.
+   * The lease must expire on the slowest clock before the minimum election timeout elapses on the fastest
+   * clock. One tick is subtracted because a follower's first tick may come immediately.
    */
   leaseLength: ({ electionTimeoutMin, tick, clockDriftBound: drift }) =>
     ((electionTimeoutMin - tick) * (1 - drift)) / (1 + drift),

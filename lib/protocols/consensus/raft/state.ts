@@ -157,7 +157,10 @@ export interface LeaderState {
   transferTo: NodeId;
 }
 
-/** Bit flags for `RaftNode.happened`, which the `sometimes` conditions read. */
+/**
+ * Bit flags for `RaftNode.happened`, which records notable events. The protocol's coverage conditions
+ * (`sometimes`) read them.
+ */
 export const TRUNCATED = 1;
 export const VOTE_SPLIT = 2;
 export const DEPOSED = 4;

@@ -35,7 +35,10 @@ export function switchLeader(node: ZabNode, leader: NodeId, role: "looking" | "f
   restartElectionTimer(ctx);
 }
 
-/** Sends CEPOCH. An established leader treats it as a request for missing transactions. */
+/**
+ * Asks node `to` to take this node as a follower, by sending it CEPOCH. If that node is already an
+ * established leader, it treats the message as a request for missing transactions.
+ */
 export function join(node: ZabNode, to: NodeId, ctx: Ctx): void {
   const { promised, current, delivered } = node;
   ctx.send(to, { kind: "join", promised, current, last: lastIndex(node), delivered });

@@ -25,8 +25,8 @@ export function readLocally(node: ZabNode, operation: Operation, ctx: Ctx): void
 }
 
 /**
- * Queues a sync read at the leader. If a quorum confirms its leadership, its current commit point covers
- * every write that completed before the read.
+ * Queues a sync read at the leader. Once a quorum confirms that this node is still the leader, the commit
+ * point recorded here is known to cover every write that completed before the read.
  */
 export function queueSyncRead(node: ZabNode, operation: Operation, origin: NodeId, ctx: Ctx): void {
   node.gathering.push({ operation, origin, index: node.delivered });
@@ -42,7 +42,10 @@ function beginRound(node: ZabNode, ctx: Ctx): void {
   maybeFinishRound(node, ctx);
 }
 
-/** Releases the current round's reads once a quorum has confirmed it, and starts the next round if needed. */
+/**
+ * Lets the waiting sync reads proceed once a quorum has confirmed the leader in the current round. Starts
+ * another confirmation round if more reads have arrived.
+ */
 export function maybeFinishRound(node: ZabNode, ctx: Ctx): void {
   if (countVotes(node.confirmations) < ctx.rules.confirmationsNeeded(ctx.settings)) return;
   const reads = node.confirming;

@@ -41,7 +41,10 @@ export interface ZabRules {
    */
   mayTake(node: ZabNode, epoch: number): boolean;
   isNext(node: ZabNode, index: number): boolean;
-  /** A commit applies only to the history of its own epoch. */
+  /**
+   * Returns whether the node may act on a commit message from `epoch`. It may do so only if its history comes
+   * from the leader of that epoch.
+   */
   mayDeliver(node: ZabNode, epoch: number): boolean;
   quorum(settings: Settings): number;
   /**

@@ -146,8 +146,8 @@ export interface ZabNode {
   /** The node that this one follows: itself if it is a candidate or leader, or -1 if none. */
   leader: NodeId;
   /**
-   * The history of the candidate that this node has joined. A better one may replace it until an epoch is
-   * proposed.
+   * How recent the history is of the candidate that this node has joined. The node may switch to a candidate
+   * with a newer history until an epoch is proposed.
    */
   candidate: Recency | null;
   /** Local time at which this node last chose or heard from its leader. */
@@ -172,8 +172,8 @@ export interface ZabNode {
   highest: number;
   best: Extract<ZabMessage, { kind: "ackEpoch" }> | null;
   /**
-   * For each follower, the index from which to send it the history. It has delivered all earlier
-   * transactions.
+   * For each follower, the index from which the leader must send its history. The follower has already
+   * delivered all earlier transactions.
    */
   readonly syncFrom: number[];
   /** For each node, the index through which it is known to have persisted the leader's history. */
@@ -246,7 +246,8 @@ export function compareHistories(a: Recency, b: Recency): number {
 // Persistent state
 
 /**
- * A disk record. It always sets both epochs, and replaces the history from index `from` on unless that is -1.
+ * A disk record. It always stores the promised epoch and the current epoch. Unless `from` is -1, it also
+ * replaces the history starting at that index.
  */
 export interface ZabRecord {
   readonly promised: number;
@@ -372,7 +373,10 @@ export function sameDelivered(a: ZabNode, b: ZabNode): boolean {
   return true;
 }
 
-/** Checks that the newest epoch's leader has a history at least as long as any node's delivered prefix. */
+/**
+ * Checks that the leader of the newest epoch has at least as many transactions in its history as any node has
+ * delivered.
+ */
 export function leaderHasDelivered(nodes: readonly ZabNode[]): boolean {
   let newest = 0;
   for (let i = 0; i < nodes.length; i++) if (nodes[i].promised > newest) newest = nodes[i].promised;
@@ -384,7 +388,7 @@ export function leaderHasDelivered(nodes: readonly ZabNode[]): boolean {
   return true;
 }
 
-/** Returns a number that changes with any state that the invariants read. */
+/** Returns a number that changes whenever the node changes in a way that could affect an invariant. */
 export const revision = (node: ZabNode): number =>
   (((node.promised * 1024 + node.delivered) * 1024 + node.log.end) * 1024 + node.log.rewrites) * 2 +
   (isEstablished(node) ? 1 : 0);

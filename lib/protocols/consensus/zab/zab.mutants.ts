@@ -28,7 +28,8 @@ function mutant(
     name,
     source: SOURCE,
     kind: "safety",
-    // Sync reads are checked for linearizability, which exposes a bug in fewer random walks.
+    // Use sync reads, because they are checked for linearizability. That stricter check lets randomized
+    // testing find a bug sooner.
     settings: { reads: "sync" },
     ...more,
     protocol: erased({ ...zab, rules: { ...zabRules, ...patch } }),

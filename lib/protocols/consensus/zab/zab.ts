@@ -68,8 +68,8 @@ import {
 } from "./state.ts";
 
 /**
- * Exclusive upper bound on operation IDs. A claim packs a transaction's epoch and operation ID into one
- * number.
+ * Exclusive upper bound on operation IDs. It is used to pack a transaction's epoch and operation ID into one
+ * number, which the checker compares across nodes.
  */
 const OPERATION_ID_LIMIT = 2 ** 32;
 
@@ -137,8 +137,8 @@ function deliver(node: ZabNode, upTo: number, ctx: Ctx): void {
 }
 
 /**
- * Records that `peer` has persisted the history through `match`, and commits all that a quorum has (step
- * l.3.2).
+ * Records that `peer` has persisted the history through index `match`. Then commits every transaction that a
+ * quorum has persisted (step l.3.2).
  */
 function updateMatchIndex(node: ZabNode, peer: NodeId, match: number, ctx: Ctx): void {
   const { match: matches } = node;

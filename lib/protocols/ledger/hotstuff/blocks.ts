@@ -4,8 +4,11 @@ import { execute } from "../ledger.ts";
 import type { Block, Ctx, Disk, HotStuffRecord, Ref, Replica } from "./state.ts";
 
 /**
- * Follows parent links from `last` down to the height of `done`, and returns the blocks oldest first. `end`
- * is where the walk stopped, which is `done` unless a block is missing or the branch conflicts with it.
+ * Follows parent links from block `last` down to the height of block `done`, and returns the blocks on that
+ * path, oldest first.
+ *
+ * `end` is the block at which the walk stopped. It equals `done`, unless a block is missing or `last` does
+ * not descend from `done`.
  */
 export function pathTo(blocks: ReadonlyMap<Ref, Block>, last: Ref, done: Ref): { path: Block[]; end: Ref } {
   const path: Block[] = [];
@@ -17,7 +20,10 @@ export function pathTo(blocks: ReadonlyMap<Ref, Block>, last: Ref, done: Ref): {
   return { path: path.reverse(), end };
 }
 
-/** Deletes blocks at or below the committed height, except `done` and those in the last `kept` heights. */
+/**
+ * Deletes the blocks at or below the height of `done`, the last committed block. Keeps `done` itself and the
+ * blocks in the last `kept` heights.
+ */
 export function prune(blocks: Map<Ref, Block>, done: Ref, kept = 0): void {
   for (const ref of blocks.keys()) if (ref !== done && ref.height <= done.height - kept) blocks.delete(ref);
 }

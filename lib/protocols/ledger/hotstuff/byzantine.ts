@@ -12,7 +12,10 @@ function recentCertificates(node: Replica): Certificate<Ref>[] {
   return [...known.values()].sort((a, b) => b.of.view - a.of.view).slice(0, 4);
 }
 
-/** Returns a random recent certificate to present instead of the highest one. */
+/**
+ * Picks one of the node's recent certificates at random. A Byzantine node sends it in place of its highest
+ * certificate.
+ */
 export const randomCertificate = (node: Replica, { random }: Ctx): Certificate<Ref> =>
   recentCertificates(node)[random.integer(4)] ?? node.best;
 

@@ -103,7 +103,10 @@ function requestSync(node: Replica, from: NodeId, missing: readonly Operation[],
   context.send(from, { kind: "ask", done: node.done.height, missing });
 }
 
-/** Sends blocks and certificates to a lagging node, plus a snapshot if its height `done` is behind. */
+/**
+ * Sends blocks and certificates to a lagging node. Also sends a snapshot if that node's committed height,
+ * `done`, is below this node's.
+ */
 function sendSync(node: Replica, to: NodeId, done: number, context: Ctx): void {
   const machine = done < node.done.height ? node.ledger.machine.copy() : null;
   const { best, proof } = node;
@@ -175,7 +178,8 @@ function propose(node: Replica, context: Ctx): void {
     return;
   }
   chargeSignatures(context, 1);
-  // Do not time empty blocks. The last ones stay uncommitted until new transactions arrive.
+  // Measure the commit time of nonempty blocks only. Trailing empty blocks stay uncommitted until new
+  // transactions arrive.
   if (block.writes.length > 0) context.began?.("blockTime", block.ref.id);
   context.broadcast({ kind: "propose", block });
   context.send(context.self, { kind: "propose", block });
@@ -206,7 +210,10 @@ function vote(node: Replica, context: Ctx): void {
   context.send(next, { kind: "vote", vote: node.certificates.sign(ref, context) });
 }
 
-/** Returns whether a block is well formed and carries a QC or TC for the previous view. */
+/**
+ * Returns whether a block is well formed and carries a quorum certificate or a timeout certificate for the
+ * previous view.
+ */
 function isValid({ ref, parent, proof }: Block, node: Replica, context: Ctx): boolean {
   if (ref.height !== parent.of.height + 1 || ref.view <= parent.of.view) return false;
   if (parent.of !== GENESIS.of && !node.certificates.holds(parent)) return false;
@@ -267,7 +274,8 @@ function onViewTimeout(node: Replica, context: Ctx): void {
     vote: signed(of, context),
     proof: node.proof,
     done: node.done.height,
-    // Announce pending transactions, because a node with an empty mempool runs no view timer.
+    // List the pending transactions so that other nodes fetch them. A node with an empty mempool runs no view
+    // timer, so it would never join the view change.
     pending: ledger.own,
   } as const;
   context.broadcast(late);

@@ -158,7 +158,10 @@ export interface Replica {
   locked: number;
   /** The last committed block. */
   done: Ref;
-  /** Last view in which this node proposed. The next field is the last view in which it requested a sync. */
+  /**
+   * The last view in which this node proposed a block. The field below holds the last view in which it
+   * requested missing data from a peer.
+   */
   proposed: number;
   asked: number;
   /** Counter for the IDs of blocks that this node creates. */
@@ -178,14 +181,18 @@ export interface HotStuffRules {
   /** Returns whether a node may vote for a block. */
   mayVote(node: Pick<Replica, "voted" | "locked">, block: Block, chain: number): boolean;
   /**
-   * Returns whether the certificate for `last` commits `first`, the start of its chain of certified blocks.
+   * Returns whether certifying block `last` commits block `first`, which is the oldest block in the chain of
+   * certified blocks that ends at `last`.
    */
   commits(first: Ref, last: Ref, chain: number): boolean;
-  /** Returns a vote's voter. Only one vote per voter counts. */
+  /** Returns the identity under which a vote is counted. Only one vote per identity counts. */
   voterOf(vote: Vote<Ref>): unknown;
 }
 
-/** Returns whether a block's parent is at least as recent as every certificate in its TC. */
+/**
+ * Returns whether a block's parent is at least as recent as every quorum certificate reported in the block's
+ * timeout certificate.
+ */
 const followsProof = ({ parent, proof }: Block): boolean =>
   proof?.every(({ of }) => of.best.of.view <= parent.of.view) ?? true;
 

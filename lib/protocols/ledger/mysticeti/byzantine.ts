@@ -1,7 +1,9 @@
 /**
- * Byzantine behavior in Mysticeti. For several rounds at a time, Byzantine nodes collude to split the nodes
- * into two halves, and show each half blocks that build on that half's blocks (Bano et al., "Twins: BFT
- * Systems Made Robust", OPODIS 2021). In other rounds, each sends conflicting blocks at random.
+ * Byzantine behavior in Mysticeti.
+ *
+ * For several rounds at a time, the Byzantine nodes collude to split the cluster into two groups. Each group
+ * is sent blocks that build on its own members' blocks (Bano et al., "Twins: BFT Systems Made Robust", OPODIS
+ * 2021). In other rounds, each Byzantine node sends conflicting blocks at random.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { lotsOf } from "../../shared-random.ts";
@@ -12,7 +14,10 @@ import { type Ctx, newBlock } from "./state.ts";
 /** Number of rounds for which Byzantine nodes follow the same plan. */
 const PLAN_ROUNDS = 6;
 
-/** Creates a block whose parents are the quorum of top-round blocks with the lowest `rank`. */
+/**
+ * Creates a block with just a quorum of parents. They are taken from the latest complete round, preferring
+ * the blocks with the lowest `rank`.
+ */
 function blockBy(
   graph: Graph,
   rank: (ref: Ref, all: readonly Ref[]) => number,
@@ -28,7 +33,10 @@ function blockBy(
   return newBlock(graph, [...parents.values()], [], context, half);
 }
 
-/** Sends conflicting blocks instead of just `honest`. Some nodes may receive none. */
+/**
+ * Sends conflicting blocks to different nodes, where a correct node would send only the block `honest`. Some
+ * nodes may receive no block.
+ */
 export function equivocate(graph: Graph, honest: Block, context: Ctx): void {
   const { random, nodes, self } = context;
   const plan = lotsOf(context, Math.floor(graph.top / PLAN_ROUNDS));

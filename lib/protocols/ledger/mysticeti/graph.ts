@@ -20,8 +20,9 @@ export interface Block {
   readonly parents: readonly Ref[];
   readonly operations: readonly Operation[];
   /**
-   * For each slot, the leader block that this block votes for. `certifies` has the one that it certifies.
-   * Both are derived from `parents`, so they add nothing to the message size.
+   * For each leader slot, the leader's block that this block votes for. Likewise, `certifies` lists the
+   * leader's block that this block certifies. Both are derived from `parents`, so they add nothing to the
+   * message size.
    */
   readonly votes: readonly (Ref | null)[];
   readonly certifies: readonly (Ref | null)[];
@@ -30,11 +31,17 @@ export interface Block {
 export interface MysticetiRules {
   /** Returns whether certificates from this many nodes commit a leader. */
   commits(certifiers: number, nodes: number): boolean;
-  /** Returns whether non-votes from this many nodes skip a leader. */
+  /** Returns whether a leader is skipped when `against` nodes have sent blocks that do not vote for it. */
   skips(against: number, nodes: number): boolean;
-  /** Minimum number of rounds between an undecided slot and the anchor that decides it indirectly. */
+  /**
+   * Minimum number of rounds between an undecided slot and its anchor. The anchor is the later leader whose
+   * causal history decides the slot indirectly.
+   */
   readonly anchorDistance: number;
-  /** Returns the voter that a block counts as. A node with two blocks in a round must count only once. */
+  /**
+   * Returns the identity under which a block's vote is counted. A node with two blocks in a round must count
+   * only once.
+   */
   voterOf(ref: Ref): unknown;
 }
 
@@ -140,8 +147,9 @@ export class Graph {
   }
 
   /**
-   * Returns the parents for a new block: each node's block in the top round or, failing that, its latest
-   * block if that is older and not ordered yet.
+   * Returns the parents for a new block, at most one per node. A node's parent block is its block in the
+   * highest round that has a quorum. If it has none there, its latest older block is used, unless that block
+   * is already ordered.
    */
   parents(): Ref[] {
     const parents: Ref[] = [];
@@ -201,8 +209,8 @@ export class Graph {
   }
 
   /**
-   * Direct decision rule: counts a certificate, or a non-vote if `leader` is null. Returns true if this
-   * decides the slot.
+   * Applies the direct decision rule. Counts block `by` as a certificate for `leader` or, if `leader` is
+   * null, as a block that did not vote for the slot's leader. Returns true if this decides the slot.
    */
   private count(round: number, index: number, leader: Ref | null, by: Ref): boolean {
     const { nodes, rules } = this.group;
@@ -217,8 +225,9 @@ export class Graph {
   }
 
   /**
-   * Indirect decision rule: finds the anchor, the first sufficiently later leader that is not skipped.
-   * Commits the slot if the anchor's causal history has a certificate for it, and skips it otherwise.
+   * Applies the indirect decision rule to a slot. The slot's anchor is the first leader that is at least
+   * `anchorDistance` rounds later and is not skipped. The slot commits if the anchor's causal history
+   * contains a certificate for it, and is skipped otherwise.
    */
   private decide(number: number): Decision {
     const { leaders, rules } = this.group;
@@ -240,7 +249,8 @@ export class Graph {
   }
 
   /**
-   * Orders the leader's unordered causal history, after discarding rounds that are `depth` or more below it.
+   * Orders the blocks in the leader's causal history that are not ordered yet. First discards the rounds that
+   * are `depth` or more below the leader's.
    */
   private order(leader: Ref): Block[] {
     const floor = Math.max(this.floor, leader.round - this.group.depth);

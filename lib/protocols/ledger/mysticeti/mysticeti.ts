@@ -41,7 +41,10 @@ import {
 
 // Proposing.
 
-/** Returns whether a leader block of the top round is still awaited. If so, starts the leader timer. */
+/**
+ * Returns whether this node is still waiting for a leader's block in the highest round that has a quorum. If
+ * so, starts the leader timer.
+ */
 function awaitsLeader(node: Replica, context: Ctx): boolean {
   const { graph } = node;
   const { top } = graph;
@@ -64,9 +67,11 @@ function requeueDropped({ own, graph, ledger, unsent }: Replica): void {
 }
 
 /**
- * Returns the minimum interval between this node's blocks. While transfers are slow, `depth` rounds must
- * outlast them. Otherwise, a block would be garbage-collected before it arrives, and its transactions would
- * be resent forever.
+ * Returns the minimum interval between this node's blocks.
+ *
+ * When links are slow, the interval is lengthened so that `depth` rounds take longer than a block's transfer.
+ * Otherwise, a block would be garbage-collected before it arrives, and its transactions would be resent
+ * forever.
  */
 function minBlockInterval(context: Ctx): number {
   const { roundDelay, depth } = context.settings;
@@ -76,7 +81,8 @@ function minBlockInterval(context: Ctx): number {
 }
 
 /**
- * Proposes a block once the round has a quorum and its leaders, and this node's previous block is durable.
+ * Proposes a block once three conditions hold: the round has blocks from a quorum, the wait for its leaders
+ * is over, and this node's previous block is durable.
  */
 function propose(node: Replica, context: Ctx): void {
   const { graph, last } = node;
@@ -127,7 +133,10 @@ function requestBlocks({ graph }: Replica, missing: readonly Ref[], to: NodeId, 
 /** Half a round trip, as a fraction of the default `resendDelay`. */
 const ONE_WAY = 0.05;
 
-/** Whether links are so slow that a block can overtake its parent, which is then still in its author's send queue. */
+/**
+ * Returns whether a missing parent block may simply be delayed. On slow links, a block can arrive while its
+ * parent is still in the send queue of the parent's author.
+ */
 const mayBeInTransit = (context: Ctx): boolean =>
   (context.transferDelay?.(context.settings.resendDelay) ?? 0) > ONE_WAY * context.settings.resendDelay;
 

@@ -71,7 +71,8 @@ export type Message =
   /** Announces the latest block of a node whose rounds have stalled. Nodes that lack the block fetch it. */
   | { readonly kind: "latest"; readonly ref: Ref }
   /**
-   * Requests missing blocks. The sender's `top` and `next` let the reply include everything else it lacks.
+   * Requests missing blocks. `top` is the sender's highest complete round, and `next` is its first unexecuted
+   * slot. The receiver uses them to work out which other blocks the sender lacks.
    */
   | { readonly kind: "ask"; readonly missing: readonly Ref[]; readonly top: number; readonly next: number }
   | { readonly kind: "blocks"; readonly blocks: readonly Block[] }
@@ -79,7 +80,10 @@ export type Message =
   /** Signals that the sender's process was killed. */
   | { readonly kind: "closed" };
 
-/** The record written before a node sends a block: that block and everything received since the last one. */
+/**
+ * The disk record that a node writes before it sends a block. It holds that block and everything received
+ * since the previous record.
+ */
 export interface MysticetiRecord {
   readonly adopted: Snapshot | null;
   readonly blocks: readonly Block[];
@@ -100,8 +104,8 @@ export interface Replica {
   readonly own: Block[];
   readonly unsent: Operation[];
   /**
-   * Buffered blocks, keyed by their first missing parent. `asked` has the blocks that were requested or were
-   * missing at the last check.
+   * Blocks that are waiting for a parent, keyed by the first parent that is missing. `asked` holds the blocks
+   * that this node has requested, and those that were missing at the last progress check.
    */
   readonly waiting: Map<Ref, Set<Block>>;
   readonly asked: Set<Ref>;
@@ -109,7 +113,10 @@ export interface Replica {
   readonly closed: Set<NodeId>;
   /** Whether `roundDelay` has passed since this node's latest block. */
   roundDelayElapsed: boolean;
-  /** The round that the leader timer is running for. The next field is the last round that timed out. */
+  /**
+   * The round that the leader timer is running for. The field below holds the last round in which that timer
+   * expired.
+   */
   awaited: number;
   timedOutRound: number;
   /** The value of `last` at the previous progress check. */
@@ -122,7 +129,8 @@ export interface Replica {
 export type Ctx = Context<Settings, Message, MysticetiRules>;
 
 /**
- * Creates a block for the round after the top one. Its ID acts as a digest, with `last` as the lowest bit.
+ * Creates this node's block for the next round. The block's ID stands in for its digest. The `last` argument
+ * becomes the lowest bit of the ID.
  */
 export function newBlock(
   graph: Graph,

@@ -30,8 +30,8 @@ export function covers(whole: Bits, part: Bits): boolean {
 }
 
 /**
- * A batch of transactions. The object doubles as its digest, so only a node that has stored the batch may
- * read `operations`.
+ * A batch of transactions. In the simulation, a reference to this object also represents the batch's digest.
+ * A node must therefore not read `operations` unless it has stored the batch.
  */
 export interface Batch {
   readonly id: number;
@@ -63,8 +63,8 @@ export interface RoundState {
   /** The header that this node has voted for, by author. */
   readonly voted: (Header | undefined)[];
   /**
-   * Headers with missing dependencies. `waiting` has the certificates with missing ancestors, and `asked`
-   * marks the certificates of this round that were requested.
+   * Headers that are waiting for missing dependencies. Similarly, `waiting` holds the certificates that are
+   * waiting for missing ancestors. `asked` marks the certificates of this round that the node has requested.
    */
   headers: Header[];
   waiting: Certificate<Header>[];
@@ -119,7 +119,10 @@ export class Dag {
     return level !== undefined && covers(level.here, links);
   }
 
-  /** Adds a certificate whose ancestors are present. The next round can start once there are `quorum`. */
+  /**
+   * Adds a certificate whose ancestors are present. The next round can start once this round has `quorum`
+   * certificates.
+   */
   add(certificate: Certificate<Header>, quorum: number): RoundState {
     const { round, author } = certificate.of;
     const level = this.at(round);
@@ -178,8 +181,8 @@ export class Dag {
   }
 
   /**
-   * Marks the unordered causal history of `last` above round `end` as ordered. Returns those headers,
-   * including `last`, sorted by round and then by author.
+   * Orders the headers in the causal history of `last` that are above round `end` and not ordered yet.
+   * Returns those headers, including `last`, sorted by round and then by author.
    */
   order(last: Header, end: number): Header[] {
     const rounds: Header[][] = [];
@@ -223,7 +226,10 @@ export class Dag {
     return this.rounds().flatMap((round) => this.levels.get(round)?.waiting.splice(0) ?? []);
   }
 
-  /** Returns the headers, certified or not, with missing dependencies, and allows requesting those again. */
+  /**
+   * Returns the headers, certified or not, that have missing dependencies. Also clears the record of earlier
+   * requests, so that the dependencies can be requested again.
+   */
   incompleteHeaders(): Header[] {
     const incompleteHeaders: Header[] = [];
     for (const { asked, waiting, headers } of this.levels.values()) {

@@ -30,8 +30,8 @@ function mayAdvance(node: Replica, context: Ctx): boolean {
 }
 
 /**
- * Returns the parents for the next header, or null if there is no quorum yet. Tusk uses only the first
- * quorum.
+ * Returns the parents for the next header, or null if the round has no quorum of certificates yet. With Tusk,
+ * the parents are only the certificates that formed the first quorum, and later arrivals are left out.
  */
 function parents({ dag, round }: Replica, { nodes, settings }: Ctx): Bits | null {
   if (round === 0) return noBits(nodes);

@@ -1,4 +1,7 @@
-/** The Tusk and Bullshark commit rules, which order each supported leader and its causal history. */
+/**
+ * The Tusk and Bullshark commit rules. Once enough certificates reference a leader, the leader and its causal
+ * history are ordered.
+ */
 import { byzantineQuorum } from "../ledger.ts";
 import type { Batch, Header } from "./dag.ts";
 import {
@@ -22,7 +25,7 @@ const EMPTY_RECORD: NarwhalRecord = { votes: [], batches: [], certificates: [], 
 
 type Lists = Pick<NarwhalRecord, "votes" | "batches" | "certificates" | "commits">;
 
-/** Adds an entry to the pending record. */
+/** Adds an entry to the disk record that the next `save` will write. */
 export function addToRecord<Kind extends keyof Lists>(
   node: Replica,
   kind: Kind,
@@ -35,12 +38,15 @@ export function addToRecord<Kind extends keyof Lists>(
   else list.push(entry);
 }
 
-/** Adds an installed snapshot to the pending record. */
+/** Adds an installed snapshot to the disk record that the next `save` will write. */
 export function addSnapshotToRecord(node: Replica, adopted: Snapshot): void {
   node.unsaved = { ...(node.unsaved ?? EMPTY_RECORD), adopted };
 }
 
-/** Returns whether a batch was already executed. It can appear in a second header after being discarded. */
+/**
+ * Returns whether a batch was already executed. A batch can appear in two headers, because its author
+ * proposes it again if the first header is discarded.
+ */
 const isDone = ({ ledger }: Replica, { operations }: Batch): boolean =>
   operations.every(({ id }) => ledger.machine.applied.mayHave(id));
 
@@ -72,7 +78,10 @@ export function retainCommit(stored: Pick<Replica, "batches" | "executed">, last
       for (const batch of header.batches) batches.delete(batch);
 }
 
-/** Returns the uncommitted earlier leaders that must be ordered first, oldest first, followed by `last`. */
+/**
+ * Returns the leaders to order when leader `last` commits, oldest first. These are the uncommitted earlier
+ * leaders that must precede it, and then `last` itself.
+ */
 function withEarlier(node: Replica, last: Header, context: Ctx): Header[] {
   const leaders = [last];
   for (let round = last.round - 2; round > Math.max(node.leader, node.dag.floor); round -= 2) {

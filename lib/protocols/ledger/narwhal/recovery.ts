@@ -86,7 +86,10 @@ function retryRequests(node: Replica, context: Ctx): void {
   for (const lacking of node.dag.incompleteHeaders()) requestParents(node, lacking, other(), context);
 }
 
-/** Offers the batches that a quorum has not confirmed, and resends the latest certificates if no round has begun. */
+/**
+ * Sends the digest of each batch that a quorum has not yet acknowledged. Also resends the latest certificates
+ * if no new round has begun since the previous check.
+ */
 export function resend(node: Replica, context: Ctx): void {
   context.setTimer("resend", context.settings.resendDelay, "adaptive");
   retryRequests(node, context);
@@ -108,7 +111,10 @@ export function resend(node: Replica, context: Ctx): void {
   if (certificates.length > 0) context.broadcast({ kind: "certificates", certificates });
 }
 
-/** Confirms a batch again if it is stored here, and otherwise fetches it. */
+/**
+ * Handles a batch digest that its author has resent. Acknowledges the batch again if it is stored here, and
+ * otherwise fetches it.
+ */
 export function onOffer(node: Replica, batch: Batch, context: Ctx): void {
   context.barrier();
   if (node.batches.has(batch)) context.send(batch.by, { kind: "stored", batch });

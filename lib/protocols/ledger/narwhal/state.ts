@@ -108,7 +108,10 @@ export interface Progress {
 
 export type Message =
   | { readonly kind: "batch"; readonly batch: Batch }
-  /** The digest of a batch that the receiver has not confirmed. */
+  /**
+   * Announces the digest of a batch that the receiver has not acknowledged. The receiver acknowledges the
+   * batch or fetches it.
+   */
   | { readonly kind: "offer"; readonly batch: Batch }
   | { readonly kind: "stored"; readonly batch: Batch }
   | { readonly kind: "header"; readonly header: Header }
@@ -118,7 +121,8 @@ export type Message =
   | {
       readonly kind: "ask";
       /**
-       * Requests the certificates by `links` in this round, and all between it and the sender's `top` round.
+       * The round of the requested certificates, whose authors are listed in `links`. The sender also wants
+       * all certificates between its own highest round, `top`, and this one.
        */
       readonly round: number;
       readonly links: Bits;
@@ -204,9 +208,12 @@ export interface NarwhalRules {
   mayVote(before: Header | undefined, header: Header): boolean;
   /** Returns whether a leader commits when this many certificates reference it. */
   commits(support: number, nodes: number): boolean;
-  /** Returns whether an earlier leader is ordered first, given whether the later leader has a path to it. */
+  /**
+   * Returns whether an uncommitted earlier leader must be ordered before the leader that is committing.
+   * `isLinked` is true if the DAG has a path from the committing leader to the earlier one.
+   */
   comesFirst(isLinked: boolean): boolean;
-  /** Returns a vote's voter. Only one vote per voter counts. */
+  /** Returns the identity under which a vote is counted. Only one vote per identity counts. */
   voterOf(vote: Vote<Header>): unknown;
 }
 
@@ -235,7 +242,10 @@ export function leaderOrder(context: Ctx): readonly NodeId[] {
 export const leaderOf = (round: number, { leaders }: Replica): NodeId =>
   leaders[(round / 2) % leaders.length];
 
-/** Returns the ID under which `orderTime` is measured for a header's batch. */
+/**
+ * Returns an ID for one of a header's batches. The `orderTime` metric uses it to match the start and end of
+ * the batch's measurement.
+ */
 export const batchTimingId = ({ id }: Header, batch: number): number => 1024 * id + batch;
 
 /** Creates this node's header for the next round. */
@@ -255,8 +265,8 @@ export const headerOn = (
 });
 
 /**
- * Field sizes in bytes, as the original serializes them (`primary/src/messages.rs`, with keys as text). They
- * determine which messages share a packet.
+ * Field sizes in bytes, as the authors' implementation serializes them (`primary/src/messages.rs`, with keys
+ * as text). The sizes determine which messages share a packet.
  */
 const [KEY, SIGNATURE, COUNT] = [52, 64, 8];
 const VOTE = KEY + SIGNATURE;

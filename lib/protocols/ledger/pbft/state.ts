@@ -42,7 +42,8 @@ export const parameters = {
 export type Settings = ValuesOf<typeof parameters>;
 
 /**
- * The requests at sequence number `slot`. ID 0 is a no-op. A vote for a batch is a checkpoint at its slot.
+ * The batch of requests at sequence number `slot`. The batch with ID 0 is a no-op. A signed vote for a batch
+ * serves as the checkpoint message for that sequence number.
  */
 export interface Batch {
   readonly slot: number;
@@ -50,7 +51,10 @@ export interface Batch {
   readonly writes: readonly Operation[];
 }
 
-/** A primary's assignment of a batch to a slot. Prepares sign the proposal, and commits sign `commit`. */
+/**
+ * A primary's assignment of a batch to a slot. A prepare message signs this object, and a commit message
+ * signs its `commit` field.
+ */
 export interface Proposal {
   readonly view: number;
   readonly batch: Batch;
@@ -150,7 +154,10 @@ export interface Replica {
   readonly changes: Map<NodeId, Vote<ViewChange>>;
   /** The last executed batch, or null if there is none. */
   last: Batch | null;
-  /** Slot for the next batch. The next field has the IDs of operations that are proposed but not executed. */
+  /**
+   * The slot for the next batch. The field below holds the IDs of operations that are proposed but not
+   * executed.
+   */
   next: number;
   readonly proposedIds: Set<number>;
   made: number;
@@ -166,7 +173,7 @@ export interface PbftRules {
   carried(prepared: readonly Certificate<Proposal>[]): readonly Certificate<Proposal>[];
   /** Returns whether the new view prefers `one` to `other`, when both were prepared for the same slot. */
   wins(one: Proposal, other: Proposal): boolean;
-  /** Returns a vote's voter. Only one vote per voter counts. */
+  /** Returns the identity under which a vote is counted. Only one vote per identity counts. */
   voterOf(vote: Vote<object>): unknown;
 }
 

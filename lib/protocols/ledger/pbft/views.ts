@@ -29,8 +29,8 @@ import {
 /** Handles the view timer. The first timeout requests a catch-up, and the next starts a view change. */
 export function onTimer(node: Replica, context: Ctx): void {
   if (node.ledger.waiting.size === 0) return;
-  // Repeat the checkpoint in case its votes were lost. Without a stable checkpoint, the window cannot
-  // advance.
+  // Resend the checkpoint in case its votes were lost. Without a stable checkpoint, the window of usable
+  // sequence numbers cannot advance.
   if (node.last !== null && node.last.slot > slotOf(node.stable?.of)) checkpoint(node, node.last, context);
   if (!node.hasRequestedSync && !node.isChanging) {
     node.hasRequestedSync = true;

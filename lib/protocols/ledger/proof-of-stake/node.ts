@@ -117,7 +117,8 @@ export class StakeNode {
   }
 
   /**
-   * Returns the head by LMD-GHOST: from the justified block, follows the child with the most latest votes.
+   * Returns the head of the chain according to LMD-GHOST. Starting at the justified block, it repeatedly
+   * moves to the child with the most votes. Only each validator's latest vote counts.
    */
   private head({ rules }: StakeContext): SlotBlock {
     const children = new Map<SlotBlock | null, SlotBlock[]>();

@@ -4,7 +4,7 @@ import { erased } from "../../../simulation/protocol.ts";
 import { GENESIS, stakeRules } from "./node.ts";
 import { proofOfStake } from "./proof-of-stake.ts";
 
-/** Short epochs, so that blocks are finalized within a random walk. */
+/** Settings with short epochs, so that blocks are finalized even in a short randomized test run. */
 export const WALK_SETTINGS = { slotTime: 0.05, slotsPerEpoch: 2 } as const;
 const CASPER = "Buterin and Griffith 2017";
 

@@ -2,7 +2,10 @@
 import type { ChainNode } from "./node.ts";
 import type { Block } from "./tree.ts";
 
-/** Skip the checks above this many known blocks. The limit covers random walks and a run's first hours. */
+/**
+ * The invariants are skipped once a node knows more than this many blocks. Randomized tests stay below the
+ * limit, so they are fully checked. A long simulation is checked only during its first simulated hours.
+ */
 const MAX_CHECKED_BLOCKS = 40;
 
 /**

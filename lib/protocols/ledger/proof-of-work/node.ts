@@ -27,7 +27,10 @@ export const chainRules = {
 
 export type ChainContext = Context<ChainSettings, ChainMessage, typeof chainRules>;
 
-/** A payment, included in the block after `height`. If `operation` is null, it only samples the latency. */
+/**
+ * A payment, which is included in the block after `height`. If `operation` is null, no client made the
+ * payment, and it exists only to measure the confirmation time.
+ */
 interface Payment {
   readonly height: number;
   readonly id: number;
@@ -173,7 +176,10 @@ export class ChainNode {
     this.confirmPayments(context);
   }
 
-  /** Updates `inChain` for a switch from tip `from` to tip `to`. */
+  /**
+   * Updates `inChain`, the number of this node's own blocks in its best chain, when the tip changes from
+   * `from` to `to`.
+   */
   recount(from: Block, to: Block, common: Block): void {
     for (let one = from; one !== common; one = one.parent as Block)
       if (one.miner === this.self) this.inChain--;

@@ -75,7 +75,7 @@ export interface Block {
   readonly writes: readonly Operation[];
 }
 
-/** A block proposed in a round. Prevotes sign the proposal, and precommits sign `commit`. */
+/** A block proposed in a round. A prevote signs this object, and a precommit signs its `commit` field. */
 export interface Proposal {
   readonly height: number;
   readonly round: number;
@@ -130,7 +130,10 @@ export type Message =
     }
   | ({ readonly kind: "state" } & Snapshot);
 
-/** A node's step in a round. In `wait`, it waits out `commitWait`. In `new`, it waits for transactions. */
+/**
+ * A node's step in a round. In the `wait` step, the node pauses for `commitWait` after committing a block. In
+ * the `new` step, it waits for transactions.
+ */
 export type Step = "wait" | "new" | "propose" | "prevote" | "precommit";
 
 /** The consensus state for the current height, which must survive a crash. */
@@ -191,7 +194,7 @@ export interface Replica {
 export interface TendermintRules {
   /** Returns whether a node may prevote for a proposal, given the proposal that it is locked on. */
   mayPrevote(locked: Proposal | null, proposal: Proposal): boolean;
-  /** Returns a vote's voter. Only one vote per voter counts. */
+  /** Returns the identity under which a vote is counted. Only one vote per identity counts. */
   voterOf(vote: Vote<object>): unknown;
   /** Whether a node recovers its votes and its lock after a restart. */
   readonly remembers: boolean;

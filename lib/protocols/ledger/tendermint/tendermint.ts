@@ -261,7 +261,10 @@ function verifySignatures(node: Replica, from: NodeId, signatures: number, conte
   node.counts.checked += signatures;
 }
 
-/** Resends this node's votes, and the digests of its proposals and pending transactions, if it has made no progress. */
+/**
+ * Retransmits if this node has made no progress. It resends its votes in full, and its proposals and pending
+ * transactions as digests.
+ */
 function gossip(node: Replica, context: Ctx): void {
   const { height, round, step, ledger, said } = node;
   node.isTimerArmed = false;

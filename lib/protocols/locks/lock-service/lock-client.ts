@@ -16,7 +16,8 @@ import {
 } from "./state.ts";
 
 /**
- * Returns the log operation ID for a step of a visit. A retry reuses the ID, so the step applies only once.
+ * Returns the ID of the log operation for one step of a client's visit (acquire the lock, write, and
+ * release). A retry reuses the ID, so the step is applied only once.
  */
 const idOf = ({ operation, renewals }: Visit, step: Step): number =>
   operation.id * IDS_PER_VISIT + STEP_NUMBERS[step] + (step === "renew" ? renewals : 0);
@@ -31,7 +32,7 @@ function sendLockRequest(node: LockNode, visit: Visit, step: Step, ctx: Ctx): vo
   node.calls.ask(id, node.toServers, { kind: "askLock", id, key: operation.key, owner, step, renewals }, ctx);
 }
 
-/** Starts the next queued visit, unless one is in progress. */
+/** Starts the next queued client operation by requesting its lock, unless an operation is in progress. */
 export function begin(node: LockNode, ctx: Ctx): void {
   if (node.visit !== null) return;
   const operation = nextAwaited(node.operations, ctx);
@@ -84,8 +85,9 @@ export function lockState(node: LockNode, m: MessageOf<"lockState">, _from: Node
       begin(node, ctx);
       return;
     }
-    // The lease cannot have started before this request was sent. The exception is a poll that finds this
-    // client holding the lock, because a poll does not renew the lease.
+    // Use the time at which this request was sent as a lower bound on the start of the lease. That does not
+    // hold for a poll that finds this client already holding the lock, because a poll does not renew the
+    // lease.
     if (m.place < 0) visit.leasedFrom = Number.NEGATIVE_INFINITY;
     else if (m.place > 0 || asked.step !== "look") visit.leasedFrom = asked.at;
   }

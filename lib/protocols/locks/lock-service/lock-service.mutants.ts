@@ -12,7 +12,10 @@ import { lockServiceOver } from "./lock-service.ts";
 import { joined, type LockRules, lockQueue, lockRules, semanticsBy } from "./state.ts";
 
 const KLEPPMANN = "Kleppmann, How to do distributed locking, 2016";
-/** A lease long enough for one visit in a random walk, where the clock counts actions instead of seconds. */
+/**
+ * A lease long enough for a client to acquire the lock and write during randomized checking, in which the
+ * clock counts actions instead of seconds.
+ */
 const settings = { lease: 10 } as const;
 
 const mutant = (id: string, name: string, patch: Partial<LockRules>): Mutant => ({
@@ -25,7 +28,8 @@ const mutant = (id: string, name: string, patch: Partial<LockRules>): Mutant => 
 });
 
 /**
- * Returns a mutant whose log is the named Raft mutant. If the log loses a grant, the lock is granted twice.
+ * Returns a lock service mutant that runs on the named Raft mutant. If the buggy log loses a grant, the lock
+ * is granted twice.
  */
 function inLog(id: string, bug: string): Mutant {
   const found = raftMutants.find(({ name }) => name === bug) as Mutant;

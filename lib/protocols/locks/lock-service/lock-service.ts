@@ -71,7 +71,10 @@ function boot({ settings, nodes }: Ctx, disk: Fences | null, parts: readonly Par
   };
 }
 
-/** Handles a write at the resource. Records the token, and detects a write that follows a later holder's. */
+/**
+ * Handles a write at the protected resource. Records its fencing token, and detects whether a later lock
+ * holder has already written.
+ */
 function use(node: LockNode, { id, key, owner, token }: MessageOf<"use">, from: number, ctx: Ctx): void {
   const greatest = node.fences.get(key) ?? 0;
   const accepted = ctx.rules.accepts(token, greatest, ctx.settings);

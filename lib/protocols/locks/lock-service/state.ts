@@ -72,14 +72,18 @@ export const parameters = {
 export type Settings = ValuesOf<typeof parameters>;
 
 /**
- * A lock's replicated state. The head of `waiting` holds the lock, and `token` and `renewals` are its own.
+ * A lock's replicated state. The first client in `waiting` holds the lock. `token` is the holder's fencing
+ * token, and `renewals` counts the holder's lease renewals.
  */
 export type Queue = {
   readonly waiting: readonly number[];
   readonly token: number;
   readonly renewals: number;
 };
-/** The renewal count used to expire a client that is still waiting for the lock. */
+/**
+ * Placeholder for the renewal count in an `expire` call. It marks a client that is still waiting for the
+ * lock.
+ */
 export const STILL_WAITING = -1;
 
 type Change = readonly [state: Queue, answer: Queue];
@@ -136,7 +140,10 @@ export type Step = "enter" | "renew" | "leave" | "look";
 
 interface OfLock {
   readonly key: number;
-  /** Identifies a visit by its operation ID and its client's node. */
+  /**
+   * Identifies the client operation that wants the lock. It combines the operation's ID and the client's node
+   * ID.
+   */
   readonly owner: number;
 }
 
@@ -229,15 +236,19 @@ export const lockRules: LockRules = {
   remember: (fences, { key, token }) => void fences.set(key, Math.max(token, fences.get(key) ?? 0)),
 };
 
-/** Log operation IDs reserved per visit. Half are for the client's steps, and half for expirations. */
+/**
+ * Number of log operation IDs reserved for each client operation. Half are for the client's own requests, and
+ * half are for the server's lease expirations.
+ */
 export const IDS_PER_VISIT = 256;
 export const MOST_RENEWALS = (IDS_PER_VISIT - 4) / 2;
 /** Number of renewals per lease duration. */
 export const RENEWALS_PER_LEASE = 3;
 
 /**
- * Returns how long a holder may trust its lease by its own clock, which may run slow while the server's runs
- * fast (Gray & Cheriton, SOSP 1989, §2).
+ * Returns how long a holder may rely on its lease, measured on the holder's clock. This is shorter than the
+ * lease, because the holder's clock may run slow while the server's runs fast (Gray & Cheriton, SOSP 1989,
+ * §2).
  */
 export const safeLeaseDuration = ({ lease, drift }: Settings): number => (lease * (1 - drift)) / (1 + drift);
 

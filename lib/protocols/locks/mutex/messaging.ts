@@ -5,7 +5,8 @@ import { dropAcknowledged, linkTo } from "../ordered-links.ts";
 import type { Algorithm, Ctx, MutexMessage, MutexNode, Token } from "./state.ts";
 
 /**
- * Messages received before an explicit acknowledgment is sent, if there is no reverse traffic to carry it.
+ * Number of messages that a node receives on a link before it sends an explicit acknowledgment. This is
+ * needed only if there is no reverse traffic to carry the acknowledgment.
  */
 const ACK_INTERVAL = 1024;
 
@@ -76,8 +77,10 @@ function sendLinkStatus(
 }
 
 /**
- * Floods an alarm, which requests retransmission on every link, because the lost message could be between any
- * two nodes. Each node forwards an alarm once. The alarm ID modulo the node count is its originator.
+ * Floods an alarm, a message that asks every node to retransmit its unacknowledged messages. All links must
+ * be covered, because the lost message could be between any two nodes.
+ *
+ * Each node forwards an alarm once. The alarm's ID modulo the number of nodes gives the node that raised it.
  */
 function floodAlarm(node: MutexNode, alarm: number, ctx: Ctx): void {
   const raisedBy = alarm % ctx.nodes;
@@ -87,7 +90,10 @@ function floodAlarm(node: MutexNode, alarm: number, ctx: Ctx): void {
     if (to !== node.self) sendLinkStatus(node, to, "missing", ctx, alarm);
 }
 
-/** Handles an alarm: resends the unacknowledged messages to its sender, and forwards the alarm. */
+/**
+ * Handles an alarm, which reports a possibly lost message. Resends all messages that the alarm's sender has
+ * not acknowledged, and forwards the alarm.
+ */
 export function missing(node: MutexNode, letter: MutexMessage, from: NodeId, ctx: Ctx): void {
   const { kept } = linkTo(node.links, from);
   dropAcknowledged(linkTo(node.links, from), letter.taken);
@@ -95,7 +101,10 @@ export function missing(node: MutexNode, letter: MutexMessage, from: NodeId, ctx
   floodAlarm(node, letter.stamp, ctx);
 }
 
-/** Raises an alarm, with backoff, if this node has been waiting too long to enter. */
+/**
+ * Requests retransmission on all links if this node has waited too long to enter the critical section.
+ * Repeated requests back off.
+ */
 export function checkTimeout(node: MutexNode, ctx: Ctx): void {
   const { patience } = ctx.settings;
   if (node.phase !== "waiting") return;

@@ -149,7 +149,9 @@ function sendFailed(node: MutexNode, request: Request, ctx: Ctx): void {
   post(node, request.node, "failed", request.stamp, ctx);
 }
 
-/** Returns the grants of all members that have sent `inquire`, if the rules allow it. */
+/**
+ * Gives back the grant of each quorum member that has recalled it with `inquire`, if the rules allow that.
+ */
 function relinquish(node: MutexNode, ctx: Ctx): void {
   if (!ctx.rules.mayRelinquish(node)) return;
   for (const member of node.inquiredBy) {

@@ -1,5 +1,6 @@
 /**
- * Pairwise intersecting quorums of about √N nodes, with every node in equally many (Maekawa 1985, §2).
+ * Builds quorums of about √N nodes, any two of which intersect. Every node belongs to the same number of
+ * quorums (Maekawa 1985, §2).
  *
  * These are cyclic quorums (Luk & Wong, "Two new quorum based algorithms for distributed mutual exclusion",
  * ICDCS 1997). Node i's quorum is i + d (mod N) for each d in a difference cover, a set whose pairwise
@@ -9,12 +10,15 @@
 import type { NodeId } from "../../../simulation/protocol.ts";
 
 /**
- * Largest node count for which a minimal difference cover is searched for. Beyond it, quorums have about 2√N
- * members.
+ * Largest cluster for which the smallest possible quorums are found by search. Larger clusters use a simple
+ * construction whose quorums have about 2√N members.
  */
 const MAX_SEARCHED_NODES = 31;
 
-/** Returns whether `set` is a difference cover, which makes any two quorums intersect. */
+/**
+ * Returns whether the pairwise differences of `set` include every residue modulo `nodes`. Such a set is a
+ * difference cover, and any two quorums built from it intersect.
+ */
 function isDifferenceCover(set: readonly number[], nodes: number): boolean {
   const differences = new Set(set.flatMap((a) => set.map((b) => (a - b + nodes) % nodes)));
   return differences.size === nodes;

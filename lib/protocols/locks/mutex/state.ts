@@ -48,8 +48,9 @@ type Kind =
   | "grant"
   | "release"
   /**
-   * Maekawa's deadlock avoidance. A member sends `inquire` to recall its grant for an earlier request, and
-   * the grantee returns it with `relinquish`. `failed` informs a requester that it is queued behind another.
+   * Messages for Maekawa's deadlock avoidance. When a quorum member receives a request with higher priority,
+   * it sends `inquire` to recall its grant. The grantee gives the grant back with `relinquish`. `failed`
+   * informs a requester that it is queued behind another.
    */
   | "inquire"
   | "relinquish"
@@ -99,13 +100,17 @@ export interface MutexNode {
   token: Token | null;
   /** Suzuki-Kasami: the highest request number received from each node. Empty in other algorithms. */
   readonly asked: number[];
-  /** Raymond: the neighbor in the direction of the token. `hasAsked` is true if it was sent a request. */
+  /**
+   * Raymond: the neighbor in the direction of the token. `hasAsked` is true if this node has requested the
+   * token from that neighbor.
+   */
   towards: NodeId;
   hasAsked: boolean;
-  // Loss detection: timeout checks during the current wait, and alarms raised in total.
+  // State for detecting lost messages: the number of timeout checks during the current wait, and the total
+  // number of retransmission requests (alarms) that this node has flooded.
   checks: number;
   alarms: number;
-  /** The latest alarm seen from each originator. */
+  /** For each node, the latest retransmission request (alarm) that it originated and this node has seen. */
   readonly heard: Map<NodeId, number>;
   /** Incremented on every entry and exit, so that the invariant is rechecked. */
   revision: number;
@@ -130,7 +135,8 @@ export interface MutexRules {
   /** Returns whether the central coordinator may grant another request. */
   mayGrant(granted: Request | null): boolean;
   /**
-   * Maekawa: returns whether a grant may be returned, which requires that the request has failed elsewhere.
+   * Maekawa: returns whether this node may give a grant back. It may do so only if another quorum member has
+   * replied `failed` to its request.
    */
   mayRelinquish(node: MutexNode): boolean;
   /** Returns the token that a node keeps after passing it on. The correct rule returns null. */

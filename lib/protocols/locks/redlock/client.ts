@@ -6,7 +6,7 @@ import type { Ctx, MessageOf, RedlockNode, Visit } from "./state.ts";
 /** Exclusive upper bound on the random value that identifies a lock attempt. */
 const VALUE_RANGE = 2 ** 52;
 
-/** Starts the next queued visit, unless one is in progress. */
+/** Starts the next queued client operation by requesting its lock, unless an operation is in progress. */
 export function begin(node: RedlockNode, ctx: Ctx): void {
   if (node.visit !== null) return;
   const operation = nextAwaited(node.operations, ctx);
@@ -49,7 +49,10 @@ function backOff(visit: Visit, ctx: Ctx): void {
   ctx.setTimer("attempt", 2 * ctx.settings.retryDelay * ctx.random.uniform());
 }
 
-/** Handles the end of an attempt's timeout or of the backoff between attempts. */
+/**
+ * Handles the attempt timer, which fires when an attempt to acquire the lock times out or when the backoff
+ * between attempts ends.
+ */
 export function attempt(node: RedlockNode, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.phase === "asking") backOff(visit, ctx);

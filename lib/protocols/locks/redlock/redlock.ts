@@ -82,7 +82,10 @@ function read(node: RedlockNode, { id, key }: MessageOf<"read">, from: NodeId, c
   ctx.send(from, { kind: "seen", id, last: node.writes.get(key) ?? UNWRITTEN });
 }
 
-/** Handles a write at the resource. A retry of the most recent write does not count as late. */
+/**
+ * Handles a write at the protected resource. A write is late if another holder has written since this
+ * holder's read. A retry of the most recent write is not late.
+ */
 function use(node: RedlockNode, { id, key, value, last }: MessageOf<"use">, from: NodeId, ctx: Ctx): void {
   const now = node.writes.get(key) ?? UNWRITTEN;
   const isLate = now !== last && now !== value;

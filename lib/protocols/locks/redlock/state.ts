@@ -83,7 +83,10 @@ export interface Visit {
   validUntil: number;
   readonly grants: Set<NodeId>;
   readonly refusals: Set<NodeId>;
-  /** Lock value of the write that this visit read. */
+  /**
+   * Identifies the write that this client operation read at the resource. It is the lock value under which
+   * that write was made.
+   */
   last: number;
 }
 
@@ -131,7 +134,8 @@ export interface RedlockRules {
   /** Returns the remaining validity, in seconds, of a lock that took `elapsed` seconds to acquire. */
   validity(elapsed: number, settings: Settings): number;
   /**
-   * Returns how long a restarted master ignores requests, in seconds, so that the locks it lost can expire.
+   * Returns how long a restarted master ignores requests, in seconds. The delay lets the locks that it forgot
+   * in the crash expire.
    */
   restartDelay(settings: Settings): number;
   /** Reads the clock that masters use to expire locks. */

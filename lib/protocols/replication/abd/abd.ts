@@ -66,7 +66,7 @@ export type AbdMessage =
   /** Phase 2 of both reads and writes. */
   | { readonly kind: "put"; readonly id: number; readonly cell: Cell }
   | { readonly kind: "stored"; readonly id: number }
-  /** Sent by a replica to itself once a cell is durable. */
+  /** Sent by a replica to itself once a key's new tag and value are durable. */
   | { readonly kind: "kept"; readonly cell: Cell };
 
 /** The coordinator's state for an operation in progress. */
@@ -75,7 +75,10 @@ export interface Pending {
   /** The current phase's request, and the replicas that have replied. Duplicate replies count once. */
   question: AbdMessage;
   answered: NodeId[];
-  /** The cell with the highest tag seen in phase 1, and whether all replies had the same tag. */
+  /**
+   * The tagged value with the highest tag seen in phase 1. The field below records whether all replies had
+   * the same tag.
+   */
   newest: Cell | null;
   agreed: boolean;
   /** Number of retransmission timer ticks since the current phase began. */
@@ -84,7 +87,7 @@ export interface Pending {
 
 interface AbdNode {
   readonly cells: Map<number, Cell>;
-  /** Cells that are not yet durable, by key. */
+  /** The tagged values that are being written to disk but are not yet durable, by key. */
   readonly notYetDurable: Map<number, Cell>;
   readonly pending: Map<number, Pending>;
   // Counters for metrics and `sometimes` assertions.
@@ -100,15 +103,15 @@ type Ctx = Context<Settings, AbdMessage, AbdRules>;
 export interface AbdRules {
   /** Compares tags. The order must be total, even across writers. */
   isNewer(cell: Cell, than: Cell | null | undefined): boolean;
-  /** Whether a phase 1 reply replaces the newest cell seen so far. */
+  /** Whether the tagged value in a phase 1 reply replaces the newest one seen so far. */
   adopts(cell: Cell, newest: Cell | null): boolean;
-  /** Returns the cell that a write stores, given the newest cell found in phase 1. */
+  /** Returns the tagged value that a write stores, given the newest one found in phase 1. */
   written(operation: Operation, newest: Cell | null): Cell;
   /** Returns the quorum size. Any two quorums must intersect. */
   quorumSize(settings: Settings): number;
   /** Whether a read must write back its result before returning. */
   mustWriteBack(pending: Pending, settings: Settings): boolean;
-  /** Persists a cell, so that an acknowledged value survives a crash. */
+  /** Persists a key's tag and value, so that an acknowledged value survives a crash. */
   keep(cell: Cell, ctx: Ctx): void;
 }
 

@@ -61,7 +61,10 @@ import {
 
 export type ChainProtocol = Protocol<typeof parameters, ChainNode, ChainMessage, ChainDisk, ChainRules>;
 
-/** Limits forwarding when servers disagree about the chain's configuration. */
+/**
+ * Maximum number of times that a request is forwarded. This prevents loops while servers disagree about the
+ * chain's configuration.
+ */
 const MAX_HOPS = 5;
 
 const chainOf = (node: ChainNode, { key }: Operation): Chain => node.chains[key % node.chains.length];
@@ -142,7 +145,8 @@ const messages: ChainProtocol["messages"] = {
     handleAck(node, copy, settled, ctx);
     releaseReads(node, ctx);
   },
-  // Queue behind earlier updates. Otherwise, the reply would report them as missing and they would be resent.
+  // Queue the sync request behind earlier updates. Otherwise, the reply would report those updates as
+  // missing, and the predecessor would resend them.
   sync: (node, message, from, ctx) => enqueue(node, message, 0, from, ctx),
   has(node, { chain, last, sent }, _from, ctx) {
     const copy = copyOf(node, chain, ctx);

@@ -68,7 +68,8 @@ export function detectFailures(node: ChainNode, master: MasterNode, ctx: Ctx): v
   const { settings } = ctx;
   ctx.setTimer("heartbeat", settings.heartbeatInterval);
   const now = ctx.localTime();
-  // Waiting longer than the lease is always safe.
+  // Extend the timeout while links are slow. This is safe, because the master may always wait longer than the
+  // lease.
   const grace = adaptiveTimeout(settings.lease, ctx) - settings.lease;
   const isUp = (server: NodeId): boolean =>
     master.fresh[server] || !ctx.rules.isHalted(now - master.lastHeartbeat[server] - grace, settings);

@@ -95,8 +95,8 @@ export function adopt(node: ChainNode, chain: Chain, ctx: Ctx): void {
 }
 
 /**
- * Adopts `chain` if it is newer, then returns the local replica. Returns null if there is none or `chain` is
- * stale.
+ * Adopts the configuration `chain` if it is newer than this server's, and returns this server's replica of
+ * the chain's data. Returns null if the server has no replica or the configuration is stale.
  */
 export function copyOf(node: ChainNode, chain: Chain, ctx: Ctx): Copy | null {
   adopt(node, chain, ctx);
@@ -129,7 +129,8 @@ export function advanceCommit(node: ChainNode, copy: Copy, ctx: Ctx): void {
     for (let seq = copy.settled + 1; isTail && seq <= upTo; seq++) {
       const operation = log.get(seq);
       if (operation === undefined) continue;
-      // All chains share one claim name, so the slot number encodes the chain ID.
+      // All chains report their updates to the checker under the same name, so encode the chain ID in the
+      // slot number.
       ctx.claim("update", seq * node.chains.length + chain.id, operation.id);
       ctx.reply(operation, operation.id);
     }
@@ -157,8 +158,8 @@ export function reportCaughtUp(_node: ChainNode, copy: Copy, ctx: Ctx): void {
 export function resend(copy: Copy, last: number, sent: number, ctx: Ctx): void {
   const { chain, log, next } = copy;
   const isKept = last + 1 >= log.first;
-  // Only a joining server can need a snapshot. A member has every update it acknowledged, so its reply is
-  // stale.
+  // Only a joining server can need a snapshot. A full member keeps every update that it has acknowledged, so
+  // if it appears to need one, its reply must be stale.
   if (next === NO_NODE || (!isKept && chain.joining !== next)) return;
   // The successor is slow but has lost nothing.
   if (copy.linked && last >= sent) return;

@@ -50,7 +50,8 @@ export type Settings = ValuesOf<typeof parameters>;
 export const NO_NODE = -1;
 
 /**
- * A chain configuration from the master. `members` runs from head to tail. `joining` is the next tail, or −1.
+ * A chain configuration from the master. `members` lists the servers from head to tail. `joining` is the
+ * server that is catching up to become the new tail, or −1 if there is none.
  */
 export interface Chain {
   readonly id: number;
@@ -94,8 +95,8 @@ export type ChainMessage =
    */
   | (OfChain & { readonly kind: "ack"; readonly settled: number })
   /**
-   * `sync` probes a new or unresponsive successor. Its `has` reply means that updates in (`last`, `sent`]
-   * were lost.
+   * `sync` asks a new or unresponsive successor for its last sequence number. The successor replies with
+   * `has`, which shows that the updates in the range (`last`, `sent`] were lost.
    */
   | Sync
   | (OfChain & { readonly kind: "has"; readonly last: number; readonly sent: number })
@@ -139,8 +140,9 @@ export interface Copy {
   /** Whether this server has synced with its successor and may forward updates to it. */
   linked: boolean;
   /**
-   * At a tail with a joining successor, the update that the successor needs in order to be caught up. Later
-   * updates commit only once the successor acknowledges them. −1 if commits do not wait for it.
+   * Used at a tail whose successor is joining the chain. This is the sequence number that the successor must
+   * reach to be caught up. Later updates commit only once the successor acknowledges them. It is −1 if
+   * commits do not wait for the successor.
    */
   waitsFrom: number;
   /**
@@ -211,8 +213,8 @@ export interface ChainRules {
   /** Returns the server that should handle a query. */
   queried(chain: Chain, ctx: Ctx): NodeId;
   /**
-   * Returns the update that must commit before the local value of `key` may be returned. Until then, the
-   * object is dirty.
+   * Returns the sequence number of the update that must commit before this server may return its value of
+   * `key`. Until that update commits, the object is dirty.
    */
   needed(copy: Copy, key: number): number;
   /** Whether the master may declare a server failed after `silence` seconds without a heartbeat. */

@@ -97,8 +97,8 @@ function typeOf({ call }: Operation, { counter, set }: Settings): TypeName {
 }
 
 /**
- * Allocates a change number. It is based on the clock so that it exceeds those issued before a crash, which
- * peers may still acknowledge.
+ * Allocates the sequence number of a local change. The number is based on the clock, so that it exceeds all
+ * numbers issued before a crash. Peers may still send acknowledgments for those older numbers.
  */
 function nextChange(node: Pick<CrdtNode, "lastChange">, ctx: Ctx): number {
   node.lastChange = Math.max(node.lastChange + 1, Math.floor(1e6 * ctx.localTime()));

@@ -31,15 +31,18 @@ export interface KeyState {
   /** Version vector: the number of updates from each origin that the content reflects. */
   readonly clock: readonly number[];
   /**
-   * Tags sorted with `byTag`, or a counter's totals. The order is canonical, so contents can be compared
-   * element by element.
+   * For a set or register, its tagged updates, sorted with `byTag`. For a counter, its totals per origin. The
+   * order is canonical, so two states can be compared element by element.
    */
   readonly content: readonly (Tag | number)[];
 }
 
 /** The merge rules that convergence depends on. Mutants override them. */
 export interface CrdtRules {
-  /** Merges two totals from the same origin by picking the one that reflects more updates. */
+  /**
+   * Merges two values of the counter total for the same origin node, by picking the one that reflects more
+   * updates.
+   */
   joinedTotal(mine: number, theirs: number): number;
   /** Whether a replica already holds a tag. */
   isHeld(tag: Tag, state: KeyState): boolean;

@@ -39,7 +39,10 @@ export type DynamoMessage =
   /** `forward` passes a request to a replica of its key for coordination. `done` returns the result. */
   | { readonly kind: "forward"; readonly operation: Operation; readonly cell: Siblings | null }
   | { readonly kind: "done"; readonly id: number; readonly cell: Siblings | null }
-  /** Delivers hints to their intended replica. With no cells, it probes whether that node has recovered. */
+  /**
+   * Delivers hinted writes to their intended replica. If `cells` is empty, the message only probes whether
+   * that node has recovered.
+   */
   | { readonly kind: "handOff"; readonly cells: readonly Siblings[] }
   | { readonly kind: "handedOff"; readonly versions: ReadonlyMap<number, number> }
   | RepairMessage;
@@ -75,7 +78,7 @@ interface Pending {
   readonly answered: NodeId[];
   /** The fallback node chosen for each unresponsive replica. Null until one is needed. */
   fallbacks: Map<NodeId, NodeId> | null;
-  /** For a write, the cell to store. For a read, the merge of all replies so far. */
+  /** For a write, the versions to store. For a read, the merged versions from all replies so far. */
   cell: Siblings | null;
 }
 
@@ -93,8 +96,8 @@ export interface DynamoNode extends RepairedNode {
   readonly hints: Map<NodeId, Map<number, Siblings>>;
   readonly pending: Map<number, Pending>;
   /**
-   * For each key, the versions that this node knows of, and the version vector that it has returned to
-   * clients. That vector is the causal context of their next write.
+   * The versions of each key that this node knows of. `clientContext` holds, for each key, the version vector
+   * that this node has returned to its clients. That vector is the causal context of their next write.
    */
   readonly known: Map<number, Siblings>;
   readonly clientContext: Map<number, Siblings["seen"]>;
@@ -124,8 +127,9 @@ export const homesOf = (key: number, { nodes, replicas }: { nodes: number; repli
   Array.from({ length: replicas }, (_, i) => (key + i) % nodes);
 
 /**
- * Picks a fallback for `home`: the first healthy node past the preference list that this operation is not
- * already using for another replica. Returns `home` if there is none.
+ * Picks a fallback node for the unresponsive replica `home`. This is the first healthy node after the
+ * preference list that the operation is not already using for another replica. Returns `home` if there is
+ * none.
  */
 function pickFallback(node: DynamoNode, pending: Pending, home: NodeId, ctx: Ctx): NodeId {
   pending.fallbacks ??= new Map();
@@ -158,13 +162,14 @@ const tooManySiblingsMessage = (ctx: Ctx): string =>
   "writes arrive faster than they complete, and each one carries every version that no client has seen";
 
 /**
- * Creates the cell for a write. The new version supersedes those that local clients have seen and is
- * concurrent with the rest.
+ * Creates the versioned value for a write. The new version supersedes the versions that this node's clients
+ * have seen, and is concurrent with all others.
  */
 function newVersion(node: DynamoNode, { id, key, bytes }: Operation, ctx: Ctx): Siblings {
   const known = node.known.get(key);
   const context = node.clientContext.get(key);
-  // Exceed every known version number, so that under last-writer-wins a write never loses to one it has seen.
+  // Pick a version number above every known one. Under last-writer-wins, a write then never loses to an
+  // earlier write that this node knew of.
   const above = known === undefined ? 0 : known.versions[known.versions.length - 1].number / ctx.nodes;
   node.last = Math.max(node.last, Math.floor(above), Math.floor(1e6 * ctx.wallTime()) - 1) + 1;
   const number = node.last * ctx.nodes + ctx.self;
@@ -229,7 +234,8 @@ export function handleTimeouts(node: DynamoNode, ctx: Ctx): void {
       pending.coordinator = coordinatorFor(node, pending.operation, ctx);
       begin(node, pending, ctx);
     }
-    // The client has given up. Drop the request only after the retry above, which leaves hints behind.
+    // The client has given up, so drop the request. This comes after the retry above, so that the retry still
+    // stores hints on the fallback nodes.
     if (ctx.isAwaited?.(pending.operation) === false) node.pending.delete(id);
   }
   if (node.pending.size > 0) ctx.setTimer("impatient", patience, "adaptive");
@@ -301,7 +307,7 @@ export function found(node: DynamoNode, message: Of<"found">, from: NodeId, ctx:
   countReply(node, id, home, from, ctx);
 }
 
-/** Counts lost updates: versions that a merge dropped although no later writer had seen them. */
+/** Counts lost updates. These are versions that a merge dropped even though no later writer had seen them. */
 export function countLostUpdates(cell: Siblings, before: Siblings | undefined, now: Siblings): number {
   if (before === undefined || now === before) return 0;
   const given =

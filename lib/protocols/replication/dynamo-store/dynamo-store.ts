@@ -96,7 +96,10 @@ type Settings = ValuesOf<typeof parameters>;
 type Ctx = Context<Settings, DynamoMessage, DynamoRules>;
 type Of<Kind extends DynamoMessage["kind"]> = Extract<DynamoMessage, { kind: Kind }>;
 
-/** A node's durable state. Each disk record is a cell, a hint, or a note that hints were delivered. */
+/**
+ * A node's durable state. Each disk record holds a key's versions, a hinted write, or a note that hinted
+ * writes were delivered.
+ */
 interface Disk {
   readonly cells: Map<number, Siblings>;
   readonly hints: Map<NodeId, Map<number, Siblings>>;
@@ -116,8 +119,9 @@ export const dynamoRules: DynamoRules = {
 };
 
 /**
- * Merges a cell into the local store and returns whether the store changed. Every replica counts the updates
- * it drops in `dropped`, but only the key's first replica counts them in `lost`.
+ * Merges a key's incoming versions into the local store, and returns whether the store changed. Every replica
+ * counts the updates that it drops in `dropped`. Only the key's first replica also counts them in `lost`, so
+ * that each loss is counted once.
  */
 function mergeAndCountLosses(node: DynamoNode, cell: Cell, ctx: Parameters<typeof mergeCell>[2]): boolean {
   const [before, now] = mergeCell(node, cell, ctx) as [Siblings | undefined, Siblings];

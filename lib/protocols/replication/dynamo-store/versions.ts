@@ -11,11 +11,13 @@ import type { Cell, RepairRules } from "../quorum-store-repair.ts";
 /** One written value. */
 export interface Version {
   /**
-   * The incarnation of the node that created it. A restarted node is a new origin because it has lost its
-   * causal context.
+   * Identifies the node that created this version, and that node's incarnation. A restarted node counts as a
+   * new origin, because it has lost its causal context.
    */
   readonly origin: number;
-  /** Unique across all origins, and increasing at each one. */
+  /**
+   * The version's number. It is unique across all nodes, and increases with each version that a node creates.
+   */
   readonly number: number;
   readonly value: number;
   readonly bytes: number;
@@ -69,8 +71,10 @@ export function mergeVectors(a: Seen | undefined, b: Seen): Seen {
 const VECTOR_ENTRY_BYTES = 16;
 
 /**
- * Builds a cell from versions sorted by number. The cell's `version` is the sum of their numbers, so it
- * changes when the siblings do. With a single version, the last writer's cell has the highest `version`.
+ * Builds a key's state from its sibling versions, which must be sorted by number.
+ *
+ * The `version` field of the result is the sum of the siblings' numbers, so it changes whenever they do.
+ * Under last-writer-wins, there is only one sibling, so a later write has a higher `version`.
  */
 export function siblings(
   key: number,
@@ -105,8 +109,8 @@ export function isAmong(versions: readonly Version[], version: Version): boolean
 }
 
 /**
- * Whether a cell has not superseded `version`, meaning that it either contains the version or has never seen
- * it.
+ * Whether `version` has not been superseded in the given state of a key. That is the case if the state still
+ * contains the version, or has never seen it.
  */
 export const isUnreplaced = (version: Version, { versions, seen }: Siblings): boolean =>
   !hasSeen(seen, version) || isAmong(versions, version);
@@ -146,11 +150,11 @@ const lastOf = (versions: readonly Version[]): readonly Version[] =>
     [],
   );
 
-/** Merges two cells, keeping either all concurrent siblings or only the last writer's version. */
+/** Merges two states of a key, keeping either all concurrent siblings or only the last writer's version. */
 export const joined: RepairRules["joined"] = (given, before) => {
   if (!before || given === before) return given;
   const [cell, held] = [given, before] as [Siblings, Siblings];
-  // If one vector dominates, its cell is already the merged result.
+  // If one version vector dominates the other, the state with that vector is already the merged result.
   if (includesAll(held.seen, cell.seen)) return held;
   if (includesAll(cell.seen, held.seen)) return cell;
   const left = concurrent(cell, held);

@@ -74,8 +74,8 @@ const setPrimary = (node: PrimaryBackupNode, primary: NodeId, ctx: Ctx): void =>
 };
 
 /**
- * Follows the sender as primary and returns true, unless its epoch is stale. A stale sender is sent the newer
- * epoch.
+ * Accepts the sender as primary and returns true. If the sender's epoch is stale, tells it the newer epoch
+ * and returns false instead.
  */
 const follow = (node: PrimaryBackupNode, epoch: number, from: NodeId, ctx: Ctx): boolean => {
   if (epoch < node.promised) {
@@ -92,21 +92,24 @@ const follow = (node: PrimaryBackupNode, epoch: number, from: NodeId, ctx: Ctx):
 };
 
 /**
- * Returns the seconds until the failure detector suspects the primary. The failover timeout must also expire,
- * because the primary's lease depends on it.
+ * Returns the seconds until the failure detector suspects the primary. Suspicion alone does not start a
+ * failover. The failover timeout must also expire, because the primary's lease relies on that timeout.
  */
 const timeUntilSuspected = ({ watch }: PrimaryBackupNode, now: number, { detector }: Settings): number =>
   detector === "fixed-timeout" ? Number.NEGATIVE_INFINITY : watch.until - now;
 
-/** Returns the seconds for which slow transfers could still explain the primary's silence. */
+/**
+ * Returns how many more seconds to wait before a failover, because the primary's messages may only be delayed
+ * by slow transfers.
+ */
 const graceLeft = ({ heardAt }: PrimaryBackupNode, now: number, ctx: Ctx): number => {
   const timeout = adaptiveTimeout(ctx.settings.failoverTimeout, ctx);
   return timeout > ctx.settings.failoverTimeout ? heardAt + timeout - now : Number.NEGATIVE_INFINITY;
 };
 
 /**
- * Feeds a heartbeat to the failure detector. The sequence number is derived from the send time, which is all
- * that the detector uses it for.
+ * Passes a heartbeat to the failure detector. The detector needs a sequence number only to work out when the
+ * heartbeat was sent, so the number is computed from the send time.
  */
 const recordHeartbeat = (node: PrimaryBackupNode, sent: number, ctx: Ctx): void => {
   const { settings } = ctx;
@@ -187,7 +190,8 @@ const messages: Handlers["messages"] = {
       advance(node, lead, ctx);
     }
     if (sent !== null && end >= lead.since.end) extendLease(node, lead, from, sent, ctx);
-    // Ignore replies to heartbeats sent before the last repair, which cannot reflect it.
+    // Ignore a reply if its heartbeat was sent before the primary last resent missing writes. Such a reply
+    // cannot show whether those writes arrived.
     if (!lacks || sent === null || sent < lead.repairedAt[from]) return;
     lead.repairedAt[from] = ctx.localTime();
     repair(node, from, end, ctx);
@@ -224,8 +228,8 @@ const messages: Handlers["messages"] = {
   },
   newer(node, { epoch }, _from, ctx) {
     if (epoch <= Math.max(node.promised, node.candidateEpoch)) return;
-    // Some node has promised a higher epoch, possibly to a candidate that lost. Run again with a higher
-    // epoch, so that the most up-to-date node can still win.
+    // Some node has promised a higher epoch, possibly to a candidate that lost. Start a new election with a
+    // still higher epoch, so that the most up-to-date node can win.
     const stands = node.lead !== null || node.candidateEpoch >= 0;
     stepDown(node);
     if (stands) startElection(node, epoch, ctx);

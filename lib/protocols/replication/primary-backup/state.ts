@@ -132,7 +132,10 @@ export interface History {
   /** The epoch that this history belongs to, and the index of the last write before that epoch. */
   epoch: number;
   start: number;
-  /** Index of the last write that has no gap before it. */
+  /**
+   * Index of the last write in the contiguous prefix of the log. Writes that arrived out of order may follow
+   * it.
+   */
   end: number;
   /** Writes that some node may still need. */
   log: SlidingLog<Operation>;

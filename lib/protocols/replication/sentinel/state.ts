@@ -132,7 +132,8 @@ export interface ServerNode extends Data {
   /** The primary that this server follows, or its own ID if it is the primary. */
   primary: NodeId;
   /**
-   * The epoch in which its primary was promoted, and the epoch of the last sentinel command that it accepted.
+   * The epoch in which this server's primary was promoted. The field below holds the epoch of the last
+   * sentinel command that this server accepted.
    */
   epoch: number;
   order: number;
@@ -141,7 +142,10 @@ export interface ServerNode extends Data {
    * reach by the next check, and the time of the last check.
    */
   readonly reports: { at: number; offset: number; due: number; checkedAt: number }[];
-  /** Used only to count lost writes. */
+  /**
+   * The writes that this server acknowledged as primary. They are kept only to count the writes lost in a
+   * failover.
+   */
   answered: AcknowledgedWrite[];
   timesLed: number;
   acknowledged: number;
@@ -160,8 +164,8 @@ export interface MonitoredServer {
   openedAt: number;
   infoSentAt: number;
   /**
-   * The offset and time of the last INFO reply, and the time since which the server has reported an
-   * unexpected role (NaN if its role is as expected).
+   * The replication offset in the server's last INFO reply. The fields below hold the time of that reply, and
+   * the time since which the server has reported an unexpected role (NaN if its role is as expected).
    */
   offset: number;
   infoReceivedAt: number;

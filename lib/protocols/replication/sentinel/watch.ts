@@ -8,7 +8,10 @@
 import type { NodeId } from "../../../simulation/protocol.ts";
 import type { Ctx, Durable, MonitoredServer, Opinion, SentinelMessage, WatcherNode } from "./state.ts";
 
-/** Seconds between pings (at most), between is-master-down queries, and between hello messages. */
+/**
+ * Three intervals, in seconds: the maximum between pings, the one between is-master-down queries, and the one
+ * between hello messages.
+ */
 const [PING, DOWN_QUERY_INTERVAL, HELLO] = [1, 1, 2];
 /** Seconds between INFO requests, normally and during a failover. */
 const [INFO, INFO_IN_FAILOVER] = [10, 1];

@@ -3,12 +3,16 @@ import { meanOf } from "../../../core/distributions.ts";
 import type { Demand, OfferedLoad } from "../../../simulation/capacity.ts";
 import type { LlmSettings } from "./llm-serving.ts";
 
-/** Truncation is negligible if the mean request length is at most this fraction of the KV cache. */
+/**
+ * Requests that outgrow the KV cache are truncated. That effect is negligible if the mean request length is
+ * at most this fraction of the KV cache's capacity.
+ */
 const MAX_LENGTH_FRACTION = 0.1;
 
 /**
- * Returns the GPU demand that batching cannot remove: prefill, plus each output token's share of a full
- * batch. It ignores the cost of reading the KV cache, and the prefill of prompts that may be cached.
+ * Returns a lower bound on GPU utilization that holds even with perfect batching. It counts the prefill time
+ * and, for each output token, an equal fraction of the time to decode a full batch. It leaves out the cost of
+ * reading the KV cache, and the prefill of prompts that may be cached.
  */
 export function gpuDemand(settings: LlmSettings, { rate }: OfferedLoad): Demand[] {
   const { requests, servers, memory, questions, mostRunning, stepBase, stepRequest, promptToken } = settings;

@@ -127,8 +127,8 @@ interface RoutedRequest {
 }
 
 /**
- * Prefix routing spills a prefix over to the least busy server once all its servers have more than this many
- * extra requests.
+ * Load imbalance that prefix-aware routing tolerates, in requests. If every server that has a prefix cached
+ * is busier than the least busy server by more than this, the request goes to the least busy server instead.
  */
 const MAX_IMBALANCE = 8;
 
@@ -202,7 +202,8 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   assumes: "step time is a constant plus a cost per request and per token",
   leavesOut: "KV cache paging, speculative decoding, disaggregated prefill and decode",
   latencyTitle: "time to last token",
-  // Allow for an output six times the mean length, at twice the minimum step time.
+  // Estimate how long a slow request stays in the system. Assume an output six times the mean length, and
+  // steps that take twice the minimum time.
   stay: ({ answer, stepBase }) => 12 * distributionFrom(answer).mean * stepBase,
   demands: gpuDemand,
   hardware: (settings) =>

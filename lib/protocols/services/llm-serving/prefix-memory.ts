@@ -14,7 +14,7 @@ export interface SharedPart {
 
 interface CachedPart {
   readonly tokens: number;
-  /** Number of its tokens that have been prefilled. */
+  /** Number of this part's tokens that have been prefilled. */
   read: number;
   users: number;
 }
@@ -42,7 +42,8 @@ export class PrefixMemory {
   }
 
   /**
-   * Returns the KV cache tokens that a request's shared parts need, excluding parts that are already pinned.
+   * Returns how many more tokens of KV cache a request's shared prompt parts need. Parts that running
+   * requests already use need no additional space.
    */
   needed(prompt: readonly SharedPart[]): number {
     let needed = 0;

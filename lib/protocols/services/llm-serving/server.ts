@@ -21,12 +21,15 @@ export interface LlmRequest {
   /** The shared parts at the start of the prompt, and their total length in tokens. */
   readonly parts: readonly SharedPart[];
   readonly shared: number;
-  /** Number of its tokens in the KV cache, and the number of output tokens generated. */
+  /**
+   * Number of the request's tokens in the KV cache. The field below counts the output tokens generated so
+   * far.
+   */
   read: number;
   answered: number;
-  /** Number of its tokens scheduled in the current step. */
+  /** Number of the request's tokens that are scheduled in the current step. */
   now: number;
-  /** The time at which its first output token was generated. */
+  /** The time at which the request's first output token was generated. */
   first: number;
   /** True if the request was preempted and must recompute its tokens. */
   wasEvicted?: boolean;
@@ -90,7 +93,10 @@ export class LlmServer {
     context.send(0, { kind: "done", asked: request.asked, tokens: request.prompt + request.answer });
   }
 
-  /** Schedules the next step within the token budget: running requests first, then waiting ones. */
+  /**
+   * Schedules the next step, up to the limit on tokens per step. Running requests go first, and then waiting
+   * ones.
+   */
   private begin(context: LlmContext): void {
     const { settings } = context;
     let budget = settings.stepTokens;

@@ -19,14 +19,18 @@ interface StoredAlert {
 interface Group {
   readonly alerts: Map<number, StoredAlert>;
   hasFlushed: boolean;
-  /** The alerts as of the last flush, held while lower-numbered peers get the first chance to notify. */
+  /**
+   * The group's alerts as of its last flush. They are held here while this Alertmanager waits for its
+   * lower-numbered peers, which get the first chance to send the notification.
+   */
   waiting: { readonly firing: readonly StoredAlert[]; readonly ended: readonly StoredAlert[] } | null;
-  /** True if another flush came due during that wait. */
+  /** True if the next flush came due while this Alertmanager was still waiting for its peers. */
   isLate: boolean;
 }
 
 /**
- * Drift in seconds of a Go timer that is reset every round. In a measurement, 16 rounds of 5 s took 80.011 s.
+ * Seconds by which a Go timer slips each time that it is reset. In a measurement, 16 consecutive 5 s timers
+ * took 80.011 s.
  */
 const TIMER_DRIFT = 0.0007;
 

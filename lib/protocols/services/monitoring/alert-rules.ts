@@ -39,7 +39,8 @@ export class AlertRules {
       sentAt: 0,
     };
     this.rules = Array.from({ length: targets }, (_, set) => {
-      // Use random offsets. Prometheus derives them from hashes of the target and group names.
+      // Start the scrape and evaluation loops at random offsets. Prometheus itself derives the offsets from
+      // hashes of the target and group names.
       context.setTimer(timer("scrape", set), scrapeInterval * context.random.uniform());
       context.setTimer(timer("evaluate", set), evaluationInterval * context.random.uniform());
       return { ...nothing };
@@ -69,8 +70,8 @@ export class AlertRules {
       return;
     }
     if (!rule.isTrue) Object.assign(rule, { isTrue: true, since: now });
-    // While the alert is pending, track the latest sample, so that a real problem replaces an earlier false
-    // positive.
+    // While the alert is pending, attribute it to the problem in the latest sample. A real problem then
+    // replaces an earlier false positive as its cause.
     if (!rule.isFiring) rule.problem = rule.reading;
     if (!rule.isFiring && now - rule.since >= hold - TIME_TOLERANCE) {
       Object.assign(rule, { isFiring: true, firedAt: now });

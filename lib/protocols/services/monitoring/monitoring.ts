@@ -144,7 +144,9 @@ export type MonitoringMessage =
       readonly at: number;
     }
   | { readonly kind: "joined" }
-  /** Informs a target that its problem was notified. Used only for metrics. */
+  /**
+   * Informs a target that a notification about its problem has reached the receiver. Used only for metrics.
+   */
   | { readonly kind: "seen"; readonly problem: number };
 
 const rules = { isNews };
@@ -217,8 +219,8 @@ function handleNotification(node: Receiver, page: Page, context: MonitoringConte
   for (const problem of page.ended) {
     const wasFiring = node.known.get(problem);
     if (wasFiring === false) continue;
-    // An alert that flaps between two notifications resolves with an ID that was never notified. That also
-    // counts as a change.
+    // If an alert resolves and fires again between two notifications, it later resolves with a problem ID
+    // that the receiver has never seen. That also counts as a change.
     news++;
     node.known.set(problem, false);
     if (wasFiring) context.ended?.("endDelay", problem);

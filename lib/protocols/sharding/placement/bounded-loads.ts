@@ -27,8 +27,8 @@ export interface BoundedLoadsOptions {
 }
 
 /**
- * Finds the first node clockwise from a key that accepts it. This is the bounded-loads rule for loads that
- * change with each request.
+ * Walks clockwise around the ring from a key, and returns the first node that is not full. Use it to apply
+ * consistent hashing with bounded loads when the loads change with each request.
  *
  * @param refuses given a node's index in `ring.nodes`, returns true if that node is full
  * @returns the node's index in `ring.nodes`, or −1 if every node is full
@@ -73,8 +73,8 @@ export class BoundedLoads implements Placement {
   /** Places all keys and returns how many were displaced. */
   private fill(): number {
     const { ring, capacity, holders, loads } = this;
-    // Skip the points of full nodes using union-find with path halving, so that each walk shortens later
-    // ones.
+    // Skip the ring points that belong to full nodes. The skip links form a union-find structure with path
+    // halving, so each walk around the ring speeds up later walks.
     const onward = Int32Array.from({ length: ring.size }, (_, point) => point);
     const settle = (start: number): number => {
       let point = start;

@@ -15,7 +15,7 @@ export type Key = number | string;
 // A local alias. In a hot loop, reading an imported binding costs as much as hashing a short key.
 const hash = xxHash32;
 const TWO_32 = 4294967296;
-/** Keeps a node from hashing to the same position as the key with the same number. */
+/** A salt for hashing node IDs. Without it, node 5 would hash to the same position as key 5. */
 const NODE_SALT = 0x9e3779b9;
 const bytes = new Uint8Array(8);
 

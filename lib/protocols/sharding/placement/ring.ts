@@ -40,8 +40,8 @@ export class Ring implements Placement {
   private readonly positions: Uint32Array;
   private readonly holders: Int32Array;
   /**
-   * For each of 2^k equal arcs, the first point at or after its start. This index cuts a lookup to one or two
-   * steps.
+   * A lookup index. The ring is divided into 2^k equal arcs, and this holds the first point at or after the
+   * start of each arc. With it, a lookup takes only one or two steps.
    */
   private readonly starts: Uint32Array;
   private readonly shift: number;
@@ -59,7 +59,10 @@ export class Ring implements Placement {
     this.placePoints();
   }
 
-  /** Computes the points and sorts them with a bucket sort. Each arc holds about one point. */
+  /**
+   * Computes the ring's points and sorts them with a bucket sort. Each bucket is one arc of the ring and
+   * holds about one point.
+   */
   private placePoints(): void {
     const { nodes, points, seed, positions, holders, starts, shift } = this;
     const total = positions.length;

@@ -103,7 +103,9 @@ export class OutgoingMove {
     if (parts.length === 0) this.handOver(context);
   }
 
-  /** Applies the `copyRate` limit. Returns true, and takes the slot, if a chunk may be sent now. */
+  /**
+   * Enforces the `copyRate` limit. If a chunk may be sent now, counts it against the limit and returns true.
+   */
   private takeSendSlot(context: ShardContext): boolean {
     const now = context.localTime();
     const { chunkBytes, copyRate } = this.server.settings;
@@ -151,12 +153,12 @@ export class OutgoingMove {
   }
 }
 
-/** Returns the cells for the given keys, skipping keys that have never been written. */
+/** Returns the stored values of the given keys, skipping keys that have never been written. */
 function cellsOf({ cells }: { readonly cells: ReadonlyMap<number, Cell> }, keys: readonly number[]): Cell[] {
   return keys.flatMap((key) => cells.get(key) ?? []);
 }
 
-/** Returns the cells of all written keys in a range of positions. */
+/** Returns the stored values of all written keys in a range of positions. */
 function writtenIn(server: ServerNode, { first, end }: Pick<Migrate, "first" | "end">): Cell[] {
   const cells: Cell[] = [];
   for (const cell of server.cells.values()) {

@@ -64,8 +64,9 @@ export interface PlannedMove {
 }
 
 /**
- * Returns the move that best balances the hottest and coldest servers. Returns null if the hottest is within
- * `imbalance` of the mean, or if no move would help, as with a single hot key.
+ * Returns the move that best evens out the load between the hottest and the coldest server. Returns null if
+ * the hottest server exceeds the mean load by no more than the `imbalance` setting. Also returns null if no
+ * move would help, as with a single hot key.
  */
 export function planMove(
   loads: ReadonlyMap<NodeId, readonly PieceLoad[]>,

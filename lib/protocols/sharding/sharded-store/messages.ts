@@ -13,7 +13,10 @@ export interface Cell {
   readonly version: number;
 }
 
-/** A request from a router to the server that it believes has owned the shard since `epoch`. */
+/**
+ * A request from a router to the server that the router believes owns the shard. `epoch` is the ownership
+ * epoch in the router's map.
+ */
 export interface ShardRequest {
   readonly kind: "ask";
   readonly operation: Operation;
@@ -33,7 +36,10 @@ export interface Migrate {
   readonly to: NodeId;
 }
 
-/** One chunk of a migration: a range of positions, or values written since their range was sent. */
+/**
+ * One chunk of a migration. It holds either a range of the shard's data, or values that were overwritten
+ * after their range was sent.
+ */
 export interface Chunk {
   readonly kind: "chunk";
   readonly epoch: number;

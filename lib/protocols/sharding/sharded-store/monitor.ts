@@ -25,8 +25,8 @@ export class MonitorNode {
   private readonly rules: ShardRules;
   private readonly layout: ShardLayout;
   /**
-   * Each server's latest load report, and its number of reports since the map last changed. The first such
-   * report still includes load from before the change.
+   * Each server's latest load report. The field below counts each server's reports since the shard map last
+   * changed. The count matters because the first report after a change still includes load from before it.
    */
   private readonly loads = new Map<NodeId, readonly PieceLoad[]>();
   private readonly reports = new Map<NodeId, number>();

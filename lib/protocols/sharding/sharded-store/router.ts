@@ -28,8 +28,8 @@ interface Hit {
 }
 
 /**
- * Tickets include a random incarnation number, so that a restarted router ignores replies to its earlier
- * requests.
+ * Number of possible incarnation numbers. A router picks one at random when it boots and includes it in its
+ * request IDs, so that it can ignore replies to requests from before a restart.
  */
 const INCARNATIONS = 2 ** 20;
 
@@ -115,7 +115,8 @@ export class RouterNode {
     if (!this.rules.followsMap) return;
     const pending = this.pending.get(ticket);
     this.map.learn(piece);
-    // If the route is no newer, it would be rejected again. Leave the request to the retry timer.
+    // If the map has no newer route, a resent request would be rejected again. Leave the request to the retry
+    // timer.
     if (pending === undefined || !pending.keys.some((key) => this.routeOf(key).epoch > pending.epoch)) return;
     this.counts.redirects++;
     this.pending.delete(ticket);

@@ -19,7 +19,7 @@ export interface ShardRules {
   readonly rechecksOwnership: boolean;
   /**
    * Whether a server may start a migration. It must own the whole range, and the command's epoch must be
-   * newer than any in it.
+   * newer than the ownership epoch of every part of the range.
    */
   mayGive(server: ServerNode, order: Migrate): boolean;
   /** Stops serving a shard. The source must do this, and persist it with `saveGave`, before the handover. */
@@ -27,7 +27,10 @@ export interface ShardRules {
   saveGave(server: ServerNode, out: Outgoing, context: ShardContext): void;
   /** Marks a key written during the copy as dirty, so that it is copied again. */
   noteWrite(out: Outgoing, key: number): void;
-  /** Whether the target may accept a handover. Its epoch must be newer than any in the range. */
+  /**
+   * Whether the target may accept a handover. The handover's epoch must be newer than the ownership epoch of
+   * every part of the range.
+   */
   mayTake(server: ServerNode, handover: Handover): boolean;
   /** Returns the chunks and keys that the handover requires but the target lacks. */
   lacks(

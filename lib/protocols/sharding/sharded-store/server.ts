@@ -150,8 +150,8 @@ export class ServerNode {
   }
 
   /**
-   * Counts scanned keys that this server does not own. The history checker sees only a scan's first key, so
-   * an invariant covers the rest.
+   * Counts the keys of a scan that this server does not own. An invariant checks that the count stays 0,
+   * because the history checker sees only a scan's first key.
    */
   private noteForeign(keys: readonly number[]): void {
     for (const key of keys)

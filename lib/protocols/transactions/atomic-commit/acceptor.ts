@@ -33,7 +33,10 @@ export function beginBallot(node: CommitNode, m: MessageOf<"begin">, from: NodeI
   recordVote(node, transaction, from, "yes", ctx.self, ctx);
 }
 
-/** Returns the node's shared ballot 0 state for transactions in which every participant voted yes. */
+/**
+ * Returns the ballot 0 state of a transaction in which every participant voted yes. The node reuses one
+ * object for all such transactions.
+ */
 function allYesOf(node: CommitNode, votes: Ballot["votes"]): Ballot {
   node.allYes ??= { ...EMPTY_BALLOT, votes };
   return node.allYes;
@@ -70,7 +73,10 @@ export function recordVote(
     ctx.send(to, { kind: "phase2b", transaction, ballot: 0, commits });
 }
 
-/** Shared empty collections for ballot 0, which has no phase 1 and no inquirers. */
+/**
+ * Empty collections that all transactions share in ballot 0. That ballot has no phase 1, and no participant
+ * has inquired about its outcome yet.
+ */
 const [NO_PROMISES, NO_INQUIRERS]: [BallotTally["promises"], BallotTally["inquirers"]] = [
   new Map(),
   new Set(),

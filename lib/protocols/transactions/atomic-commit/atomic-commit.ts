@@ -68,8 +68,8 @@ function boot(ctx: Ctx, disk: Log | null): CommitNode {
     tail: [],
     isTimerArmed: false,
     coordinators: new Group(coordinators),
-    // Participants assume the first incarnation. A single coordinator starts at 0 and adopts its incarnation
-    // number once that is durable.
+    // Participants assume that the coordinator is in its first incarnation. A single fixed coordinator starts
+    // with the number 0, and switches to its real incarnation number once that number is durable.
     incarnation: isPaxos(settings) || isBySite(settings) || self !== coordinators[0] ? FIRST_INCARNATION : 0,
     clients: new Map(),
     doubts: new Map(),

@@ -13,7 +13,10 @@ import {
   write,
 } from "./state.ts";
 
-/** Timeout checks before the first resend. At the second deadline, missing votes count as timed out. */
+/**
+ * Number of periodic timeout checks before a message is first resent. If votes are still missing when the
+ * next resend is due, they count as timed out.
+ */
 const MIN_CHECKS = 2;
 
 /**
@@ -140,8 +143,10 @@ export function ack(node: CommitNode, { transaction }: MessageOf<"ack">, from: N
 /** Sends the decision to an in-doubt participant, or the presumed outcome if the transaction is unknown. */
 export function handleInquiry(node: CommitNode, transaction: number, from: NodeId, ctx: Ctx): void {
   const round = node.rounds.get(transaction);
-  if (round === undefined) node.seen.add(transaction); // A delayed `begin` must not contradict this reply.
-  // 3PC has no presumption. Its coordinator reports only the commits in its log.
+  // Remember the transaction, so that a delayed `begin` cannot start it and contradict this reply.
+  if (round === undefined) node.seen.add(transaction);
+  // 3PC presumes no outcome for an unknown transaction. Its coordinator replies only if its log shows a
+  // commit.
   const presumed = ctx.rules.presumed(ctx.settings.variant) ?? (node.log.decided.has(transaction) || null);
   const commits = round === undefined ? presumed : round.commits;
   ctx.barrier();
@@ -160,8 +165,8 @@ export function checkRounds(node: CommitNode, ctx: Ctx): void {
     if (phase === "telling")
       for (const to of waiting) ctx.send(to, { kind: "decision", transaction, commits });
     else if (round.checks > MIN_CHECKS) {
-      // Assume that silent participants have crashed. Abort during voting. Commit during 3PC's precommit
-      // phase, since they will commit when they recover.
+      // Assume that silent participants have crashed. In the voting phase, abort the transaction. In 3PC's
+      // precommit phase, commit it, because those participants will commit when they recover.
       if (phase === "voting") countVote(node, transaction, round, ctx.self, "no", ctx, true);
       else conclude(node, transaction, round, true, ctx);
     } else if (phase === "preparing to commit")

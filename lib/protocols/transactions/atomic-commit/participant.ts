@@ -20,7 +20,7 @@ import {
 } from "./state.ts";
 import { queryStates, terminate } from "./termination.ts";
 
-/** Timeout checks before a participant first inquires about an outcome. */
+/** Number of periodic timeout checks before a participant first inquires about an outcome. */
 const MIN_CHECKS = 2;
 
 /** Samples this participant's vote. Repeated calls for a transaction use the same random numbers. */

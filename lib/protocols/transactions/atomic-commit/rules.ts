@@ -8,12 +8,13 @@ export interface CommitRules {
    */
   decide(votes: readonly Vote[], participants: number, timedOut: boolean): boolean | null;
   /**
-   * Returns whether a record must be durable before later messages are sent. `alone` is a participant's
-   * unilateral decision.
+   * Returns whether a kind of log record must be durable before later messages are sent. The kind "alone" is
+   * the record of a participant's unilateral decision.
    */
   isForced(variant: Variant, what: LogRecord["what"] | "alone"): boolean;
   /**
-   * Returns whether participants acknowledge this outcome. If so, the coordinator keeps it until all have.
+   * Returns whether participants must acknowledge this outcome. If so, the coordinator remembers the outcome
+   * until all of them have acknowledged it.
    */
   isAcknowledged(variant: Variant, commits: boolean): boolean;
   /**
@@ -25,8 +26,8 @@ export interface CommitRules {
    */
   heuristic(): boolean | null;
   /**
-   * Returns whether a participant with no record of a vote may abort when a peer inquires. This is unsafe
-   * with read-only votes, which leave no record.
+   * Returns whether a participant that has no record of voting may abort the transaction when a peer inquires
+   * about it. This is unsafe if read-only votes are enabled, because they leave no record.
    */
   mayAbortFor(settings: Settings): boolean;
   /** Returns the Paxos quorum size. Any two quorums must intersect. */

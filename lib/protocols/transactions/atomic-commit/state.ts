@@ -90,7 +90,10 @@ export type CommitMessage =
       readonly incarnation: number;
     })
   | (OfTransaction & { readonly kind: "prepare"; readonly operation: Operation; readonly leader: NodeId })
-  /** A late yes vote also acts as an inquiry. In Paxos Commit, a vote is phase 2a of ballot 0. */
+  /**
+   * A participant's vote. A yes vote that arrives late also acts as an inquiry about the outcome. In Paxos
+   * Commit, a vote is phase 2a of ballot 0.
+   */
   | (OfTransaction & { readonly kind: "vote"; readonly vote: Vote; readonly leader: NodeId })
   /** `secondHand` is set if the sender is another participant rather than the coordinator. */
   | (OfTransaction & { readonly kind: "decision"; readonly commits: boolean; readonly secondHand?: true })
@@ -192,7 +195,7 @@ export interface Doubt {
   readonly leader: NodeId;
   /** Local time of the vote, in seconds. */
   since: number;
-  /** Timeout checks since the vote. The next field counts the inquiries sent. */
+  /** Number of periodic timeout checks since the vote. The field below counts the inquiries sent. */
   checks: number;
   asked: number;
   /** True if the transaction was restored from the log after a crash. */

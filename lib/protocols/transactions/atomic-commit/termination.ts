@@ -56,8 +56,9 @@ export function terminate(node: CommitNode, transaction: number, doubt: Doubt, c
   const { states, status } = doubt;
   doubt.states = null;
   if (states === null || states.has(doubt.leader)) return; // The coordinator is alive and will decide.
-  // A recovered node may have missed a decision while it was down. Trust its state only if all participants
-  // replied and no separate coordinator could have replied to the client.
+  // A node that has restarted may have missed a decision while it was down. It may rely on its own state only
+  // if all participants have replied and the coordinator is one of them. A separate coordinator might already
+  // have told the client an outcome.
   const allReplied = states.size === ctx.settings.participants - 1 && !isSeparateSite(ctx.settings);
   const reports = [...states].filter(
     ([, { state, recovered }]) => allReplied || !recovered || isOutcome(state),

@@ -35,7 +35,8 @@ export function schedule(node: CalvinNode, ctx: Ctx): void {
 }
 
 /**
- * Requests all of a transaction's local locks at once. All servers lock in one order, so none can deadlock.
+ * Requests all of a transaction's local locks at once. Every server locks transactions in the same global
+ * order, so deadlock is impossible.
  */
 function lock(node: CalvinNode, { place, steps, writers }: Transaction, ctx: Ctx): void {
   const { locks, early } = node;
@@ -71,7 +72,10 @@ function proceed(node: CalvinNode, ready: Active[], ctx: Ctx): void {
   }
 }
 
-/** Reads the local keys and sends the values to the writers or, if there are none, to the sequencer. */
+/**
+ * Reads a transaction's local keys, and sends the values to the servers that store the keys it writes. For a
+ * read-only transaction, sends them to the sequencer instead.
+ */
 function read(node: CalvinNode, active: Active, ctx: Ctx): void {
   const { place, steps, writers } = active;
   const { self, settings } = ctx;
@@ -85,7 +89,9 @@ function read(node: CalvinNode, active: Active, ctx: Ctx): void {
 }
 
 /**
- * Applies the local writes and releases the locks. On a writer, does nothing until all reads have arrived.
+ * Applies a transaction's local writes and releases its locks. If this server has keys to write, the function
+ * does nothing until the reads from all other servers have arrived.
+ *
  * Returns the waiting transactions that now hold all their locks.
  */
 function execute(node: CalvinNode, active: Active, ctx: Ctx): Active[] {
@@ -100,7 +106,8 @@ function execute(node: CalvinNode, active: Active, ctx: Ctx): Active[] {
   node.executed.push(executed);
   node.active.delete(place);
   const client = sequencerOf(place, ctx.nodes);
-  // Every writer knows the result, but only one reports it. Prefer the sequencer itself, to save a hop.
+  // Every server that writes knows the result, but only one reports it to the sequencer. If the sequencer's
+  // own node is among them, it reports, which saves a hop.
   if (isWriter && ctx.self === (writers.includes(client) ? client : writers[0]))
     ctx.send(client, { kind: "reads", place, reads });
   const ready: Active[] = [];

@@ -63,7 +63,11 @@ function assignPositions(node: CalvinNode, epoch: number, ctx: Ctx): Transaction
   return transactions;
 }
 
-/** Returns the last epoch with no transaction in `left`, at most `otherwise`. `left` must be in key order. */
+/**
+ * Returns the epoch just before that of the earliest transaction in `left`, capped at `otherwise`. Returns
+ * `otherwise` if `left` is empty. `left` must be ordered by its keys, which are positions in the global
+ * order.
+ */
 function lastBefore(left: ReadonlyMap<number, unknown>, otherwise: number, { nodes }: Ctx): number {
   const [first] = left.keys();
   return first === undefined ? otherwise : Math.min(otherwise, epochOf(first, nodes) - 1);

@@ -40,7 +40,7 @@ export const sequencerOf = (place: number, nodes: number): NodeId => Math.floor(
 export interface Transaction {
   readonly place: number;
   readonly steps: readonly Step[];
-  /** The servers that store the keys it writes. */
+  /** The servers that store the keys that the transaction writes. */
   readonly writers: readonly NodeId[];
   readonly bytes: number;
 }
@@ -57,7 +57,10 @@ export type CalvinMessage =
       readonly after: number;
       readonly epoch: number;
       readonly transactions: readonly Transaction[];
-      /** Last epoch that the sender has durably executed and sent all client replies for. */
+      /**
+       * The last epoch that the sender has finished, meaning that its execution is durable and all its client
+       * replies are sent.
+       */
       readonly done: number;
     }
   /** Requests the batches of all epochs later than `after`. */

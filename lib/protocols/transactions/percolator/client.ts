@@ -236,7 +236,8 @@ export function checkTransactions(node: PercolatorNode, ctx: Ctx): void {
       ctx.refuse(running.operation, null);
       continue;
     }
-    // A heartbeat keeps the primary lock from being cleaned up. The server already has the value.
+    // Send a heartbeat so that the primary lock is not cleaned up as expired. The heartbeat carries no value,
+    // because the server already has it.
     if (running.locked > 0 && running.phase !== "committing")
       ctx.send(running.written[0], prewriteOf(running, running.writes.slice(0, 1), 0));
     if (now - running.moved >= patience) enterPhase(running, running.phase, running.awaiting, ctx);

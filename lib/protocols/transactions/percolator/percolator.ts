@@ -41,7 +41,7 @@ import {
 
 function boot(ctx: Ctx, disk: PercolatorLog | null): PercolatorNode {
   const log = copyOf(disk ?? emptyLog());
-  // A plain object literal keeps this fast, because random walks boot thousands of nodes.
+  // Use a plain object literal for speed, because randomized testing boots thousands of nodes.
   const node: PercolatorNode = {
     log,
     life: ctx.localTime(),

@@ -13,8 +13,9 @@ export interface PercolatorRules {
   /** Returns whether a commit requires that the primary lock is still held. */
   needsLock(): boolean;
   /**
-   * SSI: returns whether the transaction must abort because it, or a committed transaction, would be a pivot
-   * with both an incoming and an outgoing rw-antidependency.
+   * For serializable snapshot isolation (SSI), returns whether the transaction must abort. It must if
+   * committing would create a pivot, a transaction with both an incoming and an outgoing read-write
+   * antidependency. The pivot can be this transaction or one that has already committed.
    */
   isDangerous(
     own: ConflictFlags,

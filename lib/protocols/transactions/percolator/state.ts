@@ -59,13 +59,17 @@ interface OfAttempt {
 }
 
 /**
- * The incarnation of each server that an attempt used. A server that restarts forgets the attempt's reads.
+ * The incarnation number of each server that an attempt used. These reveal a restart, in which a server
+ * forgets which keys the attempt has read.
  */
 export type Incarnations = readonly (readonly [server: NodeId, life: number])[];
 
 export type PercolatorMessage =
   | (OfAttempt & { readonly kind: "begin" })
-  /** Every transaction that began before `oldest` had ended by `start`. */
+  /**
+   * The oracle's reply with a transaction's start timestamp, `start`. Every transaction that began before the
+   * timestamp `oldest` had ended by then.
+   */
   | (OfAttempt & { readonly kind: "begun"; readonly start: number; readonly oldest: number })
   | (OfAttempt & { readonly kind: "get"; readonly key: number; readonly start: number })
   /** `newer` lists the transactions that have overwritten or locked the version read. */
@@ -158,7 +162,8 @@ export interface Outcome {
 export type PercolatorRecord =
   | (OfAttempt & Prewrite & { readonly what: "prewritten" })
   /**
-   * `outcome` is null at a secondary. `heard` lists attempts fully acknowledged since the last commit record.
+   * A commit record. `outcome` is set only at the primary. `heard` lists the attempts whose commits all
+   * secondaries have acknowledged since the previous commit record.
    */
   | (OfAttempt & {
       readonly what: "committed";
@@ -215,8 +220,8 @@ export function applyRecord(log: PercolatorLog, record: PercolatorRecord): void 
 }
 
 /**
- * Stores a commit outcome. Drops earlier ones once they are older than `WINDOW`, within which the client may
- * retry, and all secondaries have acknowledged them.
+ * Stores a commit outcome, and drops earlier outcomes that are no longer needed. An outcome is needed until
+ * all secondaries have acknowledged it, and for `WINDOW` timestamps, during which the client may still retry.
  */
 function keepOutcome({ outcomes }: PercolatorLog, attempt: number, outcome: Outcome): void {
   outcomes.set(attempt, outcome);
@@ -261,7 +266,10 @@ export interface Running {
   saw: number[];
   /** Number of keys locked so far. Used only with sequential prewrites. */
   locked: number;
-  /** SSI: transactions that overwrote this one's reads. `readers` read the versions that it overwrites. */
+  /**
+   * For serializable snapshot isolation (SSI), the transactions that overwrote a version that this one read.
+   * Conversely, `readers` lists the transactions that read a version that this one overwrites.
+   */
   newer: readonly number[];
   readers: readonly number[];
   lives: Incarnations;
@@ -285,7 +293,10 @@ export interface PercolatorNode {
   readonly life: number;
   /** The attempt that holds each key's lock. */
   readonly locks: Map<number, number>;
-  /** Local time at which each attempt's locks were last renewed. `waiting` has the reads that it blocks. */
+  /**
+   * Local time at which each attempt's locks were last renewed. `waiting` holds the reads that each attempt's
+   * locks are blocking.
+   */
   readonly since: Map<number, number>;
   readonly waiting: Map<number, { readonly question: MessageOf<"get">; readonly from: NodeId }[]>;
   /** The readers of each key, roughly in order of start timestamp. */

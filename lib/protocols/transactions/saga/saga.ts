@@ -114,7 +114,10 @@ function compensated(node: SagaNode, saga: number, running: Running, ctx: Ctx): 
   write(node, { what: "ended", saga }, ctx);
 }
 
-/** Number of recent outcomes that each coordinator keeps for the invariant. */
+/**
+ * Number of recent saga outcomes that each coordinator keeps, so that an invariant can compare them with the
+ * services' state.
+ */
 const RECENT_OUTCOMES = 4;
 
 function end(node: SagaNode, saga: number, running: Running, isCommitted: boolean, ctx: Ctx): void {

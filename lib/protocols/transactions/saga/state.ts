@@ -35,7 +35,10 @@ export interface SagaRules {
   lastToUndo(failed: number): number;
   /** Returns whether a reply is the expected one, rather than a delayed or duplicate reply. */
   isAwaited(saga: Running, service: NodeId, undoes: boolean): boolean;
-  /** Returns whether a compensation that arrives before its step is logged, so that the step never runs. */
+  /**
+   * Returns whether a service logs a compensation request that arrives before the step itself. The log record
+   * keeps the delayed step from ever running.
+   */
   remembersUndone(): boolean;
   /** Returns whether a saga's completion is persisted before the client gets a reply. */
   isForced(): boolean;

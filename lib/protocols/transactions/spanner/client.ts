@@ -43,7 +43,10 @@ function begin(node: SpannerNode, running: Running, ctx: Ctx): void {
   else readNext(node, running, ctx);
 }
 
-/** Returns `known`, followed by the other groups that the transaction accesses (or writes, if `written`). */
+/**
+ * Returns the groups that the transaction accesses, or only those that it writes to if `written` is true. The
+ * groups in `known` come first in the result.
+ */
 function groupsOf(
   { steps }: Running,
   { settings }: Ctx,
@@ -114,7 +117,8 @@ export function accessed(node: SpannerNode, m: MessageOf<"accessed">, _from: Nod
   const { steps, saw, tickets } = running;
   const group = groupOf(steps[saw.length][1], ctx.settings);
   saw.push(m.value);
-  // Keep the first ticket. If the leader changes or loses the locks, it rejects that ticket at commit.
+  // Keep the first ticket from each group. A ticket identifies the leader's record of this transaction's
+  // locks. If the leader changes or loses the locks, the group rejects that ticket at commit.
   if (!tickets.has(group)) tickets.set(group, m.ticket);
   if (saw.length < steps.length) readNext(node, running, ctx);
   else commit(node, running, ctx);
@@ -202,8 +206,8 @@ export const restartNext = (node: SpannerNode, ctx: Ctx): void =>
   restartFirst(node.resting, (next) => begin(node, next, ctx), ctx);
 
 /**
- * Handles a wound from an older transaction. A transaction that is already committing aborts only if it is
- * still waiting for a lock in some group.
+ * Handles an abort request caused by an older transaction that needs this one's locks (wound-wait). If this
+ * transaction is already committing, it aborts only if it is still waiting for a lock in some group.
  */
 export function abort(node: SpannerNode, { attempt }: MessageOf<"abort">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(attempt);
@@ -219,7 +223,10 @@ export function inquire(node: SpannerNode, m: MessageOf<"inquire">, from: NodeId
   ctx.send(from, { kind: node.running.has(attempt) ? "alive" : "forget", attempt, group });
 }
 
-/** Times out transactions. One that is committing gets no reply, because its outcome is unknown. */
+/**
+ * Handles transactions that have timed out. If one is already committing, its client gets no reply, because
+ * the outcome is unknown.
+ */
 export function checkTransactions(node: SpannerNode, ctx: Ctx): void {
   const now = ctx.localTime();
   const { transactionTimeout } = adaptiveTimeouts(ctx);

@@ -42,12 +42,15 @@ export function localTransactionOf(
 const DECIDED: readonly LocalTransaction["status"][] = ["committing", "settling"];
 
 /**
- * Wounds the younger, undecided transactions that block `attempt`. This includes prepared ones, because they
- * may be waiting in another group for a lock that `attempt` holds. That group aborts them (see `withdraw`).
+ * Requests the abort of ("wounds") the younger, undecided transactions that block `attempt`.
+ *
+ * This includes prepared transactions, because one may be waiting in another group for a lock that `attempt`
+ * holds. The group in which it is waiting then aborts it (see `withdraw`).
  */
 export function wound(tenure: LeaderState, attempt: number, before: readonly number[], ctx: Ctx): void {
   for (const other of before) {
-    // Skip older transactions before the lookup. Under overload, they are nearly all of a long queue.
+    // Skip older transactions before looking up their state. This saves time under overload, when the lock
+    // queue is long and nearly all of its entries are older.
     if (other < attempt) continue;
     const txn = tenure.txns.get(other);
     if (other !== attempt && txn !== undefined && !DECIDED.includes(txn.status))

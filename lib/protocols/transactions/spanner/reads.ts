@@ -54,7 +54,8 @@ export function readAt(
   const known = versions.filter((version): version is Version => version !== null);
   const newest = Math.max(...known.map(({ at }) => at));
   if (!hasPassed(newest, time, ctx)) {
-    // The version is still in commit wait. If it were returned now, a later read could miss it.
+    // The transaction that wrote this version is still in commit wait, so hold the read. If the version were
+    // returned now, a later read could get an earlier timestamp and miss it.
     tenure.reads.set(m.call, asked);
     wakeAfter(newest, time, ctx);
     return;

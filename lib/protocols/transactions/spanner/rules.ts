@@ -3,8 +3,8 @@ import type { TimeInterval } from "../../../simulation/protocol.ts";
 
 export interface SpannerRules {
   /**
-   * Returns a timestamp no earlier than the true time, and later than any that this leader has assigned or
-   * served a read at (§4.1.2 and §4.2.1).
+   * Returns a new timestamp that is no earlier than the true time. It must also exceed `floor`, the highest
+   * timestamp that this leader has assigned or used for a read (§4.1.2 and §4.2.1).
    */
   stamp(now: TimeInterval, floor: number): number;
   /** Returns whether a timestamp is definitely in the past (`TT.after`). */

@@ -23,7 +23,10 @@ import {
   UNLOCKED,
 } from "./state.ts";
 
-/** Acquires a lock or queues for it. Older transactions go first and wound younger ones (§4.2.1). */
+/**
+ * Acquires a lock or queues for it. Older transactions go first, and abort the younger ones that block them
+ * (wound-wait, §4.2.1).
+ */
 function lock(
   node: SpannerNode,
   tenure: LeaderState,
@@ -89,7 +92,10 @@ function lockWrites(
   prepare(node, tenure, asked, txn, ctx);
 }
 
-/** Aborts a wounded transaction that has requested its commit but is still waiting for a lock here. */
+/**
+ * Aborts a transaction that has requested its commit but is still waiting for a lock here. The client asks
+ * for this when an older transaction needs its locks (wound-wait).
+ */
 export function withdraw(
   node: SpannerNode,
   { group, attempt }: MessageOf<"withdraw">,

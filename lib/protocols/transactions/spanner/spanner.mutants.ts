@@ -29,7 +29,10 @@ const mutant = (
   protocol: erased(spannerBy({ ...spannerRules, ...patch })),
 });
 
-/** Widely spread timestamps and no commit wait. With commit wait, the bug needs a read that outlasts it. */
+/**
+ * Settings that spread the timestamps widely and turn off commit wait. With commit wait on, the bug would
+ * show only in a read that lasts longer than the wait.
+ */
 const SPREAD_TIMESTAMPS = { settings: { replicas: 1, wait: false, maxDrift: 0.5 } } as const;
 
 /** A short lease and a long timeout, so that an isolated leader outlives its lease without noticing. */

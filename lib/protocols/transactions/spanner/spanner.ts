@@ -51,11 +51,13 @@ import {
 } from "./state.ts";
 
 /**
- * Upper bound on a node's call rate. Seeding serial numbers from the clock keeps them unique after a crash.
+ * Upper bound on the number of calls that a node makes per second. At boot, a node's first call ID is its
+ * local time multiplied by this rate, so IDs are not reused after a crash.
  */
 const MAX_CALLS_PER_SECOND = 1e6;
 
-// This and `boot` use plain object literals for speed, because random walks boot thousands of nodes.
+// This function and `boot` use plain object literals for speed, because randomized testing boots thousands of
+// nodes.
 const initLeaderState = (part: Part): LeaderState => ({
   part,
   group: part.group,
@@ -123,7 +125,8 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
     "the assumptions of the log protocol hold; no clock drifts more than `maxDrift`; the time server is correct",
   leavesOut: "follower reads; reads far in the past; moving keys between groups",
   parameters,
-  // Clock uncertainty, and with it commit wait, grows over each 30 s polling interval. A run must be longer.
+  // Clock uncertainty grows during each 30 s interval between clock synchronizations, and so does commit
+  // wait. A run must therefore last longer than that interval.
   defaults: { ...TRANSACTION_LOAD, rate: "100 1/s", replications: 5, operations: 5000 },
   rules: spannerRules,
   entry: "any",

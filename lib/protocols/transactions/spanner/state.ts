@@ -122,9 +122,15 @@ export type SpannerMessage =
   | (OfAttempt & { readonly kind: "ended"; readonly commits: boolean })
   /** A redirect from a replica that is not the leader. `leader` is a hint. */
   | { readonly kind: "elsewhere"; readonly call: number; readonly leader: NodeId | null }
-  /** A wound, sent to the client library when an older transaction needs this one's locks. */
+  /**
+   * A leader's request that the client library abort this transaction, because an older transaction needs its
+   * locks (wound-wait).
+   */
   | (OfAttempt & { readonly kind: "abort" })
-  /** Sent by a client wounded during commit. A group in which it is still waiting for a lock aborts it. */
+  /**
+   * Sent by the client library if it is told to abort a transaction that is already committing. A group
+   * aborts the transaction if it is still waiting for a lock there.
+   */
   | (OfAttempt & { readonly kind: "withdraw"; readonly group: number })
   /** Sent by the client to release the locks of an abandoned attempt. */
   | (OfAttempt & { readonly kind: "forget"; readonly group: number })
@@ -141,14 +147,20 @@ export interface ReceivedRequest<Message extends LeaderRequest = LeaderRequest> 
   readonly from: NodeId;
 }
 
-/** The ticket of a blind write, which holds no locks before its commit. */
+/**
+ * Placeholder for the ticket that identifies a transaction's locks in a group. It is used for a blind write,
+ * which holds no locks before its commit.
+ */
 export const UNLOCKED = -1;
 
 /** A group leader's state for one transaction. */
 export interface LocalTransaction {
   /** The node whose client library runs the transaction. This is not the two-phase commit coordinator. */
   readonly coordinator: NodeId;
-  /** Identifies this record. The ticket changes if the leader drops the transaction and sees it again. */
+  /**
+   * Identifies this record of the transaction. If the leader drops the transaction and later sees it again,
+   * the new record has a different ticket, which reveals that the locks were lost.
+   */
   readonly ticket: number;
   /** Keys locked or requested, each mapped to whether the lock is exclusive. */
   readonly keys: Map<number, boolean>;
@@ -167,7 +179,10 @@ export interface LocalTransaction {
   /** Yes votes received, by participant group. */
   readonly votes: Map<number, ReceivedRequest<MessageOf<"promised">>>;
   logged: boolean;
-  /** Local time of the client's last message, in seconds. `inquired` is set if it was queried since. */
+  /**
+   * Local time of the client's last message, in seconds. `inquired` is true if the leader has since asked the
+   * client whether the transaction is still running.
+   */
   heard: number;
   inquired: boolean;
 }
@@ -176,7 +191,10 @@ export interface LocalTransaction {
 export interface LeaderState {
   readonly part: Part;
   readonly group: number;
-  /** A takeover goes from `reading` the log to `beginning` (logging the takeover) to `reigning`. */
+  /**
+   * The stage of this replica's takeover as leader. It first reads the log (`reading`), then logs its
+   * takeover (`beginning`), and then leads (`reigning`).
+   */
   phase: "idle" | "reading" | "beginning" | "reigning";
   token: number;
   state: GroupState;
@@ -206,7 +224,10 @@ export interface Running {
   readonly began: number;
   attempt: number;
   saw: number[];
-  /** The ticket from each group in which the transaction holds locks. */
+  /**
+   * The ticket from each group in which the transaction holds locks. At commit, the group's leader uses it to
+   * check that the locks were never lost.
+   */
   tickets: Map<number, number>;
   phase: "reading" | "looking" | "committing" | "resting";
   /** IDs of the calls that await a reply. */
@@ -244,7 +265,10 @@ export function membersOf(group: number, { groups, replicas, servers }: Settings
   return Array.from({ length: replicas }, (_, i) => (first + i) % servers);
 }
 
-/** Returns the interval from the node's clock synchronization part, or null if it has not synchronized. */
+/**
+ * Returns the interval that contains the true time, as reported by the node's embedded clock synchronization
+ * protocol. Returns null if the clock has not been synchronized yet.
+ */
 export function syncedTime({ parts }: Holder): TimeInterval | null {
   const clock = parts[parts.length - 1];
   return clock.protocol.clocks?.read(clock.state, clock) ?? null;

@@ -98,7 +98,8 @@ export function accessed(node: StoreNode, m: MessageOf<"accessed">, from: NodeId
   const { steps, saw, servers, tickets } = running;
   const mode = ctx.rules.mode(ctx.settings, steps[saw.length][0] === "w", steps.length === 1);
   saw.push(m.value);
-  // Keep the first ticket. If the server drops the transaction, it rejects that ticket at prepare.
+  // Keep the first ticket from each server. A ticket identifies the server's record of this transaction's
+  // locks. If the server drops the transaction, it rejects that ticket at prepare.
   if (mode !== "brief" && mode !== "dirty" && !servers.includes(from)) {
     servers.push(from);
     tickets.push(m.ticket);
@@ -123,8 +124,8 @@ function prepareAll(node: StoreNode, running: Running, ctx: Ctx): void {
 }
 
 /**
- * OCC: validates the read set once the write set is locked. In that order, at least one of two conflicting
- * transactions sees the other.
+ * Under optimistic concurrency control, validates the read set once the write set is locked. Locking first
+ * ensures that at least one of two conflicting transactions sees the other.
  */
 function validateAll(node: StoreNode, running: Running, ctx: Ctx): void {
   const { servers, steps, phase } = running;
@@ -191,7 +192,10 @@ function restart(node: StoreNode, running: Running, ctx: Ctx): void {
 export const restartNext = (node: StoreNode, ctx: Ctx): void =>
   restartFirst(node.resting, (next) => begin(node, next, ctx), ctx);
 
-/** Handles a server's abort request. Ignored once the commit has begun, as it no longer waits for locks. */
+/**
+ * Handles a server's request to abort a transaction. The request is ignored once the commit has begun,
+ * because the transaction then no longer waits for any locks.
+ */
 export function abort(node: StoreNode, { attempt }: MessageOf<"abort">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(attempt);
   if (running?.phase === "reading") restart(node, running, ctx);

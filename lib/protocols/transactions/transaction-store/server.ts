@@ -92,7 +92,10 @@ function waitOrAbort(
   rule.waits(node, attempt, before, ctx);
 }
 
-/** Replies to a step that has its lock. A `brief` lock is released immediately. */
+/**
+ * Replies to a step once its lock has been granted. In `brief` mode (read committed), the lock is then
+ * released immediately.
+ */
 function granted(node: StoreNode, attempt: number, key: number, ctx: Ctx): void {
   const txn = node.txns.get(attempt) as LocalTransaction;
   const index = txn.keys.indexOf(key);
@@ -253,7 +256,10 @@ export function alive(node: StoreNode, { attempt }: MessageOf<"alive">, _from: N
   txn.asked = false;
 }
 
-/** Queries the coordinators of idle transactions. Drops an unprepared one if the query goes unanswered. */
+/**
+ * Asks the coordinator of each idle transaction for its status. If there is no reply and the transaction is
+ * not prepared, drops it.
+ */
 export function checkLocalTransactions(node: StoreNode, ctx: Ctx): void {
   const now = ctx.localTime();
   for (const [attempt, txn] of [...node.txns]) {

@@ -190,7 +190,8 @@ export function applyRecord(log: StoreLog, record: StoreRecord): void {
 export interface LocalTransaction {
   readonly coordinator: NodeId;
   /**
-   * Identifies this record. If the server drops the transaction and its locks, a new record has a new ticket.
+   * Identifies this record of the transaction. If the server drops the transaction and later sees it again,
+   * the new record has a different ticket, which reveals that the locks were lost.
    */
   readonly ticket: number;
   /** Keys locked or requested. `modes` has the mode of each. */
@@ -210,7 +211,10 @@ export interface Running {
   readonly steps: readonly Step[];
   attempt: number;
   saw: number[];
-  /** Servers that hold state for the transaction. `tickets` has the ticket of each. */
+  /**
+   * Servers that hold state for the transaction. `tickets` holds the ID of each server's record, which the
+   * server checks at prepare to detect lost locks.
+   */
   servers: NodeId[];
   tickets: number[];
   phase: "reading" | "preparing" | "validating" | "resting";

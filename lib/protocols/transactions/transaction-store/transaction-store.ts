@@ -41,7 +41,10 @@ import {
   type StoreNode,
 } from "./state.ts";
 
-/** Upper bound on the ticket rate. Seeding tickets from the clock keeps them unique after a crash. */
+/**
+ * Upper bound on the number of tickets (IDs of transaction records) that a server issues per second. At boot,
+ * the first ticket is the local time multiplied by this rate, so tickets are not reused after a crash.
+ */
 const MAX_TICKETS_PER_SECOND = 1e6;
 
 function boot(ctx: Ctx, disk: StoreLog | null): StoreNode {

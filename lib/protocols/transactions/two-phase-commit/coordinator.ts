@@ -1,4 +1,7 @@
-/** The two-phase commit coordinator. It collects votes, decides, and resends until all have logged it. */
+/**
+ * The two-phase commit coordinator. It collects votes and decides the outcome. It then resends the decision
+ * until all participants have logged it.
+ */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import {
   type Ctx,

@@ -23,11 +23,17 @@ import {
   voteCallId,
 } from "./state.ts";
 
-/** Each transaction has two log operation IDs. A lookup before the decision reuses the decision's ID. */
+/**
+ * Each transaction has two log operation IDs, one for its prepare record and one for its decision. A read
+ * that looks up the vote before the decision is logged reuses the decision's ID.
+ */
 const [PREPARE, DECIDE, STEPS] = [0, 1, 2];
 /** Number of registers. Transaction IDs map to registers modulo this number. */
 const REGISTERS = 1 << 10;
-/** Values of the "vote" claim: a yes vote was cast, or the log has no record of it. */
+/**
+ * The values that a participant reports to the checker for its vote. `YES` means that it voted yes, and
+ * `LOST` means that its log has no record of that vote.
+ */
 const [YES, LOST] = [1, 0];
 
 /** Submits a read or write of a transaction's register to the log. `of` is the client's request, if known. */
@@ -43,7 +49,10 @@ function submitToLog(
   parts[0].request({ bytes: 0, client: 0, handle: -1, ...of, kind, id, key }, ctx);
 }
 
-/** Returns a unique ID for this participant's vote, used for claims and for its shared random stream. */
+/**
+ * Returns a unique ID for this participant's vote on a transaction. The ID identifies the vote to the
+ * checker, and selects the shared random stream from which the vote is sampled.
+ */
 const voteId = ({ parts }: TwoPhaseNode, transaction: number, { nodes, settings }: Ctx): number =>
   transaction * groupsIn(nodes, settings) + parts[0].group;
 

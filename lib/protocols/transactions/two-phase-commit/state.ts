@@ -163,7 +163,8 @@ export const callIdOf = (transaction: number, participant: number, { nodes, sett
   transaction * groupsIn(nodes, settings) + participant;
 
 /**
- * Returns the ID of a participant's call to the coordinator. It is negative, as a node can play both roles.
+ * Returns the ID of a participant's call to the coordinator. A node can play both roles, so the ID is
+ * negative to keep it distinct from the IDs of the coordinator's calls.
  */
 export const voteCallId = (transaction: number): number => -1 - transaction;
 
