@@ -82,7 +82,7 @@ test("malformed data files are rejected", async () => {
     [
       simulate("raft", matrix),
       2,
-      'simulate: place is missing (the number of nodes at each site of rttMatrix, such as "Frankfurt=2,Tokyo=1")',
+      'simulate: the place setting is missing (the number of nodes at each site of rttMatrix, such as "Frankfurt=2,Tokyo=1")',
     ],
   ]);
 });

@@ -40,7 +40,7 @@ export const timeToCommit: OwnMeasure = {
   dimension: "time",
   title: "time to commit",
   meaning:
-    "mean time from a command's proposal to its commit at the proposing replica; unlike commit latency, it excludes waiting for dependencies to execute; a command that is still open at the end of the run counts if it has waited longer than rpcTimeout",
+    "mean time from a command's proposal to its commit at the proposing replica; unlike commit latency, it excludes waiting for dependencies to execute; a command that is still uncommitted at the end of the run counts if it has waited longer than the rpcTimeout setting",
   of: perOther("commitSeconds", "ownCommits"),
 };
 
@@ -96,7 +96,7 @@ export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" 
     dimension: "one",
     title: "stale reads",
     meaning:
-      "fraction of reads that missed a write that completed before the read began and is newer, in the store's version order, than the value returned",
+      "fraction of reads that returned a stale value; a value is stale if a write that is newer in the store's version order had completed before the read began",
     of: partOf("staleReads", "reads"),
   },
   versionsBehind: {
@@ -108,7 +108,8 @@ export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" 
   staleAge: {
     dimension: "time",
     title: "age of stale reads",
-    meaning: "mean time from the completion of the first write that a stale read missed until that read",
+    meaning:
+      "mean time for which a stale read's value had been out of date, measured from the completion of the first write that the read missed",
     of: perOther("secondsStale", "staleReads"),
   },
 };
@@ -140,7 +141,7 @@ export const blockingMeasures: Readonly<Record<"blockedShare" | "blockedTime", O
     dimension: "one",
     title: "fraction blocked",
     meaning:
-      "fraction of yes votes whose participant requested the outcome twice without a reply, including those still blocked at the end of the run",
+      "fraction of yes votes after which the participant was blocked, meaning that it requested the outcome twice without a reply; includes participants that are still blocked at the end of the run",
     of: partOf("blocked", "resolved"),
   },
   blockedTime: {

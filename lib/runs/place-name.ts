@@ -16,7 +16,7 @@ export function readPlace(where: string, given: unknown, more: readonly string[]
   if (given === THREADS || (typeof given === "string" && isRedis(given))) return given;
   const names = [...KNOWN, ...more];
   throw new UsageError(
-    `${where}: on must be ${names.slice(0, -1).join(", ")} or ${names[names.length - 1]}, got ${show(given)}`,
+    `${where}: the "on" option must be ${names.slice(0, -1).join(", ")} or ${names[names.length - 1]}, got ${show(given)}`,
   );
 }
 

@@ -75,7 +75,7 @@ export function readSimulateInput(
   const settings = readSettings(where, "--set", texts);
   if (settings.reads !== undefined && /^[\d.+-]/.test(settings.reads))
     throw new UsageError(
-      `${where}: reads selects the protocol's read mode, got reads=${settings.reads}; use readShare for the fraction of reads`,
+      `${where}: the reads setting selects the protocol's read mode, got reads=${settings.reads}; use readShare for the fraction of reads`,
     );
   const { parameters } = protocol;
   const names = Object.keys(settings).map((key) => preferredName(parameters, key));
@@ -173,7 +173,7 @@ function readRun(reader: SettingReader, decision: number | null, withClients: bo
   const count = { dimension: "one", integer: true, min: MIN_RUNS } as const;
   const name = reader.has("runs") ? "runs" : "replications";
   if (name === "runs" && reader.has("replications"))
-    throw new UsageError(`${where}: runs and replications are the same setting, so give only one`);
+    throw new UsageError(`${where}: the settings runs and replications are aliases, so give only one`);
   const replications = reader.number(name, count) ?? null;
   if (replications !== null) reader.rejectIfSet(["precision"], `with ${name}`);
   const fraction = { dimension: "one", above: 0, below: 1 } as const;

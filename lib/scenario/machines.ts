@@ -29,7 +29,7 @@ export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => 
   if (reader.has("rttMatrix")) {
     reader.rejectIfSet(
       ["nodes", "rtt"],
-      "with rttMatrix, because place sets the number of nodes at each site",
+      "with rttMatrix, because the place setting gives the number of nodes at each site",
     );
     return readMatrix(reader, ports);
   }
@@ -58,7 +58,7 @@ function readMatrix(reader: SettingReader, ports: PortOptions): NetworkSpec {
   const place = reader.text("place");
   if (place === undefined)
     throw new UsageError(
-      `${reader.where}: place is missing (the number of nodes at each site of rttMatrix, such as "Frankfurt=2,Tokyo=1")`,
+      `${reader.where}: the place setting is missing (the number of nodes at each site of rttMatrix, such as "Frankfurt=2,Tokyo=1")`,
     );
   const [within, window] = [reader.text("within"), reader.text("window")];
   return rttNetwork(path, {

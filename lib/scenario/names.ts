@@ -38,14 +38,14 @@ export const MACHINE_SETTINGS = {
   },
   order: {
     default: "stream",
-    meaning: "stream delivers each link's messages in order; datagram may reorder them",
+    meaning: "how messages are delivered: in order on each link (stream), or possibly reordered (datagram)",
   },
   bandwidth: {
     default: "1 Gbit/s",
     meaning: "bandwidth of each node's network link, in each direction; none means unlimited",
   },
-  egress: { meaning: "outgoing bandwidth of each node; overrides bandwidth" },
-  ingress: { meaning: "incoming bandwidth of each node; overrides bandwidth" },
+  egress: { meaning: "outgoing bandwidth of each node; overrides the bandwidth setting" },
+  ingress: { meaning: "incoming bandwidth of each node; overrides the bandwidth setting" },
   framing: {
     meaning: "per-packet overhead: ethernet (90 B per 1448 B of payload), or OVERHEAD/PAYLOAD in bytes",
   },
@@ -74,7 +74,7 @@ export const MACHINE_SETTINGS = {
   },
   traffic: {
     meaning:
-      'with price: US dollars per GB between sites, or each site\'s cloud region, such as "Frankfurt=aws/eu-central-1,Tokyo=aws/ap-northeast-1"',
+      'used with the price setting: the cost of traffic between sites in US dollars per GB, or each site\'s cloud region, such as "Frankfurt=aws/eu-central-1,Tokyo=aws/ap-northeast-1"',
   },
 } as const satisfies Readonly<Record<string, SettingHelp>>;
 
@@ -91,14 +91,14 @@ export const LOAD_SETTINGS = {
   replay: {
     meaning: "instead of arrivals: a file of request times, one per line",
   },
-  speed: { default: "1", meaning: "with replay: speed-up factor" },
+  speed: { default: "1", meaning: "factor by which a replayed trace (the replay setting) is sped up" },
   schedule: {
     meaning:
       'instead of arrivals: a time-varying rate, such as "0 h=100/s,8 h=2000/s,20 h=100/s", or a file of requests per minute; if rate is set, the schedule is scaled to that mean',
   },
   every: {
     meaning:
-      "with schedule: period after which it repeats, such as 24 h; by default, the last rate continues",
+      "period after which the schedule setting repeats, such as 24 h; by default, the last rate continues",
   },
   think: {
     default: "0 s",
@@ -141,14 +141,14 @@ export const RUN_SETTINGS = {
   },
   measure: {
     meaning:
-      "metrics that precision applies to, which are shown first, such as clientLatency.p99 or the recovery time leaderElectedAfterCrash",
+      "metrics that the precision setting applies to, such as clientLatency.p99 or the recovery time leaderElectedAfterCrash; they are shown first",
   },
   horizon: {
     meaning:
-      "with clients=none: how long to wait for the measured events; defaults to 10 min after the last fault",
+      "with clients=none: how long a run waits for the events being timed, such as a leader election; defaults to 10 min after the last fault",
   },
-  runs: { meaning: "instead of precision: a fixed number of independent runs" },
-  replications: { meaning: "alias of runs" },
+  runs: { meaning: "fixed number of independent runs; replaces the precision setting" },
+  replications: { meaning: "alias of the runs setting" },
   operations: {
     meaning: "measured operations per run; by default, enough to estimate p99 on the given network",
   },
@@ -225,6 +225,6 @@ export function settingsHelp(): string {
     ...part("Run settings", RUN_SETTINGS),
     "",
     "Run `npx protolab protocols NAME` for a protocol's own settings. Some protocols change the defaults above.\npaxos decides a single value, so by default every node proposes, and 1000 independent decisions are measured.",
-    "station is a single queue, by default M/M/1 at 80% utilization.",
+    "The station protocol is a single queue, by default M/M/1 at 80% utilization.",
   ].join("\n");
 }

@@ -38,7 +38,7 @@ test("the node count is inferred from each protocol's settings", () => {
 test("an explicit node count is kept, and settings that fit no count report their own error", () => {
   assert.throws(
     () => nodesOf("balancer", "nodes=3", "servers=12"),
-    /nodes must be 13, dispatchers 1 and servers 12, got 3/,
+    /nodes must be 13 \(dispatchers 1 \+ servers 12\), got 3/,
   );
   assert.throws(() => nodesOf("balancer", "servers=4", "fanOut=5"), /fanOut must be <= servers 4, got 5/);
   assert.throws(() => nodesOf("sharded-store", "servers=10"), /keySpace must be >= servers 10, got 8/);

@@ -31,7 +31,7 @@ export function questionDefaults(
   const idle = RUN_LENGTH_SETTINGS.find((key) => stated.includes(key));
   if (idle !== undefined)
     throw new UsageError(
-      `${method}: ${idle} has no effect here; use precision to control how long the comparison runs`,
+      `${method}: ${idle} has no effect here; use the precision setting to control how long the comparison runs`,
     );
   const run = Object.entries({
     measure: input.measure,

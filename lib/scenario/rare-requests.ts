@@ -46,7 +46,7 @@ export function withFewerRequests(input: SimulateInput): SimulateInput {
   if (fewer < MIN_REQUESTS)
     throw new UsageError(
       `simulate ${protocol.name}: rate must be >= ${formatQuantity((MIN_REQUESTS * backgroundRate) / most, "rate")}, ` +
-        `got ${formatQuantity(arrivals.rate, "rate")}: ${why}; set operations to run it anyway`,
+        `got ${formatQuantity(arrivals.rate, "rate")}: ${why}; set operations=N to run it anyway`,
     );
   return {
     ...input,

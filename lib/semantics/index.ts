@@ -57,7 +57,7 @@ export function defineSemantics<State>(definition: SemanticsDefinition<State>): 
   const { name } = given;
   if (semanticsIndex.has(name))
     throw new DomainError(
-      `defineSemantics: name must not be that of a built-in semantics, got ${show(name)}`,
+      `defineSemantics: name must differ from the name of every built-in semantics, got ${show(name)}`,
     );
   const own = semanticsOf({ name, code: serialize(given) });
   tryOnce(own);

@@ -227,7 +227,7 @@ export function checkDefinition(definition: SemanticsDefinition<unknown>): void 
       `${where}: name must be letters, digits and dashes such as "seat-map", got ${show(name)}`,
     );
   if (initial === undefined)
-    throw new DomainError(`${name}: initial must be the initial state of a key, got undefined`);
+    throw new DomainError(`${name}: the field initial must be the initial state of a key, got undefined`);
   if (calls === null || typeof calls !== "object" || Object.keys(calls).length === 0)
     throw new DomainError(`${name}: calls must be an object with at least one call, got ${show(calls)}`);
   for (const [call, rule] of Object.entries(calls)) {

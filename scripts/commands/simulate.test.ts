@@ -46,7 +46,7 @@ test("runs and replications are aliases and cannot be combined", async () => {
   assert.deepEqual(usual, other);
   assert.deepEqual((settings as Record<string, unknown>).runs, { text: "6", default: false });
   assert.deepEqual(await simulated("runs=6", "replications=6"), {
-    error: "protolab: simulate: runs and replications are the same setting, so give only one\n",
+    error: "protolab: simulate: the settings runs and replications are aliases, so give only one\n",
   });
 });
 

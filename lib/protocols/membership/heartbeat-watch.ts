@@ -21,7 +21,7 @@ export const detectorSettings = {
     choices: ["fixed-timeout", "nfd-s", "nfd-e", "phi-accrual"],
     default: "fixed-timeout",
     meaning:
-      "when a silent node is suspected: a fixed time after its last heartbeat (fixed-timeout), a margin after the next heartbeat's send time (nfd-s, which needs synchronized clocks) or expected arrival (nfd-e), or once the delay is improbably long (phi-accrual)",
+      "when a silent node is suspected. fixed-timeout: a fixed time after its last heartbeat. nfd-s: a safety margin after its next heartbeat is due to be sent, which needs synchronized clocks. nfd-e: a safety margin after its next heartbeat is expected to arrive. phi-accrual: once the delay is improbably long",
     source: "Chen, Toueg, Aguilera 2002; Hayashibara et al. 2004",
   },
   margin: timeSetting(

@@ -31,7 +31,7 @@ const parameters = {
       "direction of gossip: each spreading node sends the rumor to a random peer every round (push), or every node requests it from one (pull)",
   },
   interest: countSetting(
-    "k: number of rounds of spreading after which a node loses interest; feedback determines which rounds count",
+    "k: number of rounds of spreading after which a node loses interest; the feedback setting determines which rounds count",
     1,
     1,
   ),
@@ -46,7 +46,7 @@ const parameters = {
     kind: "boolean",
     default: true,
     meaning:
-      "whether a round counts toward losing interest only if all recipients already knew the rumor, in which case a counter needs k such rounds in a row; if false, every round counts (blind)",
+      "whether a round counts toward losing interest only if all recipients already knew the rumor; with the counter rule, k such rounds must then occur in a row; if false, every round counts (blind)",
   },
   round: { dimension: "time", above: 0, default: 1, meaning: "interval between a node's gossip rounds" },
   headerBytes: headerBytesSetting,

@@ -40,7 +40,7 @@ export const parameters = {
     default: 4,
     tex: "\\alpha",
     meaning:
-      "suspicion timeout in periods, multiplied by log₁₀ of the number of nodes, or by 1 below 10 nodes (SWIM §4.2); 0 declares a node failed after one failed probe",
+      "suspicion timeout in protocol periods, before it is scaled by max(1, log₁₀ of the number of nodes) (SWIM §4.2); 0 declares a node failed after one failed probe",
     source: "memberlist, SuspicionMult",
   },
   suspicionMaxMultiplier: {

@@ -11,6 +11,6 @@ export function checkRoleCounts(
   const least = Math.max(1, servers);
   if (servers >= 1 && count + least === nodes) return;
   throw new DomainError(
-    `${where}: nodes must be ${count + least}, ${role} ${count} and servers ${least}, got ${nodes}`,
+    `${where}: nodes must be ${count + least} (${role} ${count} + servers ${least}), got ${nodes}`,
   );
 }

@@ -80,7 +80,7 @@ export function simulateText(input: SimulateInput, outcome: SimulateOutcome): st
   const dropped = warmUp === 0 ? "" : `, after ${warmUp} warm-up requests`;
   const length =
     operations === 0
-      ? "without clients, each ending when the measured events had occurred"
+      ? "without clients, each ending once the events being timed had occurred"
       : `of ${operations} requests each${dropped}`;
   const steady = state === "steady" || state === "decided";
   const isUnstable = state === "unstable";

@@ -138,6 +138,6 @@ describe("a study on the Redis backend", { skip: NO_REDIS }, () => {
 test("an unknown backend is rejected with a list of valid ones", async () => {
   await assert.rejects(run("moon"), {
     name: "UsageError",
-    message: 'study: on must be threads, redis://HOST:PORT or rediss://HOST:PORT, got "moon"',
+    message: 'study: the "on" option must be threads, redis://HOST:PORT or rediss://HOST:PORT, got "moon"',
   });
 });

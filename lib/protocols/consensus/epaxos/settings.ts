@@ -34,7 +34,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "timeout after which a stalled command takes the slow path, is retransmitted, or is recovered, and after which a command blocked on dependencies holds back new ones on its key; below one round trip, recoveries can livelock; 0 means twice the longest round trip plus 20 ms",
+      "timeout for a stalled command, which then takes the slow path, is retransmitted, or is recovered; a command that waits this long for its dependencies also holds back new commands on its key; if the timeout is shorter than one round trip, recoveries can livelock; 0 means twice the longest round trip plus 20 ms",
     source: "Protolab's choice",
   }),
 } as const satisfies ParameterTable;

@@ -167,7 +167,7 @@ test("the fast quorum defaults to ceil(3n/4), and quorums that do not intersect 
     assert.throws(() => buildSystem(protocol, { network: star, ...given }), { message });
   refuse(
     { fastQuorum: 3 },
-    "fast-paxos: quorum + 2 fastQuorum must be > 2 nodes = 10 so that any two fast quorums and any classic quorum intersect, got 3 and 3",
+    "fast-paxos: quorum + 2 * fastQuorum must be > 2 * nodes = 10 so that any two fast quorums and any classic quorum intersect, got 3 and 3",
   );
   refuse(
     { quorum: 2 },

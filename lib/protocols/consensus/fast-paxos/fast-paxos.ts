@@ -194,7 +194,7 @@ function checkFast(settings: Settings, nodes: number): void {
     fail(`quorum must be > nodes/2 = ${nodes / 2} so that any two quorums intersect, got ${quorum}`);
   if (quorum + 2 * fastQuorum <= 2 * nodes)
     fail(
-      `quorum + 2 fastQuorum must be > 2 nodes = ${2 * nodes} so that any two fast quorums and any classic quorum intersect, got ${quorum} and ${fastQuorum}`,
+      `quorum + 2 * fastQuorum must be > 2 * nodes = ${2 * nodes} so that any two fast quorums and any classic quorum intersect, got ${quorum} and ${fastQuorum}`,
     );
 }
 

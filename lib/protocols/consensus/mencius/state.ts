@@ -43,7 +43,7 @@ export const parameters = {
     default: 128,
     tex: "\\beta",
     meaning:
-      "how many log slots ahead of its own next slot a server keeps a suspected server's slots revoked; each revocation reaches twice this far",
+      "number of log slots, counted from a server's own next slot, over which it keeps a suspected server's slots revoked in advance; each revocation covers twice this distance",
     source: "Mao et al., OSDI 2008, §4.4, Optimization 3 (their β is 100,000)",
   },
   writeFirst: {

@@ -63,7 +63,7 @@ export const pigPaxosMutants: readonly Mutant[] = [
       ...ONE_GROUP,
       kind: "scripted",
       reason:
-        "a delayed vote must reach the same relay while it collects the same slot in a later ballot, and the voter's record must be lost",
+        "the bug shows only if a delayed vote reaches a relay that is collecting votes for the same slot in a later ballot, and the voter's record of that vote is lost",
       scenario: "pig-paxos-mixed-ballots",
     },
   ),

@@ -59,7 +59,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "tick length, if nodes count election timeouts and the time since the last leader contact in whole ticks, as etcd does; ticks are not synchronized across nodes; 0 means continuous time",
+      "length of a clock tick; if set, nodes measure election timeouts and the time since the last leader contact in whole ticks, as etcd does; ticks are not synchronized across nodes; 0 means continuous time",
     source: "etcd/raft, Config.ElectionTick: 100 ms ticks, with timeouts of 10 to 19 ticks",
   },
   preVote: {

@@ -31,7 +31,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "minimum election timeout, after which a follower that has not heard from the leader, or a leader that has not heard from a quorum, gives up on it; 0 derives it from the heartbeat interval and the longest round trip",
+      "minimum election timeout; a follower abandons a leader that it has not heard from for this long, and a leader steps down if it has not heard from a quorum; 0 derives it from the heartbeat interval and the longest round trip",
     source: ELECTION_SOURCE,
   },
   electionTimeoutMax: {
@@ -54,7 +54,7 @@ export const parameters = {
     choices: ["sync", "local"],
     default: "local",
     meaning:
-      "how reads are served. local: from the contacted server's state, which may be stale but never older than the client has seen; checked against the session guarantees. sync: after the server has caught up with the leader, which confirms its leadership with a quorum",
+      "how reads are served. local: from the contacted server's state, which may be stale but is never older than any state that the client has seen; such reads are checked against the session guarantees. sync: after the server has caught up with the leader, which confirms its leadership with a quorum",
     source:
       "Hunt et al., ZooKeeper, USENIX ATC 2010, §2.3 and §4.4: reads are local; the quorum round is Protolab's addition to ZooKeeper's sync",
   },

@@ -14,7 +14,7 @@ export const parameters = {
     min: 1,
     default: 2,
     meaning:
-      "number of leaders per round; a leader's block commits one round sooner, but all nodes wait for every leader",
+      "number of leaders per round; a leader's block commits one round sooner than other blocks, but every node waits for all of a round's leaders",
     source: "asonnino/mysticeti, results/results-96dee8d",
   },
   leaderTimeout: {

@@ -11,7 +11,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "time without progress before a node tries to catch up from its peers, and again before it starts a view change; 0 derives it from the longest round trip",
+      "timeout without progress; after one timeout, a node tries to catch up from its peers, and after a second, it starts a view change; 0 derives it from the longest round trip",
     source: "chosen for Protolab: 10 round trips, at least 100 ms",
   },
   batchLimit: {

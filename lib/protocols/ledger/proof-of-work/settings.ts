@@ -42,13 +42,16 @@ export const chainParameters = {
       "relative hash power of each honest miner, assigned to the first nodes; if empty, all nodes mine with equal power",
   },
   links: { ...countSetting("number of outbound connections per node", 8, 1), source: "Bitcoin Core" },
-  minerLinks: countSetting("number of outbound connections per miner; 0 means the same as links", 0),
+  minerLinks: countSetting(
+    "number of outbound connections per miner; 0 means the same as the links setting",
+    0,
+  ),
   betweenMiners: {
     kind: "choice",
     choices: ["nothing", "links", "short-blocks", "unasked"],
     default: "short-blocks",
     meaning:
-      "block propagation between miners: no special links (nothing), a full mesh of the listed miners (links), the mesh plus pushing compact blocks to miners (short-blocks), or the mesh plus pushing full blocks to all peers (unasked)",
+      "how blocks propagate between miners. nothing: over the ordinary peer connections. links: the listed miners also form a full mesh. short-blocks: miners form the mesh and push compact blocks to each other. unasked: miners form the mesh and push full blocks to all their peers",
     source: "Gervais et al., CCS 2016",
   },
   confirmations: {

@@ -49,7 +49,7 @@ export const parameters = {
     default: 0,
     tex: "\\rho",
     meaning:
-      "maximum clock drift to allow for; a holder trusts its lease for only (1 − drift) / (1 + drift) of its duration",
+      "maximum clock drift to allow for; a lock holder relies on its lease for only the fraction (1 − drift) / (1 + drift) of the lease duration",
   },
   hold: timeSetting("time that a lock holder works before it writes", 0.01),
   writeDelay: timeSetting("delay between a holder's last lease check and sending its write", 0.001),

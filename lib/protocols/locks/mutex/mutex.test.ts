@@ -125,7 +125,8 @@ test("a token ring with zero latency is rejected unless it has a single node", (
     mutex({ network: networks.lan({ nodes, oneWay }), algorithm: "token-ring" });
   assert.throws(() => ring(3, 0), {
     name: "DomainError",
-    message: "mutex: network latency must be > 0 with token-ring, got links of 0 s",
+    message:
+      "mutex: network latency must be > 0 with the token-ring algorithm, got links with a latency of 0 s",
   });
   const { operations } = simulateRun(protocolNamed("mutex"), ring(1, 0), workload.poisson(10), { seed: 1 });
   assert.ok(operations.ok >= 1000);

@@ -187,7 +187,9 @@ export function enter(node: MutexNode, ctx: Ctx): void {
 
 export function derive(settings: Settings, { nodes, longestRtt }: SystemFacts): Settings {
   if (settings.algorithm === "token-ring" && nodes > 1 && longestRtt === 0)
-    throw new DomainError("mutex: network latency must be > 0 with token-ring, got links of 0 s");
+    throw new DomainError(
+      "mutex: network latency must be > 0 with the token-ring algorithm, got links with a latency of 0 s",
+    );
   const all = nodes * (settings.hold + longestRtt);
   const branches = settings.algorithm === "raymond" ? settings.branches : parameters.branches.default;
   return { ...settings, branches, patience: settings.patience || Math.max(0.1, 2 * all) };

@@ -277,7 +277,8 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   lostUpdates: {
     dimension: "one",
     title: "lost updates",
-    meaning: "writes overwritten by a concurrent write, per acknowledged write",
+    meaning:
+      "number of writes that were overwritten by a concurrent write, divided by the number of acknowledged writes",
     of: perOther("lost", "writes"),
   },
   repairTraffic: {

@@ -52,7 +52,7 @@ export const parameters = {
   detector: {
     ...detectorSettings.detector,
     meaning:
-      "failure detector for the primary: the failover timeout alone, or combined with a heartbeat-based detector (except `nfd-s`, which needs synchronized clocks)",
+      "how backups detect a failed primary: by the failover timeout alone, or by that timeout together with a heartbeat-based detector; `nfd-s` is not allowed, because it needs synchronized clocks",
   },
   clockDriftBound: {
     dimension: "one",

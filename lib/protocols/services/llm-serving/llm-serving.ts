@@ -61,7 +61,8 @@ const parameters = {
       answer: countSetting("output length in tokens", 1, 1),
     },
     default: [],
-    meaning: "trace of request lengths, replayed in a loop instead of sampling `prompt` and `answer`",
+    meaning:
+      "trace of request lengths, which is replayed in a loop; if given, it replaces the distributions in the `prompt` and `answer` settings",
   },
   prefixes: countSetting(
     "number of distinct shared prefixes, such as system prompts, for prefix caching; 0 means no sharing",
@@ -307,7 +308,7 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
       dimension: "one",
       title: "preemptions per request",
       meaning:
-        "number of times that a request was preempted and recomputed because the KV cache was full, per request",
+        "mean number of times that a request was preempted and recomputed because the KV cache was full",
       of: perOther("evicted", "prompts"),
     },
     prefixHits: {

@@ -247,7 +247,7 @@ export const monitoring: Protocol<
   title: "Monitoring and alerts",
   source: PROMETHEUS,
   promises:
-    "while the monitor and Alertmanagers are up, a problem that outlasts all delays triggers a notification, unless an earlier alert for its target is still unresolved",
+    "while the monitor and Alertmanagers are up, a problem that lasts longer than the sum of the pipeline's delays triggers a notification, unless an earlier alert for its target is still unresolved",
   assumes: "each target has one rule, which is true while its latest sample shows a problem",
   leavesOut: "range queries, silences and inhibition, email and pager delivery time",
   parameters,
@@ -352,7 +352,8 @@ export const monitoring: Protocol<
     }),
     endDelay: observed({
       title: "time to resolved notification",
-      meaning: "time from the end of a notified problem until the notification that it has resolved",
+      meaning:
+        "time from the end of a problem until the notification that it has resolved; counts only problems whose alert was delivered",
     }),
     missedShare: {
       dimension: "one",
@@ -371,7 +372,7 @@ export const monitoring: Protocol<
       dimension: "one",
       title: "repeated notifications",
       meaning:
-        "number of duplicate notifications per alert: those sent with no change before `repeatInterval` has elapsed",
+        "number of duplicate notifications per alert; a notification is a duplicate if nothing has changed and `repeatInterval` has not elapsed",
       of: perOther("repeated", "alerts"),
     },
   },

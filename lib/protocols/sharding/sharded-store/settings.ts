@@ -119,7 +119,7 @@ export function checkShardedStore(s: ShardedStoreSettings, nodes: number): void 
   requireSetting(s.frontKeys <= s.keySpace, `frontKeys must be <= keySpace ${s.keySpace}`, s.frontKeys);
   requireSetting(
     s.frontKeys === 0 || s.routers === 1,
-    "routers must be 1 with frontKeys, so that every request passes through the same cache",
+    "routers must be 1 when frontKeys is set, so that every request passes through the same cache",
     s.routers,
   );
   const needs: [keyof ShardedStoreSettings, boolean, string][] = [

@@ -56,7 +56,10 @@ export const shardedStoreMutants: readonly Mutant[] = [
     "takes-over-before-all-has-come",
     MIGRATION,
     { lacks: () => complete },
-    scripted("sharded-store-lost-copy", "the target must crash between two messages of one migration"),
+    scripted(
+      "sharded-store-lost-copy",
+      "the bug shows only if the target crashes between two messages of one migration",
+    ),
   ),
   mutant("S8", "looks-at-ownership-on-arrival-only", "own list: check, then act", {
     rechecksOwnership: false,
@@ -70,7 +73,7 @@ export const shardedStoreMutants: readonly Mutant[] = [
     { mayDrop: () => true },
     scripted(
       "sharded-store-late-confirmation",
-      "a confirmation must be delayed until the shard has migrated back, with no writes in between",
+      "the bug shows only if a confirmation is delayed until the shard has migrated back, with no writes in between",
     ),
   ),
   mutant(
@@ -81,7 +84,7 @@ export const shardedStoreMutants: readonly Mutant[] = [
     {
       kind: "equivalent",
       reason:
-        "a stale epoch changes no map: the source keeps serving, and the target has already seen that epoch",
+        "a command with a stale epoch does not change any shard map, because the source keeps serving and the target has already seen that epoch",
     },
   ),
   mutant(
@@ -91,7 +94,7 @@ export const shardedStoreMutants: readonly Mutant[] = [
     { mayTake: () => true },
     scripted(
       "sharded-store-old-hand-over",
-      "duplicates of two messages from one migration must arrive late and in order",
+      "the bug shows only if duplicates of two messages from one migration arrive late and in order",
     ),
   ),
   mutant("S14", "plan-not-durable", SLICER, { savePlan: nothing }),
@@ -105,7 +108,7 @@ export const shardedStoreMutants: readonly Mutant[] = [
     { beforeReply: nothing },
     scripted(
       "sharded-store-dirty-read",
-      "a read must be served after a write is applied but before it is durable",
+      "the bug shows only if a read is served after a write is applied but before the write is durable",
     ),
   ),
   mutant(

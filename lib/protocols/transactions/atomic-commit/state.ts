@@ -29,7 +29,7 @@ export const parameters = {
     source: "Mohan, Lindsay & Obermarck, TODS 1986, §1",
   },
   participants: countSetting(
-    "number of participants per transaction, counted from the coordinating site or, with a fixed coordinator, from node 0; 0 means all nodes except dedicated coordinators and acceptors",
+    "number of participants per transaction; they are consecutive nodes, starting at the coordinating site or, with a fixed coordinator, at node 0; 0 means all nodes except dedicated coordinators and acceptors",
     0,
   ),
   toleratedFaults: {

@@ -43,7 +43,7 @@ export const parameters = {
     source: "Rosenkrantz, Stearns & Lewis, TODS 3(2), 1978; Chandy, Misra & Haas, TOCS 1(2), 1983",
   },
   lockTimeout: timeSetting(
-    "maximum wait for a lock when deadlocks is lock-timeout; 0 derives it from the longest round trip and the disk write time",
+    "maximum wait for a lock, if the deadlocks setting is lock-timeout; 0 derives it from the longest round trip and the disk write time",
     0,
   ),
   servers: serversSetting,

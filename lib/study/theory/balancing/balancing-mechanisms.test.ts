@@ -357,7 +357,7 @@ test("rejects settings that are invalid or have no effect", () => {
     assert.throws(() => balanced(3, settings), message);
   };
   refused({ policy: "nearest" as "random" }, /balancer: unknown policy "nearest"/);
-  refused({ servers: 5 }, /nodes must be 6, dispatchers 1 and servers 5, got 4/);
+  refused({ servers: 5 }, /nodes must be 6 \(dispatchers 1 \+ servers 5\), got 4/);
   refused({ choices: 4 }, /choices must be <= servers 3 without replacement, got 4/);
   refused(
     { policy: "random", choices: 3 },

@@ -189,7 +189,7 @@ test("rejects invalid cache settings and a store with fewer keys than servers", 
   refuse({ frontKeys: 9 }, "sharded-store: frontKeys must be <= keySpace 8, got 9");
   refuse(
     { frontKeys: 2, routers: 2 },
-    "sharded-store: routers must be 1 with frontKeys, so that every request passes through the same cache, got 2",
+    "sharded-store: routers must be 1 when frontKeys is set, so that every request passes through the same cache, got 2",
   );
   refuse({ keySpace: 2, startServers: 2 }, "sharded-store: keySpace must be >= servers 3, got 2");
   refuse({ frontTime: 1 }, "sharded-store: frontTime must be used with frontKeys to have an effect, got 1");
