@@ -87,7 +87,7 @@ export function fieldsOf(type: string): string {
   const rows = checker
     .getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol))
     // Older names of options still work, but the manual shows only one name.
-    .filter((field) => !/^The same as `\w+`\.$/.test(commentOf(field)))
+    .filter((field) => !/^Alias of `\w+`\.$/.test(commentOf(field)))
     .map((field) => [code(field.name), plain(commentOf(field))]);
   return table(["option", "meaning"], rows);
 }
