@@ -7,7 +7,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { NO_BROWSER_HINT } from "../lib/charts/browser.ts";
 import { runCli } from "./cli.ts";
 import { writeCells } from "./command.fixture.ts";
 import { recordingTerminal } from "./commands/recording-terminal.ts";
@@ -81,7 +80,7 @@ test("notebook: --in-place with --report does not save the injected parameter ce
   assert.match(readFileSync(join(page, "both.html"), "utf8"), /reportFolder = /);
 });
 
-test("notebook: drawing charts without a browser prints one line on how to install one", async () => {
+test("notebook: a report ends with how to open it", async () => {
   const drawn = writeCells(
     join(folder, "drawn.ipynb"),
     '#plet reportFolder = "";',
@@ -89,16 +88,7 @@ test("notebook: drawing charts without a browser prints one line on how to insta
   );
   const report = join(folder, "drawn");
   mkdirSync(report);
-  const before = process.env["PROTOLAB_BROWSER"];
-  process.env["PROTOLAB_BROWSER"] = "none";
-  try {
-    const { code, out } = await run("notebook", drawn, "--report", report);
-    assert.equal(code, 0);
-    assert.ok(out.includes(`\n${NO_BROWSER_HINT}\n`), out);
-    assert.match(out, /\nOpen .*drawn\.html in a browser: .*\nWorkbench, .*: npx protolab lab\n$/);
-    assert.equal(out.split("install one with").length, 2, "once");
-  } finally {
-    if (before === undefined) delete process.env["PROTOLAB_BROWSER"];
-    else process.env["PROTOLAB_BROWSER"] = before;
-  }
+  const { code, out } = await run("notebook", drawn, "--report", report);
+  assert.equal(code, 0);
+  assert.match(out, /\nOpen .*drawn\.html in a browser: .*\nWorkbench, .*: npx protolab lab\n$/);
 });

@@ -4,7 +4,6 @@
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
 import { test } from "node:test";
-import { findBrowser } from "../lib/charts/browser.ts";
 import { type CodeCell, joined, readNotebook } from "../lib/notebook/notebook-file.ts";
 import { runNotebook } from "../lib/notebook/notebook-run.ts";
 import { notebookFiles } from "./campaign/parts.ts";
@@ -25,11 +24,9 @@ for (const file of notebookFiles())
     assert.ok(ok, `${file}: ${JSON.stringify(failedCell)}`);
     const shipped = printedBy(readNotebook(file).cells);
     assert.ok(shipped.length > 0, "the notebook must have saved outputs");
-    // Notebooks print how many files they wrote, and that number is smaller without a browser.
-    if (findBrowser() !== undefined)
-      assert.deepEqual(
-        printedBy(notebook.cells),
-        shipped,
-        "the output changed: rerun the notebook with --in-place and review the difference",
-      );
+    assert.deepEqual(
+      printedBy(notebook.cells),
+      shipped,
+      "the output changed: rerun the notebook with --in-place and review the difference",
+    );
   });

@@ -5,6 +5,7 @@
  * paper's column.
  */
 import { inspect } from "./display-symbols.ts";
+import { IS_EDITED } from "./drawing.ts";
 import type { Figure } from "./figure.ts";
 import { checkInput, type FigureText, type Framed, withOverrides } from "./figure-text.ts";
 import { type SaveOptions, saveEdited, saveFigure } from "./save-figure.ts";
@@ -21,7 +22,7 @@ export interface Chart extends Figure {
    * @param options.fontSize printed font size, in points
    * @returns the path of the file
    * @throws UsageError for an unknown extension or option
-   * @throws DataError if the file cannot be written, or if the format needs a browser and none is available
+   * @throws DataError if the file cannot be written, or if edits to its JSON need a browser and none is available
    * @example
    * cdfFigure({ x: { name: "latency" }, series: [{ name: "a", samples: [1, 2] }] }).save.length; // => 1
    */
@@ -39,14 +40,14 @@ export function chart<Input extends FigureText>(
   const { title, subtitle, note, warning, xLabel, yLabel, width, height, ...own } = input;
   const figure = withAxisLabels(draw(where, { ...own, ...text } as Framed<Input>), xLabel, yLabel);
   const redraw = (changes: FigureText): Figure => chart(where, keys, withOverrides(input, changes), draw);
+  const isEdited = (): boolean => JSON.stringify(redraw({})) !== JSON.stringify(figure);
   // The methods are non-enumerable, so the figure is plain JSON when copied, compared, or stored.
   return Object.defineProperties(figure, {
     save: {
-      value: async (file: string, options: SaveOptions = {}) => {
-        const isEdited = JSON.stringify(redraw({})) !== JSON.stringify(figure);
-        return isEdited ? saveEdited(figure, file, options) : saveFigure(redraw, file, options);
-      },
+      value: async (file: string, options: SaveOptions = {}) =>
+        isEdited() ? saveEdited(figure, file, options) : saveFigure(redraw, file, options),
     },
+    [IS_EDITED]: { value: isEdited },
     [inspect.custom]: { value: () => describeFigure(figure) },
   }) as Chart;
 }

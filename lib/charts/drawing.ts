@@ -19,3 +19,11 @@ export interface Drawing {
 export function isDrawing(value: object): value is Drawing {
   return "svg" in value && typeof value.svg === "function";
 }
+
+/** The key of a chart's method that checks whether its JSON was edited. */
+export const IS_EDITED: unique symbol = Symbol.for("protolab.isEdited");
+
+/** Returns true for a chart that is unchanged since it was built, so that `staticSvg` can draw all of it. */
+export function isAsBuilt(figure: object): boolean {
+  return (figure as { [IS_EDITED]?: () => boolean })[IS_EDITED]?.() === false;
+}

@@ -1,27 +1,24 @@
 import assert from "node:assert/strict";
-import {
-  chmodSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { createRequire } from "node:module";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import type { Browser, Page } from "playwright-core";
+import { chromium, type Page } from "playwright-core";
+import { descendantsOf, leftOf } from "../../scripts/command.fixture.ts";
 import { writeAtomic } from "./atomic-file.ts";
-import { findBrowser, NO_BROWSER_HINT, NoBrowserError, withBrowser } from "./browser.ts";
-import type { Playwright } from "./browser-page.ts";
-import { cleanSvg, type ExportJob, exportFigures, type FigureFormat } from "./export.ts";
+import { findBrowser, NO_BROWSER_HINT } from "./browser.ts";
+import { cleanSvg } from "./browser-images.ts";
+import { openPage } from "./browser-page.ts";
+import { type ExportJob, exportFigures, type FigureFormat } from "./export.ts";
 import type { Figure } from "./figure.ts";
 import { allFigures, payloadFigure } from "./figures.fixture.ts";
 import { standaloneHtml } from "./html.ts";
 import { plotlyLibrary } from "./plotly-file.ts";
-import { staticSvg } from "./static-svg.ts";
 import { textWidth } from "./text.ts";
 import { illFormed } from "./xml.fixture.ts";
 
@@ -30,10 +27,6 @@ after(() => rmSync(folder, { recursive: true }));
 const ALL: readonly FigureFormat[] = ["json", "html", "svg", "png", "pdf"];
 const found = findBrowser();
 const withoutReason = found === undefined ? `no browser here: ${NO_BROWSER_HINT}` : false;
-
-// Fails to compile unless Playwright satisfies the types in `browser-page.ts`.
-type Same = typeof import("playwright-core") extends Playwright ? true : never;
-true satisfies Same;
 
 /** Runs `work` with one environment variable overridden. */
 async function withEnv<T>(name: string, value: string | undefined, work: () => Promise<T>): Promise<T> {
@@ -50,10 +43,10 @@ async function withEnv<T>(name: string, value: string | undefined, work: () => P
   }
 }
 
-test("every format has the right type and size, and repeated exports are byte-identical", {
+test("a browser renders plain Plotly JSON in every format, and repeated exports are byte-identical", {
   skip: withoutReason,
 }, async () => {
-  const figure = payloadFigure({ warning: "unsafe: R+W<=N" });
+  const figure = { ...payloadFigure({ warning: "unsafe: R+W<=N" }) };
   const job = (name: string): ExportJob => ({ figure, path: join(folder, name), formats: ALL, scale: 1.5 });
   const small: ExportJob = {
     figure,
@@ -178,17 +171,16 @@ async function useOneFont(page: Page): Promise<void> {
   })()`);
 }
 
-const DRAWN = "in a browser with no network, no figure's text overlaps other text, the data, or the edge";
+const DRAWN = "in a browser, no figure's text overlaps other text, the data, or the edge";
 
 test(DRAWN, { skip: withoutReason }, async () => {
-  await withBrowser(async (session) => {
-    const page = (await session.newPage()) as Page;
-    const failed: string[] = [];
-    page.on("requestfailed", (request) => failed.push(request.url()));
-    await page.setContent(
-      '<!DOCTYPE html><img src="http://127.0.0.1:9/a.png"><script src="https://example.org/b.js"></script>',
-    );
-    assert.equal(failed.length, 2);
+  const browser = await chromium.launch({
+    executablePath: found?.path ?? "",
+    args: ["--no-sandbox", "--font-render-hinting=none"],
+  });
+  try {
+    const page = await browser.newPage({ offline: true });
+    await page.setContent("<!DOCTYPE html>");
     await page.addScriptTag({ content: plotlyLibrary() });
     await useOneFont(page);
     const titleTops: number[] = [];
@@ -218,65 +210,47 @@ test(DRAWN, { skip: withoutReason }, async () => {
     }
     // One-line and two-line titles start at the same height.
     assert.ok(Math.max(...titleTops) - Math.min(...titleTops) < 3, `${titleTops}`);
-  });
+  } finally {
+    await browser.close();
+  }
 });
 
-test("closes the browser and rethrows after an error or an abort", {
+test("the page has no network access, reports errors, and stops on an abort", {
   skip: withoutReason,
-}, async () => {
-  let browser: Browser | null | undefined;
-  const startedThen = (work: () => Promise<never>, options: { signal?: AbortSignal } = {}) =>
-    withBrowser(async (session) => {
-      browser = ((await session.newPage()) as Page).context().browser();
-      assert.equal(browser?.isConnected(), true);
-      return work();
-    }, options);
-  const failing = startedThen(() => Promise.reject(new Error("mine")));
-  await assert.rejects(failing, /^Error: mine$/);
-  assert.equal(browser?.isConnected(), false);
-
+}, async (t) => {
+  let requests = 0;
+  const server = createServer((_, response) => response.end(String(++requests)));
+  await new Promise<void>((listening) => server.listen(0, "127.0.0.1", listening));
+  t.after(() => server.close());
   const controller = new AbortController();
+  const page = await openPage(controller.signal);
+  t.after(() => page.close());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  await assert.rejects(page.evaluate(`fetch("${url}", { mode: "no-cors" })`), /Failed to fetch/);
+  assert.equal(requests, 0);
+  const endless = page.evaluate("new Promise((resolve) => { globalThis.keep = resolve; })");
   const reason = new Error("stopped by hand");
-  const endless = () => {
-    controller.abort(reason);
-    return new Promise<never>(() => undefined);
-  };
-  await assert.rejects(startedThen(endless, { signal: controller.signal }), reason);
-  assert.equal(browser?.isConnected(), false);
+  controller.abort(reason);
+  await assert.rejects(endless, /the browser exited/);
 
   const job: ExportJob = { figure: payloadFigure(), path: join(folder, "never"), formats: ALL };
   await assert.rejects(exportFigures([job], { signal: controller.signal }), reason);
   assert.ok(!readdirSync(folder).some((name) => name.startsWith("never")));
 });
 
-test("without a browser, writes HTML, JSON, and static SVG, and prints one installation hint", async () => {
-  await withEnv("PROTOLAB_BROWSER", "none", async () => {
-    const figure = payloadFigure();
-    const lines: string[] = [];
-    const warn = (line: string) => lines.push(line);
-    const path = join(folder, "bare");
-    for (const old of [`${path}.png`, join(folder, "other.png")]) writeFileSync(old, "of an earlier run");
-    const result = await exportFigures(
-      [
-        { figure, path, formats: ALL },
-        { figure, path: `${path}2`, formats: ["png"] },
-      ],
-      { warn },
-    );
-    assert.deepEqual(result.files, [`${path}.json`, `${path}.html`, `${path}.svg`]);
-    assert.deepEqual(result.skipped, [`${path}.png`, `${path}.pdf`, `${path}2.png`]);
-    assert.deepEqual(lines, [NO_BROWSER_HINT]);
-    assert.equal(result.hint, NO_BROWSER_HINT);
-    assert.deepEqual([existsSync(`${path}.png`), existsSync(join(folder, "other.png"))], [false, true]);
-    assert.equal(NO_BROWSER_HINT.split("\n").length, 1);
-    assert.equal(readFileSync(`${path}.svg`, "utf8"), staticSvg(figure));
-    const quiet = await exportFigures([{ figure, path: `${path}3`, formats: ["svg", "html"] }], { warn });
-    assert.deepEqual([quiet.skipped, lines.length], [[], 1]);
-    await assert.rejects(
-      withBrowser(async () => 1),
-      NoBrowserError,
-    );
+test("a browser does not outlive a process that is killed", {
+  skip: process.platform === "win32" || withoutReason,
+}, async () => {
+  const source = JSON.stringify(new URL("./browser-page.ts", import.meta.url).href);
+  const program = `await (await import(${source})).openPage(); console.log("open");`;
+  const child = spawn(process.execPath, ["--import", "tsx", "--input-type=module", "-e", program], {
+    env: { ...process.env, TMPDIR: folder },
   });
+  await once(child.stdout, "data");
+  const started = descendantsOf(child.pid as number);
+  assert.ok(started.length > 0);
+  child.kill("SIGKILL");
+  assert.deepEqual(await leftOf(started, 20_000), []);
 });
 
 test("treats a browser that fails to start as missing, and names it in the warning", {
@@ -288,16 +262,16 @@ test("treats a browser that fails to start as missing, and names it in the warni
   await withEnv("PROTOLAB_BROWSER", broken, async () => {
     const lines: string[] = [];
     const job: ExportJob = {
-      figure: payloadFigure(),
+      figure: { ...payloadFigure() },
       path: join(folder, "failed"),
       formats: ["json", "png"],
     };
     const result = await exportFigures([job], { warn: (line) => lines.push(line) });
-    assert.deepEqual(result.files, [`${job.path}.json`]);
+    assert.deepEqual(result.files, [`${job.path}.json`, `${job.path}.png`]);
     assert.equal(lines.length, 1);
     assert.match(
       lines[0],
-      /^The browser .*broken-browser \(PROTOLAB_BROWSER\) did not start, so no PNG or PDF was written: /,
+      /\. The browser .*broken-browser \(PROTOLAB_BROWSER\) did not start: the browser exited with code 3$/,
     );
   });
 });

@@ -1,20 +1,19 @@
 /**
- * Exports figures to files. SVG, PNG, and PDF are rendered by a local Chromium. HTML and JSON need no
- * browser.
+ * Exports figures to files. Output is byte-for-byte reproducible.
  *
- * Output is byte-for-byte reproducible: Plotly's random IDs are seeded, and PDF timestamps are fixed.
+ * Images come from Protolab's own SVG and bundled fonts. `browser-images.ts` lists the exceptions.
  */
-import { createHash } from "node:crypto";
 import { rmSync } from "node:fs";
 import { DomainError, refuseMisplaced, show, unknownName } from "../core/errors.ts";
 import { writeAtomic } from "./atomic-file.ts";
-import { type BrowserSession, findBrowser, NO_BROWSER_HINT, NoBrowserError } from "./browser.ts";
-import type { BrowserPage } from "./browser-page.ts";
-import { type Drawing, isDrawing } from "./drawing.ts";
-import { type DrawingPages, withDrawingPages } from "./drawing-browser.ts";
+import { NoBrowserError } from "./browser.ts";
+import { BrowserImages } from "./browser-images.ts";
+import { type Drawing, isAsBuilt, isDrawing } from "./drawing.ts";
 import type { Figure } from "./figure.ts";
-import { escapeHtml, figureTitle, standaloneHtml } from "./html.ts";
+import { figureTitle, standaloneHtml } from "./html.ts";
+import { missingCharacters } from "./image-fonts.ts";
 import { staticSvg } from "./static-svg.ts";
+import { pdfOf, pngOf } from "./svg-images.ts";
 
 /** A file format for exported figures. */
 export type FigureFormat = "svg" | "png" | "pdf" | "html" | "json";
@@ -55,18 +54,18 @@ export interface ExportOptions {
 /** The files that an export wrote and skipped. */
 export interface ExportResult {
   readonly files: string[];
-  /** Files that were skipped because no browser was available. Any older copies have been deleted. */
+  /** Images of hand-written Plotly JSON that were skipped without a browser. Older copies are deleted. */
   readonly skipped: string[];
-  /** A one-line explanation of why files were skipped, with advice on how to fix it. */
+  /** A one-line explanation of why images were skipped or may be incomplete, with advice on how to fix it. */
   readonly hint?: string;
 }
 
 /**
  * Exports figures as SVG, PNG, PDF, HTML, or JSON files.
  *
- * Each file is written atomically, and all exports in a process share one browser. Without a browser, HTML,
- * JSON, and SVG (using `staticSvg`) are still written. PNG and PDF are then skipped with a warning, and older
- * copies of them are deleted.
+ * Each file is written atomically. Charts and drawings need no browser. A local Chromium renders Plotly JSON
+ * that was edited or written by hand, and characters that the bundled fonts lack. Without one, such images
+ * are approximated or skipped, with one warning.
  *
  * @throws DomainError if a size is out of range or two jobs write the same file
  * @throws UsageError for an unknown format
@@ -83,65 +82,109 @@ export async function exportFigures(
   const { signal, warn = (line: string) => console.warn(line) } = options;
   signal?.throwIfAborted();
   const files: string[] = [];
-  const write = async (job: ExportJob, format: FigureFormat, content: string | Uint8Array) => {
-    signal?.throwIfAborted();
-    await writeAtomic(`${job.path}.${format}`, content);
-    files.push(`${job.path}.${format}`);
-    options.onFile?.(`${job.path}.${format}`);
-  };
-  const each = async (list: readonly ExportJob[], make: (job: ExportJob) => Promise<void>): Promise<void> => {
-    for (const job of list) {
-      try {
-        await make(job);
-      } catch (error) {
-        if (options.onFailure === undefined || signal?.aborted) throw error;
-        options.onFailure(job.path, error);
+  const skipped: string[] = [];
+  let hint: string | undefined;
+  const browser = new BrowserImages(signal);
+  const exportJob = async (job: ExportJob): Promise<void> => {
+    const render = renderers(job, browser, (problem) => {
+      hint ??= `${job.path}: ${problem}`;
+    });
+    for (const format of FIGURE_FORMATS.filter((known) => job.formats.includes(known))) {
+      const file = `${job.path}.${format}`;
+      const content = await render[format]();
+      signal?.throwIfAborted();
+      if (content === undefined) {
+        // Delete a stale image, which could be mistaken for a rendering of the new data.
+        rmSync(file, { force: true });
+        skipped.push(file);
+        continue;
       }
+      await writeAtomic(file, content);
+      files.push(file);
+      options.onFile?.(file);
     }
   };
-  await each(jobs, async (job) => {
-    const { plain, page } = textRenderers(job);
-    if (job.formats.includes("json")) await write(job, "json", `${JSON.stringify(plain())}\n`);
-    if (job.formats.includes("html")) await write(job, "html", page());
-    // A drawing renders its own SVG, so it needs no browser.
-    if (job.formats.includes("svg") && isDrawing(job.figure)) await write(job, "svg", job.figure.svg());
-  });
-  const drawn = jobs.filter((job) => job.formats.some((format) => needsBrowser(format, job)));
-  if (drawn.length === 0) return { files, skipped: [] };
   try {
-    const browser = findBrowser();
-    if (browser === undefined) throw new NoBrowserError(NO_BROWSER_HINT);
-    await withDrawingPages(browser, signal, (pages) => drawAll(pages, drawn, write, each));
-    return { files, skipped: [] };
-  } catch (error) {
-    if (!(error instanceof NoBrowserError)) throw error;
-    await each(drawn, async (job) => {
-      if (job.formats.includes("svg") && !isDrawing(job.figure))
-        await write(job, "svg", staticSvg(resized(job, job.figure).figure));
-    });
-    const skipped = drawn.flatMap((job) =>
-      FIGURE_FORMATS.filter((f) => job.formats.includes(f) && (f === "png" || f === "pdf")).map(
-        (f) => `${job.path}.${f}`,
-      ),
-    );
-    // Delete stale images, which could be mistaken for renderings of the new data.
-    for (const path of skipped) rmSync(path, { force: true });
-    if (skipped.length === 0) return { files, skipped };
-    warn(error.message);
-    return { files, skipped, hint: error.message };
+    for (const job of jobs)
+      await exportJob(job).catch((error: unknown) => {
+        signal?.throwIfAborted();
+        if (options.onFailure === undefined) throw error;
+        options.onFailure(job.path, error);
+      });
+  } finally {
+    await browser.close();
   }
+  if (hint === undefined) return { files, skipped };
+  warn(hint);
+  return { files, skipped, hint };
 }
 
-function needsBrowser(format: FigureFormat, { figure }: ExportJob): boolean {
-  return (format === "svg" && !isDrawing(figure)) || format === "png" || format === "pdf";
+/** The content of a file, or undefined if it cannot be rendered without a browser. */
+type Content = string | Uint8Array | undefined;
+
+/**
+ * Returns a lazy renderer for each format.
+ *
+ * @param report receives the consequence of a missing browser
+ */
+function renderers(
+  job: ExportJob,
+  browser: BrowserImages,
+  report: (problem: string) => void,
+): Record<FigureFormat, () => Content | Promise<Content>> {
+  const figure = isDrawing(job.figure) ? job.figure : resized(job, job.figure);
+  const reportMissing = (error: unknown, consequence: string): void => {
+    if (!(error instanceof NoBrowserError)) throw error;
+    report(`${consequence}. ${error.message}`);
+  };
+  const draw = async (): Promise<{ readonly svg: string | undefined; readonly byPlotly?: true }> => {
+    if (isDrawing(figure)) return { svg: figure.svg() };
+    if (isAsBuilt(job.figure)) return { svg: staticSvg(figure) };
+    try {
+      return { svg: await browser.svg(figure), byPlotly: true };
+    } catch (error) {
+      const svg = approximateSvg(figure);
+      reportMissing(error, svg === undefined ? "no image was written" : "images may omit edits to the JSON");
+      return { svg };
+    }
+  };
+  let drawn: ReturnType<typeof draw> | undefined;
+  const drawOnce = (): ReturnType<typeof draw> => {
+    drawn ??= draw();
+    return drawn;
+  };
+  const convert = async (format: "png" | "pdf"): Promise<Content> => {
+    const { svg, byPlotly } = await drawOnce();
+    if (svg === undefined) return undefined;
+    const title = isDrawing(figure) ? figure.title : figureTitle(figure);
+    const convertWith = (tool: Pick<BrowserImages, "png" | "pdf">): Promise<Uint8Array> =>
+      format === "png" ? tool.png(svg, job.scale ?? 2) : tool.pdf(svg, title);
+    if (byPlotly) return convertWith(browser);
+    const missing = missingCharacters(svg, format);
+    try {
+      if (missing.length > 0) return await convertWith(browser);
+    } catch (error) {
+      reportMissing(error, `the ${format.toUpperCase()} cannot show ${show(missing.join(""))}`);
+    }
+    return convertWith({ png: pngOf, pdf: pdfOf });
+  };
+  return {
+    json: () => `${JSON.stringify(isDrawing(figure) ? figure.data() : figure)}\n`,
+    html: () => (isDrawing(figure) ? figure.html() : standaloneHtml([figure])),
+    svg: async () => (await drawOnce()).svg,
+    png: () => convert("png"),
+    pdf: () => convert("pdf"),
+  };
 }
 
-/** Returns lazy renderers for the JSON and HTML formats, which need no browser. */
-function textRenderers(job: ExportJob): { plain: () => unknown; page: () => string } {
-  const { figure } = job;
-  if (isDrawing(figure)) return { plain: () => figure.data(), page: () => figure.html() };
-  const sized = resized(job, figure).figure;
-  return { plain: () => sized, page: () => standaloneHtml([sized]) };
+/** Renders arbitrary Plotly JSON with `staticSvg`. Returns undefined if it lacks the structure of a chart. */
+function approximateSvg(figure: Figure): string | undefined {
+  try {
+    const svg = staticSvg(figure);
+    return /="[^"]*NaN/.test(svg) ? undefined : svg;
+  } catch {
+    return undefined;
+  }
 }
 
 function checkJobs(jobs: readonly ExportJob[]): void {
@@ -175,146 +218,7 @@ function checkJobs(jobs: readonly ExportJob[]): void {
   }
 }
 
-interface Sized {
-  readonly figure: Figure;
-  readonly width: number;
-  readonly height: number;
-}
-
-function resized({ width, height }: ExportJob, figure: Figure): Sized {
+function resized({ width, height }: ExportJob, figure: Figure): Figure {
   const size = { width: width ?? figure.layout.width ?? 860, height: height ?? figure.layout.height ?? 500 };
-  return { figure: { ...figure, layout: { ...figure.layout, ...size } }, ...size };
-}
-
-async function drawAll(
-  { session, plotter, painter, printer }: DrawingPages,
-  jobs: readonly ExportJob[],
-  write: (job: ExportJob, format: FigureFormat, content: string | Uint8Array) => Promise<void>,
-  each: (list: readonly ExportJob[], make: (job: ExportJob) => Promise<void>) => Promise<void>,
-): Promise<void> {
-  await each(jobs, async (job) => {
-    if (isDrawing(job.figure)) return drawDrawing(session, job, job.figure, write);
-    const sized = resized(job, job.figure);
-    const wants = (format: FigureFormat): boolean => job.formats.includes(format);
-    const png = wants("png") ? image(painter, sized, "png", job.scale ?? 2) : undefined;
-    const title = figureTitle(sized.figure);
-    const vectors = async (): Promise<void> => {
-      const svg = cleanSvg(await image(plotter, sized, "svg", 1));
-      if (wants("svg")) await write(job, "svg", svg);
-      const pdf = wants("pdf") ? await pdfOf(printer, svg, { ...sized, title }) : undefined;
-      if (png !== undefined) await write(job, "png", Buffer.from(await png, "base64"));
-      if (pdf !== undefined) await write(job, "pdf", pdf);
-    };
-    // Wait for both pages, even if one fails, so that they are free for the next figure.
-    const [drawn] = await Promise.allSettled([vectors(), png]);
-    if (drawn.status === "rejected") throw drawn.reason;
-  });
-}
-
-/** Renders a drawing's SVG to PNG and PDF. */
-async function drawDrawing(
-  session: BrowserSession,
-  job: ExportJob,
-  drawing: Drawing,
-  write: (job: ExportJob, format: FigureFormat, content: string | Uint8Array) => Promise<void>,
-): Promise<void> {
-  const svg = drawing.svg();
-  const [, width, height] = (/^<svg[^>]* width="(\d+)" height="(\d+)"/.exec(svg) ?? []).map(Number);
-  const page = await session.newPage({ width, height, scale: job.scale ?? 2 });
-  if (job.formats.includes("png")) {
-    await page.setContent(`<!DOCTYPE html><html><body style="margin:0">${svg}</body></html>`);
-    await write(job, "png", await page.screenshot());
-  }
-  if (job.formats.includes("pdf"))
-    await write(job, "pdf", await pdfOf(page, svg, { width, height, title: drawing.title }));
-  await page.close();
-}
-
-/**
- * Script that renders a figure in the page. It is a string because a compiled function may call compiler
- * helpers that the page lacks. Plotly gives clip paths random IDs, so the script reseeds `Math.random` for
- * each figure.
- */
-const RENDER_SCRIPT = `async ({ figure, format, width, height, scale }) => {
-  let state = 1;
-  Math.random = () => (state = (state * 48271) % 2147483647) / 2147483647;
-  const address = await Plotly.toImage(figure, { format, width, height, scale });
-  return format === "svg"
-    ? decodeURIComponent(address.slice(address.indexOf(",") + 1))
-    : address.slice(address.indexOf(",") + 1);
-}`;
-
-async function image(
-  page: BrowserPage,
-  { figure, width, height }: Sized,
-  format: "svg" | "png",
-  scale: number,
-): Promise<string> {
-  const argument = JSON.stringify({ figure, format, width, height, scale });
-  const drawn: unknown = await page.evaluate(`(${RENDER_SCRIPT})(${argument})`);
-  if (typeof drawn !== "string" || drawn === "")
-    throw new Error(`exportFigures: the browser failed to render the ${format}, got ${show(drawn)}`);
-  return drawn;
-}
-
-const TAG = /<([A-Za-z][\w:]*)((?:\s+[\w:.-]+="[^"]*")+)\s*(\/?)>/g;
-const ATTRIBUTE = /[\w:.-]+="[^"]*"/g;
-
-/**
- * Sorts each tag's attributes by name, because Plotly's order differs between the first and later renders.
- */
-function sortedAttributes(svg: string): string {
-  return svg.replace(TAG, (_, name: string, attributes: string, end: string) => {
-    const sorted = (attributes.match(ATTRIBUTE) ?? []).sort((a, b) => (a < b ? -1 : 1));
-    return `<${name} ${sorted.join(" ")}${end}>`;
-  });
-}
-
-/**
- * Makes an SVG's IDs deterministic and unique, so that several SVGs can be embedded in one page. IDs are
- * numbered in order and prefixed with a hash of the content.
- */
-export function cleanSvg(drawn: string): string {
-  const svg = sortedAttributes(drawn);
-  const ids = [...new Set([...svg.matchAll(/\sid="([^"]+)"/g)].map((match) => match[1]))];
-  const numbered = new Map(ids.map((id, i) => [id, `i${i + 1}`]));
-  const renamed = (prefix: string) =>
-    svg
-      .replace(/\sid="([^"]+)"/g, (_, id: string) => ` id="${prefix}${numbered.get(id) ?? id}"`)
-      .replace(
-        /(url\((?:&quot;|['"])?#|href="#)([^"')&]+)/g,
-        (_, open: string, id: string) => `${open}${prefix}${numbered.get(id) ?? id}`,
-      );
-  const contentHash = createHash("sha256").update(renamed("")).digest("hex").slice(0, 8);
-  return `${renamed(`f${contentHash}-`).trim()}\n`;
-}
-
-/** Prints an SVG as a one-page vector PDF of exactly the figure's size. */
-async function pdfOf(
-  page: BrowserPage,
-  svg: string,
-  { title: name, width, height }: { readonly title: string; readonly width: number; readonly height: number },
-): Promise<Uint8Array> {
-  const title = `<title>${escapeHtml(name)}</title>`;
-  const style = `@page{size:${width}px ${height}px;margin:0}html,body{margin:0;padding:0}svg{display:block}`;
-  await page.setContent(
-    `<!DOCTYPE html><html><head>${title}<style>${style}</style></head><body>${svg}</body></html>`,
-  );
-  const pdf = await page.pdf({
-    width: `${width}px`,
-    height: `${height}px`,
-    printBackground: true,
-    pageRanges: "1",
-  });
-  return withoutDates(pdf);
-}
-
-/** Replaces a PDF's timestamps with a fixed date of the same length, so that byte offsets stay valid. */
-function withoutDates(pdf: Uint8Array): Uint8Array {
-  const text = Buffer.from(pdf).toString("latin1");
-  const fixed = text.replace(
-    /\/(CreationDate|ModDate) \(D:\d{14}/g,
-    (_, name: string) => `/${name} (D:20000101000000`,
-  );
-  return Buffer.from(fixed, "latin1");
+  return { ...figure, layout: { ...figure.layout, ...size } };
 }

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { inspect } from "node:util";
-import { findBrowser } from "./browser.ts";
 import { cdfFigure } from "./cdf-figure.ts";
 import type { Chart } from "./chart.ts";
 import { allFigures } from "./figures.fixture.ts";
@@ -172,9 +171,7 @@ test("save rejects invalid files and options with a one-line error", async () =>
   for (const [file, options, message] of cases) await assert.rejects(figure.save(file, options), { message });
 });
 
-test("saves PNG at print resolution, PDF, and HTML, and reports a missing browser in one line", {
-  skip: findBrowser() === undefined,
-}, async () => {
+test("saves PNG at print resolution, PDF, and HTML", async () => {
   const figure = seriesFigure({ ...small, title: "T" });
   const png = readFileSync(await figure.save(at("deep/a.PNG"), { width: "column" }));
   assert.equal(png.readUInt32BE(16), 1050);
@@ -187,16 +184,4 @@ test("saves PNG at print resolution, PDF, and HTML, and reports a missing browse
     readFileSync(await figure.save(at("a.html"), { width: "column" }), "utf8"),
     /^<!DOCTYPE html>/,
   );
-  const before = process.env["PROTOLAB_BROWSER"];
-  process.env["PROTOLAB_BROWSER"] = "none";
-  try {
-    await assert.rejects(figure.save(at("b.png")), {
-      name: "DataError",
-      message: /b\.png: .*; .*b\.svg can be saved without a browser$/,
-    });
-    assert.ok(existsSync(await figure.save(at("b.svg"))));
-  } finally {
-    if (before === undefined) delete process.env["PROTOLAB_BROWSER"];
-    else process.env["PROTOLAB_BROWSER"] = before;
-  }
 });

@@ -88,12 +88,12 @@ export async function saveDrawing(drawing: Drawing, file: string, dpi = 300): Pr
   return exportOne({ figure: drawing, path, formats: [format], scale: dpi / INCH }, file);
 }
 
-/** Exports one file and returns its path. Reports a missing browser or an I/O error as a DataError. */
+/** Exports one file and returns its path. Reports a skipped file or an I/O error as a DataError. */
 async function exportOne(job: ExportJob, file: string): Promise<string> {
   try {
-    const { hint } = await exportFigures([job], { warn: () => {} });
-    if (hint !== undefined)
-      throw new DataError(`${file}: ${hint}; ${job.path}.svg can be saved without a browser`);
+    const { skipped, hint } = await exportFigures([job], { warn: () => {} });
+    if (skipped.length > 0) throw new DataError(String(hint));
+    if (hint !== undefined) console.warn(hint);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (typeof code !== "string") throw error;
@@ -124,7 +124,7 @@ function canvasLength(where: string, length: FigureWidth, scale: number): number
   );
 }
 
-/** Wraps a figure as a drawing that uses `staticSvg`, so SVG needs no browser and all image formats match. */
+/** Wraps a figure as a drawing that uses `staticSvg`, scaled to the requested size. */
 function drawingOf(figure: Figure, width: number | undefined, scale: number): Drawing {
   const own = { width: figure.layout.width ?? 860, height: figure.layout.height ?? 500 };
   const factor = width === undefined ? scale : width / own.width;

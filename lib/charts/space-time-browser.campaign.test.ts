@@ -213,10 +213,7 @@ test("a page can contain the same diagram twice, and shows the static image with
   await still.close();
 });
 
-test("exports all five formats, with identical bytes on a second export", {
-  skip,
-  timeout: 300_000,
-}, async () => {
+test("exports all five formats, with identical bytes on a second export", async () => {
   const figure = spaceTime(raftStory());
   const formats = ["json", "html", "svg", "png", "pdf"] as const;
   const { files, skipped } = await exportFigures(
@@ -238,21 +235,10 @@ test("exports all five formats, with identical bytes on a second export", {
   );
 });
 
-test("a drawing cannot be resized, and only PNG and PDF need a browser", async () => {
+test("a drawing cannot be resized", async () => {
   const figure = spaceTime(raftStory());
   await assert.rejects(
     exportFigures([{ figure, path: join(folder, "x"), formats: ["svg"], width: 500 }]),
     /^DomainError: exportFigures: width cannot be set for a drawing, which has a fixed size, got 500$/,
   );
-  const before = process.env["PROTOLAB_BROWSER"];
-  process.env["PROTOLAB_BROWSER"] = "none";
-  try {
-    const lines: string[] = [];
-    const job = { figure, path: join(folder, "plain"), formats: ["svg", "html", "pdf"] } as const;
-    const { files, skipped } = await exportFigures([job], { warn: (line) => lines.push(line) });
-    assert.deepEqual([files.length, skipped, lines], [2, [join(folder, "plain.pdf")], [NO_BROWSER_HINT]]);
-  } finally {
-    if (before === undefined) delete process.env["PROTOLAB_BROWSER"];
-    else process.env["PROTOLAB_BROWSER"] = before;
-  }
 });

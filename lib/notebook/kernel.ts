@@ -6,7 +6,6 @@
  * the Jupyter messaging specification 5.3.
  */
 import { readFileSync } from "node:fs";
-import { startDrawingBrowser } from "../charts/drawing-browser.ts";
 import type { CellContext } from "./cell-streams.ts";
 import {
   type Channel,
@@ -151,13 +150,9 @@ class KernelServer {
       case "interrupt_request":
         this.interrupt();
         return { status: "ok" };
-      // The next two requests are Protolab extensions. They let the runner type-check all cells before it runs
-      // any, and start the browser early.
+      // A Protolab extension that lets the runner type-check all cells before it runs any.
       case "expect_request":
         return { status: "ok", failure: this.#cells.check(content["cells"] as readonly string[]) };
-      case "draw_request":
-        startDrawingBrowser();
-        return { status: "ok" };
       case "shutdown_request":
         return { status: "ok", restart: content["restart"] === true };
       default:

@@ -122,12 +122,6 @@ export interface NotebookRun {
 const DEFAULT_CELL_SECONDS = 600;
 /** Node's timers overflow after 24.8 days and then fire immediately. */
 const MAX_SECONDS = 2_000_000;
-/** Matches calls that export images: `result.export(…)`, `figure.save(…)`, and `exportFigures(…)`. */
-const EXPORT_CALL = /\.(?:export|save)\(|\bexportFigures\(/;
-/**
- * A cell that runs this long is probably waiting on worker threads, so the kernel is free to start a browser.
- */
-const LONG_CELL_MS = 300;
 /** Time that an interrupted cell has to stop before the kernel is killed. */
 const INTERRUPT_SECONDS = 3;
 
@@ -235,14 +229,7 @@ class Run {
       if (illTyped !== undefined) return illTyped;
       for (const [i, cell] of todo.entries()) {
         if (this.#options.signal?.aborted === true) return interrupted(i + 1, cell.id);
-        // A browser takes seconds to start, so start it while an earlier cell is still running.
-        const startBrowser = (): void => void kernel.request("draw_request", {}).catch(() => {});
-        const draws = (until: number): boolean =>
-          todo.slice(i, until).some(({ source }) => EXPORT_CALL.test(joined(source)));
-        if (draws(i + 2)) startBrowser();
-        const early = draws(todo.length) ? setTimeout(startBrowser, LONG_CELL_MS) : undefined;
         const failed = await this.#cell(kernel, cell, i + 1, todo.length);
-        clearTimeout(early);
         if (failed !== undefined) return failed;
       }
       if (this.#resultVariables.length > 0) this.results = await readResults(kernel, this.#resultVariables);

@@ -1,7 +1,6 @@
 /** `protolab notebook FILE.ipynb`: runs notebooks from top to bottom and writes HTML reports. */
 import { rmSync } from "node:fs";
 import { basename, extname, isAbsolute, join, relative, resolve } from "node:path";
-import { findBrowser, NO_BROWSER_HINT } from "../../lib/charts/browser.ts";
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
 import { checkNumber } from "../../lib/core/parameters.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
@@ -350,8 +349,6 @@ function printExecuted(
   if (files.length > 0) terminal.out(`\n${fileLines(files).join("\n")}\n`);
   const destination = flags.out ?? flags.report ?? flags.inPlace;
   if (destination === undefined) terminal.out(`\n${NOT_SAVED_HINT}\n`);
-  const drawn = files.some((path) => path.endsWith(".svg")) && !files.some((path) => path.endsWith(".png"));
-  if (drawn && findBrowser() === undefined) terminal.out(`${NO_BROWSER_HINT}\n`);
   const page =
     flags.report === undefined ? undefined : files.find((path) => path.endsWith(`${nameOf(file)}.html`));
   if (!ok || page === undefined) return;

@@ -1,5 +1,4 @@
 /** Runs a study from the command line: shows progress, prints the table, and writes the result files. */
-import { startDrawingBrowser } from "../../lib/charts/drawing-browser.ts";
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
 import type { Executor } from "../../lib/runs/executor.ts";
 import type { RunOptions } from "../../lib/study/options.ts";
@@ -65,7 +64,7 @@ export async function runStudy(terminal: Terminal, progress: Progress, run: Stud
 /** Runs the study. If it fails partway, returns the partial result and the error. */
 async function resultOf(
   { endingAtOnce = (work) => work() }: Terminal,
-  { file, study, over, out, onPlanned = () => {} }: StudyRun,
+  { file, study, over, onPlanned = () => {} }: StudyRun,
   options: RunOptions,
 ): Promise<{ readonly result: StudyResult; readonly lost?: unknown }> {
   let running: Promise<StudyResult> | undefined;
@@ -79,7 +78,6 @@ async function resultOf(
         running.catch(() => {}).finally(planned);
       }),
   );
-  if (out !== undefined) startDrawingBrowser();
   try {
     return { result: await (running as unknown as Promise<StudyResult>) };
   } catch (error) {
