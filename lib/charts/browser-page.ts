@@ -141,9 +141,9 @@ export async function openPage(signal?: AbortSignal): Promise<BrowserPage> {
 async function evaluate(send: BrowserPage["send"], expression: string): Promise<unknown> {
   const reply = await send("Runtime.evaluate", { expression, awaitPromise: true, returnByValue: true });
   const { result, exceptionDetails } = reply as {
-    result: { value?: unknown; description?: string };
-    exceptionDetails?: object;
+    result: { value?: unknown };
+    exceptionDetails?: { text: string; exception?: { description?: string } };
   };
   if (exceptionDetails === undefined) return result.value;
-  throw new Error(String(result.description ?? result.value).split("\n")[0]);
+  throw new Error((exceptionDetails.exception?.description ?? exceptionDetails.text).split("\n")[0]);
 }
