@@ -28,7 +28,7 @@ const needsDisk = (what: string) => async (): Promise<never> => needsNode(what)(
 
 /** Runs the work on the calling thread, which should be a web worker so that the page stays responsive. */
 export const openPlace: typeof places.openPlace = async ({ work, on = THREADS, journal }, given = null) => {
-  if (on !== THREADS) throw new UsageError(`${work.where}: on must be ${THREADS} in a browser`);
+  if (on !== THREADS) throw new UsageError(`${work.where}: the "on" option must be ${THREADS} in a browser`);
   if (journal !== null)
     throw new UsageError(`${work.where}: journal needs a file system, so it is not available in a browser`);
   return { executor: given ?? inThisThread, close: async () => {} };
