@@ -13,7 +13,14 @@ export interface OwnProtocol {
   readonly place: SourceLocation | undefined;
 }
 
-const defined = new Map<string, OwnProtocol>();
+/**
+ * The registry is global, because a process can have two copies of the library. In a CommonJS project, tsx
+ * loads one for `.ts` files and another for `.mts` files.
+ */
+const REGISTRY = Symbol.for("protolab.protocols");
+const shared = globalThis as { [REGISTRY]?: Map<string, OwnProtocol> };
+shared[REGISTRY] ??= new Map();
+const defined = shared[REGISTRY];
 
 /**
  * Registers a protocol. It replaces any earlier one of the same name, so that a notebook cell can be rerun.
