@@ -1,5 +1,6 @@
 /** The part of esbuild's API that is needed to bundle a user's module. esbuild is installed with tsx. */
 import { createRequire } from "node:module";
+import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export interface Esbuild {
@@ -39,7 +40,7 @@ export function leaveLibraryOut(build: PluginBuild): void {
   const library = { path: "protolab", external: true };
   build.onResolve({ filter: /^protolab$/ }, () => library);
   build.onResolve({ filter: /^(\.\.?\/|file:)/ }, ({ path, resolveDir }) => {
-    const file = fileURLToPath(new URL(path, `file://${resolveDir}/`));
+    const file = path.startsWith("file:") ? fileURLToPath(path) : resolve(resolveDir, path);
     if (file.startsWith(LIBRARY)) return library;
     return path.startsWith("file:") ? { path: file } : undefined;
   });
