@@ -54,16 +54,25 @@ function poolOf(workers: number, execArgv: ThreadCode["execArgv"]): Promise<Pisc
   return pool;
 }
 
+/** Sets the V8 flags for the threads of a pool of this size. The flags affect only speed, never results. */
+export function tuneNewThreads(workers: number): void {
+  try {
+    // Give new threads a 32 MB young generation. Messages are short-lived, and with space for 250,000 of
+    // them, garbage collection is nearly free.
+    setFlagsFromString("--min-semi-space-size=32");
+    setFlagsFromString("--max-semi-space-size=32");
+    // Compile in the background only if a core is free. Otherwise, compiling on the worker's own thread is
+    // faster.
+    const isFree = workers < availableParallelism();
+    setFlagsFromString(isFree ? "--concurrent-recompilation" : "--no-concurrent-recompilation");
+  } catch {
+    // A runtime without V8, such as Bun, throws.
+  }
+}
+
 async function startPool(workers: number, execArgv: ThreadCode["execArgv"]): Promise<Piscina> {
   const { Piscina } = await import("piscina");
-  // Give new threads a 32 MB young generation. Messages are short-lived, and with space for 250,000 of them,
-  // garbage collection is nearly free. This does not affect results.
-  setFlagsFromString("--min-semi-space-size=32");
-  setFlagsFromString("--max-semi-space-size=32");
-  // Compile in the background only if a core is free. Otherwise, compiling on the worker's own thread is
-  // faster.
-  const isFree = workers < availableParallelism();
-  setFlagsFromString(isFree ? "--concurrent-recompilation" : "--no-concurrent-recompilation");
+  tuneNewThreads(workers);
   const pool = new Piscina({
     execArgv,
     minThreads: workers,
