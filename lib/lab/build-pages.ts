@@ -1,6 +1,6 @@
 /** Builds the workbench's assets: a bundle for each page, a bundle for the worker, and the stylesheet. */
 import { readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { DataError } from "../core/errors.ts";
 import type { AnyDefinition } from "../formula/model-program.ts";
@@ -9,6 +9,7 @@ import { loadEsbuild, type PluginBuild } from "../runs/code/esbuild.ts";
 import { keepBundle } from "../runs/worker-bundle.ts";
 import { EXPLORED_MODELS } from "./explore-systems.ts";
 import { EXPLORED } from "./explore-table.ts";
+import { type BundleOutput, withNotices } from "./license-notices.ts";
 import { measuredRoundTrips } from "./measured-regions.ts";
 import { PAGES_FOLDER, PAGES_SOURCE, type Pages } from "./pages.ts";
 
@@ -119,9 +120,12 @@ export async function makePages(
         `lab: cannot bundle the pages: ${reason.trim()} (run npm ci to install their dependencies)`,
       );
     })) as Awaited<ReturnType<ReturnType<typeof loadEsbuild>["build"]>> & {
-    readonly metafile: { readonly inputs: object };
+    readonly metafile: { readonly inputs: object; readonly outputs: Readonly<Record<string, BundleOutput>> };
   };
-  const scripts = built.outputFiles.map(({ path, text }) => [basename(path), text] as const);
+  const scripts = built.outputFiles.map(({ path, text }) => {
+    const output = built.metafile.outputs[relative(ROOT, path).replaceAll("\\", "/")];
+    return [basename(path), withNotices(text, output, ROOT)] as const;
+  });
   const inputs = Object.keys(built.metafile.inputs).map((input) => join(ROOT, input));
   return {
     pages: { ...Object.fromEntries(scripts), "lab.css": readFileSync(STYLE, "utf8") },

@@ -8,7 +8,7 @@
  */
 const fs = require("node:fs");
 const { createRequire } = require("node:module");
-const { dirname, join, relative } = require("node:path");
+const { basename, join, relative } = require("node:path");
 const { pathToFileURL } = require("node:url");
 const v8 = require("node:v8");
 const vm = require("node:vm");
@@ -16,6 +16,7 @@ const { isMainThread } = require("node:worker_threads");
 
 /** The directory that contains `lib`: the repository root, or `build` in the package. */
 const ROOT = join(__dirname, "..", "..");
+/** Holds all cached files. Archives skip it, so that they do not depend on the commands that have run. */
 const FOLDER = join(ROOT, ".protolab", "program");
 const MANIFEST = join(FOLDER, "program.json");
 /** The prebuilt bundle that the package ships with. */
@@ -47,8 +48,8 @@ const GIVEN = "exports, require, module, __address, __import";
  *
  * @param {string} root the directory that contains `lib` and `scripts`
  * @param {"ts" | "js"} ending the file extension of the modules there
- * @returns {Promise<{ text: string, inputs: string[] }>} the source of a function that takes the `GIVEN`
- *   parameters, and the paths of the bundled files
+ * @returns {Promise<{ text: string, inputs: string[], packaged: string[] }>} the source of a function that
+ *   takes the `GIVEN` parameters, the paths of Protolab's bundled files, and those of other packages' files
  */
 async function bundleProgram(root, ending) {
   // In the built package, the formulas are already compiled.
@@ -58,8 +59,8 @@ async function bundleProgram(root, ending) {
   const entry = Object.entries(entryPoints)
     .filter(([, path]) => fs.existsSync(join(root, `${path}.${ending}`)))
     .map(([name, path]) => `export const ${name} = () => require("./${path}.${ending}");`);
-  const { text, inputs } = await bundle(root, entry.join("\n"), formulas.text);
-  return { text, inputs: [...new Set([...inputs, ...formulas.inputs])] };
+  const { text, inputs, packaged } = await bundle(root, entry.join("\n"), formulas.text);
+  return { text, inputs: [...new Set([...inputs, ...formulas.inputs])], packaged };
 }
 
 /**
@@ -97,11 +98,18 @@ async function bundle(root, entry, formulas) {
       { name: "addresses", setup: (build) => keepAddresses(build, root) },
     ],
   });
-  const inputs = Object.keys(metafile.inputs).filter((path) => /^(lib|scripts)\//.test(path));
+  const matching = (pattern) =>
+    Object.keys(metafile.inputs)
+      .filter((path) => pattern.test(path))
+      .map((path) => join(root, path));
   // Route the remaining dynamic imports, such as a user's file, through `__import`. Node does not allow
   // `import()` in a script that its own loader did not load.
   const text = inAscii(outputFiles[0].text.replaceAll("await import(", "await __import("));
-  return { text: `(function (${GIVEN}) {${text}\n})`, inputs: inputs.map((path) => join(root, path)) };
+  return {
+    text: `(function (${GIVEN}) {${text}\n})`,
+    inputs: matching(/^(lib|scripts)\//),
+    packaged: matching(/node_modules\//),
+  };
 }
 
 /**
@@ -193,7 +201,7 @@ function run(file, command) {
     /^[a-z]+$/.test(command) &&
     ["ts", "js"].some((ending) => fs.existsSync(join(ROOT, "scripts", "commands", `${command}.${ending}`)));
   const use = isCommand || command === KERNEL ? command : "help";
-  const cache = `${file.slice(0, -4)}-${process.versions.v8}-${process.arch}-${use}.cache`;
+  const cache = join(FOLDER, `${basename(file, ".cjs")}-${process.versions.v8}-${process.arch}-${use}.cache`);
   const cachedData = fs.existsSync(cache) ? fs.readFileSync(cache) : undefined;
   const script = new vm.Script(fs.readFileSync(file, "latin1"), {
     filename: file,
@@ -201,7 +209,8 @@ function run(file, command) {
   });
   if (isMainThread && (cachedData === undefined || script.cachedDataRejected))
     beforeFlagsChange(() => {
-      fs.accessSync(dirname(file), fs.constants.W_OK);
+      fs.mkdirSync(FOLDER, { recursive: true });
+      fs.accessSync(FOLDER, fs.constants.W_OK);
       writeWhole(cache, script.createCachedData());
     });
   return runText(script.runInThisContext(), file);

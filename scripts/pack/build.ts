@@ -1,6 +1,7 @@
 /**
  * Builds the installable package into `build/`: JavaScript with type declarations, precompiled models,
- * bundles for the worker threads and the CLI, the Plotly files for charts, and the workbench pages.
+ * bundles for the worker threads and the CLI, the Plotly files for charts, the workbench pages, and the
+ * licenses of the packages in these bundles.
  *
  * Only code that is reachable from the public API, the CLI, or the worker threads is built. Tests and
  * benchmarks are not.
@@ -11,14 +12,18 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import ts from "typescript";
-import { buildPages } from "../../lib/lab/build-pages.ts";
+import { makePages } from "../../lib/lab/build-pages.ts";
+import { licenseNotices } from "../../lib/lab/license-notices.ts";
 import { WORK_MODULES } from "../../lib/runs/work-modules.ts";
 import { bundle } from "../../lib/runs/worker-bundle.ts";
 import { writeFormulas } from "./formulas.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const { bundleProgram } = createRequire(import.meta.url)("../../lib/runs/program.cjs") as {
-  bundleProgram(root: string, ending: "ts" | "js"): Promise<{ readonly text: string }>;
+  bundleProgram(
+    root: string,
+    ending: "ts" | "js",
+  ): Promise<{ readonly text: string; readonly packaged: readonly string[] }>;
 };
 
 /** Worker-thread modules. Each is bundled into one file, which makes the thread start and simulate faster. */
@@ -48,14 +53,24 @@ const PLOTLY = ["plotly-cartesian.min.js", "plotly-strict.min.js", "plotly-geo-a
 export async function buildPackage(folder = join(ROOT, "build")): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
   compile(folder);
+  // TypeScript 6 and later load Node's types only on request, and some declarations use them.
+  const types = join(folder, "lib", "index.d.ts");
+  writeFileSync(types, `/// <reference types="node" />\n${readFileSync(types, "utf8")}`);
   writeFormulas(folder);
   for (const path of COPIED) cpSync(join(ROOT, path), join(folder, path), { recursive: true });
-  for (const source of BUNDLED)
-    writeFileSync(join(folder, source.replace(/ts$/, "cjs")), bundle(join(ROOT, source)).contents);
+  const bundledFiles: string[] = [];
+  for (const source of BUNDLED) {
+    const { contents, inputs } = bundle(join(ROOT, source));
+    writeFileSync(join(folder, source.replace(/ts$/, "cjs")), contents);
+    bundledFiles.push(...inputs);
+  }
   const program = await bundleProgram(folder, "js");
   writeFileSync(join(folder, "program.cjs"), program.text);
-  writeFileSync(join(folder, "lib", "lab", "pages.json"), JSON.stringify(await buildPages()));
+  const { pages, inputs } = await makePages();
+  writeFileSync(join(folder, "lib", "lab", "pages.json"), JSON.stringify(pages));
   const plotly = dirname(createRequire(import.meta.url).resolve("plotly.js/package.json"));
+  bundledFiles.push(...program.packaged, ...inputs, plotly);
+  writeFileSync(join(folder, "THIRD-PARTY-NOTICES.txt"), `${licenseNotices(bundledFiles)}\n`);
   mkdirSync(join(folder, "plotly", "dist"), { recursive: true });
   cpSync(join(plotly, "LICENSE"), join(folder, "plotly", "LICENSE"));
   for (const file of PLOTLY)

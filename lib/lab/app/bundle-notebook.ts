@@ -12,8 +12,9 @@ import type { AnyDefinition } from "../../formula/model-program.ts";
 import { preparedSource } from "../../formula/prepared-source.ts";
 import { projectFile } from "../../input/project-file.ts";
 import { modelIndex } from "../../models/index.ts";
-import { loadEsbuild, type PluginBuild } from "../../runs/code/esbuild.ts";
+import { type Esbuild, loadEsbuild, type PluginBuild } from "../../runs/code/esbuild.ts";
 import { declaredIn, withValue } from "../cell-parameters.ts";
+import { type BundleOutput, withNotices } from "../license-notices.ts";
 import type { WrittenCode } from "../messages.ts";
 import { hasStub } from "./node-in-page.ts";
 import { pageCells } from "./page-cells.ts";
@@ -178,7 +179,7 @@ async function buildBundle(
   { entry, code, files, folder }: Entry,
   models: ReadonlySet<string>,
 ): Promise<string> {
-  const { outputFiles } = await loadEsbuild()
+  const { outputFiles, metafile } = (await loadEsbuild()
     .build({
       stdin: { contents: entry, resolveDir: folder, sourcefile: "notebook.js", loader: "js" },
       bundle: true,
@@ -188,6 +189,8 @@ async function buildBundle(
       target: "es2022",
       define: { [IMPORT_META_URL]: '"file:///page"', PAGE_FILES: JSON.stringify(files) },
       banner: { js: '"use strict";var process={platform:"browser",version:"",env:{}};' },
+      absWorkingDir: HERE,
+      metafile: true,
       write: false,
       logLevel: "silent",
       legalComments: "none",
@@ -196,8 +199,10 @@ async function buildBundle(
     .catch((error: Error) => {
       const [, reason = error.message] = error.message.split("\n");
       throw new Error(reason.trim().replace(/^.*ERROR: /, ""));
-    });
-  return outputFiles[0].text;
+    })) as Awaited<ReturnType<Esbuild["build"]>> & {
+    readonly metafile: { readonly outputs: Readonly<Record<string, BundleOutput>> };
+  };
+  return withNotices(outputFiles[0].text, Object.values(metafile.outputs)[0], HERE);
 }
 
 /** Rewrites the parameters cell so that values from the page override the declared defaults. */
