@@ -1,17 +1,16 @@
 /**
- * npm's `prepare` script. It writes the generated protocol builders and, if npm is packing, builds the
- * package.
- *
- * npm also runs this script after `npm ci`, when no build is needed. A build is needed for `npm pack` and for
- * an install from a git URL, which is recognized by `npm_package_resolved` being set.
+ * The `prepare` and `prepack` script. It writes the generated protocol builders, and builds the package if
+ * the package manager needs it or `--build` is given.
  */
+import { fileURLToPath } from "node:url";
 import { register } from "tsx/esm/api";
 
 register();
 const { writeSources } = await import("../docs/write-sources.ts");
 writeSources();
-const packed = process.env.npm_package_resolved ?? "null";
-if (process.env.npm_command === "pack" || packed !== "null") {
+const { needsBuild } = await import("./needs-build.ts");
+const root = fileURLToPath(new URL("../../", import.meta.url));
+if (process.argv.includes("--build") || needsBuild(process.env, root)) {
   const { buildPackage } = await import("./build.ts");
   await buildPackage();
 }
