@@ -2,11 +2,8 @@
  * `protolab archive FILE [FOLDER…]`: builds a zip file from which others can reproduce the results byte for
  * byte.
  */
-import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, relative, resolve, sep } from "node:path";
-import { fileURLToPath } from "node:url";
 import { type Zippable, zipSync } from "fflate";
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { DataError, UsageError } from "../../lib/core/errors.ts";
@@ -15,37 +12,11 @@ import { reasonOf } from "../../lib/runs/file-error.ts";
 import { PROVENANCE } from "../../lib/study/results/result-folder.ts";
 import { protolabVersion } from "../../lib/study/version.ts";
 import { checkOutputFile } from "./output-paths.ts";
+import { packProtolab } from "./package-tarball.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Fixed timestamp for all zip entries, so that the same contents always produce the same archive. */
 const MTIME = new Date(1980, 0, 1);
-
-/** Returns the root folder of the Protolab package. */
-function packageFolder(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, "scripts", "protolab.mjs"))) folder = dirname(folder);
-  return folder;
-}
-
-/** Runs `npm pack` on Protolab and returns the tarball's name and contents. */
-export function packProtolab(): readonly [name: string, bytes: Uint8Array] {
-  const into = mkdtempSync(join(tmpdir(), "protolab-"));
-  try {
-    const from = packageFolder();
-    // An installed package is already built and has no build scripts to run.
-    const built = existsSync(join(from, "scripts", "pack")) ? [] : ["--ignore-scripts"];
-    const words = ["pack", "--pack-destination", into, ...built];
-    const { status, stderr, error } = spawnSync("npm", words, { cwd: from, encoding: "utf8" });
-    const [name] = readdirSync(into).filter((file) => file.endsWith(".tgz"));
-    if (status !== 0 || name === undefined)
-      throw new DataError(
-        `archive: npm pack failed for Protolab (${error?.message ?? stderr.trim().split("\n")[0]})`,
-      );
-    return [name, readFileSync(join(into, name))];
-  } finally {
-    rmSync(into, { recursive: true, force: true });
-  }
-}
 
 /** Lists all files in a result folder. */
 function filesIn(folder: string): string[] {
