@@ -4,7 +4,12 @@ import { test } from "node:test";
 import { needsBuild } from "./needs-build.ts";
 
 const ROOT = "/clone/";
-type ScriptRun = readonly [script: string, command?: string, startedIn?: string, resolved?: string];
+type ScriptRun = readonly [
+  script: string,
+  command?: string | undefined,
+  startedIn?: string,
+  resolved?: string,
+];
 
 /** Counts the script runs that build the package. */
 const builds = (manager: string, ...runs: readonly ScriptRun[]): number =>
