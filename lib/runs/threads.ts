@@ -5,9 +5,9 @@
  * start threads. Idle threads do not keep the process alive.
  */
 import { availableParallelism } from "node:os";
-import { setFlagsFromString } from "node:v8";
 import type { Piscina } from "piscina";
 import { DataError } from "../core/errors.ts";
+import { setEngineFlags } from "./builtin.ts";
 import type { Executor } from "./executor.ts";
 import type { Outcomes, Work } from "./task.ts";
 import { modulePath, type ThreadCode, threadCode } from "./thread-code.ts";
@@ -54,25 +54,15 @@ function poolOf(workers: number, execArgv: ThreadCode["execArgv"]): Promise<Pisc
   return pool;
 }
 
-/** Sets the V8 flags for the threads of a pool of this size. The flags affect only speed, never results. */
-export function tuneNewThreads(workers: number): void {
-  try {
-    // Give new threads a 32 MB young generation. Messages are short-lived, and with space for 250,000 of
-    // them, garbage collection is nearly free.
-    setFlagsFromString("--min-semi-space-size=32");
-    setFlagsFromString("--max-semi-space-size=32");
-    // Compile in the background only if a core is free. Otherwise, compiling on the worker's own thread is
-    // faster.
-    const isFree = workers < availableParallelism();
-    setFlagsFromString(isFree ? "--concurrent-recompilation" : "--no-concurrent-recompilation");
-  } catch {
-    // A runtime without V8, such as Bun, throws.
-  }
-}
-
 async function startPool(workers: number, execArgv: ThreadCode["execArgv"]): Promise<Piscina> {
   const { Piscina } = await import("piscina");
-  tuneNewThreads(workers);
+  // Give new threads a 32 MB young generation. Messages are short-lived, and with space for 250,000 of them,
+  // garbage collection is nearly free. This does not affect results.
+  setEngineFlags("--min-semi-space-size=32", "--max-semi-space-size=32");
+  // Compile in the background only if a core is free. Otherwise, compiling on the worker's own thread is
+  // faster.
+  const isFree = workers < availableParallelism();
+  setEngineFlags(isFree ? "--concurrent-recompilation" : "--no-concurrent-recompilation");
   const pool = new Piscina({
     execArgv,
     minThreads: workers,
