@@ -31,21 +31,24 @@ function run(cwd: string, program: string, ...words: string[]): SpawnSyncReturns
   return spawnSync(program, words, { cwd, env: environment, encoding: "utf8", timeout: 600_000 });
 }
 
-/** Runs a command in the user's project, asserts that it succeeds, and returns its output. */
-function output(program: string, ...words: string[]): string {
-  const { status, stdout, stderr } = run(app, program, ...words);
-  assert.equal(status, 0, `${program} ${words.join(" ")}: ${stderr}`);
+const output = (program: string, ...words: string[]): string => outputIn(app, program, ...words);
+
+const protolab = (...words: string[]): string => output("npx", "--no-install", "protolab", ...words);
+
+/** Runs a command in `cwd`, asserts that it succeeds, and returns its output. */
+function outputIn(cwd: string, program: string, ...words: string[]): string {
+  const { status, stdout, stderr } = run(cwd, program, ...words);
+  assert.equal(status, 0, `${program} ${words.join(" ")}: ${stderr}${stdout}`);
   return stdout;
 }
 
-const protolab = (...words: string[]): string => output("npx", "--no-install", "protolab", ...words);
+const tarball = (): string => join(folder, readdirSync(folder).find((file) => file.endsWith(".tgz")) ?? "");
 
 before(() => {
   const packed = run(resolve("."), "npm", "pack", "--pack-destination", folder);
   assert.equal(packed.status, 0, packed.stderr);
-  const [tarball] = readdirSync(folder).filter((file) => file.endsWith(".tgz"));
   mkdirSync(app);
-  output("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", `../${tarball}`, "typescript@5");
+  output("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", tarball(), "typescript@5");
 });
 
 test("no dependency of Protolab shadows the user's tsc", () => {
@@ -105,6 +108,72 @@ test("an archive reproduces the same bytes in another folder", () => {
   assert.equal(status, 0, `${stdout}\n${stderr}`);
   assert.match(steps, /\ndiff /);
 });
+
+test("an archive does not change after other commands, and its folder may have any name", () => {
+  protolab("new", "50% load");
+  protolab("archive", "50% load/store-study.ts", "--out", "first.zip");
+  protolab("simulate", "raft");
+  protolab("archive", "50% load/store-study.ts", "--out", "second.zip");
+  assert.ok(readFileSync(join(app, "first.zip")).equals(readFileSync(join(app, "second.zip"))));
+});
+
+test("the README's study runs in a CommonJS project, under the name that the README gives", () => {
+  const readme = readFileSync("README.md", "utf8");
+  const [, file = "", code = ""] = /`npx tsx (\S+)`:\s+```ts\n([^`]*)```/.exec(readme) ?? [];
+  writeFileSync(join(app, file), code);
+  assert.match(output("npx", "--no-install", "tsx", file), /agrees/);
+});
+
+test("an ES module can run a protocol from a CommonJS file", () => {
+  cpSync(resolve("scripts/new-project/my-store.ts"), join(app, "common-store.ts"));
+  const lines = [
+    'import { myStore } from "./common-store.ts";',
+    'import { ms, network, study, workload } from "protolab";',
+    "const system = myStore({ network: network.lan({ nodes: 3, rtt: ms(1) }) });",
+    "const result = await study({ system, workload: workload.poisson(100) }).run({ seed: 1, workers: 2 });",
+    "console.log(result.rows.length);",
+  ];
+  writeFileSync(join(app, "mixed.mts"), lines.join("\n"));
+  assert.equal(output("npx", "--no-install", "tsx", "mixed.mts"), "1\n");
+});
+
+test("the package has every file that the README and the manual link to", () => {
+  const installed = join(app, "node_modules", "protolab");
+  const manual = readdirSync(join(installed, "docs")).filter((file) => file.endsWith(".md"));
+  const targets = ["README.md", ...manual.map((file) => join("docs", file))].flatMap((page) =>
+    [...readFileSync(join(installed, page), "utf8").matchAll(/\]\(([\w./-]+\.\w+)[)#]/g)].map(([, link]) =>
+      join(installed, dirname(page), link),
+    ),
+  );
+  assert.ok(targets.length > 20);
+  assert.deepEqual(
+    targets.filter((path) => !existsSync(path)),
+    [],
+  );
+});
+
+test("the package and a published site have the licenses of bundled code", () => {
+  const notices = readFileSync(join(app, "node_modules/protolab/build/THIRD-PARTY-NOTICES.txt"), "utf8");
+  for (const name of ["@codemirror/view", "commander", "gifenc", "plotly.js"])
+    assert.ok(notices.includes(`== ${name} `), name);
+  protolab("site", "public");
+  assert.match(readFileSync(join(app, "public", "explore.html"), "utf8"), /== gifenc [^=]+==\s+.*MIT/);
+});
+
+for (const manager of ["npm@10", "pnpm@10"])
+  test(`${manager} installs the packed file, and a new project runs and can be archived`, () => {
+    const project = join(folder, manager);
+    mkdirSync(project);
+    writeFileSync(join(project, "package.json"), "{}");
+    // Within `npx --package`, this manager is first on the PATH, also for any command that Protolab starts.
+    const inProject = (...words: string[]): string =>
+      outputIn(project, "npx", "--yes", "--package", manager, "--", ...words);
+    inProject(manager.split("@")[0], "add", tarball(), "--prefer-offline");
+    const command = join("node_modules", ".bin", "protolab");
+    inProject(command, "new", "mine");
+    assert.match(inProject(command, "notebook", "mine/latency.ipynb"), /holds: the model/);
+    assert.match(inProject(command, "archive", "mine/store-study.ts"), /^store-study\.zip: /);
+  });
 
 test("every command is available except bench", () => {
   assert.match(protolab("--version"), /^\d+\.\d+\.\d+\n$/);
@@ -195,6 +264,7 @@ test("the declarations pass a strict type check on TypeScript 5.0 and later", ()
   const oldest = join("node_modules", "tslab", "node_modules", "@tslab", "typescript-for-tslab");
   for (const compiler of [join("node_modules", "typescript"), oldest])
     assert.equal(output("node", join(compiler, "bin", "tsc"), "-p", "."), "", compiler);
+  assert.equal(output("npx", "--yes", "--package", "typescript@7", "--", "tsc", "-p", "."), "");
 });
 
 test("a bundled notebook runs and writes its report", () => {
