@@ -4,8 +4,10 @@
  * Arimo has the metrics of Helvetica, which the layout assumes, and covers Latin, Greek, and Cyrillic. Two of
  * KaTeX's fonts supply the mathematical symbols that it lacks.
  */
+
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { packageFile } from "./package-file.ts";
 
 /** A TrueType font. `family` is the name inside the file. */
 export interface ImageFont {
@@ -33,7 +35,7 @@ let fonts: readonly ImageFont[] | undefined;
 export function imageFonts(): readonly ImageFont[] {
   const require = createRequire(import.meta.url);
   fonts ??= FILES.map((file) => {
-    const bytes = readFileSync(require.resolve(file));
+    const bytes = readFileSync(packageFile(file));
     const font = (require("fontkit") as Fontkit).create(bytes);
     return {
       family: font.familyName,

@@ -3,6 +3,7 @@
  *
  * The libraries load on first use, through `require`, which also keeps them out of all bundles.
  */
+
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -10,6 +11,7 @@ import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { UsageError } from "../core/errors.ts";
 import { imageFonts, withFallbackFonts } from "./image-fonts.ts";
+import { packageFile } from "./package-file.ts";
 
 type Resvg = typeof import("@resvg/resvg-wasm");
 
@@ -93,7 +95,9 @@ export function pdfOf(svg: string, title: string): Promise<Uint8Array> {
     const named = fonts.findIndex((font) => font.family === family && font.bold === bold);
     return `font${named >= 0 ? named : fonts.findIndex((font) => font.bold === bold)}`;
   };
-  (require("svg-to-pdfkit") as SvgToPdf)(document, withFallbackFonts(svg), 0, 0, { fontCallback });
+  (require(packageFile("svg-to-pdfkit/source.js")) as SvgToPdf)(document, withFallbackFonts(svg), 0, 0, {
+    fontCallback,
+  });
   document.end();
   return buffer(document);
 }

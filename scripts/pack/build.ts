@@ -6,12 +6,14 @@
  * Only code that is reachable from the public API, the CLI, or the worker threads is built. Tests and
  * benchmarks are not.
  */
+
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import ts from "typescript";
+import { INCLUDED_FILES, includedPath, packageFile } from "../../lib/charts/package-file.ts";
 import { makePages } from "../../lib/lab/build-pages.ts";
 import { licenseNotices } from "../../lib/lab/license-notices.ts";
 import { WORK_MODULES } from "../../lib/runs/work-modules.ts";
@@ -69,6 +71,11 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
   const { pages, inputs } = await makePages();
   writeFileSync(join(folder, "lib", "lab", "pages.json"), JSON.stringify(pages));
   const plotly = dirname(createRequire(import.meta.url).resolve("plotly.js/package.json"));
+  for (const [name, files] of Object.entries(INCLUDED_FILES))
+    for (const specifier of files.map((file) => `${name}/${file}`)) {
+      cpSync(packageFile(specifier), join(folder, includedPath(specifier)));
+      bundledFiles.push(packageFile(specifier));
+    }
   bundledFiles.push(...program.packaged, ...inputs, plotly);
   writeFileSync(join(folder, "THIRD-PARTY-NOTICES.txt"), `${licenseNotices(bundledFiles)}\n`);
   mkdirSync(join(folder, "plotly", "dist"), { recursive: true });

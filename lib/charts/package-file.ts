@@ -1,0 +1,23 @@
+/** Locates the files of other packages that image export needs. */
+import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
+
+/** Files that Protolab's package includes, by their own package. Installing those packages would add 7 MB more. */
+export const INCLUDED_FILES: Readonly<Record<string, readonly string[]>> = {
+  "@expo-google-fonts/arimo": [
+    "400Regular/Arimo_400Regular.ttf",
+    "700Bold/Arimo_700Bold.ttf",
+    "LICENSE_FONT",
+  ],
+  "svg-to-pdfkit": ["source.js", "LICENSE"],
+};
+
+/** Returns the path of an included file within the build folder. Scripts are marked as CommonJS. */
+export const includedPath = (specifier: string): string => `included/${specifier.replace(/\.js$/, ".cjs")}`;
+
+/** Returns the path of a package's file: the included copy in a built package, and otherwise the installed one. */
+export function packageFile(specifier: string): string {
+  const included = new URL(`../../${includedPath(specifier)}`, import.meta.url);
+  return existsSync(included) ? fileURLToPath(included) : createRequire(import.meta.url).resolve(specifier);
+}
