@@ -277,7 +277,7 @@ test("empty or oversized ranges and runs that never end are rejected", async () 
     [
       () => load.sweep({ rate: rates, payload: linspace(1, 1000, 1000) }).run({ seed: 1 }),
       1,
-      "study: grid must have at most 1000000 points, got 1001000 (about 28 hours on one thread; set maxPoints: 1001000 to allow it)",
+      "study: grid must be <= 1000000 points, got 1001000 (about 28 hours on one thread; set maxPoints: 1001000 to allow it)",
     ],
     [
       ["model", "mm1", "--grid", "serviceTime=1 us:2 us:1000", "--grid", "arrivalRate=1 1/s:9 1/s:1000"],
@@ -312,7 +312,7 @@ test("empty or oversized ranges and runs that never end are rejected", async () 
           .filter(() => false)
           .run({ seed: 1 }),
       1,
-      "study: filter must leave at least 1 point, got 0 for 2",
+      "study: filter must leave at least 1 point, got 0 of 2",
     ],
     [() => logspace(0, 1, 3), 1, "logspace: from must be > 0, got 0"],
     [

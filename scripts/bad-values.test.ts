@@ -37,7 +37,7 @@ test("a value that is not a number or is out of range is rejected", async () => 
     [
       simulate("raft", "reads=0.5"),
       2,
-      "simulate: reads selects the protocol's read mode, got reads=0.5; use readShare for the fraction of reads",
+      "simulate: the reads setting selects the protocol's read mode, got reads=0.5; use readShare for the fraction of reads",
     ],
     [
       simulate("raft", "reads=leas"),

@@ -12,7 +12,6 @@ const STILL_LONGER: Readonly<Record<string, number>> = {
   "lib/evidence/published/jump-hash-uniformity.ts run": 76,
   "lib/models/flow/flow-model.ts defineFlowModel": 72,
   "lib/models/flow/flow-path.ts act": 73,
-  "lib/study/results/result-figures.ts plot": 73,
 };
 
 /**
