@@ -429,8 +429,9 @@ describe("a kernel", { timeout: 600_000 }, () => {
       const again = setInterval(() => kernel.interrupt(), 100);
       const reply = await inTime(`${wait}: its reply`, () => running).finally(() => clearInterval(again));
       assert.equal(reply["ename"], "Interrupted", wait);
-      // The last interrupt may still be in flight and would stop the next cell.
+      // The last interrupt may still be in flight. On a busy machine, it stops this cell instead of the next.
       await delay(100);
+      await kernel.execute("await new Promise((done) => setTimeout(done, 100))");
     }
     assert.equal((await run("1"))["status"], "ok");
   });
