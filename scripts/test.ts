@@ -54,8 +54,8 @@ async function testAll(words: readonly string[], names: readonly string[]): Prom
       `test: at least one argument must occur in the path of a test, got ${words.join(" ")}${hint}`,
     );
   }
-  // Build the CLI bundle once up front. Otherwise, each of the first tests to run a command or kernel would
-  // build it.
+  // Build the CLI bundle once up front. Otherwise, several tests that start a command or kernel at the same
+  // time would each build the bundle.
   if (words.length === 0) spawnSync(process.execPath, ["scripts/protolab.mjs", "--version"]);
   const inOrder = [
     ...files.filter((file) => SLOW_TESTS.test(file)),

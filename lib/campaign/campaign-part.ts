@@ -43,7 +43,7 @@ export function runPart(part: Part): CampaignResult {
 /** `runPart`, wrapped as a worker task. */
 export const runPartPiece = inPieces(runPart);
 
-/** The definition that an executor needs to run fuzzing batches on its workers. */
+/** Describes the task that workers run for each fuzzing batch. Pass this description to an executor. */
 export const campaignParts: Work<Piece<Part>, CampaignResult> = {
   module: "lib/campaign/campaign-part",
   name: "runPartPiece",

@@ -1,9 +1,9 @@
 /**
  * Fuzzes a protocol with thousands of untimed random walks and timed fault schedules, and counts the results.
  *
- * For a correct protocol, the counts show how thoroughly it was tested. A mutant is a copy of a protocol with
- * a deliberate bug. Its counts show how effective the checkers are: how often a run exposes the bug, and how
- * many runs are needed to find it with 95% probability.
+ * For a correct protocol, the counts show how thoroughly the protocol was tested. A mutant is a copy of a
+ * protocol with a deliberate bug. For a mutant, the counts show how effective the checkers are: how often a
+ * run exposes the bug, and how many runs are needed to find the bug with 95% probability.
  */
 import type { CalledOperation } from "../checkers/call-search.ts";
 import { linearizable } from "../checkers/linearizable.ts";
@@ -42,7 +42,10 @@ export interface Tally {
    * calls hit the step limit before reaching a verdict.
    */
   readonly undecided: number;
-  /** For each of the protocol's coverage conditions (`sometimes`), the number of runs that reached it. */
+  /**
+   * The number of runs that reached each coverage condition. The protocol declares these conditions in its
+   * `sometimes` field.
+   */
   readonly sometimes: Readonly<Record<string, number>>;
 }
 

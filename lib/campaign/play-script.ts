@@ -1,8 +1,8 @@
 /**
- * Runs a script of untimed actions on a protocol and checks it like a random walk.
+ * Runs a script of untimed actions on a protocol, with the same checks that apply to a random walk.
  *
- * Running the same script on a protocol and on one of its mutants produces diagrams that show where they
- * diverge.
+ * To see where a protocol and one of its mutants diverge, run the same script on both and compare the
+ * diagrams.
  */
 import { DataError, refuseMisplaced, unknownName } from "../core/errors.ts";
 import type { SpaceTime } from "../core/trace.ts";

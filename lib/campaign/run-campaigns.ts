@@ -1,6 +1,6 @@
 /**
- * Runs fuzzing tasks in parallel. Each is split into fixed-size batches whose results are merged in seed
- * order, so the counts do not depend on the number of workers.
+ * Runs fuzzing tasks in parallel. Each task is split into fixed-size batches. The batches' results are merged
+ * in seed order, so the counts do not depend on the number of workers.
  */
 import { setEngineFlags } from "../runs/builtin.ts";
 import { protocolCodes } from "../runs/code/protocol-code.ts";

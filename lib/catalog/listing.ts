@@ -10,7 +10,10 @@ export interface Listing<T> {
   /** Name of the command that prints this catalog. */
   readonly command: string;
   readonly all: ReadonlyMap<string, T>;
-  /** Loads an entry that is not in `all`, such as one from the user's own file. Throws if there is none. */
+  /**
+   * Loads an entry that is not in `all`, such as an entry in the user's own file. Throws if the entry does
+   * not exist.
+   */
   other(name: string): T | Promise<T>;
   /** Returns the columns of an entry's one-line summary: name, title, and source. */
   line(one: T): readonly [string, string, string];

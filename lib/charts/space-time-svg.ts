@@ -33,8 +33,9 @@ export function spaceTimeSvg(view: SpaceTimeView): string {
     const strokes = drawn.arrows.map((arrow) => strokesOf(arrow, layout));
     return { layout, strokes, ground: drawBackdrop(view, layout, drawn.arrows, strokes) };
   };
-  // The footnote reports how many labels were omitted. With a fixed height, the footnote shrinks the plot,
-  // which can change that number, so iterate until it is stable.
+  // The footnote reports how many labels were omitted. If the diagram's height is fixed, the footnote takes
+  // space from the plot, which can change the number of omitted labels. Repeat the layout until that number
+  // is stable.
   let left: LeftOut = { omitted: 0, hidden: 0 };
   let composed = compose(left);
   for (let i = 0; i < 3 && !same(composed.ground, left); i++) {

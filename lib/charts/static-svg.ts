@@ -1,9 +1,9 @@
 /**
- * Renders figures as static SVG, deterministically and without a browser. Notebooks show this where scripts
- * do not run.
+ * Renders figures as static SVG, deterministically and without a browser. Notebooks show the static SVG in
+ * viewers that do not run scripts.
  *
- * It supports only the Plotly features that Protolab's builders use: lines, bands, markers, text, stacked
- * bars, heatmaps, linear and log axes, legends, annotations, and shapes.
+ * The renderer supports only the Plotly features that Protolab's figure builders use: lines, bands, markers,
+ * text, stacked bars, heatmaps, linear and log axes, legends, annotations, and shapes.
  */
 import { UsageError } from "../core/errors.ts";
 import { type Figure, titlePad } from "./figure.ts";
@@ -137,7 +137,7 @@ function annotation(note: NoteView, panels: ReadonlyMap<string, PanelView>, plot
 }
 
 function title({ title: { text, font, pad } }: LayoutView): string {
-  // Undo the extra padding that `titlePad` adds for multi-line titles, which only Plotly needs.
+  // Undo the extra padding that `titlePad` adds for multi-line titles. Only Plotly needs that padding.
   const baseline = pad.t + titlePad(1) - titlePad(plainLines(text).length, font.size) + 0.72 * font.size;
   return textAt(text, pad.l, baseline, { size: font.size, color: font.color, bold: true });
 }

@@ -104,7 +104,7 @@ export interface LayoutView {
     readonly x: number;
     readonly y: number;
     readonly font: { readonly size: number };
-    /** `h` lays the legend out in rows of equal-width entries. */
+    /** The legend's orientation. The value `h` lays the legend out in rows of equal-width entries. */
     readonly orientation?: string;
     readonly entrywidth?: number;
   };

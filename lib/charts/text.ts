@@ -25,8 +25,8 @@ const CLASSES: readonly (readonly [RegExp, number])[] = [
 ];
 
 /**
- * Largest ratios of DejaVu Sans width to regular Helvetica width, as measured in Chromium on titles and
- * notes.
+ * How much wider text can be in DejaVu Sans, plain or bold, than in regular Helvetica. These are the largest
+ * ratios measured in Chromium on titles and notes.
  */
 const WIDEST = { plain: 1.17, bold: 1.33 } as const;
 

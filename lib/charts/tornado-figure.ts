@@ -121,7 +121,8 @@ function readBar(where: string, bar: TornadoBar, row: number, centre: number): D
     interval(where, `${at}.ends[${i}]`, value, end);
     return value;
   });
-  // If both ends are on the same side of the baseline, as at a peak, each bar gets half the height.
+  // If the metric moves in the same direction at both ends of the parameter's range, the two bars would
+  // overlap. Each bar then gets half the height.
   const isShared =
     (values[0] - centre) * (values[1] - centre) > 0 || bar.ends.some((end) => end.value === undefined);
   return bar.ends.map((end, i) => {

@@ -8,7 +8,8 @@ export interface Precedence {
 }
 
 /**
- * Maximum number of cycles to compare when looking for the shortest. More would rarely improve the witness.
+ * Maximum number of cycles to compare when looking for the shortest cycle. Comparing more cycles would rarely
+ * yield a smaller counterexample.
  */
 const MAX_TRIES = 20;
 
@@ -45,7 +46,10 @@ export function contradiction<D extends Precedence>(
   return best;
 }
 
-/** Repeatedly removes the edges of sources and sinks. The remaining constraints include every cycle. */
+/**
+ * Treats the constraints as edges of a graph, and repeatedly removes the edges of vertices that are sources
+ * or sinks. Returns the remaining constraints, which include every cycle.
+ */
 function onCycles<D extends Precedence>(constraints: readonly D[]): Set<D> {
   let left = constraints;
   for (const [from, to] of [

@@ -8,7 +8,10 @@ import { type CheckedTransaction, NO_VALUE } from "../core/history-types.ts";
 /** The writer of a key's initial value. */
 export const NO_TRANSACTION = -1;
 
-/** A key's map from value to version, and the access state of the current transaction, `by`. */
+/**
+ * The state of one key. It maps each value to its version, and records how the current transaction, `by`, has
+ * accessed the key.
+ */
 export interface KeyState {
   readonly key: number;
   readonly versions: Map<number, number>;

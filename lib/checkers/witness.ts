@@ -6,8 +6,8 @@ import type { CalledOperation } from "./call-search.ts";
 /** A minimal counterexample to linearizability: removing any one of its operations removes the violation. */
 export interface Witness {
   /**
-   * The anomaly, classified from the key's full history. The witness alone may show less. For example, it may
-   * contain only one of the reads that reveal a lost write.
+   * The kind of anomaly, classified from the key's full history. The witness's operations may not be enough
+   * to identify the kind. For example, they may include only one of the reads that reveal a lost write.
    */
   readonly anomaly: Anomaly;
   readonly key: number;
@@ -18,8 +18,8 @@ export interface Witness {
 /**
  * Minimizes a violating history by removing ever smaller chunks of operations, as in delta debugging.
  *
- * Removing the last write of a value also removes its reads, which would otherwise become a different
- * anomaly.
+ * When the last write of a value is removed, the reads of that value are removed too. Otherwise, those reads
+ * would create a different anomaly.
  */
 export function shrink(
   operations: readonly CheckedOperation[],

@@ -1,4 +1,8 @@
-/** Columnar storage for the zones of `LinearizabilityMonitor`. Each zone occupies a reusable slot. */
+/**
+ * Columnar storage for the zones of `LinearizabilityMonitor`. A zone is the time interval from the earliest
+ * completion to the latest invocation of the operations on one written value. Each zone occupies a reusable
+ * slot.
+ */
 
 /** Marks a missing slot or ID. */
 export const NONE = -1;
@@ -6,7 +10,10 @@ export const NONE = -1;
 const INITIAL_CAPACITY = 1024;
 
 export class ZoneColumns {
-  /** Earliest completion of an operation on the value, in seconds. Infinity until one is known. */
+  /**
+   * Earliest completion time of an operation on the zone's value, in seconds. Infinity until such an
+   * operation completes.
+   */
   since: Float64Array = new Float64Array(INITIAL_CAPACITY);
   /** Latest invocation of an operation on the value, in seconds. */
   until: Float64Array = new Float64Array(INITIAL_CAPACITY);
@@ -55,8 +62,8 @@ export class ZoneColumns {
 }
 
 /**
- * Fixed-size state for each key. Keys get an index on first use, because most of a study's thousands of runs
- * touch only a few thousand keys out of as many as a million.
+ * Fixed-size state for each key. A key is assigned an index only when it is first used. This saves work,
+ * because a study has thousands of runs, and most runs touch only a few thousand of up to a million keys.
  */
 export class KeyColumns {
   /** The key at each index. */
@@ -67,7 +74,10 @@ export class KeyColumns {
   /** Latest invocation time, in seconds, of a read that returned the initial value, and that read's ID. */
   emptyUntil: Float64Array = new Float64Array(0);
   emptyId: Float64Array = new Float64Array(0);
-  /** Earliest completion time of an operation on any written value, including dropped ones, and its ID. */
+  /**
+   * Earliest completion time of an operation on any value written to the key, and that operation's ID. Values
+   * whose zones have been dropped still count.
+   */
   firstSince: Float64Array = new Float64Array(0);
   firstId: Float64Array = new Float64Array(0);
   /**

@@ -1,8 +1,10 @@
 /**
- * Checks one key's zones for conflicts, and drops zones that can no longer conflict. A `key` here is an index
- * into `KeyColumns`.
+ * Checks one key's zones for conflicts, and drops zones that can no longer conflict. A zone is the time
+ * interval from the earliest completion (`since`) to the latest invocation (`until`) of the operations on one
+ * written value. A `key` here is an index into `KeyColumns`.
  *
- * Two zones conflict if v.since < u.until and u.since < v.until. See `register-zones.ts` for the proof.
+ * Two zones u and v conflict if v.since < u.until and u.since < v.until. See `register-zones.ts` for the
+ * proof.
  */
 import { type KeyColumns, NONE, type ZoneColumns } from "./zone-columns.ts";
 
@@ -22,7 +24,7 @@ export class ZoneSweep {
   /** Entry i is the zone with the latest `until` among the first i + 1 sorted zones. */
   private longest = new Int32Array(256);
   private count = 0;
-  /** True if a gathered zone has been read but its write has not been reported yet. */
+  /** True if one of the loaded zones has a value that was read, but whose write has not been reported yet. */
   waits = false;
   private readonly zones: ZoneColumns;
   private readonly keys: KeyColumns;

@@ -1,8 +1,8 @@
 /**
- * Probability distributions. The simulator samples from the same objects that the analytical models read.
+ * Probability distributions. The simulator and the analytical models use the same distribution objects.
  *
  * Each family has its own file under `distributions/`. This module registers the families, parses specs and
- * strings, and combines distributions. To add a family, write its file, then add it to `FAMILIES`, to
+ * strings, and combines distributions. To add a family, write its file, then add the family to `FAMILIES`, to
  * `DistributionSpec`, and to the list in `distributions.test.ts`.
  */
 import { deterministicFamily } from "./distributions/deterministic.ts";

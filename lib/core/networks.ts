@@ -46,10 +46,11 @@ const ETHERNET = { payload: 1448, overhead: 90 } as const;
 export interface LanOptions extends PortOptions {
   readonly nodes: number;
   /**
-   * Round-trip time between any two nodes, as a duration or a distribution. The one-way delay is half of it.
+   * Round-trip time between any two nodes, as a duration or a distribution. The one-way delay is half the
+   * round-trip time.
    */
   readonly rtt?: TimeInput | Distribution | DistributionSpec;
-  /** One-way delay. Give either this or `rtt`. */
+  /** One-way delay. Give either `oneWay` or `rtt`, but not both. */
   readonly oneWay?: TimeInput | Distribution | DistributionSpec;
   /**
    * Coefficient of variation of the one-way delay. Applies only if the delay is a constant. Defaults to 0.

@@ -1,8 +1,9 @@
 /**
  * The normal distribution and the error function, accurate to a few ulps in both tails.
  *
- * A series covers the center and a continued fraction covers the tails. Both compute a ratio to the density
- * φ, so the only large exponent is the density's, which is split in two to preserve precision.
+ * A series covers the center, and a continued fraction covers the tails. Both methods compute the ratio of a
+ * probability to the density φ, so a large exponent appears only in the density. That exponent is split into
+ * two parts to preserve precision.
  */
 import { DomainError, show } from "./errors.ts";
 

@@ -38,7 +38,8 @@ export interface ChoiceParameter {
 }
 
 /**
- * Declares a numeric parameter that also accepts a distribution. Its value is then the distribution's mean.
+ * Declares a numeric parameter that also accepts a distribution. If a distribution is given, the parameter's
+ * value is the distribution's mean.
  */
 export interface VaryingParameter extends NumberParameter {
   readonly varies: true;

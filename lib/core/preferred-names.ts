@@ -1,8 +1,9 @@
 /**
- * Maps between the name that users type for a setting and the key under which it is stored.
+ * Maps between the name that users type for a setting and the key under which the setting is stored.
  *
- * The two differ for a few renamed settings. Their original keys remain in handlers, system descriptions, and
- * JSON, and are still accepted as input, so that released programs and stored results keep working.
+ * The name and the key differ for a few renamed settings. The original keys of those settings remain in
+ * handlers, system descriptions, and JSON. The keys are also still accepted as input, so that released
+ * programs and stored results keep working.
  */
 import { UsageError } from "./errors.ts";
 

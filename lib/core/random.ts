@@ -198,7 +198,10 @@ function scrambled(word: number): number {
 
 /** A tree of named random streams. The same name always gives the same sequence. */
 export interface RandomStreams {
-  /** Returns the stream with this name. Keep the result, because another call restarts the same sequence. */
+  /**
+   * Returns a new stream for this name. Keep the returned stream, because another call with the same name
+   * starts the same sequence from the beginning.
+   */
   stream(name: string): RandomStream;
   /** Returns an independent subtree, such as one per run (by number) or per node (by name). */
   child(name: string | number): RandomStreams;

@@ -23,7 +23,7 @@ export interface CallInput {
   readonly retries?: number;
   /**
    * Base of an exponential backoff with full jitter. The delay before the first retry is uniform from 0 to
-   * this value, and the limit doubles for each later retry. Defaults to 0.
+   * this value. The maximum delay doubles for each later retry. Defaults to 0.
    */
   readonly backoff?: TimeInput;
   /** Retry budget: the average number of retries allowed per call. Unlimited by default. */
@@ -71,12 +71,16 @@ export interface ServiceInput {
   readonly servers?: number;
   /** Number of requests that each server handles concurrently. Defaults to 1. */
   readonly workers?: number;
-  /** Queue limit per server. Requests beyond it are rejected. Unlimited by default. */
+  /**
+   * Maximum queue length per server. A request that arrives at a full queue is rejected. Unlimited by
+   * default.
+   */
   readonly queue?: number;
   /** Load shedding: requests that have queued for longer than this are rejected. Off by default. */
   readonly shed?: TimeInput;
   /**
-   * Whether a worker can serve other requests while it waits for a call. By default, it blocks like a thread.
+   * Whether a worker can serve other requests while waiting for a call to return. By default, the worker
+   * blocks like a thread.
    */
   readonly async?: boolean;
   /** Site of the servers, if the network has several sites. */
@@ -112,7 +116,9 @@ export interface ServiceCall {
   readonly optional: boolean;
   readonly byKey: boolean;
   readonly hedge: number;
-  /** Whether a call to a store is a read. If null, it is a read when the client's request is. */
+  /**
+   * Whether a call to a store is a read. If null, the call is a read whenever the client's request is a read.
+   */
   readonly reads: boolean | null;
 }
 

@@ -1,4 +1,7 @@
-/** Builds service-time distributions from settings, which give either a mean and an SCV or a distribution. */
+/**
+ * Builds service-time distributions from settings. The settings give either a full distribution, or a mean
+ * and a squared coefficient of variation (SCV).
+ */
 import { type Distribution, deterministic, exponential, lognormal } from "./distributions.ts";
 import { lawOfSetting } from "./parameters.ts";
 

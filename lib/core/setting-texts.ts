@@ -1,7 +1,10 @@
 /** Parses `--set key=value` arguments. The values stay strings. */
 import { show, UsageError } from "./errors.ts";
 
-/** Settings by name. All are own properties, so `__proto__` is rejected like any other unknown name. */
+/**
+ * Settings by name. Every setting is an own property of the object, so a setting named `__proto__` is
+ * rejected like any other unknown name.
+ */
 export type Settings = Readonly<Record<string, string>>;
 
 /**

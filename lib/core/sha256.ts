@@ -1,5 +1,6 @@
 /**
- * Portable SHA-256 of strings. Result IDs and seeds derive from it, so it must be the same on every platform.
+ * Portable SHA-256 of strings. Result IDs and seeds derive from this hash, so the hash must be the same on
+ * every platform.
  */
 import { sha256 as digest } from "@noble/hashes/sha2.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";

@@ -6,7 +6,8 @@ const LANGUAGES = ["en", "de", "fr", "es", "it", "pt", "nl", "sv"];
 let months: Map<string, number> | undefined;
 
 /**
- * Maps month names, lowercase and without accents, to indexes. Built lazily, because it takes about 20 ms.
+ * Returns a map from month names, lowercase and without accents, to month indexes. The map is built on first
+ * use, because building it takes about 20 ms.
  */
 function monthNames(): ReadonlyMap<string, number> {
   if (months !== undefined) return months;
@@ -150,8 +151,8 @@ export class Dates {
   }
 
   /**
-   * Returns the latest date, as a list. The list is empty if the values are not dates. It has two entries if
-   * the latest date depends on whether the day or the month comes first.
+   * Returns the latest date, as a list. The list is empty if the values are not dates. The list has two
+   * entries if reading the day first and reading the month first give different latest dates.
    */
   latest(): readonly string[] {
     if (this.texts.length === 1) return this.texts;

@@ -10,7 +10,7 @@ type Rows = readonly { readonly system: SystemSpec; readonly workload: WorkloadS
 
 const notes = new WeakMap<object, readonly string[]>();
 
-/** Attaches notes about a file to the object that holds the data read from it. */
+/** Attaches notes about a file to the object that holds the file's data. */
 export function noteFile(numbers: object, path: string, guessed: readonly string[]): void {
   notes.set(
     numbers,

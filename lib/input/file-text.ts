@@ -4,7 +4,10 @@ import { DataError, show } from "../core/errors.ts";
 import { reasonOf } from "../runs/file-error.ts";
 import { projectFile } from "./project-file.ts";
 
-/** Larger files are rejected without being read, because their rows would not fit in memory. */
+/**
+ * Maximum file size in bytes. Larger files are rejected without being read, because their rows would not fit
+ * in memory.
+ */
 const MAX_BYTES = 64e6;
 
 /** Magic numbers of binary formats, each with a description and advice for the user. */
@@ -125,7 +128,10 @@ export function choicesIn(path: string): readonly [path: string, choices: readon
   return [file, [...choices, path.slice(hash + 1)]];
 }
 
-/** Splits off a path's selectors and classifies each as a unit or a column. `options` take precedence. */
+/**
+ * Splits the `#` selectors off a path such as `FILE#COLUMN#us`, and classifies each selector as a unit or a
+ * column. A unit or column in `options` overrides the selector.
+ */
 export function withChoice(path: string, options: Choice): readonly [path: string, choice: Choice] {
   const [file, choices] = choicesIn(path);
   const found = choices.map((choice) =>

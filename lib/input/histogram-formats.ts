@@ -1,4 +1,6 @@
-/** Reads HdrHistogram interval logs and percentile tables. wrk2 also prints the latter. */
+/**
+ * Reads HdrHistogram interval logs and percentile tables, including the percentile tables that wrk2 prints.
+ */
 import { createRequire } from "node:module";
 import type * as hdr from "hdr-histogram-js";
 import { DataError, show } from "../core/errors.ts";
@@ -65,11 +67,11 @@ function mergeIntervals(path: string, intervals: readonly Interval[], given: num
 }
 
 /**
- * Infers the unit of the recorded values, or throws if it is ambiguous.
+ * Infers the unit of the recorded values, or throws if the unit is ambiguous.
  *
- * The log does not state the unit. Its printed maximum is no help, because the Java writer always divides it
- * by a million and the C library never does. Only one case can be decided: if the highest latency, read as
- * microseconds, would exceed the log's duration, the unit must be nanoseconds.
+ * The log does not state the unit. The maximum printed in the log is no help, because the Java writer always
+ * divides the maximum by a million and the C library never does. Only one case can be decided: if the highest
+ * latency, read as microseconds, would exceed the log's duration, the unit must be nanoseconds.
  */
 function inferUnit(path: string, greatest: number, intervals: readonly Interval[]): number {
   const [ns, us] = [1e9, 1e6];

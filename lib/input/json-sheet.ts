@@ -18,7 +18,8 @@ export function readSheet(path: string): Sheet {
 }
 
 /**
- * Parses a table from JSON or delimited text. A long table keeps only its first rows and streams the rest.
+ * Parses a table from JSON or delimited text. For a long table, only the first rows are kept in memory, and
+ * the rest are streamed.
  */
 export function sheetIn(source: TextSource): Sheet {
   const { path, start } = source;
@@ -199,7 +200,8 @@ function columnsIn(values: readonly unknown[]): readonly Column[] | undefined {
   };
   for (const value of values) add(value, []);
   const all = [...paths.values()];
-  // Name a column by the last segment of its path if that is unique.
+  // Name a column after the last segment of its path, unless another column's path ends with the same
+  // segment.
   const isOnly = (name: string): boolean => all.filter((path) => path.at(-1) === name).length === 1;
   return all.map((path) => ({
     path,

@@ -119,7 +119,10 @@ function heyRun(text: string): Run | undefined {
   return { tool: "load generator", recorded: { summary, notes: [] } };
 }
 
-/** Formats in the order tried. JSON comes before histogram logs, because it can embed one as a string. */
+/**
+ * The supported formats, in the order in which they are tried. JSON comes before histogram logs, because a
+ * JSON file can embed a histogram log as a string.
+ */
 const FORMATS: readonly Format[] = [
   prometheusResponse,
   toolJson,

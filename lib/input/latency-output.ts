@@ -15,7 +15,7 @@ export interface Recorded {
 
 /** A named measurement, which is parsed only if it is selected. */
 export interface Measurement {
-  /** The tool's name for it, such as a host or an operation. */
+  /** The tool's name for the measurement, such as a host or an operation. */
   readonly name: string;
   readonly read: () => Recorded;
 }
@@ -34,15 +34,16 @@ export interface ToolOutput {
 }
 
 /**
- * A parser that returns undefined if the text is not in its format. `unit`, in units per second, applies if
- * the text does not state one.
+ * A parser for one tool's output. Returns undefined if the text is in another format. `unit` is the number of
+ * time units per second, such as 1000 for milliseconds, and applies only if the text states no unit.
  */
 export type Format = (path: string, text: string, unit?: number) => ToolOutput | undefined;
 
 /**
- * Reads the requested measurement or, if none is requested, the default or only one.
+ * Reads the measurement named `wanted`. If no name is given, reads the default measurement, or the only
+ * measurement if there is just one.
  *
- * @throws DataError if there are several and no default
+ * @throws DataError if no name is given and there are several measurements but no default
  * @throws UsageError if the requested name is unknown
  */
 export function chosenMeasurement(path: string, output: ToolOutput, wanted: string | undefined): Recorded {

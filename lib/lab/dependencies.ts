@@ -5,8 +5,8 @@ export interface CellNames {
   readonly reads: ReadonlySet<string>;
   readonly changes: ReadonlySet<string>;
   /**
-   * The subset of `reads` that is captured by reference, for example in a closure. Later changes to these
-   * names affect the values defined here.
+   * The names in `reads` that are captured by reference, for example in a closure. Later changes to those
+   * names affect the values that this code defines.
    */
   readonly captures: ReadonlySet<string>;
 }
@@ -31,9 +31,9 @@ export function joinedNames(parts: readonly CellPart[]): CellNames {
 }
 
 /**
- * Maps each name that a statement uses to the indexes of the earlier statements that produced its value.
- * These are the name's last definition and all later mutations, in order. Names that a closure or an object
- * captures are followed transitively.
+ * Maps each name that a statement uses to the indexes of the earlier statements that produced the name's
+ * value. Those statements are the name's last definition and all later mutations, in order. Names that a
+ * closure or an object captures are followed transitively.
  */
 export function writersByName(
   above: readonly CellNames[],

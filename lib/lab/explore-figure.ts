@@ -6,7 +6,7 @@ import type { Curve } from "./explore-study.ts";
 import { type ExploreState, measureOf } from "./explore-table.ts";
 import type { ExploredPoint } from "./messages.ts";
 
-/** A state of the sliders and the model's curve for it. */
+/** A state of the sliders, together with the latency curve that the model predicts for that state. */
 export interface StateWithCurve {
   readonly state: ExploreState;
   readonly curve: Curve;

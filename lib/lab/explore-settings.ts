@@ -1,6 +1,6 @@
 /**
- * Converts slider values to the arguments of `scenario`, for both the page and the notebook that it
- * generates.
+ * Converts slider values to the arguments of `scenario`. Both the Explore page and its generated notebooks
+ * use this conversion.
  */
 import type { PointShape } from "../study/points.ts";
 import { DISK_SCV, type ExploredSystem, placement, REGIONS_TABLE, type Values } from "./explore-table.ts";
@@ -12,8 +12,8 @@ export const protocolName = ({ builder }: ExploredSystem): string =>
 /**
  * Returns the scenario settings for the given slider values.
  *
- * @param textOf returns the value of a slider. The notebook generator returns a placeholder for the parameter
- *   instead.
+ * @param textOf returns the value of a slider. When a notebook is generated, this callback instead returns a
+ *   placeholder for the matching notebook parameter.
  */
 export function settingsOf(
   { builder }: ExploredSystem,

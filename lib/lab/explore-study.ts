@@ -1,4 +1,7 @@
-/** Builds the study behind Explore: the model's curve, the saturation rate, and the rates to simulate. */
+/**
+ * Builds the study behind the Explore page: the model's latency curve, the saturation rate, and the rates to
+ * simulate.
+ */
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { coarsely } from "../models/consensus/atoms.ts";
 import { atOnce } from "../runs/turns.ts";
@@ -39,8 +42,8 @@ export class Explored {
   }
 
   /**
-   * Returns a study of the given rates. Each point has its own random stream, so it gives the same result
-   * alone as in a sweep.
+   * Returns a study with one point per request rate. Each point has its own random stream, so a point gives
+   * the same result whether it runs alone or in a sweep.
    */
   study(rates: readonly number[]): Study<PointShape> {
     return study(this.#modeled.described)
@@ -103,8 +106,8 @@ export class Explored {
 }
 
 /**
- * Fractions of the saturation rate at which the latency curve is evaluated. They are closer together where
- * the curve bends.
+ * Fractions of the saturation rate at which the latency curve is evaluated. The fractions are closer together
+ * where the curve bends.
  */
 const CURVE_LOADS = [
   0.002, 0.01, 0.03, 0.06, 0.1, 0.2, 0.3, 0.4, 0.5, 0.58, 0.65, 0.71, 0.76, 0.8, 0.84, 0.87, 0.9, 0.92, 0.94,
@@ -114,8 +117,8 @@ const CURVE_LOADS = [
 const SIMULATED_LOADS = [0.1, 0.3, 0.5, 0.65, 0.77, 0.85, 0.9, 0.94];
 
 /**
- * Rounds to two significant digits. Rates are written into notebooks, and a point's seed depends on its rate
- * as written.
+ * Rounds a rate to two significant digits. Rates are written into generated notebooks, and each simulation's
+ * seed depends on the exact rate. Rounding lets the page and the notebook use the same short number.
  */
 const rounded = (rate: number): number => Number(rate.toPrecision(2));
 
@@ -139,21 +142,23 @@ export function* curveOf(explored: Explored, limit = explored.limit()): Generato
 }
 
 /**
- * Fractions of the saturation rate at which the model is evaluated for a sketch, a quick approximation of the
- * latency curve. The first is very small, because group commit begins to affect latency at very low rates.
+ * Fractions of the saturation rate at which the model is evaluated to approximate the latency curve quickly.
+ * The first fraction is very small, because group commit begins to affect latency at very low rates.
  */
 const SKETCH_LOADS = [0.01, 0.03, 0.1, 0.4, 0.8, 0.97];
 
 /**
- * Approximates the curve quickly while a slider is dragged. Evaluates the model at seven loads with coarse
- * distributions, and interpolates over 1/(1 − utilization), the factor by which queues grow.
+ * Approximates the latency curve quickly while a slider is dragged. Evaluates the model at seven loads, using
+ * coarse distributions. Then interpolates the latency as a function of 1/(1 − utilization), which is the
+ * factor by which queues grow.
  */
 export function sketchOf(explored: Explored): Curve {
   return coarsely(() => {
     const light = explored.predict(LIGHT_RATE);
     const limit = explored.guess(light);
     const samples = [light, ...SKETCH_LOADS.map((share) => explored.predict(share * limit))].filter(isSteady);
-    // Tolerate one unstable point, because the estimated limit may be slightly too high.
+    // Tolerate one load at which the model is unstable, because the estimated saturation rate may be slightly
+    // too high.
     if (samples.length < SKETCH_LOADS.length || LIGHT_RATE >= SKETCH_LOADS[0] * limit)
       return atOnce(curveOf(explored));
     const last = samples[samples.length - 1].rate;

@@ -20,7 +20,7 @@ import { type StudyDefinition, study } from "../study/study.ts";
 import { protocolName, settingsOf } from "./explore-settings.ts";
 import { type ExploredSystem, TOLERANCE, type Values } from "./explore-table.ts";
 
-/** The models that are precompiled into the worker. It cannot compile others. */
+/** The models that are precompiled into Explore's web worker. The worker cannot compile other models. */
 export const EXPLORED_MODELS: readonly ComparableModel[] = [
   leaderCommitLatency,
   leaderlessCommitLatency,
@@ -46,8 +46,8 @@ export interface ModeledSystem {
   /** The name of the model output to plot. */
   readonly output: string;
   /**
-   * Capacity in requests per second if it follows directly from the settings, or null if the model must
-   * compute it.
+   * Capacity in requests per second, if the capacity follows directly from the settings. Null if the model
+   * must compute the capacity.
    */
   readonly capacity: number | null;
 }

@@ -14,7 +14,7 @@ export interface Knob {
   readonly name: string;
   readonly label: string;
   readonly dimension: Dimension;
-  /** The slider's range, in SI units. Typed values must be within it too. */
+  /** The slider's range, in SI units. Values that the user types must also be within this range. */
   readonly min: number;
   readonly max: number;
   readonly start: string;
@@ -41,8 +41,8 @@ export interface ExploredSystem {
 }
 
 /**
- * The largest relative error at which the model counts as agreeing with the simulation. It is fixed before
- * any run.
+ * The largest relative error at which the model counts as agreeing with the simulation. This tolerance is
+ * fixed before any run.
  */
 export const TOLERANCE = 0.1;
 /** Squared coefficient of variation of the disk write time. */
@@ -148,7 +148,10 @@ const BALANCER: readonly Knob[] = [
 export const measureOf = ({ system, values }: Pick<ExploreState, "system" | "values">): string =>
   values["shows"] === "p99" ? `99th percentile of ${system.measure}` : system.measure;
 
-/** Returns the kind of component that can crash and the id of the first one, or null if nothing can crash. */
+/**
+ * Returns the kind of component that can crash (node or server) and the id of the first such component.
+ * Returns null if nothing can crash.
+ */
 export function crashTarget({
   builder,
 }: ExploredSystem): { readonly what: string; readonly node: number } | null {
@@ -279,7 +282,7 @@ export interface SizingTarget {
 }
 
 /**
- * Parses a sizing target such as `p99,100ms,900/s,1`. A final 1 means that it must survive one crash.
+ * Parses a sizing target such as `p99,100ms,900/s,1`. A final 1 means that the system must survive one crash.
  *
  * @throws DomainError or UsageError if a field is invalid
  */

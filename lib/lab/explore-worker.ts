@@ -51,7 +51,8 @@ async function simulate(id: number, state: ExploreState): Promise<void> {
     const { prediction = null, error = null, verdict = null } = compared ?? {};
     const value = explored.measure === "commitLatency" ? estimate : estimate?.quantiles["p99"];
     const simulated = value == null ? null : { mean: value.mean, low: value.low, high: value.high };
-    // The preview may end before a slow disk's first writes complete. That does not indicate overload.
+    // The preview run may end before a slow disk's first writes complete. A missing result therefore does not
+    // indicate overload.
     if (i === 0 && simulated === null) continue;
     const warnings = i === 0 ? [] : row.warnings;
     self.postMessage({

@@ -16,7 +16,8 @@ import { stormRun } from "./storm.ts";
 
 /** Generates the parameters cell. Integers are written as numbers, and other values as strings with units. */
 function parameters({ system, values, seed, crash }: ExploreState): string {
-  // Drop-down choices are hard-coded in the study. So is the node count if nodes are spread over regions.
+  // Drop-down choices are hard-coded in the study instead of becoming notebook parameters. If nodes are
+  // spread over regions, the node count is hard-coded too.
   const hardCoded = [
     "place",
     "policy",

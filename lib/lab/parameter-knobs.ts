@@ -23,7 +23,10 @@ const QUANTITY = new RegExp(`^(?:(\\w+)\\()?(${NUMBER})\\)?$`, "i");
 const RANGE = new RegExp(`(${NUMBER} ?[a-z%/]*) to (${NUMBER} ?[a-z%/]*)`, "i");
 /** Integers below this limit get a linear slider with a step of 1. */
 const LINEAR_LIMIT = 100;
-/** By default, a slider ranges from the value divided by this factor to the value multiplied by it. */
+/**
+ * By default, a slider ranges from value / RANGE_FACTOR to value * RANGE_FACTOR, where value is the
+ * parameter's declared value.
+ */
 const RANGE_FACTOR = 10;
 
 export interface ParameterKnob {
@@ -59,7 +62,7 @@ function rangeOf(
       const ends = [from, match[2]].map((text) => parseQuantity("range", text.trim(), dimension));
       if (ends[0] < ends[1] && (whole || ends[0] > 0)) return [ends[0], ends[1]];
     } catch {
-      // The comment is not a valid range, so use the default.
+      // The parameter's comment does not give a valid range, so use the default range.
     }
   }
   if (whole) return [value === 0 ? 0 : 1, Math.max(10, 3 * value)];
@@ -67,7 +70,10 @@ function rangeOf(
   return [value / RANGE_FACTOR, dimension === "one" && value <= 1 ? 1 : value * RANGE_FACTOR];
 }
 
-/** Returns the slider for a parameter, or null unless its value is a positive quantity or the integer 0. */
+/**
+ * Returns the slider for a parameter whose value is a positive quantity or the integer 0. Returns null for
+ * any other parameter.
+ */
 export function parameterKnob({ name, value, meaning }: Declared): ParameterKnob | null {
   const [, call, digits] = QUANTITY.exec(value) ?? [];
   if (digits === undefined || (call !== undefined && UNIT_FUNCTIONS[call] === undefined)) return null;

@@ -38,7 +38,7 @@ export interface LabOptions {
   readonly port?: number;
   /** The path of the page to open first. Defaults to Home. */
   readonly first?: string;
-  /** Returns the bundled assets. It is not called until a browser requests one. */
+  /** Returns the bundled page assets. This function is not called until a browser requests an asset. */
   readonly pages: () => Promise<Pages>;
 }
 
@@ -59,8 +59,8 @@ const MAX_BODY_BYTES = 1 << 26;
 export async function startLab(options: LabOptions): Promise<Lab> {
   const folder = new Folder(options.folder);
   const server = createServer();
-  // A browser may drop a connection at any time, even while it is being rejected. Without this listener, the
-  // error would crash the server.
+  // A browser may drop a connection at any time, even while the server is rejecting that connection. Without
+  // this listener, the socket error would crash the server.
   server.on("connection", (socket) => socket.on("error", () => socket.destroy()));
   const port = await (options.port === undefined
     ? listen(server, portOf(folder)).catch(() => listen(server, 0))

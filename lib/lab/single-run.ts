@@ -20,8 +20,8 @@ import type { TimeLine } from "./messages.ts";
  */
 const MAX_RATE = 300;
 /**
- * Returns the run's length in simulated seconds. It grows with the longest round-trip or service time,
- * because elections and retries take several of those.
+ * Returns the run's length in simulated seconds. The length grows with the longest round-trip or service
+ * time, because elections and retries take several round trips or service times.
  */
 const secondsFor = (longest: number): number => Math.max(10, Math.ceil(100 * longest));
 /** The number of time buckets in the chart. */
@@ -31,10 +31,10 @@ const DOWNTIME_FRACTION = 0.2;
 
 /**
  * Simulates a crash and charts latency against the time at which operations started. The lowest-numbered
- * nodes or servers crash, which includes the leader if there is one.
+ * nodes or servers crash. If the system has a leader, the leader is among them.
  *
- * Clients that get no reply retry at the next node. A load balancer retries on their behalf, and stops using
- * the failed server.
+ * Clients that get no reply retry at the next node. If the system has a load balancer, the balancer retries
+ * on the clients' behalf and stops using the failed server.
  */
 export function timeLine(state: ExploreState, width: number): TimeLine {
   const explored = new Explored(state);

@@ -82,8 +82,8 @@ interface Report {
 }
 
 /**
- * Renders a notebook as an interactive app. If it requires Node, renders its saved results and the command to
- * run it instead.
+ * Renders a notebook as an interactive app. If the notebook requires Node.js, the page instead shows the
+ * saved results and a command that runs the notebook locally.
  */
 async function reportOf(file: string, pages: Pages): Promise<Report> {
   const notebook = readNotebook(file);
@@ -94,7 +94,8 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
   const cells = codeCells(notebook);
   const parameters = cells.find(({ isParameters }) => isParameters)?.id;
   try {
-    // Import lazily, because this module loads all models and a site without notebooks does not need them.
+    // Import the bundler lazily, because it loads all models. A site without notebooks does not need the
+    // models.
     const { bundleNotebook } = await import("./app/bundle-notebook.ts");
     const { script } = await bundleNotebook(cells, parameters, projectRoot(dirname(resolve(file))));
     const body = appBody(notebook, dirname(file), { command, after: provenanceSection(from) });
@@ -142,8 +143,8 @@ const scripts = (worker: string, page: string): string =>
 const FIRST_WIDTH = 860;
 
 /**
- * Prerenders the default system's chart, to show while scripts load. It is removed if the URL specifies a
- * state.
+ * Prerenders the default system's chart, which is shown while scripts load. The chart is removed if the URL
+ * specifies its own system or slider values.
  */
 function firstView(): string {
   const state = readState("");

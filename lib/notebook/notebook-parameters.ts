@@ -19,7 +19,8 @@ import { type Cell, type CodeCell, joined, type Notebook } from "./notebook-file
 export type ParameterValue = string | number | boolean | null | readonly ParameterValue[];
 
 /**
- * A parameter's declared type. `any` means that it was not recognized, so only the compiler checks the value.
+ * A parameter's declared type. `any` means that the type was not recognized, so only the compiler checks the
+ * value.
  */
 export type ParameterKind =
   | { readonly kind: "number" | "text" | "boolean" | "any" }

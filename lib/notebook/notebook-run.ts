@@ -59,7 +59,10 @@ export interface RunOptions {
   readonly cellTimeout?: number;
   /** Seconds to wait after the last cell for late exceptions, measured in the kernel. Defaults to 0.3. */
   readonly grace?: number;
-  /** Aborting it interrupts the running cell. The kernel is killed if the cell does not stop within 3 s. */
+  /**
+   * Aborting this signal interrupts the running cell. The kernel is killed if the cell does not stop within 3
+   * s.
+   */
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: NotebookProgress) => void;
   /** Extra environment variables for the kernel. */
@@ -242,10 +245,11 @@ class Run {
 
   /** Type-checks all cells, and returns the first one with an error. */
   async #check(kernel: KernelClient, cells: readonly CodeCell[]): Promise<FailedCell | undefined> {
-    // The compiler cannot be interrupted, and nothing has run yet that a kill would lose.
+    // Kill the kernel instead of interrupting it, because the compiler cannot be interrupted. No cell has run
+    // yet, so no work is lost.
     const kill = (): void => kernel.kill();
     this.#options.signal?.addEventListener("abort", kill);
-    // Ignore errors here. If the kernel crashes, the first cell reports it.
+    // Ignore errors here. If the kernel crashes, the crash is reported when the first cell runs.
     const reply = await kernel
       .request("expect_request", { cells: cells.map(({ source }) => joined(source)) })
       .catch(() => undefined);
@@ -342,7 +346,10 @@ class Run {
     return failed;
   }
 
-  /** Returns the first failed cell. Checks all cells, because one that succeeded may have thrown since. */
+  /**
+   * Returns the first failed cell. Checks all cells, because a cell that succeeded may have thrown
+   * asynchronously since it finished.
+   */
   #lateFailure(): FailedCell | undefined {
     for (const [id, { index, outputs }] of this.#done) {
       const failure = outputs.failure();

@@ -1,8 +1,9 @@
 /**
- * Tracks the files that each cell reads, so that its outputs can be marked stale when one changes.
+ * Tracks the files that each cell reads, so that the cell's outputs can be marked stale when one of those
+ * files changes.
  *
- * It wraps the read functions of `node:fs` in the kernel process. This pattern matches paths to ignore:
- * source code, which `imported-files.ts` tracks, and tool and system files.
+ * This module wraps the read functions of `node:fs` in the kernel process. `IGNORED_PATHS` matches the files
+ * that it does not track: tool and system files, and source code, which `imported-files.ts` tracks.
  */
 import { createHash } from "node:crypto";
 import fs from "node:fs";

@@ -35,7 +35,8 @@ export function typeset(
 }
 
 /**
- * Fonts that are always embedded. `BY_CLASS` lists those that are embedded only if a KaTeX class needs them.
+ * Fonts that are embedded in every report that has math. `BY_CLASS` lists the fonts that are embedded only if
+ * the page uses a particular KaTeX CSS class.
  */
 const BASE_FONTS = [
   "Main-Regular",

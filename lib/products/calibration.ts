@@ -15,8 +15,8 @@ interface Measurement {
 }
 
 /**
- * A product's benchmarks, and a function that converts their results, in the same order, to simulation
- * settings.
+ * A product's benchmarks, and a function that converts the benchmark results to simulation settings. The
+ * function takes the results in the order in which the benchmarks are listed.
  */
 export interface Calibration {
   readonly measurements: readonly Measurement[];

@@ -21,8 +21,8 @@ export function fromProduct(system: SystemSpec, product: Product, given: Assignm
 }
 
 /**
- * Returns the simulation settings that one product setting changes, or the reason that it has no effect. The
- * list is empty if the setting has its default value.
+ * Returns the simulation settings that one product setting changes. If the product setting has no effect,
+ * returns the reason instead. The list is empty if the product setting has its default value.
  */
 function changeOf(
   system: SystemSpec,

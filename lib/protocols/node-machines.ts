@@ -1,4 +1,7 @@
-/** Resolves per-node and per-role hardware overrides, and faults that target a role. */
+/**
+ * Determines which nodes each hardware override applies to. An override names either a node or a role. Also
+ * expands each fault that targets a role into faults on individual nodes.
+ */
 import { DomainError, refuseUnknown, show, unknownName } from "../core/errors.ts";
 import type { FaultSpec } from "../core/fault-types.ts";
 import { checkNumber, type ParameterTable, type ValuesOf } from "../core/parameters.ts";
@@ -18,8 +21,8 @@ export interface OwnMachine {
 export type MachinesGiven = Readonly<Record<string, OwnMachine>>;
 
 /**
- * Resolves each hardware override to its nodes. An override for a node takes precedence over one for its
- * role.
+ * Determines which nodes each hardware override applies to. An override for a specific node takes precedence
+ * over an override for that node's role.
  *
  * @throws UsageError if the protocol has no such role
  * @throws DomainError if a node does not exist or an override is invalid

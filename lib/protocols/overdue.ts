@@ -20,7 +20,7 @@ export function waitsSince(since: readonly number[], at: CountedAt<unknown> | un
 
 /**
  * Returns the number and total duration of the unfinished waits that have outlasted the protocol's timeout
- * (`patience`). Such waits may never end. Shorter ones are left out, because they would probably have
+ * (`patience`). Such waits may never end. Shorter waits are left out, because they would probably have
  * finished soon, and counting their partial duration would bias the mean.
  */
 export function overdue(

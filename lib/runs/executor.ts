@@ -43,8 +43,8 @@ export const inThisThread: Executor = {
 };
 
 /**
- * Milliseconds for which tasks may block the current thread. Short jobs finish within it, even on a busy
- * machine.
+ * Milliseconds for which tasks may block the current thread. Short jobs finish within this time, even on a
+ * busy machine.
  */
 const INLINE_BUDGET_MS = 2000;
 /**
@@ -133,9 +133,9 @@ export interface RunAllOptions<Value> {
 }
 
 /**
- * Runs tasks in order. It keeps one more task in progress than there are workers, so that no worker sits idle
- * between tasks. Keeping the number small means that an abort leaves complete results rather than many
- * partial ones.
+ * Runs tasks in order. The number of tasks in progress is one more than the number of workers, so that no
+ * worker sits idle between tasks. Because so few tasks are in progress, an abort leaves mostly complete
+ * results rather than many partial results.
  *
  * @returns the outcomes of each task, or undefined for tasks that the signal stopped
  * @throws the first error of any task

@@ -2,10 +2,10 @@
  * Raises V8's inlining budget in threads that run long simulations. This affects only speed, never results.
  *
  * Each event passes through about 60 small methods, and V8's default budget inlines only half of them.
- * Tripling the budget costs almost nothing, so every run gets that. Inlining all of them makes the W3
- * benchmark an eighth faster but takes 0.25 s to compile, which a two-second study would never recover. So
- * only long runs get the full budget. They switch to a separate event loop, which V8 then compiles with that
- * budget.
+ * Tripling the budget costs almost nothing, so every run gets the tripled budget. Inlining all the methods
+ * makes the W3 benchmark an eighth faster, but compiling takes 0.25 s, which a two-second study would never
+ * recover. Only long runs therefore get the full budget. Long runs switch to a separate event loop, which V8
+ * then compiles with the full budget.
  */
 import { EventQueue } from "../core/event-queue.ts";
 import { type RunResult, simulateRun } from "../simulation/timed/run.ts";
@@ -36,7 +36,7 @@ const LONG_RUN_FLAGS = [
 
 /**
  * Number of events processed per call of the event loop, in the run during which V8's inlining budget is
- * raised. It is small enough not to trigger on-stack replacement.
+ * raised. This number is small enough that V8 does not optimize the loop in mid-call (on-stack replacement).
  */
 const SMALL_BATCH = 500;
 /**
@@ -70,8 +70,8 @@ export function withEagerFeedback<Result>(run: () => Result): Result {
 }
 
 /**
- * Runs rarely taken code paths once, so that V8 has type feedback for them. It exercises an event queue with
- * both dense and widely spaced times, and a `Halves` object that overflows.
+ * Runs rarely taken code paths once, so that V8 has type feedback for them. This exercises an event queue
+ * with both dense and widely spaced times, and the overflow path of the `Halves` class.
  */
 function exercise(): void {
   const halves = new Halves(2);
@@ -122,9 +122,9 @@ export function expectLongRuns(): void {
 /**
  * Raises V8's inlining budget, and returns the number of events to process per call of the event loop.
  *
- * The first long run uses small batches. V8 then compiles the loop once, when it is called, and not a second
- * time by on-stack replacement. Later runs use one large batch. With small batches, V8 would also compile the
- * calling loop and inline the event loop into it.
+ * The first long run processes few events per call. V8 then compiles the loop once, at a call, and not a
+ * second time by on-stack replacement. Later runs process all events in one call. If they also made many
+ * calls, V8 would compile the calling loop too and inline the event loop into it.
  */
 function raiseBudget(): number {
   if (raised) return LARGE_BATCH;

@@ -6,7 +6,10 @@ export interface Piece<Given> extends Task {
   readonly given: Given;
 }
 
-/** Creates the task for one call. `seed` is the seed that reproduces it, for error messages. */
+/**
+ * Creates the task for one function call. `seed` is the seed that reproduces the call, and is used in error
+ * messages.
+ */
 export function pieceOf<Given>(kind: string, point: string, seed: number, given: Given): Piece<Given> {
   return { kind, point, first: seed, seeds: [seed], given };
 }

@@ -37,8 +37,8 @@ export interface Place {
 /**
  * Chooses a local executor. Starting threads takes as long as simulating about 10^5 operations, so short jobs
  * start on the current thread and move only if they turn out to be long. Long jobs always use a worker
- * thread, even if only one is allowed. That keeps this thread free for signals and avoids the TypeScript
- * loader's `import` hooks, which slow runs by 10%.
+ * thread, even if only one worker is allowed. The current thread then stays free to handle signals. Worker
+ * threads also avoid the TypeScript loader's `import` hooks, which slow runs by 10%.
  */
 function executorFor({ workers, isShort }: BackendOptions): Executor {
   const count = workers ?? (isShort ? 1 : processors());

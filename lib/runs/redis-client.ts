@@ -44,8 +44,8 @@ export function shownUrl(url: string): string {
 export interface Connection {
   readonly client: Redis;
   /**
-   * Closes all of the connections. This includes any that are still reconnecting, because they would
-   * otherwise keep the process alive.
+   * Closes all of the connections, including those that are still reconnecting. A reconnecting connection
+   * would otherwise keep the process alive.
    */
   end(): void;
 }

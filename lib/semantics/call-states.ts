@@ -4,7 +4,10 @@
  */
 import type { Call, Plain } from "./semantics.ts";
 
-/** Capacity of the result cache. A retry is expected to arrive long before this many other calls. */
+/**
+ * Capacity of the result cache. A call's retry is expected to arrive long before this many other calls have
+ * been applied.
+ */
 const MAX_CACHED_RESULTS = 1 << 16;
 
 export class CallStates {

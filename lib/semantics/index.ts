@@ -1,6 +1,7 @@
 /**
- * The registry of built-in and user-defined semantics. User definitions are serialized as source text, so
- * that they can be sent to worker threads and other machines, or saved to files.
+ * The registry of built-in and user-defined semantics, which are sequential specifications of data types.
+ * User definitions are serialized as source text, so that they can be sent to worker threads and other
+ * machines, or saved to files.
  */
 import { DomainError, show, unknownName } from "../core/errors.ts";
 import { RandomStream } from "../core/random.ts";

@@ -28,8 +28,8 @@ export interface Asker {
   readonly id: number;
   readonly client: number;
   /**
-   * The simulation time, in seconds. In a random walk, which has no clock, it is the number of actions taken
-   * so far.
+   * The simulation time, in seconds. A random walk has no clock, so this field then holds the number of
+   * actions taken so far.
    */
   readonly time: number;
   /** Key selection for multi-key calls. */
@@ -73,7 +73,7 @@ export interface CallRule<State> {
   /** Generates the arguments for a client's call. If absent, the call has no arguments. */
   draw?(random: RandomStream, asker: Asker): readonly unknown[];
   /**
-   * Returns the new state and the call's result. It must be pure and must not modify `state`.
+   * Returns the new state and the call's result. This function must be pure and must not modify `state`.
    *
    * If the state is unchanged, return the same object. The checker then tries fewer orders for calls whose
    * result is unknown.
@@ -129,7 +129,7 @@ export class Call {
     return this.rule.carries === true;
   }
 
-  /** Whether the call's result can be computed from the state after it, with `answerFrom`. */
+  /** Whether `answerFrom` can compute the call's result from the state after the call. */
   get tellsFromState(): boolean {
     return this.rule.answerFrom !== undefined;
   }
@@ -202,9 +202,9 @@ export class Semantics {
   }
 
   /**
-   * Generates a random call. If `reads` is true, it is chosen uniformly from the read-only calls, and
-   * otherwise from the calls that update the state. If the data type has no calls of the requested kind, the
-   * other kind is used.
+   * Generates a random call. If `reads` is true, the call is chosen uniformly from the read-only calls.
+   * Otherwise, it is chosen from the calls that update the state. If the data type has no calls of the
+   * requested kind, the other kind is used.
    */
   draw(reads: boolean, random: RandomStream, asker: Asker): Call {
     const names =

@@ -7,7 +7,10 @@
 const COMPACTION_THRESHOLD = 1024;
 
 export class SharedList<Element> {
-  /** The backing array. It extends past this version's end if a newer version shares it. */
+  /**
+   * The backing array. If a newer version of the list shares the array, the array extends past this version's
+   * end.
+   */
   private readonly elements: Element[];
   private readonly from: number;
   private readonly to: number;

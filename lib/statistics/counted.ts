@@ -44,8 +44,8 @@ function inverse(cdf: (x: number) => number, probability: number, high: number):
  * Returns a lower confidence bound that is tighter for small counts without losing coverage.
  *
  * Normally, an interval may miss the true value on either side, each with probability `tail`. If the true
- * value is so small that even zero events would not exclude it, a miss is possible on one side only. That
- * side may then use both tails.
+ * value is so small that even a count of zero would not exclude it, only the lower bound can miss. The lower
+ * bound may then miss with probability 2 × `tail`.
  *
  * @param bound returns the true value at which the observed count or more has the given probability
  * @param zeroLimit the true value at which zero events have probability 2 × `tail`

@@ -19,9 +19,9 @@ export function defaultMetricsWithoutWorkload(protocol: string): MeasureReferenc
 }
 
 /**
- * Returns the default metric for a study with a workload. This is normally the commit latency. If the study
- * is compared with models and none of them predicts the commit latency, it is the first metric that they do
- * predict.
+ * Returns the default metric for a study with a workload, which is normally the commit latency. If the study
+ * is compared with models and no model predicts the commit latency, the default is the first metric that the
+ * models do predict.
  */
 export function defaultMetricsWithWorkload(compared: readonly CompareSpec[]): MeasureReference[] {
   const predicted = compared.flatMap((spec) => spec.map.map(({ reference }) => reference));

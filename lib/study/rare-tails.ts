@@ -34,12 +34,13 @@ const MIN_TAIL_EVENTS = 10;
 const STEPS_PER_DECADE = 10;
 const RAREST = 1e-9;
 /**
- * Tolerance for ignoring very rare delays when estimating a quantile. They may be left unsampled if they
+ * Tolerance for ignoring very rare delays when estimating a quantile. Such delays may go unsampled if they
  * account for at most this fraction of the operations that are slower than the quantile.
  */
 const QUANTILE_SLACK = 0.25;
 /**
- * If a fault occurs in a run with at least this probability, the variance between runs already reflects it.
+ * If a fault occurs in a run with at least this probability, the variance between runs already reflects the
+ * fault's effect.
  */
 const COMMON_FAULT_PROBABILITY = 0.9;
 
@@ -50,8 +51,8 @@ export interface Delay {
   /** Probability that an operation incurs the delay. */
   readonly chance: number;
   /**
-   * Rate of operations that queue up behind a delayed one, per second, or 0 if none do. The field `most`
-   * limits their number.
+   * Number of operations per second that queue up behind a delayed operation, or 0 if none do. The field
+   * `most` limits how many operations can queue up in total.
    */
   readonly arriving: number;
   readonly most: number;

@@ -1,6 +1,6 @@
 /**
  * Counts the outcomes of measured requests. Latencies cover only successful requests, so results report the
- * lost fraction next to them.
+ * fraction of unsuccessful requests next to the latencies.
  */
 import type { FaultSpec } from "../core/fault-types.ts";
 import type { SystemSpec } from "../core/system.ts";
@@ -98,8 +98,9 @@ const LOSS_ENDING = ", so latencies describe only the successful requests";
 export const isRequestLoss = (message: string): boolean => message.endsWith(LOSS_ENDING);
 
 /**
- * Returns whether too many requests went unserved for a statistic to be meaningful. The limit is 1%, or less
- * for high quantiles: p99.9 is unknown if more than 0.1% of requests never finished.
+ * Returns whether too many requests went unserved for a statistic to be meaningful. At most 1% of the
+ * requests may go unserved. High quantiles allow less: p99.9 is unknown if more than 0.1% of requests never
+ * finished.
  */
 export function isIncomplete(unserved: number, { statistic }: Pick<MeasureReference, "statistic">): boolean {
   const p = quantileOfLabel(statistic);

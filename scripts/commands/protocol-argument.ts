@@ -53,7 +53,8 @@ export async function protocolArgument(text: string): Promise<string> {
       `${text}: must export exactly one protocol, or have one as its default export, got ${exported}`,
     );
   }
-  // Register it here too, because the file may have imported a different copy of Protolab.
+  // Register the protocol here too, because its file may have registered it with a different copy of
+  // Protolab.
   registerProtocol(chosen);
   const name = Object.keys(module).find((key) => module[key] === chosen) ?? "default";
   protocolFiles.set(chosen.protocol.name, { file: text, name });

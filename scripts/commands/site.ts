@@ -8,7 +8,7 @@ export interface SiteFlags {
 }
 
 /**
- * Returns the workbench's pages. Building them takes a second, because it loads all models, so they are
+ * Returns the workbench's pages. Building the pages loads all models and takes a second, so the pages are
  * rebuilt only if they are stale.
  */
 export async function madePages(): Promise<Pages> {

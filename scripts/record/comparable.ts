@@ -49,8 +49,8 @@ const RESULT_CLASSES = new Set([
 export const LIBRARY_IMPLEMENTED: ReadonlySet<string> = new Set(["Context", "SystemFacts"]);
 
 /**
- * Interfaces that users implement and the library calls. User code may pass the library's own implementations
- * back to the library, but may not call their methods.
+ * Interfaces that users implement and the library calls. The library also provides implementations of these
+ * interfaces. User code may pass those implementations back to the library, but may not call their methods.
  */
 export const USER_IMPLEMENTED: ReadonlySet<string> = new Set(["Protocol"]);
 
@@ -187,7 +187,7 @@ class Rewriter {
     return `${own}\nexport type ${name}${this.#generics(node)} = Released${name}${given} | ${later.named}${given};`;
   }
 
-  /** Rewrites a list of choices to include the choices added since the release. */
+  /** Rewrites a list of a setting's choices to include the choices added since the release. */
   #choices(node: ts.Node): string | undefined {
     if (isKeyofAlias(node)) {
       const names = this.#later.choices.get(locationOf(node, this.#file))?.get(ALL_KEYS);

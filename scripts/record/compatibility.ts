@@ -93,8 +93,9 @@ function valuesOf(program: ts.Program, path: string): Map<string, ts.Type> {
 }
 
 /**
- * Functions that return a conditional type over a type parameter. The checker never considers two such types
- * assignable, even identical ones, so they are skipped. Their parameter types are still recorded by name.
+ * Functions that return a conditional type over a type parameter. The type checker never considers two such
+ * types assignable, even if they are identical, so these functions are skipped. Their parameter types are
+ * still recorded by name.
  */
 const UNDECIDABLE = new Set(["defineFlowModel"]);
 

@@ -3,7 +3,7 @@ import ts from "typescript";
 
 /**
  * In a line of this length or more, nested object types are abbreviated to `{…}`. The type checker still
- * compares them.
+ * compares the full types.
  */
 const ABBREVIATE_AT = 160;
 

@@ -1,8 +1,8 @@
 /**
  * The `Distribution` interface and its base class.
  *
- * The simulator samples from the same object whose moments and CDF the analytical models read, so the two
- * cannot disagree about their input.
+ * The simulator draws samples from a distribution object, and the analytical models read the moments and CDF
+ * of that same object. The simulator and the models therefore always have the same input.
  */
 import { DomainError, show } from "../errors.ts";
 import type { RandomStream } from "../random.ts";
@@ -78,7 +78,8 @@ export interface Summary {
 }
 
 /**
- * Base class of all distributions. Subclasses implement sampling, the CDF, its complement, and its inverse.
+ * Base class of all distributions. Subclasses implement sampling, the CDF, the survival function, and the
+ * inverse CDF.
  */
 export abstract class Base implements Distribution {
   readonly spec: DistributionSpec;

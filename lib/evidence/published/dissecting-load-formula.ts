@@ -3,7 +3,7 @@ import { DataError } from "../../core/errors.ts";
 import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 
-/** Conflict probabilities to try for the rows that leave `c` as a variable. */
+/** Conflict probabilities to try for the table rows whose load depends on the conflict probability `c`. */
 const CONFLICTS = [0, 0.25, 1];
 
 /** Evaluates a load as the table writes it: `4`, `4/3`, or `4/3*(1+c)`. */

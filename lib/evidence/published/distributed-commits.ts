@@ -44,8 +44,8 @@ const quantileOf = ({ p50, p99 }: Lognormal, level: number): number =>
   p50 * (p99 / p50) ** (normalQuantile(level) / Z99);
 
 /**
- * Infers the time of one log write from a single-participant commit latency. A commit has two writes, one of
- * which overlaps the commit wait.
+ * Infers the time of one log write from the latency of a single-participant commit. A commit makes two log
+ * writes, and one of the two overlaps Spanner's commit wait.
  */
 function writeOf(commitLatency: number): number {
   let write = 0;

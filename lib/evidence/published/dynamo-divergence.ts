@@ -2,10 +2,10 @@
  * The number of shopping cart versions that Dynamo requests saw over 24 hours in production (DeCandia et
  * al.).
  *
- * The paper gives neither the write rate per cart nor the number or length of partitions, so this cannot be
- * simulated. The data can still test whether conflicting writes are independent. If they were, the number of
- * extra versions would be Poisson, and the second row would predict the fractions with three and four
- * versions.
+ * The paper gives neither the write rate per cart nor the number or length of partitions, so the system
+ * cannot be simulated. The data can still test whether conflicting writes are independent. If they were, the
+ * number of extra versions would follow a Poisson distribution. The fraction of requests that saw two
+ * versions would then predict the fractions that saw three and four.
  */
 import { Cases, type Reproduction } from "./case.ts";
 

@@ -11,8 +11,9 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { Cases, overRuns, type Reproduction } from "./case.ts";
 
 /**
- * Assumed values, because Amazon publishes none. The number of storage servers is a third above the limit
- * that the `restartHerd` model gives. In normal operation, they use 14% of the metadata service's capacity.
+ * Assumed values, because Amazon publishes none. The number of storage servers is a third higher than the
+ * largest number from which the `restartHerd` model predicts recovery. In normal operation, the storage
+ * servers use 14% of the metadata service's capacity.
  */
 const [SERVERS, TIMEOUT, CAPACITY, THINK_TIME] = [65, 10, 5, 90];
 const METADATA = 2;

@@ -1,6 +1,6 @@
 /**
- * Compares one edge server per site with a distant shared pool, to find when the pool responds faster. Uses
- * both the model and the simulation.
+ * Compares one edge server per site with a distant shared pool of servers, to find when the pool responds
+ * faster. The comparison uses both the analytical model and the simulation.
  */
 import { models } from "../../models/index.ts";
 import { simulateQueues } from "../../study/special/queues.ts";

@@ -1,9 +1,9 @@
 /**
  * Simulates Raft elections and counts how often the first term ends without a leader.
  *
- * Servers that are down are omitted: the s available servers form a group whose quorum is still floor(n/2) +
- * 1. There is no initial leader, as after a leader crash, and link latency is constant. Each run ends before
- * any node starts a second election.
+ * Servers that are down are not simulated. The available servers still need a quorum of floor(n/2) + 1, where
+ * n is the full cluster size. There is no initial leader, as after a leader crash, and link latency is
+ * constant. Each run ends before any node starts a second election.
  */
 import { networks } from "../../core/networks.ts";
 import { majority } from "../../core/system.ts";
@@ -23,7 +23,7 @@ export interface ElectionTask {
   /** One-way latency as a fraction of the election timeout range. */
   readonly latency: number;
   readonly seed: number;
-  /** Index of the batch's first election, which determines the seeds. */
+  /** Index of the batch's first election. The elections' random seeds are derived from this index. */
   readonly first: number;
   readonly count: number;
 }

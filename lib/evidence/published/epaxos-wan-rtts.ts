@@ -1,11 +1,14 @@
 /**
- * Commit latency across three sites. A leader-based protocol needs a round trip to the leader plus one from
- * the leader to its nearest peer. EPaxos needs one to the nearest peer, and Mencius one to the farthest.
+ * Commit latency across three sites. A leader-based protocol needs a round trip to the leader, plus a round
+ * trip from the leader to its nearest peer. EPaxos needs a round trip to the nearest peer, and Mencius needs
+ * a round trip to the farthest peer.
  *
- * The table gives the RTTs and these rules. Each leader and client site is both modeled and simulated. The
- * table also has two measured values that no rule predicts: the lowest and highest per-site median for EPaxos
- * when all commands interfere. Generalized Paxos is omitted because Protolab does not implement it, and the
- * five-site setup because the table has only four of its ten RTTs.
+ * The table gives the RTTs and these rules. Each combination of leader site and client site is both modeled
+ * and simulated. The table also has two measured values that no rule predicts: the lowest and highest
+ * per-site median latency of EPaxos when all commands interfere.
+ *
+ * Generalized Paxos is omitted because Protolab does not implement it. The five-site setup is omitted because
+ * the table has only four of the ten RTTs between those sites.
  */
 import { cpu } from "../../core/machines.ts";
 import type { NetworkSpec, SystemSpec, WorkloadSpec } from "../../core/system.ts";
@@ -143,7 +146,9 @@ function numberOf(cases: Cases, setting: string, link: string): number | undefin
   return row === undefined ? undefined : Number(row.value_ms);
 }
 
-/** Returns the table's RTT matrix in milliseconds. Within a site, it uses the typical EC2 cluster RTT. */
+/**
+ * Returns the table's RTT matrix in milliseconds. The RTT within a site is the typical RTT of an EC2 cluster.
+ */
 function roundTrips(cases: Cases): number[][] {
   const within = numberOf(cases, "EC2 cluster", "typical RTT") ?? Number.NaN;
   const between = (a: string, b: string): number =>

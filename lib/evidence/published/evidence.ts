@@ -5,8 +5,9 @@
  *     # evidence: computed for "least time"
  *     # excluded: 10 rows with a measured latency of 3300 ms or more
  *
- * The first line classifies the table. A line with `for` reclassifies the cases whose "case, measure" contains
- * the quoted text.
+ * The first line gives the kind of evidence for the whole table. A line with `for` overrides that kind for
+ * some cases. A case is selected if its `case` and `measure` fields, joined by a comma, contain the quoted
+ * text.
  */
 import { DataError, unknownName } from "../../core/errors.ts";
 import type { PublishedTable } from "../../input/published-table.ts";
@@ -42,8 +43,8 @@ export interface Caveat {
 export interface Evidence {
   readonly kind: EvidenceKind;
   /**
-   * Cases whose kind of evidence differs from that of the table. `text` selects the cases whose "case,
-   * measure" contains it.
+   * Cases whose kind of evidence differs from that of the table. A case is selected if its `case` and
+   * `measure` fields, joined by a comma, contain `text`.
    */
   readonly exceptions: readonly { readonly kind: EvidenceKind; readonly text: string }[];
   readonly caveats: readonly Caveat[];

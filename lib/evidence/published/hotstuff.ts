@@ -43,7 +43,8 @@ function latencies(
     viewTimeout: 5,
     chain: kind === "timed batches" ? 2 : 3,
     ...(kind === "leader" ? {} : ({ spread: "everyone", noDelay: false } as const)),
-    // A batch is sealed every 100 ms, and its first burst arrives halfway through that interval.
+    // A batch is sealed every 100 ms. The first burst of transactions for the batch arrives halfway through
+    // that interval.
     batchDelay: kind === "timed batches" ? 0.1 - 1 / BURSTS : 0,
   };
   const bytes = offered * TRANSACTION;

@@ -1,4 +1,7 @@
-/** The registry of reproductions. To add one, write its file and list it here. */
+/**
+ * The registry of reproductions, each of which compares Protolab with one published table. To add a
+ * reproduction, write its file and list the reproduction here.
+ */
 import { unknownName } from "../../core/errors.ts";
 import { autoscalerDelays } from "./autoscaler-delays.ts";
 import { ballsBinsFluid } from "./balls-bins-fluid.ts";

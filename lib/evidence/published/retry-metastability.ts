@@ -1,6 +1,6 @@
 /**
- * The utilization above which a retry storm sustains itself (a metastable failure), by model and by
- * simulation.
+ * Finds the utilization above which a retry storm sustains itself (a metastable failure), using both the
+ * analytical model and simulation.
  */
 import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";

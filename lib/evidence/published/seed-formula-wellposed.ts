@@ -1,7 +1,7 @@
 /**
- * Checks three ways to compute the time that a leader needs to send a message to its n − 1 followers: its NIC
- * time, its CPU time, and their sum. Each is a dimensionally consistent version of the formula d = t(n −
- * 1)/b.
+ * Checks three ways to compute the time that a leader needs to send a message to its n − 1 followers: the NIC
+ * time, the CPU time, and the sum of the two. Each is a variant of the formula d = t(n − 1)/b, corrected so
+ * that the result has the unit of time.
  */
 import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";

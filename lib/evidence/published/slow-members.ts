@@ -1,8 +1,9 @@
 /**
- * Slow members as in the Lifeguard experiments (Dadgar, Phillips, and Currey 2018, §V-D). Such a member
- * periodically blocks before sending and after receiving any message.
+ * Slow members as in the Lifeguard experiments (Dadgar, Phillips, and Currey 2018, §V-D). A slow member goes
+ * through periods in which it blocks before sending a message and after receiving one.
  *
- * memberlist's probe and gossip loops each block at their first message, while suspicion timers keep running.
+ * In HashiCorp's memberlist library, the probe loop and the gossip loop each block at their first message of
+ * such a period. Suspicion timers keep running.
  */
 import type { NodeId } from "../../core/system.ts";
 import { swim } from "../../protocols/membership/swim.ts";
@@ -28,8 +29,8 @@ interface Waiting {
 }
 
 /**
- * The number of times that a healthy member was declared failed, by any member (`all`) or by a healthy one
- * (`byHealthy`).
+ * The number of times that a healthy member was declared failed. `all` counts declarations by any member, and
+ * `byHealthy` counts only declarations by healthy members.
  */
 export interface FalsePositives {
   readonly all: number;

@@ -48,8 +48,8 @@ export const spannerTruetime: Reproduction = {
 };
 
 /**
- * One-way network delay, from the paper. Two such delays are subtracted from the published latency before the
- * time of a log write is derived from it.
+ * One-way network delay, from the paper. To derive the time of a log write, two such delays are first
+ * subtracted from the published latency.
  */
 const ONE_WAY = ms(1);
 const TWO_LOGS_NOTE =
@@ -69,7 +69,7 @@ function simulatedWrites(
   write: number,
   context: ReproduceContext,
 ): Interval {
-  // The last node is the client, and the one before it is the time server.
+  // The last node is the client, and the second-to-last node is the time server.
   const network = networks.lan({ nodes: replicas + 2, oneWay: ONE_WAY });
   const system = build({ network, groups: 1, servers: replicas, replicas, wait, disk: disk.fsync(write) });
   const load = workload.poisson(10, { clients: `node ${replicas + 1}`, keys: 10_000 });

@@ -13,11 +13,14 @@ import { inPieces, type Piece } from "../../runs/piece.ts";
 import type { Work } from "../../runs/task.ts";
 import type { Interval } from "../../statistics/interval.ts";
 
-/** One run of `events` arrivals and departures, after a warm-up of a tenth as many. */
+/**
+ * One run that measures `events` events (arrivals and departures). The run starts with a warm-up of `events`
+ * / 10 further events.
+ */
 export interface ChoicesTask {
   readonly servers: number;
   readonly choices: number;
-  /** Arrival rate per server, per mean service time. */
+  /** Mean number of arrivals per server during one mean service time. */
   readonly lambda: number;
   /** Whether the d queues are sampled without replacement. */
   readonly distinct: boolean;
@@ -27,8 +30,8 @@ export interface ChoicesTask {
 }
 
 /**
- * `time` is the mean response time in service times. `busy` is the mean number of busy servers divided by its
- * expected value.
+ * The result of one run. `time` is the mean response time, in units of the mean service time. `busy` is the
+ * observed mean number of busy servers divided by the theoretical mean.
  */
 export interface ChoicesRun {
   readonly time: number;
@@ -69,8 +72,8 @@ export function simulateChoices(task: ChoicesTask): ChoicesRun {
   const stream = randomStreams(task.seed).child(name).child(task.replication).stream("supermarket");
   const lengths = new Int32Array(n);
   const drawn = new Int32Array(task.choices);
-  // `order` lists the busy servers first. A server that changes state is swapped with the one at the
-  // boundary.
+  // `order` lists the busy servers first, then the idle servers. A server that changes state is swapped with
+  // the server at the boundary between the two groups.
   const order = Int32Array.from({ length: n }, (_, i) => i);
   const position = Int32Array.from(order);
   const arrivals = n * lambda;

@@ -1,6 +1,6 @@
 /**
- * The retry storm section of Explore: sliders for load and retries, one simulated run, and the model's
- * threshold.
+ * The retry storm section of the Explore page. It has sliders for load and retries, and shows one simulated
+ * run. It also shows the load above which the model predicts that retries sustain an overload.
  */
 import { formatQuantity } from "../../core/units.ts";
 import { canStorm, type ExploreState, numberOf, STORM, stateText, type Values } from "../explore-table.ts";
@@ -20,10 +20,13 @@ export class StormView {
   readonly #figure = element("div", { class: "figure" });
   readonly #shown = element("div", {}, this.#knobs, this.#status, this.#figure);
   #values: Values | null = null;
-  /** Storms have their own worker, so that a large one does not delay the curve. */
+  /**
+   * Sends requests to a dedicated worker, so that simulating a large retry storm does not delay the latency
+   * curve.
+   */
   #send: ReturnType<typeof startWorker> | undefined;
   #isBusy = false;
-  /** The state to simulate once the worker is free. A newer state replaces it. */
+  /** The state to simulate once the worker is free. Only the newest waiting state is kept. */
   #next: ExploreState | undefined;
 
   /** @param change called with the slider values, or with null when the user turns the storm off */

@@ -5,9 +5,10 @@ import { newWorker } from "./hosting.ts";
 type ReplyHandler = (answer: Answer) => void;
 
 /**
- * Starts a worker, and returns a function that sends it requests.
+ * Starts a worker, and returns a function that sends requests to the worker.
  *
- * @param onReply called with each reply. A failure to load is reported as a `wrong` reply with id -1.
+ * @param onReply called with each reply. If the worker fails to load, this callback receives a reply with
+ *   `is: "wrong"` and id -1.
  */
 export function startWorker(onReply: ReplyHandler): (request: Question) => void {
   const worker = newWorker();

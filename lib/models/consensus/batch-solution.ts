@@ -22,11 +22,14 @@ export interface BatchSolution {
   readonly batch: number;
   /**
    * Number of operations that arrive during one replication round, divided by the number that the pipeline
-   * can carry per round. Below 1 if the system is stable.
+   * can carry per round. This ratio is below 1 if the system is stable.
    */
   readonly pipelineUtilisation: number;
   readonly leaderUtilisation: number;
-  /** Outputs of `leaderCommitLatency`, or undefined if it is unstable at every batch size tried. */
+  /**
+   * Outputs of the `leaderCommitLatency` model, or undefined if the system is unstable at every batch size
+   * tried.
+   */
   readonly outputs: Outputs | undefined;
 }
 

@@ -1,10 +1,10 @@
 /**
  * Commit latency of a stable leader that batches operations and limits the number of messages in flight.
  *
- * Evaluates the full model (leader-commit-latency.ts) at the batch size that batching.ts predicts.
- * Timer-based batching is as accurate as the full model. A limited pipeline is approximated, and the result
- * is within 10% of simulation at up to 80% of the pipeline's capacity (tested on Raft, and on Multi-Paxos
- * with one and four slots).
+ * Evaluates the `leaderCommitLatency` model at the batch size that batching.ts predicts. Timer-based batching
+ * adds no error to that model. A limited pipeline is approximated. At loads of up to 80% of the pipeline's
+ * capacity, the result is within 10% of simulation (tested on Raft, and on Multi-Paxos with one and four
+ * slots).
  */
 
 import { DomainError, show } from "../../core/errors.ts";

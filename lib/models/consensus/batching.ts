@@ -1,12 +1,13 @@
 /**
  * Batch sizes when operations accumulate, either behind a batching timer or behind a full pipeline.
  *
- * Timer-based batching is exact for Poisson arrivals. A full pipeline is approximated: operations that find
- * all P slots busy go together into the next free slot (natural batching). For P = 1 and constant round
- * times, this is the exact result for unlimited bulk service (group-commit.ts).
+ * The model of timer-based batching is exact for Poisson arrivals. A full pipeline is approximated:
+ * operations that find all P slots busy go together into the next free slot (natural batching). For P = 1 and
+ * constant round times, this approximation equals the exact result for unlimited bulk service
+ * (group-commit.ts).
  *
- * A limit B on the batch size leaves a backlog. It is modeled as a Gaussian random walk (Spitzer 1956) in
- * which each step is the number of arrivals during one slot time minus B.
+ * A limit B on the batch size leaves a backlog. The backlog is modeled as a Gaussian random walk (Spitzer
+ * 1956). Each step adds the arrivals during one slot time and subtracts B.
  */
 import { incompleteGammaP, normalDensity, normalSurvival } from "../../core/special.ts";
 
@@ -26,7 +27,9 @@ export interface Gathered {
 
 const NO_BATCHING: Gathered = { batch: 1, batchScv: 0, wait: 0, longest: 0, gapScv: 1 };
 
-/** Largest Poisson mean m for which terms are summed directly. Beyond it, e^−m is close to underflow. */
+/**
+ * Largest Poisson mean m for which terms are summed directly. For larger means, e^−m is close to underflow.
+ */
 const MAX_DIRECT_MEAN = 700;
 
 /** Returns P(N ≥ j) for a Poisson variable N, for j = 0 to `count`. */
@@ -51,7 +54,8 @@ function poissonAtLeast(mean: number, count: number): Float64Array {
 export function gather(rate: number, delay: number, batchMax: number): Gathered {
   if (delay === 0 || batchMax === 1) return NO_BATCHING;
   const mean = rate * delay;
-  // Larger Poisson counts have negligible probability, so a higher limit changes nothing.
+  // Larger Poisson counts have negligible probability, so a higher batch size limit would not change the
+  // result.
   const most = Math.min(batchMax, Math.ceil(mean + 40 + 12 * Math.sqrt(mean)));
   const atLeast = poissonAtLeast(mean, most + 1);
   let batch = 1;
@@ -66,7 +70,8 @@ export function gather(rate: number, delay: number, batchMax: number): Gathered 
     openSquare += (2 * (j + 1) * atLeast[j + 2]) / (rate * rate);
     waited += ((1 + j) * atLeast[j + 1]) / rate;
   }
-  // The next batch opens an exponentially distributed time after the previous one is sent.
+  // After a batch is sent, the next arrival opens a new batch. The time until that arrival is exponentially
+  // distributed.
   const gap = open + 1 / rate;
   const gapVariance = openSquare - open * open + 1 / (rate * rate);
   return {
@@ -97,8 +102,8 @@ function remainingRoundMoments(rate: number, round: number, arrivals: number): r
   if (arrivals === 0) return [round, round * round];
   const load = rate * round;
   const atLeast = (k: number): number => incompleteGammaP(k, load);
-  // The moments of an Erlang variable truncated at R can be computed from the CDFs, at R, of Erlang variables
-  // with more stages.
+  // The time τ has an Erlang distribution. Its moments, truncated at the round time R, follow from the CDFs
+  // of Erlang distributions with more stages, evaluated at R.
   const p0 = atLeast(arrivals);
   const p1 = (arrivals / rate) * atLeast(arrivals + 1);
   const p2 = ((arrivals * (arrivals + 1)) / (rate * rate)) * atLeast(arrivals + 2);

@@ -3,12 +3,12 @@
  *
  * The model is a Markov chain whose state is the number of nodes down and whether there is a leader. Each
  * node crashes at rate 1/MTTF, and each repair crew fixes nodes at rate 1/MTTR. While a quorum is up without
- * a leader, one is elected at rate 1/failover.
+ * a leader, a new leader is elected at rate 1/failover.
  *
  * The birth-death part follows Trivedi, "Probability and Statistics with Reliability, Queuing, and Computer
- * Science Applications" (2nd ed. 2002), §8.2. The solver avoids subtraction, so it stays accurate at many
- * nines (Grassmann, Taksar, and Heyman, "Regenerative analysis and steady state distributions for Markov
- * chains", Operations Research 33(5), 1985).
+ * Science Applications" (2nd ed. 2002), §8.2. The solver avoids subtraction, so it stays accurate even for
+ * availabilities very close to 1 (Grassmann, Taksar, and Heyman, "Regenerative analysis and steady state
+ * distributions for Markov chains", Operations Research 33(5), 1985).
  */
 import { defineModel } from "../../formula/model.ts";
 import { steadyState } from "./steady-state.ts";

@@ -7,7 +7,10 @@ import type { Links } from "./quorum-round.ts";
 /** Protocols that have one stable leader in steady state. */
 export const LEADER_PROTOCOLS: readonly string[] = ["flexible-paxos", "multi-paxos", "raft"];
 
-/** The cluster as seen from the leader: its links to followers, in send order, and its clients. */
+/**
+ * The cluster as seen from the leader. Holds the leader's clients and its links to the followers, in the
+ * order in which the leader sends.
+ */
 export interface LeaderView {
   readonly nodes: number;
   readonly leader: number;
@@ -159,7 +162,8 @@ export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
   const { egress, ingress, order } = system.network;
   const headerBytes = Number(system.settings.headerBytes ?? 0);
   const replyPayload = workload.reads * distributionFrom(workload.payload).mean;
-  // Packet headers count only on the network, so scale the CPU and disk costs per byte to exclude them.
+  // Packet headers cost time only on the network, so scale the CPU and disk costs per byte to exclude the
+  // header bytes.
   const { framing } = system.network;
   const framed = (bytes: number): number =>
     framing === undefined ? 0 : framing.overhead * Math.max(1, Math.ceil(bytes / framing.payload));

@@ -31,9 +31,9 @@ export function waitLaw(mean: number, busy: number, typicalJob: number): Atoms {
 }
 
 /**
- * Returns the distribution of the time that an operation waits for its batch to be sent. It is uniform
- * between 0 and `longest`, plus a point mass at one of the two ends. The point mass is chosen to give the
- * required mean.
+ * Returns the distribution of the time that an operation waits for its batch to be sent. The wait is uniform
+ * between 0 and `longest`, plus a point mass at either 0 or `longest`. The point mass is chosen so that the
+ * distribution has the given mean.
  */
 function gatherLaw(mean: number, longest: number): Atoms {
   if (mean === 0 || longest === 0) return constantDelay(mean, "diskWait");
@@ -48,11 +48,11 @@ function decidedLaw({ times, weights }: Round): Atoms {
   return condense({ values: times, weights, parts: partsOf(times) });
 }
 
-/** Returns the p-quantile, interpolating linearly between atoms. */
+/** Returns the p-quantile of a discrete distribution, interpolating linearly between its values. */
 export function quantileOf({ values, weights }: Atoms, p: number): number {
   let before = 0;
   for (let i = 0; i < values.length; i++) {
-    // Place each atom at the midpoint of its probability range.
+    // Place each value at the midpoint of the range of cumulative probability that the value covers.
     const middle = before + weights[i] / 2;
     if (p <= middle) {
       if (i === 0) return values[0];
@@ -84,8 +84,8 @@ export function commitLaw(
   gatherLongest: number,
 ): Atoms {
   let law = decidedLaw(round);
-  // An operation waits twice at the leader's CPU, for its request and for its deciding vote. Both waits fall
-  // in the same busy period, so treat them as one.
+  // An operation waits twice at the leader's CPU: once for its request, and once for the vote that completes
+  // its quorum. Both waits fall in the same busy period, so treat them as a single wait.
   law = addDelays(
     law,
     waitLaw((1 + round.decisions) * cpuQueue, cpuUtilisation, (1 + round.decisions) * cpuJob),

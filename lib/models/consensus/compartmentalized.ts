@@ -4,11 +4,12 @@
  * 14(11), 2021), §3.
  *
  * A plain MultiPaxos leader handles 3f + 4 messages per command: one request, f + 1 accepts, f + 1 votes, and
- * f + 1 notifications to replicas. With proxy leaders, it handles 2. A proxy leader receives the command,
- * collects votes from one column of the grid, and notifies all replicas.
+ * f + 1 notifications to replicas. With proxy leaders, the leader handles only 2 messages. A proxy leader
+ * receives the command, collects votes from one column of the grid, and notifies all replicas.
  *
- * For f = 1, counting messages predicts a speedup of (3f + 4)/2 = 3.5, but the paper measures 6, because a
- * broadcast message costs more than a client message. Each role therefore has its own time per message here.
+ * For f = 1, counting messages predicts a speedup of (3f + 4)/2 = 3.5. The paper measures a speedup of 6,
+ * because a broadcast message costs more than a client message. This model therefore gives each role its own
+ * time per message.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 

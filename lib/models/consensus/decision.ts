@@ -2,9 +2,9 @@
  * Computes which voter completes a quorum and when, as order statistics of independent, non-identical delays.
  *
  * The number of votes received by a given time has a Poisson binomial distribution. The probability that
- * exactly r other votes precede a given one is therefore a coefficient in a product of small polynomials.
- * Sweeping all atoms in ascending order gives the distribution of the k-th vote without sampling. Ties are
- * broken by voter index.
+ * exactly r other votes precede a given vote is therefore a coefficient in a product of small polynomials.
+ * Sweeping through all possible arrival times in ascending order gives the distribution of the k-th vote
+ * without sampling. Ties are broken by voter index.
  */
 import { type Atoms, DELAY_PARTS, type DelayPart, partsOf } from "./atoms.ts";
 
@@ -12,7 +12,7 @@ import { type Atoms, DELAY_PARTS, type DelayPart, partsOf } from "./atoms.ts";
 export interface Voter {
   readonly offset: number;
   readonly delay: Atoms;
-  /** Number of votes that it casts at once. Defaults to 1. */
+  /** Number of votes that this voter casts at once. Defaults to 1. */
   readonly weight?: number;
 }
 
@@ -53,14 +53,16 @@ function eventsOf(voters: readonly Voter[]): Event[] {
   return events.sort((a, b) => a.time - b.time || a.voter - b.voter || a.atom - b.atom);
 }
 
-/** The polynomial is recomputed from scratch after this many updates, to limit rounding error. */
+/** `VoteCount` recomputes its polynomial from scratch after this many updates, to limit rounding error. */
 const RECOMPUTE_INTERVAL = 256;
 
 /**
- * The distribution of the number of votes received so far. It is stored as the coefficients of the product of
- * (1 − p) + p·z^w over all voters, where p is the probability that a vote of weight w has arrived.
+ * The distribution of the number of votes received so far. The distribution is stored as the coefficients of
+ * a polynomial in z: the product of (1 − p) + p·z^w over all voters. Here w is a voter's weight, and p is the
+ * probability that its vote has arrived.
  *
- * A voter is excluded by dividing out its factor, starting from the end that is numerically stable.
+ * To exclude a voter, the polynomial is divided by that voter's factor. The division starts at either the
+ * lowest or the highest coefficient, whichever is numerically stable.
  */
 class VoteCount {
   private readonly weights: readonly number[];
@@ -139,8 +141,8 @@ function emptyTally(voters: number, events: readonly Event[]): Tally {
 }
 
 /**
- * Records that the given event, one possible arrival time of one vote, completes the quorum with probability
- * `p`.
+ * Records that `event` completes the quorum with probability `p`. An event is one possible arrival time of
+ * one vote.
  */
 function recordDecision(
   tally: Tally,
@@ -215,7 +217,10 @@ export function decidingVote(voters: readonly Voter[], needed: number): KthVote 
   return decided;
 }
 
-/** Returns the k-th vote when delays are perfectly correlated: all voters are at the same quantile. */
+/**
+ * Returns the distribution of the k-th vote when delays are perfectly correlated, so that all voters are
+ * always at the same quantile of their delay distributions.
+ */
 export function kthInStep(voters: readonly Voter[], k: number): KthVote {
   const n = voters.length;
   const at = new Array<number>(n).fill(0);

@@ -1,11 +1,16 @@
-/** Computes the time until relays have replied for enough followers. Used by the `relay` model. */
+/**
+ * Computes the time until relays have forwarded the replies of enough followers. Used by the `relay` model.
+ */
 import type { Distribution } from "../../core/distributions.ts";
 import { incompleteBeta, normalCdf } from "../../core/special.ts";
 import { integratePieces } from "./gauss-legendre.ts";
 
 /** Quantiles of the relay's own round trip, used as integration breakpoints. */
 const LEVELS = [0.001, 0.02, 0.15, 0.5, 0.85, 0.98, 0.999];
-/** Above this many groups of each size, the number that have replied is approximated as normal. */
+/**
+ * If there are more than this many relay groups of each size, the number of groups that have replied is
+ * approximated by a normal distribution.
+ */
 const NORMAL_THRESHOLD = 64;
 
 /**
@@ -32,7 +37,10 @@ function atMost(n: number, k: number, late: number): number {
   return k >= n ? 1 : incompleteBeta(n - k, k + 1, late);
 }
 
-/** Groups of equal size: their number, their size, and the probability that one has not replied. */
+/**
+ * A set of relay groups of equal size. Holds the number of groups, their size, and the probability that a
+ * given group has not replied yet.
+ */
 interface Groups {
   readonly count: number;
   readonly size: number;
@@ -81,8 +89,8 @@ export function relayedMean(trip: Distribution, followers: number, groups: numbe
       needed,
     );
   /**
-   * Returns the time at which the probability `late` falls to `level`. With many groups, this probability
-   * drops steeply, so the integration needs breakpoints at such times.
+   * Returns the time at which the probability of still lacking enough replies (`late`) falls to `level`. With
+   * many groups, this probability drops steeply, so the integration needs breakpoints at such times.
    */
   const fallsTo = (level: number): number => {
     let [low, high] = [0, 2 * trip.mean];

@@ -1,11 +1,11 @@
 /**
- * Relay nodes between a leader and its followers (PigPaxos). They reduce the leader's message load at the
- * cost of one extra hop in each direction.
+ * Relay nodes between a leader and its followers (PigPaxos). The relays reduce the leader's message load at
+ * the cost of one extra hop in each direction.
  *
  * See Charapko, Ailijiang, and Demirbas, "PigPaxos: Devouring the Communication Bottlenecks in Distributed
- * Consensus" (SIGMOD 2021), §3 and its analysis of message loads. The leader handles 2r + 2 messages per
- * operation instead of 2(n − 1) + 2. Relays are chosen at random each round, so a follower averages 2(n − r −
- * 1)/(n − 1) + 2.
+ * Consensus" (SIGMOD 2021), §3 and its analysis of message loads. With n nodes and r relay groups, the leader
+ * handles 2r + 2 messages per operation instead of 2(n − 1) + 2. Relays are chosen at random each round, so a
+ * follower handles 2(n − r − 1)/(n − 1) + 2 messages on average.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 import { relayedMean } from "./relay-distribution.ts";

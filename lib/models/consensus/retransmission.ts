@@ -220,8 +220,8 @@ export const retransmission = defineModel({
     "penalty = latency - meanTrip",
   ],
   requires: ["answers <= peers"],
-  // The left side is the probability that an attempt fails, times the backoff factor. If it is 1 or more, the
-  // mean latency is infinite, because timeouts grow faster than the probability of needing them falls. The
-  // limit of 0.98 leaves a margin.
+  // The left side is the probability that an attempt fails, multiplied by the backoff factor. If this product
+  // is 1 or more, the mean latency is infinite, because each timeout grows faster than the probability of
+  // reaching that timeout falls. Requiring less than 0.98 leaves a margin.
   stable: ["loss * (2 - loss) * backOff < 0.98"],
 });

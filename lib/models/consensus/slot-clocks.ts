@@ -1,13 +1,15 @@
 /**
  * Models each server's position in a log with rotating slot ownership, while several servers propose.
  *
- * A server proposes in its first own slot after every slot it has seen. Its round number therefore behaves
- * like a Lamport clock: it advances by one with each of its own proposals, and catches up to any value it
- * receives (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978).
+ * A server proposes in the first slot that it owns after all the slots that it has seen. The server's round
+ * number therefore behaves like a Lamport clock. The clock advances by one with each of the server's own
+ * proposals, and catches up to any value that the server receives (Lamport, "Time, Clocks, and the Ordering
+ * of Events in a Distributed System", 1978).
  *
- * The model counts from a common reference time in the past. A server's view of a proposer's clock is the
- * value of that clock at the reference time (its offset), plus the number of later proposals that the server
- * has received from that proposer. The server's own clock is the maximum of these views.
+ * The model counts proposals from a common reference time in the past. The value of a proposer's clock at
+ * that time is called the clock's offset. A server's view of a proposer's clock is the offset plus the number
+ * of later proposals that the server has received from that proposer. The server's own clock is the maximum
+ * of these views.
  *
  * The numbers of proposals are Poisson, so every result is a sum of products of Poisson probabilities. The
  * offsets are computed from the same sums, as a fixed point. This assumes that a lagging clock always lags by
@@ -16,8 +18,8 @@
 import { incompleteGammaQ, logGamma } from "../../core/special.ts";
 
 /**
- * Proposals are counted from a reference time in the past. This is the age of that time, in multiples of the
- * longest one-way delay. It exceeds 1, so all earlier proposals have reached every server.
+ * How far back the model starts counting proposals, in multiples of the longest one-way delay. The value
+ * exceeds 1, so all earlier proposals have already reached every server.
  */
 const REFERENCE_AGE = 1.5;
 /**
@@ -25,7 +27,10 @@ const REFERENCE_AGE = 1.5;
  */
 const SPREAD = 8;
 const MARGIN = 12;
-/** Number of fixed-point iterations for the clock offsets. Each moves halfway to the new estimate. */
+/**
+ * Number of fixed-point iterations for the clock offsets. Each iteration moves the offsets halfway to their
+ * new estimates.
+ */
 const STEPS = 30;
 
 /** P(N ≤ m) in `upTo` and P(N = m) in `just`, for a Poisson variable N and consecutive values of m. */
@@ -140,8 +145,9 @@ export class SlotClocks {
 
   /**
    * Compares the clock of `server` at time `later` with the clock of the server `than` at time 0. Returns the
-   * probabilities that the first is lower and that it is higher. `later` is in seconds and may be negative.
-   * Assumes that neither server has seen the proposal that the other makes at its given time.
+   * probabilities that the clock of `server` is the lower and the higher of the two. `later` is in seconds
+   * and may be negative. Each server proposes at its given time, and neither server is assumed to have seen
+   * the other's proposal.
    */
   compare(server: number, than: number, later: number): { readonly lower: number; readonly higher: number } {
     const range = this.range(than, 0);
@@ -164,8 +170,9 @@ export class SlotClocks {
         const b = its[k];
         const [long, short] = a.mean > b.mean ? [a, b] : [b, a];
         const before = i > 0 ? long.upTo[i - 1] : 0;
-        // Probability that both servers' counts equal the current value. This requires that the proposer made
-        // no proposal that only one of them has received.
+        // Probability that both servers have received the same number of this proposer's proposals, and that
+        // the number matches this iteration's clock value. The counts are equal only if no proposal has
+        // reached just one of the two servers.
         const alike = short.just[i] * Math.exp(short.mean - long.mean);
         const rest = Math.max(0, long.upTo[i] - alike);
         both *= long.upTo[i];
@@ -173,15 +180,18 @@ export class SlotClocks {
         less *= long === b ? before : rest;
         more *= long === a ? before : rest;
       }
-      // Add the cases in which the clock of the server `than` has the current value, and `server`'s clock is
-      // lower or equal, respectively.
+      // Add the cases in which the clock of the server `than` has this iteration's value. The clock of
+      // `server` is lower in the first sum and equal in the second.
       lower += less - neither;
       equal += both - less - more + neither;
     }
     return { lower: Math.max(0, lower), higher: Math.max(0, 1 - lower - equal) };
   }
 
-  /** Returns, for each server, the probability that it owns the last slot that `server` has seen or taken. */
+  /**
+   * Considers the last log slot that `server` has seen or proposed in. Returns each server's probability of
+   * owning that slot.
+   */
   lastHeard(server: number): readonly number[] {
     const range = this.range(server, 0);
     const counts = this.known(this.proposers, server, 0, range);

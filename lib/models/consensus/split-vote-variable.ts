@@ -1,9 +1,10 @@
 /**
  * Split votes in a Raft election when request latency varies and requests can be reordered.
  *
- * Ongaro (2014, ch. 9, "Split vote rate with variable latency") simulates this case. Here it is integrated
- * numerically (election-split.ts). For five servers and latencies uniform over 0.1 to 0.2 of the timeout
- * range, his contour plot shows about 16% with four servers up and nearly 40% with three.
+ * Ongaro (2014, ch. 9, "Split vote rate with variable latency") simulates this case. This model instead
+ * computes the probability by numerical integration (election-split.ts). For five servers and latencies
+ * uniform over 0.1 to 0.2 of the timeout range, Ongaro's contour plot shows a split-vote rate of about 16%
+ * with four servers up and nearly 40% with three.
  */
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
@@ -27,7 +28,10 @@ export const delayInput = (tex: string, meaning: string) =>
     },
   }) as const satisfies StructuredInput<Distribution, DistributionInput>;
 
-/** The inputs for cluster size and live servers. The size is capped so that the quadrature stays accurate. */
+/**
+ * The model inputs for the cluster size and the number of live servers. The cluster size is capped so that
+ * the numerical integration stays accurate.
+ */
 export const SERVERS = {
   nodes: {
     tex: "n",

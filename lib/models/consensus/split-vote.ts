@@ -1,10 +1,10 @@
 /**
  * Split votes in a Raft election with a fixed network latency.
  *
- * From Ongaro, "Consensus: Bridging Theory and Practice" (2014), ch. 9. Let s servers draw timeouts uniformly
- * from a range, and let l be the latency as a fraction of that range. The c-th timeout falls within l of the
- * first with probability P(Bin(s, l) ≥ c − 1). With c = s − ⌊n/2⌋ + 1 candidates, none can win a majority.
- * The number of terms per election is geometric.
+ * From Ongaro, "Consensus: Bridging Theory and Practice" (2014), ch. 9. Let s of the n servers be up and draw
+ * timeouts uniformly from a range. Let l be the latency as a fraction of that range. The c-th timeout falls
+ * within l of the first timeout with probability P(Bin(s, l) ≥ c − 1). With c = s − ⌊n/2⌋ + 1 candidates, no
+ * candidate can win a majority. The number of terms per election has a geometric distribution.
  */
 
 import { incompleteBeta } from "../../core/special.ts";

@@ -4,8 +4,8 @@
  */
 
 /**
- * The unnormalized state probabilities are rescaled when they exceed this value. It is low enough that
- * processing one more state cannot cause an overflow.
+ * The unnormalized state probabilities are rescaled when they exceed this threshold. The threshold is low
+ * enough that processing one more state cannot cause an overflow.
  */
 const RESCALE_THRESHOLD = 1e100;
 

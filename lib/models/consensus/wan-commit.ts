@@ -45,7 +45,8 @@ const site = (tex: string, meaning: string) =>
   ({ tex, dimension: "one", integer: true, min: 0, meaning }) as const;
 
 /**
- * Predicts the commit latency at a client's site for a leader-based protocol, EPaxos, and wait-for-all.
+ * Predicts the commit latency at a client's site for three designs: a leader-based protocol, EPaxos, and a
+ * protocol that waits for all sites.
  *
  * @example
  * models.wanCommit({ roundTrips: [["0 ms", "85 ms", "156 ms"], ["85 ms", "0 ms", "90 ms"], ["156 ms", "90 ms", "0 ms"]], client: 2, leader: 1 }).leaderLatency; // => 0.175

@@ -1,9 +1,10 @@
 /**
  * Estimates the CPU wait caused by bursts of work. A burst occurs when one disk write makes several records
- * durable at once. The resulting work can land on the same node or on a node that receives its messages.
+ * durable at once. The resulting work can land on the node that wrote the records, or on a node that receives
+ * messages from that node.
  *
  * A burst of work w that arrives over a time b and drains at rate c leaves a backlog of w − cb. The backlog
- * lasts w/c, and a job that arrives in that time finds (w − cb)/2 on average, on top of ordinary queueing.
+ * lasts w/c. A job that arrives in that time finds a mean backlog of (w − cb)/2, on top of ordinary queueing.
  *
  * A burst shifts work in time but does not add any. After a burst, the same disk releases no more work until
  * its next write ends, so the backlog drains faster. The model assumes that this pause covers half of the

@@ -10,12 +10,18 @@ import { DomainError } from "../../core/errors.ts";
 import type { ClosedSolution } from "./mva.ts";
 
 interface Station {
-  /** Mean service demand per cycle, in units of the shortest possible time between completions. */
+  /**
+   * Mean service time that a customer needs at this station per cycle. The time unit is the shortest possible
+   * interval between the network's completions.
+   */
   readonly demand: number;
   readonly servers: number;
 }
 
-/** Maximum number of additions for solving one network. This many take a few seconds of CPU time. */
+/**
+ * Maximum number of floating-point additions allowed for solving one network. Reaching this limit takes a few
+ * seconds of CPU time.
+ */
 const MAX_ADDITIONS = 1e8;
 
 /**

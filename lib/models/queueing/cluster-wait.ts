@@ -3,10 +3,10 @@
  * others.
  *
  * Operations arrive as a Poisson process, but the jobs of one operation are correlated. An earlier job keeps
- * delaying a later one until the server would have accumulated enough idle time to absorb it. The backlog is
- * modeled as regulated Brownian motion whose mean is the mean wait, V (Abate and Whitt 1987, "Transient
- * behavior of regulated Brownian motion"). Let g be the fraction of a job of length S that still delays a job
- * arriving a time d later. It has a closed form, with two limits:
+ * delaying a later job until the server would have been idle long enough to absorb the earlier job. The
+ * backlog is modeled as regulated Brownian motion whose mean is the mean wait, V (Abate and Whitt 1987,
+ * "Transient behavior of regulated Brownian motion"). Let g be the fraction of a job of length S that still
+ * delays a job arriving a time d later. The fraction g has a closed form, with two limiting cases:
  *
  * - g = 1 for a batch (d = 0), and for any gap in heavy traffic, where only the cluster's total work matters.
  * - g = (1 − d/S)⁺ in light traffic, where only direct overlap matters.
@@ -15,10 +15,10 @@
  * weighted by g, to the second moment of the work. V and g are found by fixed-point iteration.
  *
  * If one job causes another, the two are treated as independent. For example, a request that waits long also
- * delays its own votes. This removes the correlation, as in networks with feedback (Jackson 1957).
+ * delays its own votes. Such a shift removes the correlation, as in networks with feedback (Jackson 1957).
  *
- * Between the two limits, this is an approximation. Tests show that it is within 5% of simulation up to ρ =
- * 0.9.
+ * Between the two limiting cases, the model is an approximation. Tests show that it is within 5% of
+ * simulation up to ρ = 0.9.
  */
 import { millsRatio, normalCdf, normalDensity } from "../../core/special.ts";
 import { stationWait, type Waiting } from "./station-wait.ts";
@@ -43,7 +43,7 @@ export interface ClusterJob {
 
 /** Mean waits of the jobs in a cluster. */
 export interface ClusterWaits {
-  /** Mean wait V of an arrival that is independent of the cluster. */
+  /** Mean wait V of a job that arrives independently of this cluster's jobs. */
   readonly others: number;
   /** Additional mean wait of each job behind earlier jobs of its own cluster. */
   readonly own: readonly number[];
@@ -64,10 +64,10 @@ const WEIGHTS = [
  * Returns the fraction of a job of length `size` that still delays an arrival `gap` seconds later, at
  * utilization `rho` and mean wait `wait`.
  *
- * The backlog plus a uniformly distributed part u of the job drains as a Brownian motion with drift −c = −(1
- * − ρ) and variance σ² = 2cV. Averaged over backlogs with mean V, the probability that it has not drained by
- * time t is Φ(w) + φ(w)·[M(z)(1 + θσ√t·z) − θσ√t]. Here w = (u − ct)/σ√t, z = (u + ct)/σ√t, θ = 1/V, and M is
- * Mills' ratio.
+ * The remaining work is the backlog plus a uniformly distributed part u of the job. This work drains as a
+ * Brownian motion with drift −c = −(1 − ρ) and variance σ² = 2cV. Averaged over backlogs with mean V, the
+ * probability that the work has not drained by time t is Φ(w) + φ(w)·[M(z)(1 + θσ√t·z) − θσ√t]. Here w = (u −
+ * ct)/σ√t, z = (u + ct)/σ√t, θ = 1/V, and M is Mills' ratio.
  */
 export function residualFraction(gap: number, size: number, rho: number, wait: number): number {
   if (size === 0) return 0;

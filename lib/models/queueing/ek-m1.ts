@@ -2,7 +2,7 @@
  * The E_k/M/1 and D/M/1 queues, whose arrivals are more regular than Poisson.
  *
  * Round-robin dispatch of a Poisson stream to k servers gives each server Erlang interarrival times. Pacing
- * gives constant ones. See `gi-m1.ts` for the general case.
+ * the requests gives constant interarrival times. See `gi-m1.ts` for the general case.
  *
  * Source: Kleinrock, Queueing Systems I (1975), §6.4; Gross, Shortle, Thompson, and Harris (2008), §5.3.
  */

@@ -1,13 +1,15 @@
 /**
  * The fork-join queue. Each job splits into one task for each of n servers, and finishes when its last task
- * does. It models scatter-gather reads on shards that carry no other load.
+ * does. This queue models scatter-gather reads on shards that carry no other load.
  *
- * For n = 2, T₂ = (12 − ρ)/(8(μ − λ)) is exact (Flatto and Hahn, SIAM J. Appl. Math. 44, 1984). For larger n,
- * T₂ is scaled by a factor fitted to simulations with n ≤ 32, with a reported error below 5% (Nelson and
- * Tantawi, "Approximate analysis of fork/join synchronization in parallel queues", IEEE TC 37(6), 1988).
+ * For n = 2, the mean response time T₂ = (12 − ρ)/(8(μ − λ)) is exact (Flatto and Hahn, SIAM J. Appl. Math.
+ * 44, 1984). For larger n, T₂ is scaled by a factor fitted to simulations with n ≤ 32, with a reported error
+ * below 5% (Nelson and Tantawi, "Approximate analysis of fork/join synchronization in parallel queues", IEEE
+ * TC 37(6), 1988).
  *
- * The lower bound H(n)/μ ignores queueing. The upper bound H(n)/(μ − λ) treats the n response times as
- * independent. It is a bound because they are positively associated.
+ * The lower bound H(n)/μ ignores queueing, where H(n) is the n-th harmonic number. The upper bound H(n)/(μ −
+ * λ) treats the n tasks' response times as independent. This overestimates the job's response time, because
+ * the tasks' response times are positively associated.
  */
 import { defineModel } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS, SERVICE_TIME } from "./queue-symbols.ts";

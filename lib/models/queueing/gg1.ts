@@ -1,9 +1,11 @@
 /**
- * Two-moment approximations of the mean wait in a G/G/1 queue.
+ * Two-moment approximations of the mean wait in a G/G/1 queue, by Kingman, by Marchal, and by Kraemer and
+ * Langenbach-Belz.
  *
- * All three are exact for M/G/1 and in heavy traffic. They differ at moderate load when arrivals are more
- * regular than Poisson. There, Kraemer and Langenbach-Belz's is the most accurate. Tests show that for ρ ≥
- * 0.5, it is within 1% for D/M/1, and within 9% for Erlang and two-phase arrivals with exponential service.
+ * All three approximations are exact for M/G/1 and in heavy traffic. They differ at moderate load when
+ * arrivals are more regular than Poisson. In that case, the Kraemer–Langenbach-Belz approximation is the most
+ * accurate. Tests show that for ρ ≥ 0.5, its error is at most 1% for D/M/1, and at most 9% for Erlang and
+ * two-phase arrivals with exponential service.
  *
  * Source: Kingman, "The single server queue in heavy traffic" (Proc. Camb. Phil. Soc. 57, 1961) and "Some
  * inequalities for the queue GI/G/1" (Biometrika 49, 1962); Marchal, "Numerical performance of approximate

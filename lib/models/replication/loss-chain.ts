@@ -89,9 +89,9 @@ export function lossWithin({ failures, repairs }: LossChain, time: number): numb
     }
     return row;
   });
-  // Sum the uniformization series, whose i-th term covers i transitions. Reaching data loss takes at least
-  // one transition per earlier state. Terms with over 20 transitions more than that are below machine
-  // precision.
+  // Sum the uniformization series, whose i-th term covers paths with i transitions. The shortest path to data
+  // loss passes through every earlier state. Paths that are over 20 transitions longer than that contribute
+  // less than machine precision.
   let term: Float64Array[] = Array.from({ length: states }, (_, i) =>
     new Float64Array(states).fill(1, i, i + 1),
   );

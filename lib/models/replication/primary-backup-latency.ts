@@ -2,9 +2,9 @@
  * Write latency of primary-backup replication under open-loop load, with clients at any node.
  *
  * See Budhiraja, Marzullo, Schneider, and Toueg, "The Primary-Backup Approach", 1993, §8.2. As in PostgreSQL
- * and MySQL, the primary ships a record only after it is durable, so its write and the backups' writes happen
- * in sequence. With asynchronous replication, it replies after its own write. Backups forward their clients'
- * writes to the primary and relay the replies.
+ * and MySQL, the primary ships a record only after the record is durable. The primary's disk write and the
+ * backups' disk writes therefore happen in sequence. With asynchronous replication, the primary replies after
+ * its own write. Backups forward their clients' writes to the primary and relay the replies.
  */
 import { leaderInput, leaderOf, readFlowInputs } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";

@@ -16,7 +16,7 @@ export type ReadMix = readonly (readonly [share: number, weight: number])[];
 export interface QuorumProblem {
   readonly system: QuorumMasks;
   readonly mix: ReadMix;
-  /** Service time of a read at each node. `writeTimes` is the same for a write. */
+  /** Service time of a read at each node. `writeTimes` holds the service time of a write at each node. */
   readonly readTimes: readonly number[];
   readonly writeTimes: readonly number[];
 }
@@ -30,8 +30,9 @@ export interface QuorumShares {
 const bit = (mask: number, node: number): number => (mask >> node) & 1;
 
 /**
- * Solves for the optimal strategy. Without `limit`, it minimizes the busiest node's load, averaged over the
- * read/write mixes. With `limit`, it minimizes the mean delay while keeping that load within the limit.
+ * Solves for the optimal strategy. If `limit` is absent, the strategy minimizes the busiest node's load,
+ * averaged over the read/write mixes. If `limit` is given, the strategy minimizes the mean delay while
+ * keeping that load at or below `limit`.
  *
  * @param delays the delay of each read quorum and each write quorum
  */
@@ -74,8 +75,8 @@ function optimize(
 }
 
 /**
- * Returns the minimum mean load of the busiest node, in seconds per operation, and the strategy that achieves
- * it.
+ * Returns the strategy that minimizes the busiest node's mean load, together with that load in seconds per
+ * operation.
  */
 export function leastLoad(problem: QuorumProblem): { readonly load: number; readonly shares: QuorumShares } {
   const { reads, writes } = problem.system;

@@ -1,4 +1,7 @@
-/** Availability of an arbitrary quorum system of up to 20 nodes, by enumerating all sets of live nodes. */
+/**
+ * Computes the availability of an arbitrary quorum system of up to 20 nodes by enumerating all sets of live
+ * nodes.
+ */
 import { DomainError } from "../../core/errors.ts";
 import { defineModel } from "../../formula/model.ts";
 import { QUORUMS } from "./quorum-load.ts";

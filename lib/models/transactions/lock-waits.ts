@@ -1,15 +1,16 @@
 /**
  * Mean lock wait under two-phase locking, accounting for lock holders that are themselves blocked.
  *
- * A request waits for the holder's remaining hold time, plus a full hold time for each request queued ahead
- * of it. A hold time includes the holder's later waits. Each of those occurs with probability p and is
- * exponential, so the second moment of a wait is 2w²/p. This gives one equation between the mean wait w and
- * the rate λ' of other transactions:
+ * A request waits for the holder's remaining hold time, plus a full hold time for each request ahead in the
+ * queue. A hold time includes the holder's own waits for later locks. Each such wait occurs with probability
+ * p and is exponential, so the second moment of a wait is 2w²/p. This gives one equation between the mean
+ * wait w and the rate λ' of other transactions:
  *
  *   λ'(w) = w k H / (q M A),   M = Σ m_i,   A = (Σ m_i² − w²k(k − 1)/2)/2 + w M
  *
  * Here m_i = 2H − S' + i (a + w) is the mean hold time of a lock that is followed by i more requests, a is
- * the time between requests, and q is the probability that two accesses conflict.
+ * the time between requests, and q is the probability that two accesses conflict. A transaction takes k
+ * locks. Excluding waits, H is the mean hold time and S' is the transaction's duration.
  */
 
 /** The locking behavior of a transaction. All transactions are statistically identical. */
@@ -99,15 +100,15 @@ export interface ClosedLocking {
 }
 
 /**
- * Mean value analysis adds clients one by one. If throughput peaks at more clients than this, a continuous
- * approximation is solved instead.
+ * Maximum number of clients for mean value analysis, which adds clients one by one. If throughput peaks at
+ * more clients than this, a continuous approximation is solved instead.
  */
 const MAX_COUNTED = 100_000;
 
 /**
  * Computes lock waits for a fixed number of clients by mean value analysis, which adds one client at a time.
- * The new client is assumed to find the locks in the steady state that the other clients would reach without
- * it.
+ * Each new client is assumed to find the locks in the steady state that the other clients would reach on
+ * their own.
  *
  * @param think client think time between transactions, in seconds
  */

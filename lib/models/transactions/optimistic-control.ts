@@ -2,8 +2,10 @@
  * Abort rates under optimistic concurrency control (OCC) and snapshot isolation, where a transaction that
  * fails validation restarts.
  *
- * Commits that write a key are modeled as a counter with dead time (see `hot-keys.ts`). An access is still
- * valid after a time V with probability 1 − λk(1 − r)Vp, where p is the key's fraction of all accesses.
+ * Commits that write a key are modeled as a counter with dead time: after each commit, no other commit of
+ * that key can succeed for a while (see `hot-keys.ts`). An access is still valid after a time V with
+ * probability 1 − λk(1 − r)Vp. Here λ is the transaction rate, k is the number of accesses per transaction, r
+ * is the fraction of reads, and p is the fraction of all accesses that go to the key.
  *
  * Sources: Kung and Robinson, "On optimistic methods for concurrency control", TODS 6(2), 1981, §3, for
  * validation; Berenson et al., "A critique of ANSI SQL isolation levels", SIGMOD 1995, §4.2, for

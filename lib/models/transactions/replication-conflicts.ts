@@ -3,8 +3,9 @@
  * replication.
  *
  * Source: Gray, Helland, O'Neil, and Shasha, "The dangers of replication and a solution", SIGMOD 1996, §3 to
- * 5. The paper's exponents hold, but its deadlock estimate (waits squared over transactions) is three to four
- * times too high. See `twoPhaseLocking`.
+ * 5. The paper's growth exponents hold, but its deadlock estimate is three to four times too high. That
+ * estimate divides the squared probability of waiting by the number of concurrent transactions. See
+ * `twoPhaseLocking`.
  */
 import { defineModel } from "../../formula/model.ts";
 

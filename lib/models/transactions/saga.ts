@@ -1,9 +1,9 @@
 /**
  * Sagas. A long transaction runs as a sequence of steps that commit separately. If a step fails,
- * compensations undo the earlier ones in reverse order.
+ * compensations undo the earlier steps in reverse order.
  *
- * A saga executes either T₁ … Tₙ or T₁ … Tⱼ Cⱼ … C₁ (Garcia-Molina and Salem, "Sagas", SIGMOD 1987). The
- * means are sums over the position of the failing step.
+ * A saga executes either T₁ … Tₙ or T₁ … Tⱼ Cⱼ … C₁ (Garcia-Molina and Salem, "Sagas", SIGMOD 1987). Mean
+ * times are computed by summing over the possible positions of the failing step.
  */
 import { defineModel } from "../../formula/model.ts";
 import { listInput, type Numbers, sameLength } from "../queueing/queue-symbols.ts";

@@ -1,6 +1,6 @@
 /**
- * Latency and message count of two-phase commit without queueing. A participant's log may be replicated,
- * which makes its writes slower and adds messages.
+ * Latency and message count of two-phase commit without queueing. A participant's log may be replicated.
+ * Replication makes log writes slower and adds messages.
  *
  * Sources: Gray and Lamport, "Consensus on Transaction Commit", TODS 31(1), 2006, §3, for the 3N − 1 messages
  * and four delays; Lampson and Lomet, "A New Presumed Commit Optimization for Two Phase Commit", VLDB 1993,
@@ -38,8 +38,8 @@ function meanMaximum(times: readonly number[], drawn: number): number {
 
 /**
  * Returns the mean time until a coordinating site has all votes, and the probability that the site is itself
- * a participant. The group that owns the transaction's key always participates. The others are chosen at
- * random.
+ * a participant. The replica group that owns the transaction's key always participates. The other
+ * participants are chosen at random.
  */
 function votesAt(
   site: number,

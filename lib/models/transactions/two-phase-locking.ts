@@ -1,8 +1,9 @@
 /**
  * Strict two-phase locking under load: lock waits, deadlocks, and the onset of thrashing.
  *
- * Waits are computed in `lock-waits.ts`. Deadlocks are counted as two-transaction cycles, request by request.
- * This gives a quarter to a third of the estimate in Gray et al. 1996.
+ * Waits are computed in `lock-waits.ts`. Deadlocks are estimated by summing, over a transaction's lock
+ * requests, the probability that a request closes a cycle of two transactions. The result is a quarter to a
+ * third of the estimate in Gray et al. 1996.
  *
  * Sources: Tay, Goodman, and Suri, "Locking performance in centralized databases", TODS 10(4), 1985, who find
  * that N transactions with k locks on D keys thrash once k²N/D exceeds about 1.5; Thomasian, ICDE 1991, for
@@ -33,8 +34,8 @@ const rate = (tex: string, meaning: string) => ({ tex, dimension: "rate", meanin
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 
 /**
- * Physical dimensions of four arguments that several model functions end with: transaction size, hold time,
- * duration, and conflict probability.
+ * Physical dimensions of the last four arguments of several model functions. The arguments are transaction
+ * size, hold time, duration, and conflict probability.
  */
 const OF_LOCKING = ["one", "time", "time", "one"] as const;
 const LOCKING = "transactionSize, holdTime, duration, conflict";

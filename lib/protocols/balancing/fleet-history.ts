@@ -3,9 +3,9 @@
  * requests.
  *
  * An autoscaler does nothing while utilization is within its tolerance, so the fleet size depends on past
- * load and past noise in the metrics. This module replays the scaling rule on utilization samples with
- * Poisson arrival noise. It ignores queueing and all delays. A short simulation that starts from the
- * estimated size adds those back.
+ * load and past noise in the metrics. This module applies the scaling rule to a series of utilization samples
+ * that include the noise of Poisson arrivals. The estimate ignores queueing and all delays. To include those
+ * effects, run a short simulation that starts from the estimated size.
  */
 import { serviceOf } from "../../core/service-law.ts";
 import type { LoadHistory } from "../../simulation/settling.ts";

@@ -1,12 +1,12 @@
 /**
  * Active health checks. A dispatcher probes every server periodically and routes requests only to healthy
- * ones.
+ * servers.
  *
  * The rules follow HAProxy (`inter`, `fall`, `rise`). A server is marked down after `checkFall` consecutive
- * failures, and up again after `checkRise` consecutive successes. If its very first check fails, it is marked
- * down at once (`init-state up`). A check fails if it gets no reply within one interval, and the next check
- * is sent one interval later. With the defaults, an unresponsive server is therefore detected after 5 to 6
- * intervals.
+ * failures, and up again after `checkRise` consecutive successes. A server that fails its very first check is
+ * marked down at once (`init-state up`). A check fails if no reply arrives within one interval, and the next
+ * check is sent one interval later. With the defaults, an unresponsive server is therefore detected after 5
+ * to 6 intervals.
  */
 import type { BalancerSettings } from "./balancer-settings.ts";
 import type { ServerView } from "./knowledge.ts";
@@ -44,7 +44,7 @@ export class HealthChecks {
     context.setTimer("check", checkInterval);
   }
 
-  /** Records a successful check. Returns true if it brings the server back up. */
+  /** Records a successful check. Returns true if the server is marked up again as a result. */
   answered(server: number): boolean {
     this.isOutstanding[server] = 0;
     this.streak[server] = Math.max(0, this.streak[server]) + 1;

@@ -8,8 +8,8 @@ import type { Policy, View } from "./policies/policy.ts";
 import { speedOf } from "./server-node.ts";
 
 /**
- * A server in slow start may be passed over, in which case the policy picks again. After this many picks for
- * one request, the pick is accepted regardless.
+ * Maximum number of times that the policy picks a server for one request. A server in slow start may be
+ * passed over, in which case the policy picks again. The last pick is always accepted.
  */
 const SLOW_START_TRIES = 8;
 

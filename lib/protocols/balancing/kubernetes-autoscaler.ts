@@ -19,8 +19,8 @@ import { type Scaler, ScalingCounts, type Usage } from "./scaling-counts.ts";
 import type { BalancerContext } from "./server-node.ts";
 
 /**
- * A single scale-up can at most double the number of servers, but it may always go up to this many
- * (`scaleUpLimitMinimum` in Kubernetes).
+ * Minimum scale-up limit (`scaleUpLimitMinimum` in Kubernetes). One scale-up may increase the fleet to twice
+ * its size or to this many servers, whichever is larger.
  */
 const SCALE_UP_LIMIT_MINIMUM = 4;
 /** Tolerance for floating-point error in times and sums. */
@@ -44,7 +44,10 @@ export class KubernetesAutoscaler implements Scaler {
   private readonly starting: { readonly server: number; readonly at: number }[] = [];
   private readonly last = new Map<number, Usage>();
   private collected: Metrics = { at: 0, byServer: new Map() };
-  /** Metrics history, oldest first. It reaches back to the newest sample that is at least `metricAge` old. */
+  /**
+   * Metrics history, oldest first. The oldest entry kept is the most recent sample that is at least
+   * `metricAge` old.
+   */
   private readonly metrics = new Fifo<Metrics>();
   private recommendations: readonly Recommendation[];
   private readonly settings: BalancerSettings;
@@ -98,8 +101,8 @@ export class KubernetesAutoscaler implements Scaler {
   handleUsage(server: number, usage: Usage): void {
     const before = this.last.get(server);
     this.last.set(server, usage);
-    // A new server's first report only sets its baseline. A restarted server is skipped below, because its
-    // busy time was reset.
+    // A new server's first report only sets the baseline for its busy time. A restarted server's report
+    // yields no utilization either, because the restart reset its busy time.
     if (before === undefined || !this.ready.has(server)) return;
     const [busy, time] = [usage.busy - before.busy, usage.at - before.at];
     if (time <= 0 || busy < 0) return;

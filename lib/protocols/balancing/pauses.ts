@@ -10,8 +10,8 @@ const isBefore = <T>(a: Entry<T>, b: Entry<T>): boolean =>
   a.at < b.at || (a.at === b.at && a.order < b.order);
 
 /**
- * A binary min-heap. A FIFO queue would not do, because with jitter a later backoff can end before an earlier
- * one.
+ * A binary min-heap of delayed items. A FIFO queue would not work, because with jitter, a backoff that starts
+ * later can end sooner.
  */
 export class DelayQueue<T> {
   private readonly heap: Entry<T>[] = [];

@@ -43,8 +43,8 @@ const spannerConditions: ConditionsOf<typeof spanner> = {
 };
 
 const sagaConditions: ConditionsOf<typeof saga> = {
-  // `compensationTime` can matter even if no step fails. It affects the default of the `patience` timeout,
-  // which a fault or a long queue can trigger.
+  // `compensationTime` can matter even if no step fails, because the default of the `patience` timeout
+  // depends on it. A fault or a long queue can trigger that timeout.
   compensationTime: [
     {
       unless: "failureShare > 0",

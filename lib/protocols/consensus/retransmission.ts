@@ -25,8 +25,9 @@ const BUSY_FRACTION = 0.5;
 export const isBusy = (backlog: number, interval: number): boolean => backlog > BUSY_FRACTION * interval;
 
 /**
- * Returns whether a retransmission is due after `checks` checks without progress. The first is due after
- * `least` checks, which must be a power of two, and later ones back off exponentially.
+ * Returns whether a retransmission is due after `checks` periodic checks without progress. The first
+ * retransmission is due after `least` checks, and later retransmissions back off exponentially. `least` must
+ * be a power of two.
  */
 export function isDue(checks: number, least: number): boolean {
   const times = checks / least;

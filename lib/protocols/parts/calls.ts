@@ -2,7 +2,7 @@
  * Requests to other nodes, with retries and leader discovery.
  *
  * A request goes to a group in which one member, the leader, replies. The caller follows redirects. After a
- * timeout, it tries the next member, with exponential backoff (see `consensus/retransmission.ts`).
+ * timeout, the caller tries the next member, with exponential backoff (see `consensus/retransmission.ts`).
  */
 import type { Context, MessageShape, NodeId } from "../../simulation/protocol.ts";
 import { isBusy, isDue } from "../consensus/retransmission.ts";
@@ -76,7 +76,10 @@ export class Calls<Message extends MessageShape> {
     this.patience = patience;
   }
 
-  /** Sends a request, replacing any outstanding one with the same ticket. */
+  /**
+   * Sends a request. `ticket` is the caller's ID for the request. Any outstanding request with the same ID is
+   * replaced.
+   */
   ask(ticket: number, group: Group, message: Message, ctx: Ctx<Message>): void {
     if (this.open.size === 0) ctx.setTimer(this.timer, this.patience, "adaptive");
     const call = { group, message, asked: group.to, looks: 0, redirects: 0, again: false };
@@ -89,7 +92,10 @@ export class Calls<Message extends MessageShape> {
     return this.open.get(ticket)?.again === true;
   }
 
-  /** Completes a request and returns it. Returns undefined if the ticket is not outstanding. */
+  /**
+   * Marks the request with ID `ticket` as complete and returns the request. Returns undefined if no
+   * outstanding request has that ID.
+   */
   answered(ticket: number): Call<Message> | undefined {
     const call = this.open.get(ticket);
     this.open.delete(ticket);

@@ -2,8 +2,8 @@
  * Quorum certificates: sets of k out of n signed votes for the same subject.
  *
  * Only `sign` can create a vote, and only in the name of the node whose handler is running. A Byzantine node
- * can therefore neither forge a vote nor count one twice, as with the signatures in PBFT (Castro and Liskov,
- * OSDI 1999, §4.2) and HotStuff (Yin et al., PODC 2019, §4).
+ * can therefore neither forge a vote nor have a vote counted twice. Signatures give the same guarantees in
+ * PBFT (Castro and Liskov, OSDI 1999, §4.2) and HotStuff (Yin et al., PODC 2019, §4).
  */
 import type { NodeId } from "../../simulation/protocol.ts";
 
@@ -18,7 +18,10 @@ export interface Certificate<Of extends object> {
   readonly votes: readonly Vote<Of>[];
 }
 
-/** A vote whose private field acts as a signature, because only this module can create one. */
+/**
+ * A signed vote. Its private field acts as the signature, because only this module can create an object with
+ * that field.
+ */
 class SignedVote<Of extends object> implements Vote<Of> {
   readonly of: Of;
   readonly by: NodeId;

@@ -1,4 +1,7 @@
-/** The built-in protocols that a replica group can use for its log: all those with a single leader. */
+/**
+ * The built-in protocols that a replica group can use for its log. These are all the protocols that have a
+ * single leader.
+ */
 import { type AnyProtocol, erased, type SystemFacts } from "../../simulation/protocol.ts";
 import { flexiblePaxos } from "../consensus/flexible-paxos/flexible-paxos.ts";
 import { multiPaxos } from "../consensus/multi-paxos/multi-paxos.ts";

@@ -21,8 +21,8 @@ import { lotsOf } from "../shared-random.ts";
 type Settings = ValuesOf<ParameterTable>;
 
 /**
- * An embedded protocol's reply to an operation, or its rejection of one. It reaches the enclosing node as a
- * message, so like any message it waits for pending disk writes.
+ * An embedded protocol's reply to an operation, or its rejection of an operation. The result reaches the
+ * enclosing node as a message. Like any message, it is held until pending disk writes complete.
  */
 export type PartAnswer =
   | {
@@ -106,8 +106,8 @@ export interface Seat {
 type Outer = Context<Settings, MessageShape>;
 
 /**
- * One node's instance of an embedded protocol. It holds the protocol's state and serves as its handlers'
- * context.
+ * One node's instance of an embedded protocol. The instance holds the protocol's state, and is also the
+ * context that the protocol's handlers receive.
  */
 export class Part implements HandlerContext<Settings, MessageShape> {
   readonly self: NodeId;
@@ -126,8 +126,8 @@ export class Part implements HandlerContext<Settings, MessageShape> {
   /** Whether the running handler has sent a reply. */
   private hasReplied = false;
   /**
-   * Caches of timer names and claim names, with the group number added. The most recent claim name is also
-   * cached separately, because the same one is usually used again.
+   * Caches of timer names and of names passed to `claim`, each extended with the group number. The most
+   * recent claim name is also cached separately, because the next claim usually has the same name.
    */
   private readonly timers = new Map<string, string>();
   private readonly claims = new Map<string, string>();

@@ -1,9 +1,9 @@
 /**
- * Embeds protocols as *parts* of another protocol's nodes, and routes their messages, timers, records, and
- * invariants.
+ * Embeds protocols as *parts* of another protocol's nodes, and routes the parts' messages, timers, disk
+ * records, and invariants.
  *
  * The parts' messages, timers, and invariants keep their names, so the enclosing protocol must use different
- * ones.
+ * names for its own.
  */
 import { DomainError } from "../../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../../core/parameters.ts";
@@ -28,9 +28,9 @@ import {
 } from "./part.ts";
 
 /**
- * Placeholder network and disk properties, used to derive an embedded protocol's settings. Their values do
- * not matter, because the enclosing protocol has already resolved every default that depends on the real
- * ones.
+ * Placeholder network and disk properties, used to derive an embedded protocol's settings. The placeholder
+ * values do not matter, because the enclosing protocol has already resolved every default that depends on the
+ * real network and disk.
  */
 export const DERIVED: Omit<SystemFacts, "nodes"> = { longestRtt: 0, regions: 1, write: 0 };
 
@@ -71,7 +71,7 @@ export type Own<
   ): Node;
 };
 
-/** The persistent state of a node and its parts, which share one disk. */
+/** The persistent state of a node and of its embedded protocols, which all share one disk. */
 export interface SharedDisk<Durable> {
   readonly own: Durable | null;
   /** Each part's persistent state, by group. */
@@ -144,8 +144,8 @@ export function withParts<
       const { self, settings, nodes } = ctx;
       const held = parts.seatsOf(self, settings, nodes).map((seat) => {
         const inner = innerOf(settings, seat.group);
-        // After a crash, an embedded protocol that has written nothing boots with an empty disk. Null would
-        // mean a first boot.
+        // After a crash, an embedded protocol that has written nothing boots with an empty disk. Passing null
+        // instead would tell the protocol that this is its first boot.
         const kept = disk && (disk.parts.get(seat.group) ?? emptyDisk(inner, seat));
         return new Part(inner, seat, several, kept, ctx as unknown as Outer, rejectionKind);
       });
@@ -229,7 +229,10 @@ export function partIn({ parts }: Holder, group: number): Part | undefined {
   return part?.group === group ? part : parts.find((other) => other.group === group);
 }
 
-/** Routes each record to the persistent state of the part or the enclosing protocol that wrote it. */
+/**
+ * Routes each disk record to the persistent state of the protocol that wrote it, which is either an embedded
+ * protocol or the enclosing protocol.
+ */
 function sharedDisk<Settings, Durable, Rules>(
   own: DurableState<Settings, Durable, Rules> | undefined,
 ): DurableState<Settings, SharedDisk<Durable>, Rules> {

@@ -57,7 +57,8 @@ export class MessageLedger {
       let pending = oracle.inFlight().filter(isQueued).length;
       for (const [node, held] of this.held)
         if (["running", "paused"].includes(oracle.status(node))) pending += held;
-      // Never decrease the count. A duplicated message is processed twice, and must not offset a lost one.
+      // Never decrease the count of lost messages. A duplicated message is processed twice, and must not
+      // cancel out a lost message.
       this.lost = Math.max(this.lost, sent - this.processed - pending);
     }
     return { messages: sent, lostMessages: this.lost };

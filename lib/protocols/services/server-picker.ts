@@ -12,8 +12,8 @@ export interface Callee {
 }
 
 /**
- * Returns the servers to choose from: those in the caller's region under `nearest` balancing, if there are
- * any, and otherwise all.
+ * Returns the servers to choose from. Under `nearest` balancing, these are the servers in the caller's
+ * region, if that region has any. Otherwise, all servers are candidates.
  */
 function candidatesOf({ first, servers, isStore }: Callee, context: ServicesContext): readonly NodeId[] {
   const all = Array.from({ length: servers }, (_, i) => first + i);
@@ -48,8 +48,9 @@ export class ServerPicker {
   }
 
   /**
-   * Picks the server for a hedged request. `server` is the one that got the original request. If the call is
-   * routed by key (`byKey`), the hedge goes to the same server, because no other has the key.
+   * Picks the server for a hedged request. `server` is the server that got the original request. If the call
+   * is routed by key (`byKey`), the hedged request goes to the same server, because no other server has the
+   * key.
    */
   pickForHedge(call: ServiceCall, server: NodeId): NodeId {
     if (call.byKey) return server;

@@ -23,12 +23,12 @@ const NEVER = Number.POSITIVE_INFINITY;
  */
 const CLOCK_ROUNDING = 1e-9;
 
-/** One outgoing call of a task, across all its attempts. */
+/** One outgoing call that a request makes, across all attempts of that call. */
 export class ActiveCall {
   attempts = 0;
   /**
-   * Increases whenever an attempt ends, which invalidates that attempt's timers and its entry in the pool's
-   * queue.
+   * A counter that increases whenever an attempt ends. The increase invalidates that attempt's timers and its
+   * entry in the connection pool's queue.
    */
   epoch = 0;
   /**
@@ -47,12 +47,13 @@ export class ActiveCall {
   hedged = 0.5;
   expires = 0.5;
   /**
-   * Seconds between sending the attempt and sending its hedge, if the hedge decided the result. Otherwise 0.
+   * Seconds between sending the attempt and sending its hedged request, if the hedged request produced the
+   * result. Otherwise 0.
    */
   lost = 0;
   /**
-   * The deadline for the whole call, including retries. It is inherited from the task if the call sets
-   * `deadline`.
+   * The deadline for the whole call, including retries. If the call's `deadline` option is set, this is the
+   * deadline of the request that makes the call.
    */
   readonly deadline: number;
   readonly task: Task;
@@ -126,7 +127,8 @@ export class ServiceCalls {
     ended: Ended,
   ) {
     this.ended = ended;
-    // After a restart, replies to calls from before the crash must not match new tickets.
+    // After a restart, start the request IDs at a random number, so that replies to calls from before the
+    // crash do not match new requests.
     this.nextTicket = context.localTime() > 0 ? context.random.integer(TICKETS) : 0;
     const pickers = new Map<number, ServerPicker>();
     for (const call of calls) {
@@ -252,7 +254,7 @@ export class ServiceCalls {
     under.hedge = this.dispatch(under, site.picker.pickForHedge(call, under.server), context);
   }
 
-  /** Takes a connection, sends the request, and returns its ticket. */
+  /** Takes a connection, sends the request, and returns the request's ID. */
   private dispatch(under: ActiveCall, server: NodeId, context: ServicesContext): number {
     const { call, task, site } = under;
     const ticket = this.nextTicket++;

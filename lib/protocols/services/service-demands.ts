@@ -46,8 +46,8 @@ export function serviceDemands(services: readonly Service[], load: OfferedLoad):
     const { work, duration, calls } = visitOf(index);
     const isSharded = index > 0 && inbound[index].every(([, call]) => call.byKey && !isSet(call.hedge));
     // With sharding, the server that owns the hottest key gets at least that key's fraction of the traffic.
-    // An upstream cache could absorb that key, but the bound still holds, because with skewed keys the
-    // request rate behind a cache is taken to be 0.
+    // An upstream cache could absorb the requests for that key. The bound still holds in that case, because
+    // with skewed keys, this function assumes that no requests get past a cache.
     const servers = isSharded ? Math.min(service.servers, 1 / load.hottestKey) : service.servers;
     const workers: Demand = {
       resource: `worker pool of ${service.name}`,

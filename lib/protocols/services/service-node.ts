@@ -1,8 +1,8 @@
 /**
  * One server of a service. Its workers run each request through the service's steps.
  *
- * A request needs a worker to start. With `async`, it releases the worker during calls and queues for one
- * again before its next `work` step. New and resumed requests share one FIFO queue.
+ * A request needs a worker to start. If the service is `async`, the request releases its worker during calls,
+ * and queues for a worker again before its next `work` step. New and resumed requests share one FIFO queue.
  */
 
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
@@ -176,7 +176,8 @@ export class ServiceNode {
   }
 
   /**
-   * Gives a worker to a new request, unless its deadline has passed or it has queued for longer than `shed`.
+   * Gives a worker to a new request, unless the request's deadline has passed or the request has queued for
+   * longer than the load-shedding limit `shed`.
    */
   private start(task: Task, context: ServicesContext): void {
     const now = context.localTime();

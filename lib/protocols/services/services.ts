@@ -89,7 +89,9 @@ export type ServicesContext = Context<ServicesSettings, ServicesMessage>;
 const where = "services";
 let last: { readonly text: string; readonly services: readonly Service[] } | null = null;
 
-/** Parses the service description. The last result is cached because every node needs the same one. */
+/**
+ * Parses the service description. The last result is cached, because every node parses the same description.
+ */
 function servicesOf({ services: text }: ServicesSettings): readonly Service[] {
   if (last?.text !== text) last = { text, services: readServices(where, text) };
   return last.services;

@@ -58,7 +58,10 @@ export function innerOf(store: Store): {
   return { protocol: protocolOf(store), settings: store.store.settings as ValuesOf<ParameterTable> };
 }
 
-/** Returns a node's membership in its store, or an empty list if it belongs to none. */
+/**
+ * Returns a list with the node's membership in its store's replica group. The list is empty if the node
+ * belongs to no store.
+ */
 export function seatsOf(node: NodeId, services: readonly Service[]): Seat[] {
   const first = firstNodes(services);
   return storesAmong(services).flatMap((store, group) => {

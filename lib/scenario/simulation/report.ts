@@ -130,7 +130,7 @@ function settingLines(used: SimulateInput["used"]): string[] {
   );
 }
 
-/** Reports how many requests succeeded, because the latencies cover only those. */
+/** Reports how many requests succeeded, because the latencies cover only successful requests. */
 function requestLines({ requests, answers, refused, unanswered }: SimulateOutcome["requests"]): string[] {
   if (requests === 0) return [];
   if (answers === requests) return [`all ${requests} requests succeeded`];
@@ -143,7 +143,7 @@ function requestLines({ requests, answers, refused, unanswered }: SimulateOutcom
   ];
 }
 
-/** Explains why the requested precision was not reached. Returns no lines if it was. */
+/** Explains why the requested precision was not reached. Returns no lines if the precision was reached. */
 function precisionLines(outcome: SimulateOutcome): string[] {
   const { precisionReached, precision, measure, measures, operations } = outcome;
   const asked = measures.find(({ name }) => name === measure);
@@ -183,8 +183,8 @@ function unadjustedLines({ unadjusted, measures }: SimulateOutcome): string[] {
  */
 function measureLines(measures: readonly ShownMeasure[], protocol: string, isUnstable: boolean): string[] {
   const labels = [...new Set(measures.flatMap((measure) => Object.keys(measure.quantiles)))];
-  // Hide general metrics that are zero, such as an idle disk. Keep protocol metrics: zero stale reads is a
-  // result.
+  // Hide general metrics that are zero, such as the utilization of an idle disk. Keep the protocol's own
+  // metrics, because a value such as zero stale reads is informative.
   const shown = measures.filter(({ name, estimate }) => estimate.mean !== 0 || !GENERAL_NAMES.includes(name));
   const rows = shown.map(({ name, title, dimension, estimate, quantiles }) => {
     const unit = columnUnit(dimension, [estimate.mean]);

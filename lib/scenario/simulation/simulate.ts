@@ -47,8 +47,9 @@ export interface ShownMeasure {
 export interface SimulateOutcome
   extends Pick<StudyRow, "warnings" | "bottleneck" | "unfinished" | "predictions" | "comparisons"> {
   /**
-   * How the simulation ended. It is `steady` if a steady state was measured, and `decided` for a protocol
-   * that decides once. Any other value explains why there is no valid mean.
+   * How the simulation ended. The value is `steady` if a steady state was measured, and `decided` for a
+   * protocol that decides only once, such as single-decree Paxos. Any other value explains why there is no
+   * valid mean.
    */
   readonly state: string;
   readonly reason: string | null;
@@ -68,7 +69,7 @@ export interface SimulateOutcome
   /** Target half-width of the confidence interval, relative to the mean. */
   readonly precision: number;
   readonly measures: readonly ShownMeasure[];
-  /** Raw mean latencies. Present only if control variates adjusted them. */
+  /** Mean latencies before the control variate adjustment. Present only if control variates were applied. */
   readonly unadjusted?: NonNullable<StudyRow["unadjusted"]>;
   /** The first run, which supplies the final state, message counts, and self-checks for the report. */
   readonly first: RunResult;
@@ -79,7 +80,10 @@ export interface SimulateOutcome
 }
 
 const QUANTILES = [0.5, 0.9, 0.99] as const;
-/** The key of a sweep point with no swept values. A single simulation derives each run's seed from it. */
+/**
+ * The key that identifies a sweep point with no swept values. A simulation outside a sweep derives each run's
+ * seed from this key.
+ */
 const KEY = pointKey({});
 
 export interface SimulateOptions extends Pick<RunOptions, "workers" | "controlVariate"> {

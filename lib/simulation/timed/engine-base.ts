@@ -26,14 +26,16 @@ import { TimerTable } from "./timers.ts";
 import type { Tracer } from "./tracer.ts";
 
 /**
- * Number of events between full invariant checks. In a cluster with more nodes than this, the interval is the
- * number of nodes, and `ChangedInvariants` checks each changed node in between.
+ * Number of events between full invariant checks. If the cluster has more nodes than this number, the
+ * interval is the number of nodes instead. Between full checks in such a cluster, `ChangedInvariants` checks
+ * each node that changes.
  */
 export const CHECK_INTERVAL = 4096;
 /** Limit on operations in flight, about 200 MB. Only a hopelessly overloaded system reaches it. */
 const MAX_IN_FLIGHT = 1e6;
 /**
- * Limit on pending events, about 800 MB. For very large clusters, the per-node limit below applies instead.
+ * Maximum number of pending events, which take about 800 MB. For very large clusters, a limit proportional to
+ * the number of nodes applies instead.
  */
 const MAX_PENDING = 4e6;
 const MAX_PENDING_PER_NODE = 16;
@@ -54,10 +56,13 @@ export abstract class EngineBase {
   readonly nodes: number;
   readonly settings: Settings;
   readonly rules: unknown;
-  /** True while a Byzantine node's handler runs. `Deviants` sets it. */
+  /**
+   * True while a Byzantine node's handler runs. The `Deviants` class, which tracks Byzantine nodes, sets this
+   * flag.
+   */
   readonly lies: boolean = false;
   readonly random: RandomStream;
-  /** The stream that `lots` reseeds and returns on each call. */
+  /** The random stream that the `lots` method reseeds and returns on each call. */
   private readonly sharedStream = new RandomStream(1, 2, 3, 4);
   private readonly sharedStreamKey: number;
   readonly states: object[] = [];
@@ -99,15 +104,18 @@ export abstract class EngineBase {
   readonly observations: Observations | null;
   /** Measures the accuracy of the protocol's clocks. Null if it maintains none. */
   readonly clockChecker: ClockChecker | null;
-  /** Busy times at the start of measuring. Null during warm-up. */
+  /** Each resource's total busy time when measuring began. Null during warm-up. */
   protected before: Busy | null = null;
   /**
-   * Time of the last check. Starts as a non-integer, because V8 deoptimizes if an integer field later holds a
-   * double.
+   * Time of the last periodic check. The initial value is not an integer, because V8 deoptimizes if an
+   * integer field later holds a double.
    */
   protected lastCheckTime = Number.NEGATIVE_INFINITY;
   protected checksAtSameTime = 0;
-  /** The latest time that any handler has reached on a CPU that is simulated through the event queue. */
+  /**
+   * The latest virtual time that any handler has reached. Tracked only for CPUs that are simulated through
+   * the event queue.
+   */
   protected latest = 0;
   protected nextArrival = Number.POSITIVE_INFINITY;
   /**
@@ -430,7 +438,10 @@ export abstract class EngineBase {
     this.checkInvariants();
   }
 
-  /** Checks the claims and invariants, and records which `sometimes` conditions hold. */
+  /**
+   * Checks the invariants and the facts that handlers asserted with `claim`. Also records which coverage
+   * conditions (`sometimes`) hold.
+   */
   protected checkInvariants(): void {
     const { contradiction: wrong } = this.claims;
     if (wrong !== null) {

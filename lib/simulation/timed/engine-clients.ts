@@ -12,7 +12,8 @@ import { EngineContext } from "./engine-context.ts";
 import * as slotColumns from "./event-slots.ts";
 import { FAILED, OK, UNKNOWN } from "./history.ts";
 
-// Local copies: V8 constant-folds these, but it would reload an imported binding on every use.
+// Copy the imported constants into local ones. V8 constant-folds local constants, but reloads an imported
+// binding on every use.
 const { ANSWER, BYTES, FIRST_BIT, FROM, INTS, REALS, REQUEST, REQUEST_PASSED, TIMEOUT, TRACE } = slotColumns;
 
 /** Adds client behavior to the engine. */
@@ -65,7 +66,10 @@ export abstract class EngineClients extends EngineContext {
     this.observations?.begin();
   }
 
-  /** Sends an operation to `node`, which defaults to the current target of the client's location. */
+  /**
+   * Sends an operation to `node`. By default, the operation goes to the node that clients at the same
+   * location currently use.
+   */
   protected sendRequest(operation: Operation, time: number, node = -1): void {
     const clients = this.clients as Clients;
     if (this.before === null && clients.measuredFrom >= 0) this.beginMeasuring();

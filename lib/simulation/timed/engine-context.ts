@@ -19,7 +19,8 @@ import { OK } from "./history.ts";
 import type { Tracer } from "./tracer.ts";
 import { TransferDelays } from "./transfer-delays.ts";
 
-// Local copies: V8 constant-folds these, but it would reload an imported binding on every use.
+// Copy the imported constants into local ones. V8 constant-folds local constants, but reloads an imported
+// binding on every use.
 const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TIMERS, TRACE, WRITTEN } = slotColumns;
 
 /** Implements `Context` for the timed engine. */
@@ -51,8 +52,8 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
   }
 
   /**
-   * The general send path. Unlike the fast path, it models waiting for the disk, CPU cost, bandwidth, and
-   * message ordering.
+   * The general send path. Unlike the fast path, this path models waiting for the disk, CPU cost, bandwidth,
+   * and message ordering.
    */
   private sendSlowPath(to: NodeId, message: MessageShape): void {
     if (this.holding !== null) {

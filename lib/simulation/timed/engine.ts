@@ -20,7 +20,8 @@ import { EngineClients } from "./engine-clients.ts";
 import * as slotColumns from "./event-slots.ts";
 import type { Tracer } from "./tracer.ts";
 
-// Local copies: V8 constant-folds these, but it would reload an imported binding on every use.
+// Copy the imported constants into local ones. V8 constant-folds local constants, but reloads an imported
+// binding on every use.
 const {
   BYTES,
   CORE_FREE,
@@ -63,8 +64,9 @@ export class TimedEngine extends EngineClients {
   }
 
   /**
-   * Handles up to `events` more events of a long run. Returns false when the run has ended. This duplicates
-   * the loop in `advance` so that V8 compiles it afresh after the inlining budget has been raised.
+   * Handles up to `events` more events of a long run. Returns false when the run has ended. This method
+   * duplicates the loop in `advance`, so that V8 compiles the copy afresh after V8's inlining budget has been
+   * raised.
    */
   private advanceLongRun(events: number): boolean {
     const { clients, queue, options } = this;
@@ -82,8 +84,8 @@ export class TimedEngine extends EngineClients {
   }
 
   /**
-   * Handles events up to the next check. Returns false when the run has ended. It returns often so that V8
-   * optimizes it as a whole function rather than by on-stack replacement.
+   * Handles events up to the next periodic check. Returns false when the run has ended. Returning often lets
+   * V8 optimize this method as a whole function rather than by on-stack replacement.
    */
   protected advance(): boolean {
     const { clients, queue, options } = this;
@@ -280,7 +282,8 @@ export class TimedEngine extends EngineClients {
       this.delivered++;
       this.dispatcher.run(state, body as MessageShape, from, this);
     } else if (type === TIMER) {
-      // Skip the timer if another job restarted or cleared it while it waited for a core.
+      // Skip the timer's handler if another job restarted or cleared the timer while the handler was waiting
+      // for a core.
       if (this.cores !== null && !this.timers.takeFired(node * this.timers.names.length + from)) return;
       const fire = this.timerHandlers[from];
       fire(state, this);
@@ -358,7 +361,7 @@ export class TimedEngine extends EngineClients {
     for (let job = slot; job >= 0; ) {
       const next = cores.released(job, this.slots.ints[job * INTS + FROM], node);
       // A message may have had to wait for an earlier message on the same link. Attribute that wait to CPU
-      // queueing, as if it came before the service time.
+      // queueing, as if the wait came before the service time.
       const begun = job === slot ? cores.begun[job] : this.clock - (cores.ends[job] - cores.begun[job]);
       this.runJob(job, cores.type[job], node, cores.arrived[job], cores.offered[job], begun);
       job = next;
@@ -421,7 +424,8 @@ export class TimedEngine extends EngineClients {
   protected release(groups: readonly Held[], written: number): void {
     for (const held of groups) {
       for (const action of held.actions) {
-        // Another core can process the completion while the original handler is still computing this message.
+        // Another core can process the disk write's completion while the handler that issued the write is
+        // still computing this message.
         if (action.issuedAt > this.clock) this.clock = action.issuedAt;
         if (this.tracer !== null) {
           this.tracer.released(action.trace, this.self, action.issuedAt, held.begun, written, this.clock);

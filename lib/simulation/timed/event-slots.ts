@@ -37,14 +37,15 @@ export const DEAD = 13;
 const IDLE = 14;
 
 /**
- * Queue entries from this value up are not slots. `THINKING + user` marks the end of a closed-loop client's
- * think time. There can be 100,000 such clients, and a slot for each would only add cache misses.
+ * Event queue entries at or above this value are not slot numbers. The entry `THINKING + user` marks the end
+ * of a closed-loop client's think time. There can be 100,000 such clients, and giving each client a slot
+ * would only add cache misses.
  */
 export const THINKING = 2 ** 30;
 
 /**
- * Queue entries from this value up to `THINKING` are not slots. `TIMERS + index` refers to an entry in the
- * timer table, which already holds all the data.
+ * Event queue entries from this value up to `THINKING` are not slot numbers. The entry `TIMERS + index`
+ * refers to a row of the timer table, which already holds all the timer's data.
  */
 export const TIMERS = 2 ** 29;
 

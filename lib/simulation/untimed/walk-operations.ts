@@ -42,8 +42,8 @@ export class WalkOperations {
   }
 
   /**
-   * Records a node's reply, which may still be waiting for a disk write. Returns the number that the reply
-   * carries.
+   * Records a node's reply, which may still be waiting for a disk write. Returns the numeric value to send in
+   * the reply.
    */
   recordReply(operation: Operation, value: number, seen: number, answer: Plain | undefined): number {
     if (seen > 0) this.marks.answer(operation, seen);

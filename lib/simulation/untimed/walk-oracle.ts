@@ -1,6 +1,6 @@
 /**
- * Creates the oracle of an untimed walk. It reports no partitions or in-flight messages, and records no
- * metrics.
+ * Creates the oracle for an untimed random walk. An oracle gives protocols a global view of the simulation.
+ * This oracle reports no partitions or in-flight messages, and records no metrics.
  */
 import { createOracle, type Oracle } from "../oracle.ts";
 import type { WalkWorld } from "./walk-world.ts";

@@ -31,7 +31,10 @@ import { type WalkOperation, WalkOperations } from "./walk-operations.ts";
 import { walkOracle } from "./walk-oracle.ts";
 import { WalkTimers } from "./walk-timers.ts";
 
-/** Number of slots remembered per claim name. Walks are short, so this covers all of them. */
+/**
+ * Number of slots for which the facts asserted with `claim` are remembered, per claim name. Walks are short,
+ * so no slot is ever forgotten.
+ */
 const CLAIM_WINDOW = 256;
 
 interface Action {

@@ -204,7 +204,10 @@ export class Walker {
     }
   }
 
-  /** Performs a client request, an operator command, a crash, or a restart, with the step count one ahead. */
+  /**
+   * Performs a client request, an operator command, a crash, or a restart. The world's step count is advanced
+   * by one while the action runs.
+   */
   private intervene(kind: number, profile: WalkProfile): void {
     const { world, choice } = this;
     world.step++;

@@ -193,9 +193,9 @@ function loadState(
 }
 
 /**
- * Determines the state of a point at which a metric keeps growing. The growth counts as overload if a
- * resource is saturated or the runs cannot be lengthened. Otherwise, the point is `unsettled`, which means
- * that it needs longer runs.
+ * Determines the state of a study point at which a metric keeps growing. The growth counts as overload if a
+ * resource is saturated or the runs cannot be lengthened. Otherwise, the point is marked `unsettled` and
+ * needs longer runs.
  */
 function metricState(
   runs: Runs,
@@ -284,8 +284,8 @@ function noAnswers(runs: Runs, silent: number, busiest: MeasuredResource | undef
 }
 
 /**
- * Returns true if a replayed trace is mostly served after its last arrival. Such a batch is finite, so it
- * does not count as overload.
+ * Returns true if most requests of a replayed trace are served after the trace's last arrival. Such a trace
+ * is a finite batch of work, so its backlog does not count as overload.
  */
 function isBatch({ replications, workload: { arrivals } }: Runs): boolean {
   if (arrivals.process !== "replay") return false;

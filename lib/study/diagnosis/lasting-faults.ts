@@ -1,6 +1,6 @@
 /**
  * Detects lasting faults, which begin during a run and never end. The system must sustain its load despite
- * them.
+ * such faults.
  */
 import type { FaultSpec } from "../../core/fault-types.ts";
 import { changes } from "../../core/features.ts";

@@ -36,9 +36,9 @@ const NEARLY_ALL = 0.8;
  */
 const MIN_REQUESTS_PER_QUEUE = 200;
 /**
- * Minimum effective sample size of a run, which is the number of independent samples that its correlated
- * latencies are worth. A few long busy periods dominate a queue's mean. With only a dozen of them, the
- * variance between runs is often underestimated.
+ * Minimum effective sample size of a run. The effective sample size is the number of independent samples that
+ * would give the same precision as the run's correlated latencies. A queue's mean latency is dominated by a
+ * few long busy periods. With only a dozen such periods, the variance between runs is often underestimated.
  */
 const MIN_EFFECTIVE_SIZE = 10;
 /**
@@ -52,8 +52,8 @@ const TARGET_EFFECTIVE_SIZE = 100;
  */
 const NEGLIGIBLE_DRIFT = 0.1;
 /**
- * Tests whether latency rises evenly, as it does under sustained overload. Each increase from one batch mean
- * to the next must be at least this fraction of the average increase.
+ * Threshold for deciding whether latency rises evenly, as it does under sustained overload. Each increase
+ * from one batch mean to the next must be at least this fraction of the average increase.
  */
 const MIN_STEP_FRACTION = 1 / 3;
 /** Smallest change in the fraction of lost requests that counts as drift. */
@@ -102,8 +102,8 @@ export function growingLatency(runs: Runs): string | null {
 }
 
 /**
- * Checks for latency that rises in nearly all runs as fast as at 100% utilization, even if the rise is not
- * significant. Failing to prove an overload does not show that there is none.
+ * Checks whether latency rises in nearly all runs, and rises as fast as it would at 100% utilization. The
+ * rise need not be statistically significant, because failing to prove an overload does not rule one out.
  */
 export function suspectedGrowth(runs: Runs): Steadiness | null {
   const {

@@ -12,8 +12,8 @@ import { grows } from "./resources.ts";
 import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
 
 /**
- * A metric indicates overload if it rises by this fraction from the second quarter of a run to the last. For
- * comparison, a metric that grows linearly rises by at least 0.36.
+ * A metric indicates overload if it rises by this fraction from the second quarter of a run to the last
+ * quarter. For comparison, a metric that grows linearly rises by a fraction of at least 0.36.
  */
 const OVERLOAD_RISE = 0.2;
 /**
@@ -22,8 +22,8 @@ const OVERLOAD_RISE = 0.2;
  */
 const MANY_PENDING = 100;
 /**
- * If the mean of a timed metric exceeds this fraction of the run's duration, the mean is biased low. The
- * longest measurements do not finish before the run ends.
+ * Threshold for metrics that measure a duration. If such a metric's mean exceeds this fraction of the run's
+ * duration, the mean is too low, because the longest measurements do not finish before the run ends.
  */
 const LONG_VALUE = 0.2;
 /**
@@ -69,8 +69,8 @@ export function growingMetric(runs: Runs, isSaturated = false): string | null {
       continue;
     }
     const values = quarters.map(([, second, third, last]) => [second, third, last] as const);
-    // For a timed metric, the number of pending measurements must grow too. A directly reported metric has
-    // none pending.
+    // If the metric times an activity from start to finish, the number of unfinished measurements must grow
+    // too. A metric whose values the protocol reports directly has no unfinished measurements.
     const pilesUp = open.every(([, , end]) => end === 0) || grows(open, runs.level, 0);
     const rise = replicationInterval(
       quarters.map(([, second, , last]) => last - (1 + OVERLOAD_RISE) * second),

@@ -12,9 +12,9 @@ export interface MeasuredResource {
   readonly resource: string;
   readonly utilization: Interval;
   readonly batches: boolean;
-  /** Number of layers of other resources that this resource's jobs may block on. */
+  /** Depth of the chain of other resources on which this resource's jobs may block. */
   readonly layers: number;
-  /** True if the protocol manages it, false for a CPU, link, or disk. */
+  /** True if the protocol manages this resource, such as a worker pool. False for a CPU, link, or disk. */
   readonly isSoftware: boolean;
   /** Backlog samples of each run. */
   readonly backlogs: readonly Backlog[];
@@ -47,8 +47,8 @@ const CRITICAL_BACKLOG = 0.25;
  */
 const OVERLOAD_GROWTH = 0.25;
 /**
- * A slowly growing backlog can happen to be empty when it is sampled. It still counts as growing if that
- * happens in at most this fraction of the runs.
+ * A slowly growing backlog can happen to be empty when it is sampled. The backlog still counts as growing if
+ * it is empty in at most this fraction of the runs.
  */
 const FEW_EMPTIED = 0.1;
 

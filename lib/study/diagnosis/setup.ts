@@ -29,8 +29,8 @@ export function settingWarnings(system: SystemSpec, workload: WorkloadSpec, mayS
 }
 
 /**
- * Returns false if the runs show that no resource is saturated. Mean utilizations can show that only if the
- * load is constant and they were measured in every run.
+ * Returns false if the runs show that no resource is saturated. The mean utilizations can show this only if
+ * the load is constant and every run measured the utilizations.
  */
 function maySaturate(runs: Runs): boolean {
   const { replications, workload } = runs;

@@ -84,8 +84,8 @@ export abstract class BaseResult {
 }
 
 /**
- * Adds the members of `Result` to a copy of plain data. They are not enumerable, so spreading or comparing
- * the result involves only the data.
+ * Adds the members of `Result` to a copy of plain data. The added members are not enumerable, so spreading or
+ * comparing the result involves only the data.
  */
 export function asResult<Data extends object, Row extends object>(
   data: Data,

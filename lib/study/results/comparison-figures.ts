@@ -37,8 +37,8 @@ export interface ComparisonChoice {
   /** The model's ID. Defaults to the first compared model. */
   readonly model?: string;
   /**
-   * Defaults to the study's main metric if the model predicts it, and otherwise to the first metric that it
-   * predicts.
+   * The metric to compare. Defaults to the study's main metric if the model predicts that metric. Otherwise,
+   * defaults to the first metric that the model predicts.
    */
   readonly measure?: string;
 }

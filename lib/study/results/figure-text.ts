@@ -55,7 +55,8 @@ export function rowsAt(where: string, result: StudyResult, at: FixedValues = {})
 }
 
 /**
- * Rejects rows that would overlap in a chart because they differ only in parameters that it does not show.
+ * Rejects rows that would overlap in a chart because they differ only in parameters that the chart does not
+ * show.
  */
 export function requireDistinct(where: string, rows: readonly StudyRow[], used: readonly string[]): void {
   const seen = new Set<string>();

@@ -66,15 +66,15 @@ export interface KneeRow {
   /** The target, such as `p99 of commitLatency <= 200 ms`. */
   readonly target: string;
   /**
-   * `up to` if low values meet the target, as for a request rate. `from` if high values do, as for a server
-   * count.
+   * The side of the capacity limit on which the target is met. The value is `up to` if low values meet the
+   * target, as for a request rate. It is `from` if high values meet the target, as for a server count.
    */
   readonly side: KneeSide;
   readonly simulated: {
     /**
-     * The last swept value that clearly meets the target. Starting from the side that meets the target, the
-     * whole confidence interval of every point up to this one meets it. Null if even the first point does
-     * not.
+     * The last swept value that clearly meets the target, counting from the side where the target is met. At
+     * this value and every earlier value, the whole confidence interval meets the target. Null if even the
+     * first value does not clearly meet the target.
      */
     readonly meets: number | null;
     /**
@@ -121,8 +121,8 @@ export function kneesOf(
     throw new DomainError(`${where}: ${parameter} must be a number at every point`);
   const target = readTarget(where, result, request);
   const parts = groupsOf(rows, parameter).flatMap((group) => sidesOf(group, target));
-  // A group's points may not show whether low or high values meet the target. Such a group uses the direction
-  // that another group shows.
+  // The points in a group may not show whether low or high values meet the target. Such a group takes the
+  // direction from another group of the same sweep.
   const defaultSide = parts.find(({ side }) => side !== null)?.side ?? "up to";
   return parts.map(({ group, side = null }) => {
     const { [parameter]: _, ...point } = group[0].point;
@@ -282,8 +282,9 @@ function endsOf({ parameter, side }: Search): readonly [near: string, far: strin
 }
 
 /**
- * Returns the value at which latency crosses the limit, or null if no two steady points bracket it. Queueing
- * latency is inversely proportional to spare capacity, so this interpolates the reciprocals linearly.
+ * Returns the swept value at which latency crosses `limit`, or null if no two steady points bracket the
+ * crossing. Queueing latency is inversely proportional to spare capacity, so the reciprocal of the latency is
+ * interpolated linearly.
  */
 function crossing(xs: readonly number[], spans: readonly (Span | undefined)[], limit: number): number | null {
   const above = spans.findIndex((span) => span === undefined || span.mean > limit);

@@ -28,8 +28,8 @@ export interface Origin {
 }
 
 /**
- * Generates a shell command or a script that reproduces a result. Each throws a UsageError if it cannot
- * express the call.
+ * Functions that generate a shell command or a script that reproduces a result. Each function throws a
+ * UsageError if the study call cannot be written in that form.
  */
 export interface Source {
   command(): string;

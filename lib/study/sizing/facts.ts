@@ -23,9 +23,9 @@ export interface SearchFindings {
   /** One entry per scenario, with the failure-free one first. Empty if the targets are infeasible. */
   readonly needs: readonly ScenarioRequirement[];
   /**
-   * Trials that show why earlier candidates fail. For a numeric parameter, this is one failed trial of the
-   * candidate just before the chosen one. For a non-numeric parameter, there is one for each earlier
-   * candidate.
+   * Trials that show why earlier candidates fail. For a numeric parameter, the list has one failed trial, of
+   * the candidate just before the chosen candidate. For a non-numeric parameter, the list has a failed trial
+   * for each earlier candidate.
    */
   readonly misses: readonly Trial[];
   /**

@@ -1,6 +1,6 @@
 /**
- * Solves a sizing problem with an analytical model. The estimate is the starting point of the simulated
- * search, and is also reported next to its result.
+ * Solves a sizing problem with an analytical model. The model's estimate is the starting point of the
+ * simulated search, and is also reported next to the search's result.
  */
 import { unrepresented } from "../../core/features.ts";
 import { type CompareSpec, inputsOf, predict } from "../estimation/comparison.ts";
@@ -128,8 +128,8 @@ function outputFor(
 }
 
 /**
- * Returns whether the model predicts that a candidate meets the targets, or the reason that it does not
- * apply.
+ * Returns whether the model predicts that a candidate meets the targets. If the model does not apply, returns
+ * the reason instead.
  */
 function meets(
   { spec, outputs, isExact }: TargetPredictor,

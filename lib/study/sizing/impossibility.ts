@@ -8,8 +8,9 @@ import type { SizingProblem } from "./decide.ts";
 import { allowsRejections, isLatency } from "./target-verdict.ts";
 
 /**
- * A percentile target allows a certain fraction of slow requests. It counts as infeasible only if service
- * times alone exceed that fraction by this factor, which allows for rounding errors.
+ * Safety factor for declaring a percentile target infeasible. Such a target allows a certain fraction of slow
+ * requests. The target is infeasible only if service times alone make more requests slow than that fraction
+ * times this factor. The margin allows for rounding errors.
  */
 const INFEASIBILITY_MARGIN = 1.0001;
 

@@ -73,7 +73,7 @@ function evidenceText(judgement: TargetVerdict, protocol: string, isLossy: boole
   const span = estimate && `${title} ${spanText(estimate.low, estimate.high, dimension)}`;
   if (late === undefined) return span ?? `too few samples to estimate the ${title}`;
   // The verdict depends on the fraction of late or lost requests. The percentile is noisier and excludes lost
-  // requests, so show it alone only if it clearly supports the verdict.
+  // requests. Omit the fraction only if the percentile clearly supports the verdict.
   const [isBelow, isAbove] =
     estimate === undefined ? [false, false] : [estimate.high <= limit, estimate.low > limit];
   const [supports, contradicts] = isMet === isUpper ? [isBelow, isAbove] : [isAbove, isBelow];

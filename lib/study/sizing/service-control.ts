@@ -26,7 +26,8 @@ export class ServiceTimeControl {
   /**
    * Returns each run's fraction of measured service times above `limit`, minus the expected fraction.
    *
-   * Returns null if the protocol does not draw a service time per request, or if none can exceed `limit`.
+   * Returns null if the protocol does not draw a service time per request, or if no service time can exceed
+   * `limit`.
    */
   shares(
     { protocol, system, operations }: PointPlan,

@@ -6,8 +6,8 @@ import { simulateQueues } from "../../../lib/study/special/queues.ts";
 import { childArguments, report } from "../child.ts";
 
 const { variant, size, operations, seed } = childArguments();
-// A confidence interval needs at least two runs. The variant `one` measures memory, so each of its two runs
-// simulates the full number of operations.
+// A confidence interval needs at least two runs. The benchmark variant named `one` measures memory, so each
+// of its two runs simulates the full number of operations.
 const replications = variant === "one" ? 2 : 5;
 const customers = variant === "one" ? operations : Math.ceil(operations / replications);
 const group =

@@ -1,9 +1,10 @@
 /**
- * Times models that are computed by recursion, through the public API: Erlang B and C (over the number of
- * servers) and exact mean value analysis (over the number of customers).
+ * Times models that are computed by recursion, through the public API. Erlang B and C recurse over the number
+ * of servers, and exact mean value analysis recurses over the number of customers.
  *
- * The variant is `MODEL:POPULATION`. An operation is one recursion step, so a rate that is independent of the
- * population shows linear running time. The reported mean is the fraction of results that are positive.
+ * The benchmark's `variant` argument is `MODEL:POPULATION`, where the population is the number of servers or
+ * customers. One operation is one recursion step. If the operation rate does not depend on the population,
+ * the running time is linear. The reported mean is the fraction of results that are positive.
  */
 import { closedMva } from "../../../lib/models/queueing/closed-network.ts";
 import { erlangB } from "../../../lib/models/queueing/erlang-b.ts";

@@ -1,6 +1,7 @@
 /**
- * Times Byzantine consensus at 10^5 transactions per second, in batches of 1,000. If the variant is
- * `PROTOCOL`, an operation is one simulated minute. If it is `PROTOCOL/NODES`, an operation is one message.
+ * Times Byzantine consensus at 10^5 transactions per second, in batches of 1,000. The benchmark's `variant`
+ * argument determines what counts as one operation: a simulated minute for `PROTOCOL`, or a message for
+ * `PROTOCOL/NODES`.
  */
 import { networks } from "../../../lib/core/networks.ts";
 import { workload } from "../../../lib/core/workloads.ts";

@@ -2,10 +2,10 @@
  * An adaptive weighted-random policy that recomputes its weights every `controlInterval` from measured load
  * and capacity.
  *
- * The design is Protolab's own. It feeds the measured arrival rate and each server's mean service time, as
- * reported in replies, into the optimal static split (Tantawi and Towsley 1985). Server speeds need not be
- * known in advance. Measurements are smoothed across intervals. Every server keeps a minimum weight, because
- * one that got no traffic would never be measured again.
+ * The design is Protolab's own. The policy measures the arrival rate, and reads each server's mean service
+ * time from its replies. From these, it computes the optimal static traffic split (Tantawi and Towsley 1985).
+ * Server speeds need not be known in advance. Measurements are smoothed across intervals. Every server keeps
+ * a minimum weight, because a server that got no traffic would never be measured again.
  */
 import { AliasTable } from "../../../core/alias-table.ts";
 import type { PolicyKind } from "./policy.ts";

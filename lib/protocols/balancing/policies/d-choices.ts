@@ -2,8 +2,8 @@
  * Power of two choices, generalized to d: picks the least loaded of d randomly sampled servers.
  *
  * Source: Mitzenmacher, "The power of two choices in randomized load balancing", IEEE TPDS 12(10), 2001, §3;
- * Vvedenskaya, Dobrushin, and Karpelevich 1996. Ties go to the server sampled first, which breaks them
- * randomly.
+ * Vvedenskaya, Dobrushin, and Karpelevich 1996. Ties go to the server sampled first, so they are broken at
+ * random.
  */
 import type { PolicyKind } from "./policy.ts";
 

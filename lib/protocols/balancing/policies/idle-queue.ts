@@ -1,10 +1,10 @@
 /**
  * Join-Idle-Queue (JIQ). A server that becomes idle registers with one random dispatcher. A dispatcher routes
- * to a registered server if it has one, and to a random server otherwise.
+ * to a server that has registered with it, or to a random server if none has.
  *
  * Source: Lu, Xie, Kliot, Geller, Larus, and Greenberg, "Join-Idle-Queue", Performance Evaluation 68(11),
- * 2011, §2. A registration ends only when its own dispatcher uses it. It is not withdrawn if another
- * dispatcher happens to send the server a job.
+ * 2011, §2. A server stays registered with a dispatcher until that dispatcher sends the server a job. A job
+ * from another dispatcher does not end the registration.
  */
 import { Fifo } from "../fifo.ts";
 import type { PolicyKind } from "./policy.ts";

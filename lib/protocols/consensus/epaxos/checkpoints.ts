@@ -4,11 +4,11 @@
  *
  * An instance is dropped once every replica has executed it and persisted its commit. Each replica
  * periodically persists the commits that it has learned, and piggybacks its execution progress on its
- * replies. Command leaders compute the minimum and piggyback it on Commit messages, so that replicas without
- * clients learn it too.
+ * replies. Command leaders compute the minimum progress over all replicas and piggyback it on Commit
+ * messages. That way, replicas without clients learn the minimum too.
  *
  * Replicas report only durable progress. Otherwise, a replica could lose a commit in a crash after all its
- * peers have dropped it.
+ * peers have dropped that commit.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { addPending, markCommitted } from "./pending.ts";
@@ -80,9 +80,9 @@ export function recordExecutedAt(node: EPaxosNode, by: NodeId, executed: readonl
 
 /**
  * Returns the execution progress that all replicas have reached, which is the element-wise minimum of their
- * progress vectors. It is called after one replica's vector has advanced from `known` to `now`. Only elements
- * in which that replica was at the minimum are recomputed. In a large cluster, a full O(n²) scan would
- * dominate the run time.
+ * progress vectors. Call this function after one replica's vector has advanced from `known` to `now`. An
+ * element is recomputed only if that replica held the minimum for the element. In a large cluster, a full
+ * O(n²) scan would dominate the run time.
  */
 function leastExecuted(
   { executedAt, executedEverywhere }: EPaxosNode,
@@ -103,7 +103,10 @@ function leastExecuted(
   return least;
 }
 
-/** Records the progress that all replicas have reached, and drops the instances that it covers. */
+/**
+ * Records the execution progress that all replicas have reached, and drops the instances that every replica
+ * has executed.
+ */
 export function recordExecutedEverywhere(node: EPaxosNode, executed: readonly number[]): void {
   const now = elementwiseMax(node.executedEverywhere, executed);
   if (now === node.executedEverywhere) return;
@@ -112,8 +115,8 @@ export function recordExecutedEverywhere(node: EPaxosNode, executed: readonly nu
 }
 
 /**
- * Drops `replica`'s instances that every replica has executed and persisted. Remembers the last one dropped
- * for each key, which recovery needs.
+ * Drops `replica`'s instances that every replica has executed and persisted. For each key, remembers the last
+ * dropped instance, because recovery needs it.
  */
 export function dropExecuted(node: EPaxosNode, replica: NodeId): void {
   const log = node.logs[replica];

@@ -47,8 +47,8 @@ export const epaxosMutants: readonly Mutant[] = [
   mutant("E3", "answer-without-own-conflicts", "§4.3.1", { answerTo: (_node, _instance, m) => m }),
   mutant("E4", "slow-path-without-union", "§4.3.1", { merge: (known) => known }),
   mutant("E5", "promise-does-not-bind", "§4.3.3", { mayVote: () => true }),
-  // If the fast quorum is preselected, only the command leader knows which replies it based the commit on. No
-  // other replica can reconstruct the commit, so it must be durable.
+  // If the fast quorum is preselected, only the command leader knows which replies led to the commit. No
+  // other replica can reconstruct the commit, so the commit must be durable.
   mutant("E6", "commit-not-durable", "§5", { saveCommit: () => {} }, { settings: { fastVotes: "named" } }),
   mutant("E7", "vote-not-durable", "§5", { saveVote: () => {} }),
   mutant("E8", "execute-without-dependencies", "§4.3.2", {

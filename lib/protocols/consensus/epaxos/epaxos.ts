@@ -109,14 +109,16 @@ export function commit(node: EPaxosNode, instance: Instance, attributes: Attribu
   const executed = node.executedEverywhere;
   const message = { kind: "commit", replica, index, operation, seq, deps, executed, brief: true } as const;
   ctx.broadcast(message);
-  ctx.send(node.id, message); // Delivered once the commit is durable, to record it for checking.
+  // This message to self is delivered once the commit is durable. Its handler records the commit for the
+  // invariant checks.
+  ctx.send(node.id, message);
   if (!repliesBeforePersisting) tryExecute(node, instance, ctx);
 }
 
 /**
- * Delays client replies until the commits that they depend on are durable, if the fast quorum is preselected
- * (`fastVotes: "named"`). With `fastVotes: "first"`, this is not needed, because recovery always reconstructs
- * the same dependencies and sequence number.
+ * If the fast quorum is preselected (`fastVotes: "named"`), delays client replies until the commits that they
+ * depend on are durable. No delay is needed with `fastVotes: "first"`, because recovery then always
+ * reconstructs the same dependencies and sequence number.
  */
 function delayRepliesUntilDurable(ctx: Ctx): void {
   if (ctx.settings.fastVotes === "named") ctx.barrier();
@@ -135,7 +137,8 @@ function trackUnknownDependencies(node: EPaxosNode, { deps }: Instance, ctx: Ctx
 }
 
 /**
- * Executes a newly committed instance, or marks it as blocked, and then executes anything it has unblocked.
+ * Executes a newly committed instance, or marks the instance as blocked. Then executes any other instances
+ * that have become unblocked.
  */
 export function tryExecute(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   instance.lastActivity = ctx.localTime();
@@ -149,8 +152,8 @@ export function tryExecute(node: EPaxosNode, instance: Instance, ctx: Ctx): void
 }
 
 /**
- * Called once the command of `instance` is known. Unblocks the instances that were waiting for it but turn
- * out not to depend on it.
+ * Called once the command of `instance` is known. Unblocks the instances that were waiting for `instance` but
+ * turn out not to depend on it.
  */
 export function unblockIndependent(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   if (instance.waiters === null || instance.operation === null) return;
@@ -260,8 +263,8 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
         rejectBallot(instance, from, ctx);
         return;
       }
-      // Vote only once per ballot. A retransmission gets the same reply, or none if the instance has since
-      // been accepted.
+      // Vote only once per ballot. A retransmitted PreAccept gets the same reply as before. It gets no reply
+      // if the instance has since been accepted.
       if (instance.voted !== m.ballot) {
         instance.lead = null;
         const answer = ctx.rules.answerTo(node, instance, m);
@@ -383,8 +386,8 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
       const instance = instanceOf(node, m.replica, m.index);
       if (instance === null || isCommitted(instance) || m.ballot <= instance.ballot) return;
       instance.ballot = m.ballot;
-      // Another replica is recovering the instance, so stop leading it. If that recovery stalls, this
-      // replica's timer starts a new one.
+      // Another replica is recovering the instance, so stop leading the instance. If that recovery stalls,
+      // this replica's timer starts a new recovery.
       instance.lead = null;
       instance.lastActivity = ctx.localTime();
     },

@@ -2,14 +2,15 @@
  * EPaxos command execution, in an order that every replica derives independently (Moraru et al., SOSP 2013,
  * §4.3.2).
  *
- * The strongly connected components of the dependency graph execute in reverse topological order, and the
- * commands within a component by sequence number. Components are found with Tarjan's algorithm (SIAM J.
- * Computing 1(2), 1972), using an explicit stack because dependency chains can be long.
+ * The strongly connected components of the dependency graph execute in reverse topological order. Within a
+ * component, commands execute in order of sequence number. Components are found with Tarjan's algorithm (SIAM
+ * J. Computing 1(2), 1972), using an explicit stack because dependency chains can be long.
  *
- * A dependency on an instance implies one on all earlier interfering instances of the same replica, so n
- * commands on one key would need O(n²) edges. To keep the graph linear, it has an extra vertex for each
- * *prefix* of a replica's pending list. A prefix has two edges: to its last instance, and to the prefix that
- * is one shorter.
+ * A dependency on an instance implies a dependency on all earlier interfering instances of the same replica,
+ * so n commands on one key would need O(n²) edges. To keep the number of edges linear, the graph has an extra
+ * vertex for each *prefix* of a replica's pending list. That list holds the replica's committed but
+ * unexecuted instances on the key. A prefix has two edges: one to its last instance, and one to the prefix
+ * without that instance.
  */
 import { dropExecuted } from "./checkpoints.ts";
 import {
@@ -28,10 +29,16 @@ import {
   markRecentlyWritten,
 } from "./state.ts";
 
-/** A vertex in Tarjan's algorithm, which represents either an instance or a prefix of a pending list. */
+/**
+ * A vertex in Tarjan's algorithm. It represents either an instance, or a prefix of a list of committed but
+ * unexecuted instances.
+ */
 interface Vertex {
   readonly instance: Instance;
-  /** For a prefix, the pending list, in which `instance` is at position `at`. For an instance, null. */
+  /**
+   * If the vertex is a prefix, the list of unexecuted instances that it is a prefix of. The prefix ends with
+   * `instance`, at position `at`. Null if the vertex is an instance.
+   */
   readonly list: readonly Instance[] | null;
   readonly at: number;
   readonly number: number;
@@ -51,12 +58,12 @@ interface Search {
 }
 
 /**
- * Executes `root` and its transitive dependencies. Returns false, and executes nothing, if any is
+ * Executes `root` and its transitive dependencies. Returns false, and executes nothing, if any dependency is
  * uncommitted.
  *
- * Hundreds of instances can be blocked behind a crashed replica, and a single commit rarely unblocks any. A
- * blocked instance therefore registers with its blocker and is retried only when the blocker *executes*. If
- * the blocker commits but is itself blocked, its waiters are left alone.
+ * Hundreds of instances can be blocked behind a crashed replica, and a single commit rarely unblocks any of
+ * them. A blocked instance therefore registers with its blocker and is retried only when the blocker
+ * *executes*. If the blocker commits but is itself blocked, its waiters are not retried.
  */
 export function execute(node: EPaxosNode, root: Instance, ctx: Ctx): boolean {
   if (root.status === "executed") return true;
@@ -96,9 +103,10 @@ function knownBlockerOf(instance: Instance): Instance | null {
 
 /**
  * Wakes the instances that wait for `known` but may not depend on it. The command of `known` has just been
- * learned, and until now its waiters had to assume that it interferes with them.
+ * learned. Until now, the waiters had to assume that the command interferes with their own commands.
  *
- * Waiters on other keys are woken. If `known` is a read, so are other reads and indirect waiters.
+ * Waiters on other keys are woken. If `known` is a read, this also wakes waiters that are reads, and waiters
+ * that wait for `known` only indirectly.
  */
 export function wakeIndependentWaiters(node: EPaxosNode, known: Instance): void {
   if (known.waiters === null) return;
@@ -144,7 +152,8 @@ function search(node: EPaxosNode, root: Instance, components: Instance[][]): Ins
       const entered = path[path.length - 1];
       const blocker = entered.list === null ? blockerOf(node, entered.instance) : null;
       if (blocker === null) continue;
-      // Every vertex on Tarjan's stack can reach this one, so all of them are blocked.
+      // Every vertex on Tarjan's stack has a path to the blocked vertex, so all vertices on the stack are
+      // blocked too.
       for (const { instance, list } of stack) if (list === null) waitFor(instance, blocker);
       return blocker;
     }
@@ -178,8 +187,9 @@ function hasNoPendingDependencies(node: EPaxosNode, root: Instance): boolean {
 const NO_INSTANCES: readonly Instance[] = [];
 
 /**
- * Returns the list of pending instances that a dependency edge leads to. For replica r, edge number 2r leads
- * to its writes and edge number 2r+1 to its reads. Only a write can depend on reads.
+ * Returns the list of committed but unexecuted instances that a dependency edge leads to. Edge number 2r
+ * leads to the writes of replica r, and edge number 2r+1 leads to the reads of replica r. Only a write can
+ * depend on reads.
  */
 function pendingListOf({ operation }: Instance, pending: PendingOfKey, edge: number): readonly Instance[] {
   if ((edge & 1) === 0) return pending.writes[edge >> 1];
@@ -187,8 +197,8 @@ function pendingListOf({ operation }: Instance, pending: PendingOfKey, edge: num
 }
 
 /**
- * Follows a vertex's next edge. Returns "entered" if it leads to a new vertex, "known" if it leads to a
- * visited one or nowhere, and "done" if no edges remain.
+ * Follows a vertex's next edge. Returns "entered" if the edge leads to a new vertex, and "known" if the edge
+ * leads to a visited vertex or to no vertex. Returns "done" if no edges remain.
  */
 function followNextEdge(node: EPaxosNode, found: Search, vertex: Vertex): "entered" | "known" | "done" {
   const { instance, list, at } = vertex;

@@ -3,8 +3,9 @@
  * admission control that prevents execution livelock. This is Protolab's own design for Moraru et al., SOSP
  * 2013, §4.3.2.
  *
- * A dependency names one instance per replica and implies all earlier ones. With a hot key or a slow disk,
- * there can be thousands, so execution uses this index instead of scanning the logs.
+ * A command's dependencies name one instance per replica and imply all earlier instances of that replica.
+ * With a hot key or a slow disk, thousands of those instances can be pending, so execution uses this index
+ * instead of scanning the logs.
  */
 import type { Operation } from "../../../simulation/protocol.ts";
 import {
@@ -32,9 +33,9 @@ export interface PendingOfKey {
 const MAX_PENDING_PER_KEY = 1000;
 
 /**
- * Returns whether new commands on `key` must be held back, because a pending one has waited longer than
- * `patience` or too many are pending. Otherwise, new commands could keep extending the dependency chain
- * (execution livelock).
+ * Returns whether new commands on `key` must be held back. They must be if a committed command on the key has
+ * waited longer than `patience` to execute, or if too many commands are waiting. Without this check, new
+ * commands could keep extending the dependency chain (execution livelock).
  */
 export function isBacklogged(node: EPaxosNode, key: number, ctx: Ctx): boolean {
   const pending = node.pending.get(key);
@@ -109,7 +110,7 @@ const listOf = ({ operation, replica }: Instance, { writes, reads }: PendingOfKe
 
 /**
  * Returns the lists of committed but unexecuted instances on the same key as the given instance, or null if
- * there are no such lists. The instance itself need not be in them.
+ * there are no such lists. The given instance need not be in those lists.
  */
 export const pendingOnSameKey = (node: EPaxosNode, { operation, pending }: Instance): PendingOfKey | null =>
   operation === null ? null : (pending ?? node.pending.get(operation.key) ?? null);
@@ -128,8 +129,9 @@ function pendingOf(node: EPaxosNode, key: number): PendingOfKey {
 /**
  * Returns an uncommitted instance on which the given instance may depend, or null.
  *
- * `deps[r]` covers all of replica r's instances up to that index. An instance whose command is known not to
- * interfere is skipped, because it can commit only that command or a no-op.
+ * The entry `deps[r]` is an index, and covers all of replica r's instances up to that index. An instance is
+ * skipped if its command is known not to interfere, because the instance can commit only that command or a
+ * no-op.
  */
 export function uncommittedDependency(node: EPaxosNode, { deps, operation }: Instance): Instance | null {
   for (let replica = 0; replica < node.group; replica++) {

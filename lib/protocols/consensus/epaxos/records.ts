@@ -16,7 +16,8 @@ const recordsOf = (record: object): readonly EPaxosRecord[] =>
   "commits" in record ? (record as EPaxosCheckpoint).commits : [record as EPaxosRecord];
 
 /**
- * Returns a record's size in bytes. A commit record omits the command if an earlier vote has persisted it.
+ * Returns a record's size in bytes. A commit record omits the command if an earlier vote record already
+ * contains the command.
  */
 function bytesOfRecord(record: EPaxosRecord, settings: Settings): number {
   const isKnown = record.voted >= 0 && (record.status === "committed" || record.status === "executed");

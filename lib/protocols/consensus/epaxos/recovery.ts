@@ -1,16 +1,17 @@
 /**
  * EPaxos recovery of a stalled instance (Explicit Prepare: Moraru et al., SOSP 2013, §4.3.3 and Figure 3).
  *
- * The recovering replica collects promises from a majority and acts on the votes that they report:
+ * The recovering replica collects promises from a majority and acts on the votes that the promises report:
  * - An accepted command may have committed, so it goes through the Accept phase again.
- * - Identical votes from all responding members of the fast quorum are a *trace* of a possible fast commit.
- *   With at least floor(n/2) of them, plus the command leader's own, a majority has voted for these
- *   attributes, so they can be accepted. With fewer, they must first pass TryPreAccept (see
- *   `try-pre-accept.ts`).
- * - Anything else did not commit, and goes through both phases again with the fast path disabled.
+ * - Identical votes from all responding members of the fast quorum are a *trace*, or evidence, of a possible
+ *   fast commit. If there are at least floor(n/2) such votes, they form a majority with the command leader's
+ *   own vote, so their attributes can be accepted. If there are fewer, the attributes must first pass
+ *   TryPreAccept (see `try-pre-accept.ts`).
+ * - In any other case, the command did not commit. It goes through both phases again with the fast path
+ *   disabled.
  *
- * A named fast quorum is recorded in every vote. Otherwise, the possible members are the replicas that may
- * have voted for the command leader's attributes.
+ * If the command leader names its fast quorum in advance, every vote records the members. Otherwise, any
+ * replica that may have voted for the command leader's attributes counts as a possible member.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { countVotes, except, firstNodes, includes, singleton } from "../vote-sets.ts";
@@ -103,8 +104,8 @@ type FindTrace = (
  * fast quorum. A replica may have been in that quorum if it voted for the command leader's attributes or has
  * not responded.
  *
- * A command leader that has restarted may have forgotten a commit, so its promise does not rule one out. Its
- * vote still counts.
+ * A command leader that has restarted may have forgotten a commit, so its promise does not rule out a fast
+ * commit. The command leader's vote still counts.
  */
 const findTraceInAnyQuorum: FindTrace = (promises, leader, group, fastQuorum) => {
   const own = promises.find(({ by }) => by === leader)?.promise;

@@ -20,7 +20,9 @@ import {
 
 export type MessageOf<K extends EPaxosMessage["kind"]> = Extract<EPaxosMessage, { kind: K }>;
 
-/** The safety-critical decisions. A mutant injects a known bug by replacing one of them. */
+/**
+ * The safety-critical decisions of EPaxos. A mutant injects a known bug by replacing one of these functions.
+ */
 export interface EPaxosRules {
   /**
    * Returns whether the fast path succeeds, given the number of fast-quorum replies and whether they all
@@ -29,7 +31,10 @@ export interface EPaxosRules {
   mayCommitFast(answers: number, alike: boolean, fastQuorum: number): boolean;
   /** Returns whether a reply from `from` counts toward the fast quorum. */
   isOfFastQuorum(lead: Round, from: NodeId): boolean;
-  /** Returns the attributes for a PreAccept reply: the leader's, extended with locally known conflicts. */
+  /**
+   * Returns the attributes for a PreAccept reply. They are the command leader's attributes, extended with the
+   * conflicts that this replica knows of.
+   */
   answerTo(node: EPaxosNode, instance: Instance, m: MessageOf<"preAccept">): Attributes;
   /** Merges a reply into the slow path's attributes, which are the union of all replies. */
   merge(known: Attributes, answer: Attributes): Attributes;

@@ -47,7 +47,10 @@ export type EPaxosMessage =
       readonly ballot: number;
       readonly executed: readonly number[];
     })
-  /** With `brief`, the message is sized as if it carried only the command's ID (the authors' CommitShort). */
+  /**
+   * A Commit message. If `brief` is true, the message's size counts only the command's ID and not the
+   * command, like CommitShort in the authors' code.
+   */
   | (Command & { readonly kind: "commit"; readonly executed: readonly number[]; readonly brief: boolean })
   /**
    * Asks the receiver to send a Commit message for an instance, if the instance has committed. `lacks` is
@@ -62,7 +65,8 @@ export type EPaxosMessage =
       readonly voted: number;
       readonly quorum: NodeSet;
       /**
-       * True if the sender is the command leader and has restarted since proposing, so it may have committed.
+       * True if the sender is the command leader and has restarted since proposing. The sender may then have
+       * committed the instance and forgotten the commit.
        */
       readonly forgot: boolean;
     })
@@ -73,8 +77,8 @@ export type EPaxosMessage =
   | { readonly kind: "saved"; readonly executed: readonly number[] };
 
 /**
- * A recovery request to check whether these attributes could have committed on the fast path and, if so, to
- * preaccept them.
+ * A request sent during recovery. The receiver checks whether these attributes could have committed on the
+ * fast path, and preaccepts them if so.
  */
 export interface TryPreAccept extends Command {
   readonly kind: "tryPreAccept";
@@ -107,9 +111,9 @@ export interface Instance {
   /** The ballot in which the current attributes were voted for, or -1. */
   voted: number;
   /**
-   * The fast quorum that this vote belongs to: the replicas that the leader named, or all of them. It is 0 if
-   * the vote cannot contribute to a fast commit, because it changed the leader's attributes or is not from
-   * the initial ballot.
+   * The fast quorum that this vote belongs to: either the replicas that the command leader named, or all
+   * replicas. The set is empty (0) if the vote cannot contribute to a fast commit, because the vote changed
+   * the leader's attributes or is not from the initial ballot.
    */
   quorum: NodeSet;
   /**
@@ -122,7 +126,8 @@ export interface Instance {
   /** Local time of the last activity on this instance. */
   lastActivity: number;
   /**
-   * Multiplier for the instance's timeout. It starts higher on replicas that are later in the recovery order.
+   * Multiplier for the instance's timeout. The initial multiplier is higher on replicas that are farther from
+   * the command leader in ring order, so that they start recovery later.
    */
   backoff: number;
   /** Whether this replica has queried the command leader. If so, the next timeout starts recovery. */
@@ -138,7 +143,7 @@ export interface Instance {
   waiters: Set<Instance> | null;
 }
 
-/** The leader's state for one phase of one ballot of an instance. */
+/** The state that a replica keeps while it leads one phase of one ballot of an instance. */
 export interface Round {
   phase: "preaccept" | "accept" | "prepare" | "try";
   ballot: number;
@@ -192,7 +197,8 @@ export interface KeyConflicts {
 }
 
 /**
- * A key's value and its version, which counts writes. Replicas at the same version must have the same value.
+ * A key's value and version. The version is the number of writes to the key. Replicas at the same version
+ * must have the same value.
  */
 export interface KeyState {
   /** Position in `EPaxosNode.stored`. */
@@ -228,8 +234,8 @@ export interface EPaxosNode {
   /** Each peer's reply latency, as a moving average with weight 1/8. It is 0 until the first reply. */
   readonly lag: number[];
   /**
-   * For each replica, a moving average of the time from first seeing one of its commands to learning the
-   * commit.
+   * For each replica, a moving average of how long its commands take to commit. The time is measured here,
+   * from first seeing a command until learning of its commit.
    */
   readonly meanCommitTime: number[];
   /** Local time of the last PreAccept or Commit received from each replica. */
@@ -244,7 +250,8 @@ export interface EPaxosNode {
   /** Committed but unexecuted instances, by key. */
   readonly pending: Map<number, PendingOfKey>;
   /**
-   * Requests that are held back until older commands on their key execute, by key and then by operation ID.
+   * Requests that are held back until older commands on their key execute. The outer map is indexed by key,
+   * and the inner map by operation ID.
    */
   readonly held: Map<number, Map<number, Operation>>;
   /** For each replica, an index below which all of its instances are known to be committed. */
@@ -351,9 +358,9 @@ export const isCommitted = (instance: Instance): boolean =>
 /**
  * Computes an instance's attributes from the interfering commands that this replica knows (§4.1).
  *
- * If the replica has already voted on the instance, the attributes of that vote are included. They cannot be
- * recomputed, because the instance may since have overwritten one of its own dependencies in the key's
- * conflict table.
+ * If the replica has already voted on the instance, the attributes of that vote are included. Those
+ * attributes cannot be recomputed, because the instance may since have replaced one of its own dependencies
+ * as the latest entry in the key's conflict table.
  */
 export function attributesFor(
   node: EPaxosNode,

@@ -131,11 +131,13 @@ export const always: Readonly<Record<string, Invariant>> = {
 };
 
 /**
- * Returns a number that changes whenever the node changes in a way that could violate `always`. It covers the
- * log (and thus the configuration), the commit index, whether the node leads, and a leader's term.
+ * Returns a number that changes whenever the node changes in a way that could violate an invariant in
+ * `always`. The number depends on the log (and thus the configuration), the commit index, whether the node
+ * leads, and a leader's term.
  *
- * A non-leader's term is omitted. Raising it cannot violate an invariant: the term stays above those in the
- * log, and at most exempts an older leader from the Leader Completeness check.
+ * A non-leader's term is omitted, because raising that term cannot violate an invariant. The raised term is
+ * still at least as high as every term in the log. Its only effect is that an older leader may become exempt
+ * from the Leader Completeness check.
  */
 export const revision = ({ term, commit, log, lead }: RaftNode): number => {
   const entries = (commit * 1024 + log.end) * 1024 + log.rewrites;

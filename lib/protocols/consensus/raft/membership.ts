@@ -70,9 +70,9 @@ function appendConfiguration(node: RaftNode, lead: LeaderState, config: Configur
 }
 
 /**
- * Continues a membership change after a configuration entry commits. If it was the joint configuration, the
- * leader appends the final one (thesis §4.3). Otherwise, the leader stops replicating to removed servers, and
- * steps down if it was removed itself (§4.2.2).
+ * Continues a membership change after a configuration entry commits. If that entry was the joint
+ * configuration, the leader appends the final configuration (thesis §4.3). Otherwise, the leader stops
+ * replicating to removed servers. A leader that is itself removed steps down (§4.2.2).
  */
 function onConfigurationCommitted(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const { voters, next } = node.config;
@@ -89,12 +89,12 @@ function onConfigurationCommitted(node: RaftNode, lead: LeaderState, ctx: Ctx): 
   if (!includes(voters, node.id)) stepDown(node, ctx);
 }
 
-/** Sends TimeoutNow to the target of a leadership transfer, once its log is up to date. */
+/** Sends TimeoutNow to the target of a leadership transfer, once the target's log is up to date. */
 function maybeSendTimeoutNow(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   if (lead.matchIndex[lead.transferTo] < lastIndex(node)) return;
   node.happened |= LEADERSHIP_TRANSFERRED;
-  // TimeoutNow may be delayed until after the transfer is aborted. It could then trigger an election at any
-  // time, so leases are unsafe for the rest of this term.
+  // TimeoutNow may be delayed until after the transfer is aborted. The delayed message could trigger an
+  // election at any time, so leases are unsafe for the rest of this term.
   lead.leaseDisabled = true;
   lead.leaseUntil = Number.NEGATIVE_INFINITY;
   ctx.send(lead.transferTo, { kind: "timeoutNow", term: node.term });

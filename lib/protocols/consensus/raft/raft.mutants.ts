@@ -41,8 +41,8 @@ function takeEntriesWith(place: (node: RaftNode, m: AppendEntries, index: number
 }
 
 /**
- * Settings that turn on batching, which this kind of bug needs. A follower that lacks entries receives an
- * empty heartbeat only while the leader is filling a batch.
+ * Settings that turn on batching, for mutants whose bug appears only when a follower that lacks entries
+ * receives an empty heartbeat. That happens only while the leader is filling a batch.
  */
 const BATCHES = { batchMax: 4, batchDelay: 0.002 } as const;
 const FIVE_NODES = { nodes: 5 } as const;

@@ -97,8 +97,8 @@ function request(node: RaftNode, operation: Operation, ctx: Ctx): void {
     return;
   }
   appendToOwnLog(node, lead, { term: node.term, operation, config: null });
-  // Even with no `batchDelay`, the timer fires after the requests that are already waiting for the CPU, so
-  // batches form naturally under load.
+  // Even if `batchDelay` is 0, the batch timer fires only after the CPU has handled the requests that are
+  // already queued. Batches therefore form naturally under load.
   if (lead.unsent >= ctx.settings.batchMax) flush(node, ctx);
   else if (lead.unsent === 1) ctx.setTimer("batch", ctx.settings.batchDelay);
 }

@@ -1,10 +1,10 @@
 /**
  * Linearizable reads that bypass the log: ReadIndex and leader leases (thesis §6.4).
  *
- * The leader confirms that it still leads in numbered rounds of messages. A read waits for the first round
- * that starts after it arrives. With leases, each successful round also grants a lease, measured from the
- * start of the round. The lease is the minimum election timeout, shortened to allow for clock drift on both
- * the leader and its followers.
+ * The leader uses numbered rounds of messages to confirm that it is still the leader. A read waits for the
+ * first round that starts after the read arrives. With leases, each successful round also grants a lease,
+ * measured from the start of the round. The lease lasts for the minimum election timeout, shortened to allow
+ * for clock drift on both the leader and its followers.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { includes, including, singleton } from "../vote-sets.ts";
@@ -37,7 +37,10 @@ function requestConfirmations(node: RaftNode, lead: LeaderState, ctx: Ctx): void
   for (const peer of lead.peers) if (!includes(lead.roundAcks, peer)) ctx.send(peer, m);
 }
 
-/** Once a quorum has confirmed the round, extends the lease and serves the round's reads. */
+/**
+ * Once a quorum has confirmed the leader in the current round, extends the lease and serves the reads that
+ * were waiting for that round.
+ */
 function maybeFinishRound(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   if (!ctx.rules.isConfirmed(node)) return;
   if (ctx.settings.reads === "lease" && !lead.leaseDisabled)
@@ -85,7 +88,10 @@ export function recordConfirmation(
   maybeFinishRound(node, lead, ctx);
 }
 
-/** Starts a round for any reads that were waiting for the leader's first commit in its term. */
+/**
+ * Starts a round of leadership confirmation for any reads that were waiting for the leader's first commit in
+ * its term.
+ */
 export function resumeReads(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   if (lead.laterReads.length > 0 && lead.reads.length === 0) startRound(node, lead, ctx);
 }

@@ -58,8 +58,8 @@ export function flush(node: RaftNode, ctx: Ctx): void {
 function buildAppend(node: RaftNode, lead: LeaderState, peer: NodeId, ctx: Ctx): AppendEntries {
   const from = lead.nextIndex[peer];
   const { log } = node;
-  // While probing, send all missing entries in one message. Separate messages could be reordered and rejected
-  // again.
+  // While the leader probes for the point where the logs match, send all missing entries in one message.
+  // Separate messages could be reordered and rejected again.
   const upTo = lead.probing[peer] ? log.end : Math.min(log.end, from + ctx.settings.batchMax);
   const entries: Entry[] = [];
   for (let index = from; index < upTo; index++) entries.push(log.get(index) as Entry);
@@ -137,7 +137,10 @@ export function sendDueHeartbeats(node: RaftNode, lead: LeaderState, ctx: Ctx): 
   return next;
 }
 
-/** Persists the leader's new entries. Its own copy counts toward the quorum only once it is durable. */
+/**
+ * Persists the leader's new entries. The leader's own copy counts toward the quorum only once the copy is
+ * durable.
+ */
 function storeUnsent(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const { log } = node;
   const entries: Entry[] = [];
@@ -163,8 +166,9 @@ export function backtrack(lead: LeaderState, peer: NodeId, m: AppendEntriesReply
 }
 
 /**
- * Resumes pipelining after a successful probe, first sending all newer entries in one message. Under load, a
- * follower is never fully caught up, so waiting for that would keep it in probing mode forever.
+ * Resumes pipelining once the follower has accepted a probe. First sends all newer entries in one message.
+ * The leader does not wait for the follower to catch up fully, because under load that never happens and
+ * probing would never end.
  */
 export function endProbing(node: RaftNode, lead: LeaderState, peer: NodeId, ctx: Ctx): void {
   const { nextIndex } = lead;

@@ -22,7 +22,10 @@ import {
   termAt,
 } from "./state.ts";
 
-/** Persists the term, the vote, and `entries` at index `from`. Later sends wait until they are durable. */
+/**
+ * Persists the term, the vote, and `entries` at index `from`. Messages sent afterward are held until this
+ * state is durable.
+ */
 export type Save = (node: RaftNode, from: number, entries: readonly Entry[], ctx: Ctx) => void;
 
 export interface RaftRules {

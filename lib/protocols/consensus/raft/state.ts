@@ -45,7 +45,7 @@ export interface AppendEntries {
   readonly previousTerm: number;
   readonly entries: readonly Entry[];
   readonly commit: number;
-  /** Index through which every node has stored the log, so that followers can drop those entries. */
+  /** The highest log index that every node has stored. Followers may drop the entries up to this index. */
   readonly held: number;
 }
 
@@ -199,7 +199,10 @@ export interface RaftNode {
   config: Configuration;
   /** Log index of `config`, or 0 for the initial configuration. */
   configIndex: number;
-  /** Whether the node updates `heardAt`. PreVote and leader stickiness depend on it. */
+  /**
+   * Whether the node records the time of the last message from a leader in `heardAt`. PreVote and leader
+   * stickiness need that time.
+   */
   tracksLeaderContact: boolean;
   /** Whether the node ignores vote requests while it has a live leader (thesis §4.2.3). */
   stickyLeader: boolean;
@@ -233,8 +236,8 @@ export function bytesOf(entries: readonly Entry[]): number {
 }
 
 /**
- * Returns the latest configuration at or before index `upTo`, and its index. If that entry has been dropped,
- * the index is that of the last dropped entry.
+ * Returns the latest configuration at or before index `upTo`, and the configuration's log index. If the
+ * configuration's entry has been dropped from the log, returns the index of the last dropped entry instead.
  */
 export function configUpTo(node: RaftNode, upTo: number): { config: Configuration; index: number } {
   for (let index = Math.min(upTo, lastIndex(node)); index >= node.log.first; index--) {

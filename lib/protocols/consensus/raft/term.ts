@@ -1,6 +1,6 @@
 /**
- * Raft terms, role transitions, and the election timer (§5.1), and persisting state before replying (Figure
- * 2).
+ * Raft terms, role transitions, and the election timer (§5.1). This module also persists a node's state
+ * before the node replies (Figure 2).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { refreshConfiguration } from "./config.ts";
@@ -26,8 +26,8 @@ function untilTick(node: RaftNode, ticks: number, tick: number, ctx: Ctx): numbe
 }
 
 /**
- * Persists the term, the vote, and `entries` at index `from` (0 for no log change). The handler's later sends
- * wait until they are durable.
+ * Persists the term, the vote, and `entries` at index `from` (0 for no log change). Messages that the handler
+ * sends afterward are held until this state is durable.
  */
 export function save(node: RaftNode, from: number, entries: readonly Entry[], ctx: Ctx): void {
   if (node.savedTerm === node.term && node.savedVote === node.votedFor && from === 0) {
@@ -62,7 +62,10 @@ export function observeTerm(node: RaftNode, term: number, ctx: Ctx): void {
   if (node.role !== "follower") stepDown(node, ctx);
 }
 
-/** Follows the current term's leader after a message from it, and redirects waiting clients to it. */
+/**
+ * Makes the node a follower of `leader` after a message from that leader in the current term. Redirects
+ * waiting clients to the leader.
+ */
 export function follow(node: RaftNode, leader: NodeId, ctx: Ctx): void {
   if (node.role !== "follower") stepDown(node, ctx);
   node.leader = leader;
@@ -83,8 +86,8 @@ export function hasLiveLeader(node: RaftNode, ctx: Ctx): boolean {
 }
 
 /**
- * Discards the leader state and truncates the entries that were never sent. Their operations, and any pending
- * reads, wait to be redirected to the next leader.
+ * Discards the leader state and truncates the log entries that were never sent. The operations in those
+ * entries, and any pending reads, are held until they can be redirected to the next leader.
  */
 function endLeadership(node: RaftNode, ctx: Ctx): void {
   const { lead, log } = node;

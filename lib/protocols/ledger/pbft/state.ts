@@ -52,8 +52,8 @@ export interface Batch {
 }
 
 /**
- * A primary's assignment of a batch to a slot. A prepare message signs this object, and a commit message
- * signs its `commit` field.
+ * A primary's assignment of a batch to a slot. A prepare message carries a signature on this object, and a
+ * commit message carries a signature on the object's `commit` field.
  */
 export interface Proposal {
   readonly view: number;
@@ -155,8 +155,8 @@ export interface Replica {
   /** The last executed batch, or null if there is none. */
   last: Batch | null;
   /**
-   * The slot for the next batch. The field below holds the IDs of operations that are proposed but not
-   * executed.
+   * The slot for the next batch. The `proposedIds` field holds the IDs of operations that have been proposed
+   * but not executed.
    */
   next: number;
   readonly proposedIds: Set<number>;

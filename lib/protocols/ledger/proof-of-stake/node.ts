@@ -143,7 +143,7 @@ export class StakeNode {
   handleVote(vote: Vote, context: StakeContext): void {
     const { validator, epoch, source, target, head } = vote;
     this.learn(head);
-    // A vote is assumed to carry the proof that its source is justified.
+    // A vote is assumed to carry the proof that its source checkpoint is justified.
     this.justify(source, context);
     if (epoch > (this.latest.get(validator)?.epoch ?? 0)) this.latest.set(validator, vote);
     const same = (tally: Tally): boolean =>

@@ -4,9 +4,9 @@
  * Selfish mining follows algorithm 1 of Eyal and Sirer, "Majority is not enough: Bitcoin mining is
  * vulnerable", Financial Cryptography 2014.
  *
- * Double spending follows Rosenfeld, "Analysis of hashrate-based double spending", 2014. The attacker pays
- * once it has pre-mined a private block that conflicts with the payment. It publishes its chain once the
- * payment is confirmed and the private chain is longer.
+ * Double spending follows Rosenfeld, "Analysis of hashrate-based double spending", 2014. The attacker first
+ * mines a private block that conflicts with a payment, and then makes the payment. The attacker publishes its
+ * private chain once the payment is confirmed and the private chain is longer than the public chain.
  */
 import type { ChainContext, ChainNode } from "./node.ts";
 import { type Block, forkOf, GENESIS } from "./tree.ts";

@@ -3,13 +3,15 @@ import type { ChainNode } from "./node.ts";
 import type { Block } from "./tree.ts";
 
 /**
- * The invariants are skipped once a node knows more than this many blocks. Randomized tests stay below the
- * limit, so they are fully checked. A long simulation is checked only during its first simulated hours.
+ * The invariants are skipped once a node knows more than this many blocks. Randomized tests never create this
+ * many blocks, so they are checked throughout. A long simulation is checked only during its first simulated
+ * hours.
  */
 const MAX_CHECKED_BLOCKS = 40;
 
 /**
- * Returns whether the tip is the highest known block. Unless `tieSwitch` is set, ties go to the first seen.
+ * Returns whether the node's tip is the highest known block. Unless `tieSwitch` is set, a tie must go to the
+ * block that the node saw first.
  */
 export function longestIsFollowed({ tree, settings, attack }: ChainNode): boolean {
   if (tree.known.size > MAX_CHECKED_BLOCKS || attack !== null) return true;

@@ -76,7 +76,8 @@ export class ChainNode {
   /** Mines a block on the best chain and publishes it, as an honest miner. */
   find(context: ChainContext): void {
     const block = this.mine(this.tree.best, context);
-    // Time a hypothetical payment that is made now and included in the next block.
+    // Start measuring the confirmation time of a hypothetical payment that is made now and included in the
+    // next block.
     context.began?.("confirmationTime", block.id);
     this.payments.push({ height: block.height, id: block.id, operation: null });
     this.take(block, context);
@@ -186,7 +187,7 @@ export class ChainNode {
     for (let one = to; one !== common; one = one.parent as Block) if (one.miner === this.self) this.inChain++;
   }
 
-  /** Accepts a payment. The client gets a reply once it has enough confirmations. */
+  /** Accepts a payment. The client gets a reply once the payment has enough confirmations. */
   pay(operation: Operation): void {
     this.payments.push({ height: this.tree.best.height, id: operation.id, operation });
   }

@@ -28,8 +28,8 @@ import {
 } from "./settings.ts";
 
 /**
- * Two sizes in bytes. The first is that of a block announcement or request, which has a message header, a
- * count, and one hash. The second is that of a block header.
+ * `INVENTORY_BYTES` is the size of a block announcement or request, which consists of a message header, a
+ * count, and one hash. `HEADER_BYTES` is the size of a block header.
  */
 const [INVENTORY_BYTES, HEADER_BYTES] = [61, 80];
 /** Sizes in bytes of a transaction and of its ID in a compact block (Gervais et al., bitcoin-node.cc). */

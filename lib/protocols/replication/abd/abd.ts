@@ -76,7 +76,7 @@ export interface Pending {
   question: AbdMessage;
   answered: NodeId[];
   /**
-   * The tagged value with the highest tag seen in phase 1. The field below records whether all replies had
+   * The tagged value with the highest tag seen in phase 1. The `agreed` field records whether all replies had
    * the same tag.
    */
   newest: Cell | null;
@@ -170,7 +170,8 @@ function replyToClient(node: AbdNode, { operation, newest }: Pending, ctx: Ctx):
 
 function request(node: AbdNode, operation: Operation, ctx: Ctx): void {
   const { id, key, kind } = operation;
-  if (node.pending.has(id)) return; // Already in progress. The timer retransmits it until it completes.
+  // The operation is already in progress. The timer retransmits its requests until the operation completes.
+  if (node.pending.has(id)) return;
   if (node.pending.size === 0) ctx.setTimer("again", ctx.settings.patience, "adaptive");
   const question: AbdMessage = kind === "read" ? { kind: "get", id, key } : { kind: "askTag", id, key };
   const pending = { operation, question, answered: [], newest: null, agreed: true, ticks: 0 };

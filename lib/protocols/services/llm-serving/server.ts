@@ -22,8 +22,8 @@ export interface LlmRequest {
   readonly parts: readonly SharedPart[];
   readonly shared: number;
   /**
-   * Number of the request's tokens in the KV cache. The field below counts the output tokens generated so
-   * far.
+   * Number of the request's tokens in the KV cache. The `answered` field counts the output tokens generated
+   * so far.
    */
   read: number;
   answered: number;
@@ -39,8 +39,8 @@ export interface LlmRequest {
 const lengthOf = ({ prompt, answered }: LlmRequest): number => prompt + answered;
 
 /**
- * Returns the KV cache space that a request needs for its next `tokens` tokens. Its shared prefix is already
- * reserved.
+ * Returns the KV cache space that a request needs for its next `tokens` tokens. Space for the request's
+ * shared prefix is already reserved.
  */
 const growthOf = ({ read, shared }: LlmRequest, tokens: number): number =>
   Math.max(0, read + tokens - Math.max(read, shared));
@@ -168,7 +168,7 @@ export class LlmServer {
     return this.own + this.prefixes.pinned;
   }
 
-  /** Frees a request's KV cache. Its prefix stays cached until the space is needed. */
+  /** Frees a request's KV cache space. The request's shared prefix stays cached until the space is needed. */
   private leave({ read, parts, shared }: LlmRequest): void {
     this.used -= read;
     this.own -= Math.max(0, read - shared);

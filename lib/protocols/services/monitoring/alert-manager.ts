@@ -130,7 +130,10 @@ export class AlertManager {
 export const RECEIVER = 1;
 export const FIRST_MANAGER = 2;
 
-/** Returns the timer name for one group or target, following the `timerSets` convention. */
+/**
+ * Returns the name of the timer for one alert group or target, whose index is `set`. Protocols that declare
+ * `timerSets` name their timers `name` for set 0 and `name/N` for set N.
+ */
 export const timer = (name: string, set: number): string => (set === 0 ? name : `${name}/${set}`);
 
 const targets = (held: readonly StoredAlert[]): number[] => held.map(({ alert }) => alert.target);

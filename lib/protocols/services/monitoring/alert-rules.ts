@@ -70,8 +70,8 @@ export class AlertRules {
       return;
     }
     if (!rule.isTrue) Object.assign(rule, { isTrue: true, since: now });
-    // While the alert is pending, attribute it to the problem in the latest sample. A real problem then
-    // replaces an earlier false positive as its cause.
+    // While the alert is pending, attribute it to the problem in the latest sample. If a false positive
+    // started the alert and a real problem follows, the real problem becomes the alert's cause.
     if (!rule.isFiring) rule.problem = rule.reading;
     if (!rule.isFiring && now - rule.since >= hold - TIME_TOLERANCE) {
       Object.assign(rule, { isFiring: true, firedAt: now });

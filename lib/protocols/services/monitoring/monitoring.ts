@@ -219,8 +219,8 @@ function handleNotification(node: Receiver, page: Page, context: MonitoringConte
   for (const problem of page.ended) {
     const wasFiring = node.known.get(problem);
     if (wasFiring === false) continue;
-    // If an alert resolves and fires again between two notifications, it later resolves with a problem ID
-    // that the receiver has never seen. That also counts as a change.
+    // Suppose that an alert resolves and fires again between two notifications. When the alert finally
+    // resolves, it carries a problem ID that the receiver has never seen. That also counts as a change.
     news++;
     node.known.set(problem, false);
     if (wasFiring) context.ended?.("endDelay", problem);

@@ -14,16 +14,17 @@ import {
 } from "./state.ts";
 
 /**
- * Number of periodic timeout checks before a message is first resent. If votes are still missing when the
- * next resend is due, they count as timed out.
+ * Number of periodic timeout checks before a message is first resent. Votes that are still missing when the
+ * second resend is due count as timed out.
  */
 const MIN_CHECKS = 2;
 
 /**
  * Starts the single coordinator under a new incarnation number.
  *
- * The number is persisted even on first boot. Otherwise, a coordinator that restarts with an empty disk could
- * begin a transaction that it had already reported as aborted in reply to an inquiry.
+ * The number is persisted even on first boot. Otherwise, a coordinator could restart with an empty disk and
+ * not know that it had run before. It could then begin a transaction that it had already reported as aborted
+ * in reply to an inquiry.
  */
 export function start(node: CommitNode, ctx: Ctx): void {
   const isFirst = node.log.incarnation === 0;
@@ -46,7 +47,8 @@ export function resume(node: CommitNode, incarnation: number, ctx: Ctx): void {
 export function begin(node: CommitNode, m: MessageOf<"begin">, from: NodeId, ctx: Ctx): void {
   const { transaction, operation, prepared, incarnation } = m;
   if (incarnation !== node.incarnation) {
-    // The request is from an earlier incarnation, which may already have begun and aborted this transaction.
+    // The request was meant for an earlier incarnation of this coordinator, which may already have begun and
+    // aborted the transaction.
     ctx.barrier();
     ctx.send(from, { kind: "recovered", incarnation: node.log.incarnation });
     return;

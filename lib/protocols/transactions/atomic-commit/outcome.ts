@@ -16,7 +16,9 @@ export function settle(node: CommitNode, transaction: number, commits: boolean, 
   write(node, { what, transaction }, ctx.rules.isForced(ctx.settings.variant, what), ctx);
 }
 
-/** Decides an outcome unilaterally, usually before voting. It is announced only once it is durable. */
+/**
+ * Decides an outcome unilaterally, usually before voting. The outcome is announced only once it is durable.
+ */
 export function settleAlone(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
   endDoubt(node, transaction, commits, ctx);
   const forced = ctx.rules.isForced(ctx.settings.variant, "alone");

@@ -140,7 +140,10 @@ export function handlePeerInquiry(node: CommitNode, transaction: number, from: N
   });
 }
 
-/** Handles a coordinator's recovery by inquiring about its in-doubt transactions. */
+/**
+ * Handles a coordinator's recovery by inquiring about this participant's in-doubt transactions with that
+ * coordinator.
+ */
 export function recovered(node: CommitNode, m: MessageOf<"recovered">, from: NodeId, ctx: Ctx): void {
   node.incarnation = Math.max(node.incarnation, m.incarnation);
   ctx.barrier();
@@ -161,7 +164,7 @@ export function checkDoubts(node: CommitNode, ctx: Ctx): void {
       continue;
     }
     doubt.asked++;
-    // Any acceptor can finish the transaction, so try the next one.
+    // Any acceptor can finish the transaction, so try the next acceptor.
     if (isPaxos(settings) && !hasRotated) node.coordinators.turn();
     hasRotated = true;
     sendInquiries(node, transaction, doubt, ctx);

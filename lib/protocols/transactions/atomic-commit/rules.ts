@@ -79,7 +79,8 @@ export const commitRules: CommitRules = {
     if (statuses.includes("committed")) return "commit";
     if (statuses.includes("aborted")) return "abort";
     if (!statuses.includes("preCommitted")) return "abort";
-    // Commit only once all are precommitted. Otherwise, the next backup coordinator could still abort.
+    // Commit only once all participants are precommitted. Otherwise, the next backup coordinator could still
+    // abort.
     return statuses.every((status) => status === "preCommitted") ? "commit" : "preCommit";
   },
 };

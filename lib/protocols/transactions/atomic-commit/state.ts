@@ -82,7 +82,10 @@ export interface Ballot {
 }
 
 export type CommitMessage =
-  /** Requests a commit (BeginCommit in Gray and Lamport). If `prepared`, it is also the sender's yes vote. */
+  /**
+   * Requests a commit (BeginCommit in Gray and Lamport). If `prepared` is true, the message also serves as
+   * the sender's yes vote.
+   */
   | (OfTransaction & {
       readonly kind: "begin";
       readonly operation: Operation;
@@ -98,7 +101,10 @@ export type CommitMessage =
   /** `secondHand` is set if the sender is another participant rather than the coordinator. */
   | (OfTransaction & { readonly kind: "decision"; readonly commits: boolean; readonly secondHand?: true })
   | (OfTransaction & { readonly kind: "ack" })
-  /** Announces that the coordinator has restarted. It rejects `begin` messages of earlier incarnations. */
+  /**
+   * Announces that the coordinator has restarted. The coordinator rejects `begin` messages meant for its
+   * earlier incarnations.
+   */
   | { readonly kind: "recovered"; readonly incarnation: number }
   /** Sent by a node to itself, and delivered once the outcome that it decided is durable. */
   | (OfTransaction & { readonly kind: "settledAlone"; readonly commits: boolean })
@@ -195,7 +201,7 @@ export interface Doubt {
   readonly leader: NodeId;
   /** Local time of the vote, in seconds. */
   since: number;
-  /** Number of periodic timeout checks since the vote. The field below counts the inquiries sent. */
+  /** Number of periodic timeout checks since the vote. The `asked` field counts the inquiries sent. */
   checks: number;
   asked: number;
   /** True if the transaction was restored from the log after a crash. */
@@ -285,7 +291,8 @@ export function coordinatorsOf({ participants, toleratedFaults, colocated }: Set
 }
 
 /**
- * Appends a record to the log. If `forced`, later sends wait until it and all earlier records are durable.
+ * Appends a record to the log. If `forced` is true, messages sent afterward are held until this record and
+ * all earlier records are durable.
  */
 export function write(node: CommitNode, record: LogRecord, forced: boolean, ctx: Ctx): void {
   applyRecord(node.log, record);

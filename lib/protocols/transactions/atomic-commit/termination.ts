@@ -18,7 +18,9 @@ export function queryStates(transaction: number, doubt: Doubt, ctx: Ctx): void {
   for (const other of others(doubt, ctx)) ctx.send(other, { kind: "askState", transaction });
 }
 
-/** Reports this participant's state. If it has not voted, it aborts first, which rules out a commit. */
+/**
+ * Reports this participant's state. A participant that has not voted aborts first, which rules out a commit.
+ */
 export function askState(
   node: CommitNode,
   { transaction }: MessageOf<"askState">,

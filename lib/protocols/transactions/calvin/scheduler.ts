@@ -73,8 +73,8 @@ function proceed(node: CalvinNode, ready: Active[], ctx: Ctx): void {
 }
 
 /**
- * Reads a transaction's local keys, and sends the values to the servers that store the keys it writes. For a
- * read-only transaction, sends them to the sequencer instead.
+ * Reads a transaction's local keys, and sends the values to the servers that store the keys that the
+ * transaction writes. For a read-only transaction, sends the values to the sequencer instead.
  */
 function read(node: CalvinNode, active: Active, ctx: Ctx): void {
   const { place, steps, writers } = active;
@@ -106,8 +106,8 @@ function execute(node: CalvinNode, active: Active, ctx: Ctx): Active[] {
   node.executed.push(executed);
   node.active.delete(place);
   const client = sequencerOf(place, ctx.nodes);
-  // Every server that writes knows the result, but only one reports it to the sequencer. If the sequencer's
-  // own node is among them, it reports, which saves a hop.
+  // Every server that writes knows the result, but only one of them reports the result to the sequencer. If
+  // the sequencer's own node is a writer, that node reports, which saves a hop.
   if (isWriter && ctx.self === (writers.includes(client) ? client : writers[0]))
     ctx.send(client, { kind: "reads", place, reads });
   const ready: Active[] = [];

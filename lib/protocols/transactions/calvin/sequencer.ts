@@ -64,9 +64,8 @@ function assignPositions(node: CalvinNode, epoch: number, ctx: Ctx): Transaction
 }
 
 /**
- * Returns the epoch just before that of the earliest transaction in `left`, capped at `otherwise`. Returns
- * `otherwise` if `left` is empty. `left` must be ordered by its keys, which are positions in the global
- * order.
+ * Returns the epoch before the earliest transaction in `left`, or `otherwise` if that is smaller or if `left`
+ * is empty. The keys of `left` are positions in the global transaction order, and must be in ascending order.
  */
 function lastBefore(left: ReadonlyMap<number, unknown>, otherwise: number, { nodes }: Ctx): number {
   const [first] = left.keys();

@@ -58,8 +58,8 @@ export type CalvinMessage =
       readonly epoch: number;
       readonly transactions: readonly Transaction[];
       /**
-       * The last epoch that the sender has finished, meaning that its execution is durable and all its client
-       * replies are sent.
+       * The last epoch that the sender has finished. An epoch is finished when its execution is durable and
+       * all its client replies are sent.
        */
       readonly done: number;
     }
@@ -88,7 +88,9 @@ export interface EpochRecord {
   readonly executed: readonly Executed[];
   /** Last epoch that this node has fully executed. */
   readonly done: number;
-  /** Last epoch that every node has finished. It and earlier epochs can be garbage-collected. */
+  /**
+   * Last epoch that every node has finished. Epochs up to and including this one can be garbage-collected.
+   */
   readonly settled: number;
 }
 

@@ -29,9 +29,9 @@ const { CORE_FREE, DEAD, FAULT, FROM, INTS, MESSAGE, REFUSAL, REQUEST, RETRY, TA
   slotColumns;
 
 /**
- * Number of events between invariant checks in a run with faults. It is short so that a transient violation
- * between two faults is not missed. In larger clusters, the interval is about the number of nodes, and
- * changed nodes are checked incrementally.
+ * Number of events between invariant checks in a run with faults. The interval is short so that a transient
+ * violation between two faults is not missed. If the cluster has more nodes than this number, the interval is
+ * about the number of nodes, and changed nodes are checked incrementally.
  */
 export const CHECK_INTERVAL_WITH_FAULTS = 32;
 
@@ -80,7 +80,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     return reachOf(this.isUp, links, alone, (from, to) => this.isCut(from, to));
   }
 
-  // ---- Actions for the nemesis
+  // ---- Actions for the fault injector (the nemesis)
 
   callAt(time: number, instance: number): void {
     if (time <= 0) this.nemesis.due(instance, 0);

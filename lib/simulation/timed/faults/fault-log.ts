@@ -3,8 +3,8 @@ import type { FaultSpec } from "../../../core/fault-types.ts";
 import type { NodeId } from "../../../core/system.ts";
 
 /**
- * The interval during which a fault was active. `node` is -1 for a link fault. `to` is Infinity until it
- * ends.
+ * The interval during which a fault was active. `node` is -1 for a link fault. `to` is Infinity until the
+ * fault ends.
  */
 export interface FaultSpan {
   readonly spec: FaultSpec;

@@ -2,9 +2,9 @@
  * Measures recovery times: how long after a fault it takes until there is a leader, until all clients are
  * served, and so on.
  *
- * Each metric starts at the first fault of its kind. From then until the condition holds, it is evaluated on
- * the live nodes after every handler. At other times the overhead is negligible. A condition that already
- * holds at the fault gives 0 s.
+ * Each metric starts at the first fault of the kind that the metric names. From then on, the metric's
+ * recovery condition is evaluated on the live nodes after every handler, until the condition holds. At other
+ * times the overhead is negligible. A condition that already holds at the fault gives 0 s.
  */
 import type { NodeId } from "../../../core/system.ts";
 import { aroundHandlers } from "../../around-handlers.ts";
@@ -37,8 +37,8 @@ export class FaultMoments {
   private notStarted: readonly (MomentName & { readonly name: string })[];
   private awaited: readonly PendingCondition[] = [];
   /**
-   * Time of the earliest state change that happened outside a handler and after which the recovery conditions
-   * have not been evaluated. NaN if there is none.
+   * Time of the earliest state change that the recovery conditions have not been evaluated for. Only changes
+   * made outside a handler count. NaN if there is no such change.
    */
   private changed = Number.NaN;
   private engine: FaultEngine | null = null;
@@ -149,7 +149,8 @@ export class FaultMoments {
       return (now) => Math.max(leaderSince(engine, begun, now), engine.log.leaders.at(-1)?.serves ?? now);
     if (name === "someoneServed" || name === "everyoneServed")
       return servedSince(this.clients as Clients, begun, name === "everyoneServed");
-    if (name === "recovered") return () => Number.POSITIVE_INFINITY; // `end` computes this one after the run.
+    // The `end` method computes the "recovered" metric after the run.
+    if (name === "recovered") return () => Number.POSITIVE_INFINITY;
     const { moments = {}, sometimes } = this.protocol;
     const holds = Object.hasOwn(moments, name) ? moments[name](engine.up) : sometimes[name];
     return (now) => (holds(engine.up) ? now : Number.POSITIVE_INFINITY);
