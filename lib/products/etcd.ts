@@ -53,5 +53,5 @@ export const etcd: Product = {
   costsSource:
     "measured on a single machine, without network delay (data/published/etcd_no_network.csv); see notebooks/consensus/predict-a-real-cluster.ipynb for the method",
   measured:
-    "16 of 18 medians and 8 of 18 p99s within 10%: three members 10 ms apart (notebooks/consensus/predict-a-real-cluster.ipynb)",
+    "16 of 18 medians and 8 of 18 p99s are predicted within 10%, for three members that are 10 ms apart (notebooks/consensus/predict-a-real-cluster.ipynb)",
 };

@@ -5,7 +5,7 @@ import type { Product, ProductSetting } from "./product.ts";
 const HAPROXY = "HAProxy 2.6 configuration manual";
 const NGINX = "nginx, ngx_http_upstream_module";
 const MEASURED =
-  "18 of 18 means and medians and 15 of 18 p99s within 10%: eight servers at 50% to 89% utilization (npx protolab reproduce load_balancers_measured)";
+  "18 of 18 means and medians, and 15 of 18 p99s, are predicted within 10%, for eight servers at 50% to 89% utilization (npx protolab reproduce load_balancers_measured)";
 
 const check = (meaning: string, fallback: string, as: string): ProductSetting => ({
   meaning,

@@ -18,7 +18,7 @@ function publishedLoad(text: string, conflict: number): number {
 export const dissectingLoadFormula: Reproduction = {
   table: "dissecting_load_formula",
   tried:
-    "all 3 rows by model, with conflict probabilities of 0, 0.25, and 1 where the table leaves it variable",
+    "all 3 rows, computed with the analytical model; rows that depend on the conflict probability are evaluated at 0, 0.25, and 1",
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");

@@ -17,9 +17,9 @@ import { type Interval, replicationInterval } from "../../statistics/interval.ts
 import { Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 
 const TOLERANCE_NOTE =
-  "the file states no tolerance, so the 15% of the similar table zookeeper_throughput is used";
+  "the data file states no tolerance, so this comparison uses the 15% tolerance of a similar table, zookeeper_throughput";
 const SERVERS = 75;
-const SHARED_SERVERS_NOTE = `not explained: with more participants than the ${SERVERS} servers, some servers lead several groups of one transaction, but a simulation that includes this gives 46 ms for 100 participants`;
+const SHARED_SERVERS_NOTE = `the difference is not explained. With more participants than the ${SERVERS} servers, some servers lead several groups of one transaction. However, a simulation that includes this effect gives 46 ms for 100 participants`;
 const VARIANCE_NOTE =
   "the model assumes that a group's log write varies as much as a whole single-participant commit. The log write actually varies less, because it waits for only two of three disks. A simulation of those disks gives 30 ms for 10 participants and 34 ms for 25";
 /** The round-trip time within a datacenter, for both the model and the simulation. */
@@ -116,7 +116,7 @@ function simulatedCommits(
 export const spanner2pcScaling: Reproduction = {
   table: "spanner_2pc_scaling",
   tried:
-    "by model, as the single-participant latency plus the slowest prepare of the other participants; up to 100 participants also by simulation",
+    "commit latency, modeled as the single-participant latency plus the slowest prepare of the other participants; cases with up to 100 participants are also simulated",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = borrowedTolerance();
@@ -175,7 +175,8 @@ export const spanner2pcScaling: Reproduction = {
 
 export const percolatorOverhead: Reproduction = {
   table: "percolator_overhead",
-  tried: "write throughput, from the storage reads and writes per commit and Bigtable's measured rates",
+  tried:
+    "write throughput, computed from the number of storage reads and writes per commit and from Bigtable's measured read and write rates",
   async run() {
     const cases = new Cases(this.table);
     const rowOf = (op: string) => cases.table.rows.find((row) => row.op === op);

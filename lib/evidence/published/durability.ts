@@ -7,7 +7,8 @@ import { Cases, type Reproduction } from "./case.ts";
 
 export const raidMttdl: Reproduction = {
   table: "raid_mttdl",
-  tried: "all rows, by the exact Markov chain and by the paper's product approximation",
+  tried:
+    "the mean time to data loss in all rows, computed with both the exact Markov chain and the paper's product approximation",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1%");
@@ -40,7 +41,8 @@ export const raidMttdl: Reproduction = {
 
 export const checkpointYoungDaly: Reproduction = {
   table: "checkpoint_young_daly",
-  tried: "all rows by model; the exact optimum is compared with Daly's estimate",
+  tried:
+    "the checkpoint intervals in all rows, computed with the analytical model; the exact optimal interval is compared with Daly's estimate",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1%");

@@ -10,7 +10,7 @@
 import { Cases, type Reproduction } from "./case.ts";
 
 const CORRELATION_NOTE =
-  "conflicting writes are not independent: the authors attribute them to many concurrent writers, mostly robots, rather than to failures";
+  "conflicting writes are not independent: the authors attribute the conflicts to many concurrent writers, mostly automated clients, rather than to failures";
 const MISSING_NOTE =
   "the published fractions sum to 0.99941, so six requests in ten thousand are unaccounted for";
 

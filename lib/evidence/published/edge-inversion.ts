@@ -6,12 +6,12 @@ import { models } from "../../models/index.ts";
 import { simulateQueues } from "../../study/special/queues.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
-const ROUNDING_NOTE = "where it differs: the table is rounded to four digits";
+const ROUNDING_NOTE = "any difference arises because the table is rounded to four digits";
 
 export const edgeInversion: Reproduction = {
   table: "edge_inversion",
   tried:
-    "all rows by model; the edge servers and the pool also by simulation, for up to ten sites at 50% to 80% utilization",
+    "all rows, computed with the analytical model; the edge servers and the shared pool are also simulated, for up to ten sites at 50% to 80% utilization",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("1e-3");

@@ -40,7 +40,8 @@ const KEYS = 10_000;
 const leaderBased = { "multi-paxos": systemBuilder(multiPaxos), raft: systemBuilder(raft) } as const;
 const multiLeader = { epaxos: systemBuilder(epaxos), mencius: systemBuilder(mencius) } as const;
 const MS = 1000;
-const RULE = "the reference value is the file's rule applied to its RTTs";
+const RULE =
+  "the reference value is computed from the data file's RTTs, using the latency rule that the file states";
 const LEADER_RULE = `${RULE} (client to leader, plus leader to its nearest peer); the file has no measured median for Multi-Paxos`;
 /**
  * Two interpretations of the setup in Moraru et al. (2013, §7.2), where ten clients per replica "generate
@@ -57,12 +58,12 @@ const READINGS = [
  */
 const JITTER = 0.05;
 const INTERFERENCE_NOTE =
-  "published: execution latency on EC2, with ten clients per site that send requests 'simultaneously'. Ours: closed-loop clients on one key, with replies after execution and an assumed 5% jitter. A command waits until it learns that its dependencies are committed. Their number depends on whether a site's clients stay in lockstep, which the paper does not state";
+  "the published value is the execution latency on EC2, with ten clients per site that send requests 'simultaneously'. The simulation uses closed-loop clients on one key, replies after execution, and assumes 5% jitter. A command waits until its dependencies are known to be committed. The number of dependencies depends on whether a site's clients stay in lockstep, which the paper does not state";
 
 export const epaxosWanRtts: Reproduction = {
   table: "epaxos_wan_rtts",
   tried:
-    "3 sites: Multi-Paxos and Raft by leader and client site, EPaxos and Mencius by client site, and EPaxos with all commands interfering; omits Generalized Paxos, which Protolab does not implement, and 5 sites, for which the file has only four of ten RTTs",
+    "latency across 3 sites: Multi-Paxos and Raft for each leader site and client site, EPaxos and Mencius for each client site, and EPaxos when all commands interfere. Generalized Paxos is omitted because Protolab does not implement it. The 5-site setup is omitted because the data file has only four of the ten RTTs",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("+-5 ms");

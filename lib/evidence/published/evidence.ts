@@ -19,9 +19,10 @@ export const EVIDENCE_KINDS = {
   "self-measured": "Protolab's own measurement of a real system",
   theory: "a source's formula, count, estimate, or simulation",
   computed: "computed by Protolab, or recalled without the source",
-  fitted: "a measurement that the inputs were fitted or chosen to match",
+  fitted:
+    "a measurement that does not test Protolab independently, because the inputs were fitted or chosen to match it",
   duplicate: "a measurement that another table already counts",
-  input: "an input to other comparisons",
+  input: "a value that serves as an input to other comparisons",
 } as const;
 
 export type EvidenceKind = keyof typeof EVIDENCE_KINDS;

@@ -9,7 +9,8 @@ import { Cases, type Reproduction } from "./case.ts";
 
 export const chenTouegExample: Reproduction = {
   table: "chen_toueg_example",
-  tried: "both rows, using configureDetector",
+  tried:
+    "the heartbeat interval and timeout margin in both rows, computed with the function configureDetector",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("0.01 s");
@@ -38,12 +39,12 @@ export const chenTouegExample: Reproduction = {
 };
 
 const BURST_NOTE =
-  "the model assumes independent losses, but they came in bursts. The longest burst, 1093 heartbeats, alone causes a standard deviation of 47 ms. The file does not give the lengths of the others";
+  "the model assumes that heartbeats are lost independently, but the measured losses came in bursts. The longest burst, 1093 heartbeats, alone causes a standard deviation of 47 ms. The data file does not give the lengths of the other bursts";
 
 export const phiAccrualExperiment: Reproduction = {
   table: "phi_accrual_experiment",
   tried:
-    "by model, the mean and standard deviation of the interarrival times from which φ is computed; the file does not include φ's false positive rate",
+    "the mean and standard deviation of the time between heartbeat arrivals, computed with the analytical model. The φ accrual detector derives φ from these two values. The data file does not include the detector's false positive rate",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("5%");

@@ -12,9 +12,9 @@ import { Cases, eachOverRuns, type ReproduceContext, type Reproduction } from ".
 
 const BLOCK_TIME = "time to commit a block, simulated [ms]";
 const STORAGE_NOTE =
-  "measured times rise with load, probably because each batch is stored and read back before a vote. No storage rate is published, so storage is not simulated. It would not explain the erratic times with 50 nodes";
+  "measured times rise with load, probably because each batch is stored and read back before a vote. No storage rate is published, so storage is not simulated. Storage would not explain the erratic times with 50 nodes";
 const SCATTER_NOTE =
-  "not explained: measured times at adjacent rates differ by up to a quarter, while simulated times barely differ";
+  "the difference is not explained: the measured times at adjacent request rates differ by up to a quarter, while the simulated times barely differ";
 
 /** Size of a full batch in bytes, and the number of bursts that each client sends per second. */
 const BATCH = 500e3;
@@ -72,7 +72,7 @@ const isBelowSaturation = (row: Readonly<Record<string, string | number>>): bool
 export const bftWanHotstuff: Reproduction = {
   table: "bft_wan_hotstuff",
   tried:
-    "block commit time and client latency below saturation, simulated with the RTTs of wan_rtt_aws14; the time to fill a 500 kB batch is not simulated",
+    "block commit time and client latency below saturation, simulated with the RTTs in the table wan_rtt_aws14; the time to fill a 500 kB batch is not simulated",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% below the knee");

@@ -41,7 +41,8 @@ function recovers(
 
 export const retryMetastability: Reproduction = {
   table: "retry_metastability",
-  tried: "all rows by model; one retry, three retries, and the 10% retry budget also by simulation",
+  tried:
+    "all rows, computed with the analytical model; the rows for one retry, three retries, and a 10% retry budget are also simulated",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("2 pp on the threshold");

@@ -12,7 +12,7 @@ const ROUND_ROBIN_COLUMNS = [
 
 export const rrVsRandom: Reproduction = {
   table: "rr_vs_random",
-  tried: "5 columns at all 5 utilizations, by model",
+  tried: "5 columns of waiting times at all 5 utilizations, computed with analytical models",
   async run({ progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4");

@@ -11,7 +11,7 @@ const ROUNDED = "rounded to the table's 2 decimals";
 
 export const seedFormulaWellposed: Reproduction = {
   table: "seed_formula_wellposed",
-  tried: "all 12 rows by model: NIC time, CPU time, and their sum",
+  tried: "the NIC time, the CPU time, and their sum in all 12 rows, computed with the analytical model",
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");

@@ -11,7 +11,7 @@ import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 const [SERVERS, RATE, RUNS] = [8, 100, 200];
 
 const SMALL_COUNT_NOTE =
-  "only the requests already on the server are lost: 3 were measured over eight failures, where the simulation expects 5.3. Sampling noise alone gives 3 or fewer in one of five such experiments";
+  "only the requests already on the failed server are lost. Over eight server failures, 3 lost requests were measured, and the simulation expects 5.3. Sampling noise alone gives 3 or fewer in one of five such experiments";
 
 type Row = Readonly<Record<string, string | number>>;
 

@@ -19,7 +19,8 @@ const inMs = (seconds: number): number => asPrinted(1000 * seconds, 9);
 
 export const spannerTruetime: Reproduction = {
   table: "spanner_truetime",
-  tried: "the sawtooth amplitude, mean uncertainty, and expected commit wait, by model",
+  tried:
+    "the amplitude of the sawtooth in clock uncertainty, the mean uncertainty, and the expected commit wait, computed with the analytical model",
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact for sawtooth");
@@ -53,7 +54,7 @@ export const spannerTruetime: Reproduction = {
  */
 const ONE_WAY = ms(1);
 const TWO_LOGS_NOTE =
-  "the tolerance is the paper's standard deviation. Every write goes to two logs (§2.1). The Paxos log is assumed to be written during the commit wait. The tablet log is assumed to take equally long and to be written after the wait, when the commit is applied (§4.2.1). This interpretation was adopted after a first one disagreed with the paper: with both logs written during the wait, one replica would take 11.4 ms";
+  "the tolerance is the paper's standard deviation. Every write goes to two logs (§2.1). The Paxos log is assumed to be written during the commit wait. The tablet log is assumed to take equally long and to be written after the wait, when the commit is applied (§4.2.1). This interpretation was adopted after an earlier interpretation disagreed with the paper: if both logs were written during the wait, a write with one replica would take 11.4 ms";
 const build = systemBuilder(spanner);
 const REPLICATIONS = 5;
 
@@ -88,7 +89,7 @@ function simulatedWrites(
 export const spannerMicrobench: Reproduction = {
   table: "spanner_microbench",
   tried:
-    "write latency with commit wait, by model and by simulation, calibrated on the row with one replica and no commit wait; throughput is omitted because the file does not describe the hardware",
+    "write latency with commit wait, both modeled and simulated. The inputs are calibrated on the row with one replica and no commit wait. Throughput is omitted because the data file does not describe the hardware",
   async run(context) {
     const cases = new Cases(this.table);
     const [without, withWait] = ["1D", "1"].map((replicas) =>

@@ -13,7 +13,7 @@ const SERVERS = 100;
 const REPLICATIONS = 20;
 const LOW_CERTAINTY = "the file marks this published value as recalled with low certainty";
 const FIRST_ORDER =
-  "the finite-n correction is only first order in 1/n, and at lambda 0.99, n(1 - rho) is only 1";
+  "the correction for a finite number of servers n is only first order in 1/n, and at lambda 0.99, the mean number of idle servers, n(1 - rho), is only 1";
 
 interface Row {
   readonly choices: number;
@@ -26,7 +26,7 @@ const eventsFor = (lambda: number): number => (lambda <= 0.8 ? 1e6 : lambda <= 0
 export const supermarketMitzenmacher: Reproduction = {
   table: "supermarket_mitzenmacher",
   tried:
-    "all 12 rows: the limit for infinitely many servers by model; the published simulations both by simulating 100 queues and by the model with a correction for a finite number of servers",
+    "all 12 rows. The predictions for infinitely many servers are compared with the analytical model. The published simulations are compared with a simulation of 100 queues, and with the model corrected for a finite number of servers",
   async run(context) {
     const cases = new Cases(this.table);
     const prediction = cases.tolerance("prediction 1e-3");

@@ -158,7 +158,7 @@ export const batchedCommitLatency = defineModel({
       arguments: ["leader", "one", "time", "one", "choice"],
       result: "solution",
       meaning:
-        "fixed point of batch size and round time, by damped iteration to a tolerance of 1e-7 (batch-solution.ts)",
+        "finds the batch size and round time that are consistent with each other, using damped fixed-point iteration with a tolerance of 1e-7 (batch-solution.ts)",
       compute: settleBatches,
     },
     batchOf: read("batch", "one", "equilibrium batch size", (s) => s.batch),

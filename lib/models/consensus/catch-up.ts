@@ -25,7 +25,7 @@ export const catchUp = defineModel({
   assumes: [
     "transferring and applying overlap, so the slower of the two sets the speed",
     "the write rate and the bandwidth are constant, and the leader still has all missing log entries",
-    "writes that arrive during a snapshot transfer are sent after it",
+    "writes that arrive during a snapshot transfer are sent after the snapshot",
   ],
   inputs: {
     missed: { tex: "D", dimension: "size", min: 0, meaning: "amount of log that the follower is missing" },
@@ -65,7 +65,8 @@ export const catchUp = defineModel({
     headroom: {
       tex: "\\rho",
       dimension: "one",
-      meaning: "write rate divided by the log transfer speed; must be below 1 to catch up",
+      meaning:
+        "write rate divided by the log transfer speed; the follower catches up only if this ratio is below 1",
     },
   },
   functions: {

@@ -67,7 +67,7 @@ export const closedLoop = defineModel({
       min: 0,
       default: 0,
       meaning:
-        "part of serviceTime that continues after the client has its reply, such as replicating beyond the quorum",
+        "part of the service time that continues after the client has its reply, such as the time to replicate to nodes beyond the quorum",
     },
     probability: PROBABILITY,
   },
@@ -108,7 +108,7 @@ export const closedLoop = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "quantile of the total service time of a request and those queued ahead of it, by the arrival theorem",
+        "quantile of the time to serve a request and all requests queued ahead of it; the queue length comes from the arrival theorem",
       compute: closedQuantile,
     },
   },

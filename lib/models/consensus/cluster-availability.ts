@@ -157,7 +157,8 @@ export const clusterAvailability = defineModel({
       tex: "\\pi",
       arguments: ["one", "one", "time", "time", "one", "time"],
       result: "chain",
-      meaning: "steady state of the Markov chain, by subtraction-free (GTH) elimination",
+      meaning:
+        "steady state of the Markov chain, computed with Grassmann-Taksar-Heyman (GTH) elimination, which avoids subtraction",
       compute: chainOf,
     },
     leaderless: part("leaderless", "\\pi_{\\mathrm{open}}", "one", "fraction of time without a leader"),
@@ -168,7 +169,7 @@ export const clusterAvailability = defineModel({
       tex: "\\mathrm{year}",
       arguments: ["one"],
       result: "time",
-      meaning: "n years of 365.25 days",
+      meaning: "length of n years, each of 365.25 days",
       compute: (count: number) => count * 365.25 * 86_400,
     },
   },

@@ -39,7 +39,7 @@ export const COMMIT_FUNCTIONS = {
     arguments: ["choice", "rate", "time", "s^2", "one", "one", "one"],
     result: "time",
     meaning:
-      "mean queueing delay, given the arrival rate, the first two moments of the service time, the arrival SCV, the number of servers, and the burst peak (station-wait.ts)",
+      "mean queueing delay at one resource. It is computed from the arrival rate, the first two moments of the service time, the variability of arrivals, the number of servers, and the peak rate of bursts (station-wait.ts)",
     compute: stationWait,
   },
   quorumRound: {
@@ -61,7 +61,7 @@ export const COMMIT_FUNCTIONS = {
     ],
     result: "round",
     meaning:
-      "order statistics of independent, non-identical votes, each an outbound delay, a group commit, and a return delay (quorum-round.ts); means are accurate to 0.1% of the votes' spread, and exact for constant delays",
+      "time until a quorum of votes arrives, computed from the order statistics of independent vote times (quorum-round.ts). Each vote takes an outbound delay, a group commit, and a return delay. Means are accurate to 0.1% of the spread of the vote times, and are exact for constant delays",
     compute: (
       links: Links,
       disk: DiskLaw | null,
@@ -111,7 +111,7 @@ export const COMMIT_FUNCTIONS = {
   ownSends: fromRound(
     "o_1",
     "time",
-    "time spent sending before the leader's own vote, if that vote completes the quorum",
+    "time that the leader spends sending before it casts its own vote, counted only if the leader's vote completes the quorum",
     (r) => r.ownSends,
   ),
   slotWait: fromRound(
@@ -149,7 +149,7 @@ export const COMMIT_FUNCTIONS = {
   decidingDiskWait: fromRound(
     "w_q",
     "time",
-    "time that the deciding vote waits for an earlier disk write",
+    "time that the vote that completes the quorum spends waiting for an earlier disk write",
     (r) => r.diskWait,
   ),
   leaderCpu: {
@@ -157,7 +157,7 @@ export const COMMIT_FUNCTIONS = {
     arguments: ["round", "choice", "rate", "time", "time", "s^2", "time", "s^2", "time", "one", "one", "one"],
     result: "cpuWaits",
     meaning:
-      "queueing delays at the leader's CPU, where each operation is a cluster of jobs: the request and its sends, then its votes (queueing/cluster-wait.ts)",
+      "queueing delays at the leader's CPU. Each operation creates a group of CPU jobs: first receiving the request and sending it to the followers, then receiving each vote (queueing/cluster-wait.ts)",
     compute: leaderCpu,
   },
   cpuWaitOfOthers: {
@@ -171,14 +171,15 @@ export const COMMIT_FUNCTIONS = {
     tex: "v",
     arguments: ["cpuWaits"],
     result: "time",
-    meaning: "mean extra time that the deciding vote waits behind jobs of its own operation",
+    meaning:
+      "mean extra time that the quorum-completing vote waits behind other CPU jobs of the same operation",
     compute: (waits: CpuWaits) => waits.deciding,
   },
   cpuTypicalJob: {
     tex: "S^*",
     arguments: ["cpuWaits"],
     result: "time",
-    meaning: "typical length of the job that an arrival waits behind",
+    meaning: "typical length of the CPU job that an arriving request waits behind",
     compute: (waits: CpuWaits) => waits.typicalJob,
   },
   commitLaw: {
@@ -186,7 +187,7 @@ export const COMMIT_FUNCTIONS = {
     arguments: ["round", "time", "time", "one", "time", "time", "one", "time", "time", "time"],
     result: "law",
     meaning:
-      "commit latency distribution: the quorum round plus independent waits, each a gamma distribution with a point mass at 0 (commit-quantile.ts)",
+      "distribution of the commit latency, modeled as the time to reach a quorum plus independent queueing delays. Each delay is either 0 or gamma-distributed (commit-quantile.ts)",
     compute: commitLaw,
   },
   quantile: {

@@ -85,7 +85,7 @@ const slotWaitsInput: StructuredInput<readonly SlotWait[], readonly SlotWait[]> 
   type: "slotWaits",
   tex: "w_{1 \\dots n-1}",
   meaning:
-    "for each link, the probability that its pipeline is full and the longest wait in that case; empty if unlimited",
+    "for each link, the probability that the link's pipeline is full, and the longest wait when it is full; an empty list means that pipelines are unlimited",
   unit: "1, s",
   default: [],
   read(where, given) {
@@ -140,7 +140,7 @@ export const COMMIT_INPUTS = {
     meaning: "number of nodes that must store an entry, including the leader; 0 means a majority",
   },
   arrivalRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "operations per second" },
-  arrivalScv: scv("C_a^2", "interarrival times; used only by G/G/1", 1),
+  arrivalScv: scv("C_a^2", "interarrival times; used only by the G/G/1 queueing model", 1),
   arrivalPeak: {
     tex: "\\kappa",
     dimension: "one",
@@ -198,7 +198,7 @@ export const COMMIT_INPUTS = {
     dimension: "one",
     min: 1,
     default: 1,
-    meaning: "mean number of operations per message; batchedCommitLatency can compute it",
+    meaning: "mean number of operations per message; the batchedCommitLatency model can compute this value",
   },
   batchScv: scv("C_m^2", "the batch size", 0),
   gatherWait: time("w_m", "mean time that an operation waits for its batch to be sent"),
@@ -268,8 +268,14 @@ export const COMMIT_SYMBOLS = {
   ),
   voteVariance: square("\\sigma_v^2", "variance of the CPU time to receive a vote"),
   followerSquare: square("E[S_f^2]", "second moment of a follower's CPU time per append"),
-  egressAlone: span("W_x^0", "wait at the leader's egress link if no other queue came before it"),
-  requestCpuAlone: span("W_r^0", "wait at the leader's CPU if it handled only requests and no votes"),
+  egressAlone: span(
+    "W_x^0",
+    "wait at the leader's egress link, computed as if messages passed through no earlier queue",
+  ),
+  requestCpuAlone: span(
+    "W_r^0",
+    "wait at the leader's CPU, computed as if the CPU handled only requests and no votes",
+  ),
   ingressAlone: span("W_y", "wait at the leader's ingress link"),
   egressQueue: span("W_x", "wait at the leader's egress link"),
   followerCpu: span("S_f", "follower CPU time per append"),
@@ -295,19 +301,19 @@ export const COMMIT_SYMBOLS = {
   burst: span("W_g", "time that a vote waits behind the other votes in its burst"),
   burstOwn: span(
     "W_g'",
-    "time that a reply waits behind other replies released by the same write on the leader",
+    "time that a reply waits behind other replies released by the same disk write on the leader",
   ),
   rateOn: {
     tex: "\\lambda_g",
     dimension: "rate",
     meaning: "messages per second to each follower during peak arrivals",
   },
-  voteJob: span("S_v", "CPU time per vote, including its portion of the client replies"),
+  voteJob: span("S_v", "CPU time per vote, including the vote's share of the time to send client replies"),
   wear: one("c_g", "rate at which the leader's CPU drains a burst of votes"),
   pileUp: span("P_g", "CPU backlog left by a burst of votes"),
   pile: span(
     "w_g",
-    "mean backlog from bursts of votes that an arrival finds at the leader's CPU, in addition to ordinary queueing",
+    "mean backlog that bursts of votes leave at the leader's CPU, as seen by an arriving request; it adds to the ordinary queueing delay",
   ),
   cpuQueue: span("W", "wait at the leader's CPU"),
   law: { tex: "\\mathcal{L}", type: "law", meaning: "commit latency distribution" } as StructuredSymbol,
@@ -334,11 +340,11 @@ export const COMMIT_OUTPUTS = {
   cpu: span("T_4", "CPU service time"),
   egressWait: span(
     "T_5",
-    "time spent queueing for egress links, including behind the operation's own earlier appends",
+    "time spent queueing for egress links, including the wait behind the same operation's appends to other followers",
   ),
   egressTransmission: span(
     "T_6",
-    "egress transmission time of the deciding append, its vote, and the client reply",
+    "egress transmission time of three messages: the append to the follower that completes the quorum, that follower's vote, and the client reply",
   ),
   propagation: span("T_7", "round-trip time to the nearest follower"),
   quorumWait: span("T_8", "extra propagation delay until the vote that completes the quorum"),
@@ -346,6 +352,6 @@ export const COMMIT_OUTPUTS = {
   disk: span("T_{10}", "duration of the disk write on the critical path"),
   batchWait: span(
     "T_{11}",
-    "time spent waiting for a batch to fill, for a pipeline slot, and, if links reorder messages, for earlier operations",
+    "time spent waiting for a batch to fill and for a pipeline slot; if links reorder messages, it also includes the wait for earlier operations to commit",
   ),
 } as const satisfies Record<string, Quantity>;

@@ -33,7 +33,7 @@ export const compartmentalized = defineModel({
   assumes: [
     "writes only, with no batching; each role spreads commands evenly over its machines",
     "all messages of a role take the same time, and the busiest machine limits throughput",
-    "a plain MultiPaxos leader contacts f + 1 acceptors and notifies f + 1 replicas; each message costs proxyTime, except the client's request",
+    "a plain MultiPaxos leader contacts f + 1 acceptors and notifies f + 1 replicas; each of its messages, except the client's request, takes the time given by the proxyTime input",
   ],
   inputs: {
     faults: { ...count("f", "number of faults to tolerate"), default: 1 },

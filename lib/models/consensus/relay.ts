@@ -72,7 +72,11 @@ export const relay = defineModel({
       dimension: "rate",
       meaning: "maximum throughput, limited by the leader or by the followers",
     },
-    speedUp: { tex: "s", dimension: "one", meaning: "maximum throughput relative to that without relays" },
+    speedUp: {
+      tex: "s",
+      dimension: "one",
+      meaning: "maximum throughput with relays, divided by the maximum throughput without relays",
+    },
     latency: {
       tex: "T",
       dimension: "time",
@@ -86,7 +90,7 @@ export const relay = defineModel({
       arguments: ["distribution", "one", "one", "one"],
       result: "time",
       meaning:
-        "mean time until the groups that have replied contain k followers; a group takes one round trip to its relay, plus one from the relay to its slowest member",
+        "mean time until the groups that have replied contain k followers. A group's reply takes a round trip from the leader to the relay, plus a round trip from the relay to the group's slowest member",
       compute: relayedMean,
     },
   },

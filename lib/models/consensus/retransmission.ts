@@ -145,7 +145,7 @@ export const retransmission = defineModel({
       above: 0,
       max: 0.999999999,
       default: 0.99,
-      meaning: "probability of the reported quantile",
+      meaning: "probability level of the reported latency quantile, such as 0.99 for p99",
     },
   },
   between: {
@@ -190,14 +190,14 @@ export const retransmission = defineModel({
       arguments: ["repeats", "one", "one"],
       result: "time",
       meaning:
-        "mean time to the k-th of m replies, by quadrature (accurate to 1e-9 for smooth round-trip distributions)",
+        "mean time until k of m peers have replied, computed by numerical integration (accurate to 1e-9 for smooth round-trip distributions)",
       compute: meanOf,
     },
     kthQuantile: {
       tex: "Q_{(k)}",
       arguments: ["repeats", "one", "one", "one"],
       result: "time",
-      meaning: "quantile of the time to the k-th of m replies, by bisection on the exact CDF",
+      meaning: "quantile of the time until k of m peers have replied, found by bisection on the exact CDF",
       compute: quantileOf,
     },
     mean: {

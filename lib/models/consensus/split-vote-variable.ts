@@ -101,7 +101,7 @@ export const splitVoteVariable = defineModel({
       arguments: ["one", "one", "time", "distribution"],
       result: "one",
       meaning:
-        "probability that no candidate wins, by quadrature over the candidates' start times (election-split.ts); accurate to 1e-6, or to 1e-3 with four or five candidates",
+        "probability that no candidate wins, computed by numerical integration over the candidates' start times (election-split.ts). The result is accurate to 1e-6, or to 1e-3 if there are four or five candidates",
       compute: (nodes: number, servers: number, range: number, request: Distribution) =>
         new TermLaw({
           servers,

@@ -67,7 +67,8 @@ export const splitVote = defineModel({
     firstTimeout: {
       tex: "E[M_s]",
       dimension: "time",
-      meaning: "mean time by which the first timeout exceeds the minimum timeout",
+      meaning:
+        "mean time by which the earliest election timeout among the servers exceeds the minimum timeout",
     },
   },
   functions: {

@@ -7,7 +7,8 @@ import { listInput, type Numbers } from "./queue-symbols.ts";
 export const DEMANDS = listInput("times", "D", "s", {
   dimension: "time",
   min: 0,
-  meaning: "mean service demand per cycle at each station: visits times service time",
+  meaning:
+    "mean service demand per cycle at each station, which is the number of visits multiplied by the service time per visit",
 });
 export const THINK = {
   tex: "Z",
@@ -96,7 +97,7 @@ export const SOLUTION_ACCESSORS = {
     tex: "X",
     arguments: ["network", "one"],
     result: "rate",
-    meaning: "throughput of a class",
+    meaning: "throughput of one class of customers",
     compute: (solution: ClosedSolution, k: number) => solution.throughput[k - 1],
   },
   fullest: {

@@ -52,7 +52,7 @@ export const ekM1 = defineModel({
       tex: "\\tau",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "root of 1 − (1 + τ/(kρ))^(−k) = τ, by bisection",
+      meaning: "value of τ that solves 1 − (1 + τ/(kρ))^(−k) = τ, found by bisection",
       compute: (stages: number, rho: number) =>
         idleRoot((tau) => -Math.expm1(-stages * Math.log1p(tau / (stages * rho))), 1),
     },
@@ -85,7 +85,7 @@ export const dM1 = defineModel({
       tex: "\\tau",
       arguments: ["one"],
       result: "one",
-      meaning: "root of 1 − e^(−τ/ρ) = τ, by bisection",
+      meaning: "value of τ that solves 1 − e^(−τ/ρ) = τ, found by bisection",
       compute: (rho: number) => idleRoot((tau) => -Math.expm1(-tau / rho), 1),
     },
   },

@@ -73,7 +73,7 @@ export const erlangBCapacity = defineModel({
       arguments: ["one", "one"],
       result: "one",
       meaning:
-        "offered load at a given blocking probability, by bisection, with a relative error below 1e-11",
+        "offered load that gives the specified blocking probability, found by bisection with a relative error below 1e-11",
       compute: loadForBlocking,
     },
   },
@@ -107,7 +107,7 @@ export const erlangBServers = defineModel({
     achieved: {
       tex: "B(c)",
       dimension: "one",
-      meaning: "fraction of requests rejected with that many servers",
+      meaning: "fraction of requests rejected when the fewest servers that meet the target are used",
     },
     utilisation: UTILISATION,
   },

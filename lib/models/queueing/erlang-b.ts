@@ -39,7 +39,8 @@ export const erlang = {
   tex: "\\mathrm{B}",
   arguments: ["one", "one"],
   result: "one",
-  meaning: "Erlang B, by the recursion B(n) = aB(n−1)/(n + aB(n−1)), with a relative error below 1e-11",
+  meaning:
+    "Erlang B blocking probability, computed with the recursion B(n) = aB(n−1)/(n + aB(n−1)); the relative error is below 1e-11",
   compute: erlangBlocking,
 } as const;
 

@@ -37,7 +37,7 @@ export const forkJoin = defineModel({
     "task service times are independent and exponential",
     "each server has its own first-come, first-served queue",
     "the mean is exact for n = 1 and 2, fitted to simulations for n = 3 to 32, and extrapolated beyond that",
-    "quantiles are computed as if the tasks' response times were independent, and then corrected by a fit to simulations; the correction at the median equals the correction to the mean, and it vanishes in the far tail",
+    "quantiles are first computed as if the tasks' response times were independent. A correction fitted to simulations is then applied. The median gets the same correction as the mean, and the correction vanishes in the far tail",
     "the system is in steady state",
   ],
   inputs: {
@@ -67,7 +67,8 @@ export const forkJoin = defineModel({
     },
     responseTimeQuantile: {
       ...QUANTILE_OUTPUTS.responseTimeQuantile,
-      meaning: "p-quantile of the job response time, from a fit that is within 5% up to n = 32",
+      meaning:
+        "p-quantile of the job response time, from a formula fitted to simulations; accurate to 5% for up to 32 servers",
     },
     lowerBound: {
       tex: "T_n^-",

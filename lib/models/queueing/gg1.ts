@@ -89,7 +89,11 @@ export const kraemerLangenbachBelz = defineModel({
   assumes: [...GG1_ASSUMES, "only the mean and variance of each distribution matter"],
   inputs: GG1_INPUTS,
   between: {
-    spread: { tex: "v", dimension: "one", meaning: "sum of the two squared coefficients of variation" },
+    spread: {
+      tex: "v",
+      dimension: "one",
+      meaning: "sum of the squared coefficients of variation of interarrival times and service times",
+    },
     exponent: { tex: "g", dimension: "one", meaning: "logarithm of the correction factor" },
   },
   outputs: GG1_OUTPUTS,

@@ -68,7 +68,7 @@ export const giM1 = defineModel({
       arguments: ["distribution", "time"],
       result: "one",
       meaning:
-        "root of 1 − A*(τ/S) = τ, by bisection, where A* is the Laplace transform of the interarrival time",
+        "value of τ that solves 1 − A*(τ/S) = τ, found by bisection; A* is the Laplace transform of the interarrival time",
       compute: (time: Distribution, service: number) =>
         idleRoot((s) => laplaceComplement(time.spec, s), service),
     },

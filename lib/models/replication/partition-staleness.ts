@@ -101,7 +101,7 @@ export const partitionStaleness = defineModel({
       arguments: ["rate", "rate", "time"],
       result: "time",
       meaning:
-        "mean age of the first missed write, averaged over how long ago the key was last written on the reader's side (or the partition began, if that is more recent)",
+        "mean age of the first write that a stale read misses. The mean is taken over the time since the key's last write on the reader's side, or since the partition began if that is more recent",
       compute: meanAge,
     },
   },

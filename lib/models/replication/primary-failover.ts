@@ -44,7 +44,7 @@ export const primaryFailover = defineModel({
     },
     patience: time(
       "P",
-      "time after a heartbeat arrives until the failure detector suspects the primary; 0 means use only failoverTimeout",
+      "time from the last heartbeat's arrival until the failure detector suspects the primary; if 0, only the failoverTimeout input is used",
     ),
     oneWay: time("d", "one-way message delay"),
     diskWrite: time("W", "time for a voter to persist its promise"),
@@ -57,11 +57,15 @@ export const primaryFailover = defineModel({
       dimension: "time",
       meaning: "time from the crash until the first backup requests promotion",
     },
-    promote: { tex: "T_P", dimension: "time", meaning: "time for that backup to collect its votes" },
+    promote: {
+      tex: "T_P",
+      dimension: "time",
+      meaning: "time for the backup that requests promotion to collect its votes",
+    },
     redirect: {
       tex: "T_R",
       dimension: "time",
-      meaning: "time from promotion until the other nodes know of it and a client gets a reply",
+      meaning: "time from the promotion until the other nodes know the new primary and a client gets a reply",
     },
     unavailable: { tex: "F", dimension: "time", meaning: "total downtime" },
   },

@@ -43,7 +43,8 @@ const READ_SHARE = {
   kind: "structured",
   type: "mix",
   tex: "f_r",
-  meaning: "fraction of operations that are reads, or a list of [fraction, weight] pairs if it varies",
+  meaning:
+    "fraction of operations that are reads; if the fraction varies, a list of [fraction, weight] pairs",
   unit: "share",
   read: readMix,
   default: [[0.5, 1]] as ReadMix,
@@ -170,7 +171,7 @@ export const quorumLoad = defineModel({
       tex: "\\mathcal{L}",
       dimension: "one",
       meaning:
-        "busiest node's work per operation, relative to one operation on the fastest node; with equal nodes, the fraction of operations that it handles",
+        "busiest node's work per operation, relative to the work of one operation on the fastest node. If all nodes are equally fast, this is the fraction of operations that the busiest node handles",
     },
     capacity: {
       tex: "1/\\mathcal{L}",
@@ -182,7 +183,7 @@ export const quorumLoad = defineModel({
       tex: "\\mathcal{L}_{\\min}",
       dimension: "one",
       meaning:
-        "lower bound on the load of any strategy; max(1/c, c/n) for equal nodes with the same read and write quorums",
+        "lower bound on the load of any strategy. The bound is max(1/c, c/n) if the n nodes are equally fast and reads and writes use the same quorums, where c is the size of the smallest quorum",
     },
     latency: {
       tex: "D",
@@ -232,14 +233,15 @@ export const quorumLoad = defineModel({
       arguments: ["strategy"],
       result: "time",
       meaning:
-        "lower bound on the load from the size of the smallest quorums (Naor and Wool 1998, proposition 4.1)",
+        "lower bound on the load, derived from the size of the smallest quorums (Naor and Wool 1998, proposition 4.1)",
       compute: boundOf,
     },
     fastest: {
       tex: "D",
       arguments: ["strategy", "times", "one"],
       result: "time",
-      meaning: "lowest mean latency with a load of at most (1 + ε) times the minimum, by linear programming",
+      meaning:
+        "lowest mean latency of any strategy whose load is at most (1 + ε) times the minimum load, found by linear programming",
       compute: (best: Solved, latencies: Numbers, slack: number) => {
         const delays = expandPerNode("latencies", best.system, latencies);
         if (delays.every((delay) => delay === delays[0])) return delays[0];

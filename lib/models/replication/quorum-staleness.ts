@@ -23,7 +23,7 @@ const law = (tex: string, compute: (of: StalenessLaw, value: number) => number, 
   tex,
   arguments: ["law", result === "one" ? "time" : "one"],
   result,
-  meaning: "computed by quadrature on the exact distribution (staleness-distribution.ts)",
+  meaning: "computed by numerical integration over the exact distribution (staleness-distribution.ts)",
   compute,
 });
 
@@ -91,7 +91,7 @@ export const quorumStaleness = defineModel({
       dimension: "rate",
       min: 0,
       default: 0,
-      meaning: "Poisson write rate of one key; used only for staleShare",
+      meaning: "Poisson write rate of one key; used only for the staleShare output",
     },
     reads: {
       tex: "\\rho",

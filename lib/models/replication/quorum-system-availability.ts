@@ -60,12 +60,12 @@ export const quorumSystemAvailability = defineModel({
     readCounts: {
       tex: "b_r",
       type: "counts",
-      meaning: "number of sets of live nodes that contain no read quorum, by number of nodes down",
+      meaning: "for each number of failed nodes, how many combinations of failures leave no read quorum",
     },
     writeCounts: {
       tex: "b_w",
       type: "counts",
-      meaning: "number of sets of live nodes that contain no write quorum, by number of nodes down",
+      meaning: "for each number of failed nodes, how many combinations of failures leave no write quorum",
     },
   },
   outputs: {
@@ -96,13 +96,13 @@ export const quorumSystemAvailability = defineModel({
     readsBlocked: {
       ...COUNTS,
       tex: "b_r",
-      meaning: "counts of the sets of live nodes that contain no read quorum, by enumeration",
+      meaning: "enumerates all combinations of failed nodes, and counts those that leave no read quorum",
       compute: ({ nodes, reads }: QuorumMasks) => blocked(nodes, reads),
     },
     writesBlocked: {
       ...COUNTS,
       tex: "b_w",
-      meaning: "counts of the sets of live nodes that contain no write quorum, by enumeration",
+      meaning: "enumerates all combinations of failed nodes, and counts those that leave no write quorum",
       compute: ({ nodes, writes }: QuorumMasks) => blocked(nodes, writes),
     },
     without: { ...UNAVAILABLE, tex: "F" },

@@ -21,7 +21,7 @@ export const recoveryTime = defineModel({
       tex: "S",
       dimension: "one",
       above: 0,
-      meaning: "number of nodes that hold replicas of that data and read in parallel",
+      meaning: "number of nodes that hold replicas of the failed node's data and read them in parallel",
     },
     bandwidth: {
       tex: "b",

@@ -35,7 +35,7 @@ const validates = {
   default: "accesses",
   tex: "\\mathit{validates}",
   meaning:
-    'which accesses are validated at commit; with "accesses" or "reads", all accesses or only reads are checked for writes since the access; with "writes" (snapshot isolation), only writes are checked, for other writes since the transaction began',
+    'which accesses are validated at commit. With "accesses", a transaction aborts if any key was overwritten after the transaction accessed it. With "reads", this check applies only to reads. With "writes" (snapshot isolation), a transaction aborts if a key that it writes was overwritten after the transaction began',
 } as const;
 
 const validatedFraction = (which: Validates, readShare: number): number =>
@@ -107,7 +107,7 @@ const POPULARITY = {
     max: 4,
     default: 0,
     meaning:
-      "Zipf exponent of key popularity; if positive, the keys input is the actual number of keys; 0 means that keys are equally popular, except for a hot key set by the hottestShare input",
+      "Zipf exponent of key popularity. If the exponent is positive, the keys input is the actual number of keys. If the exponent is 0, keys are equally popular, except for one hot key set by the hottestShare input",
   },
 } as const satisfies Record<string, NumberInput>;
 const TRANSACTION = "validates, transactionSize, readShare, keys, hottestShare, exponent";
@@ -130,7 +130,10 @@ const COMMON = {
     },
   },
   outputs: {
-    attempts: one("n", "mean attempts until a transaction commits; 1e300 means that it never does"),
+    attempts: one(
+      "n",
+      "mean number of attempts until a transaction commits; 1e300 means that the transaction never commits",
+    ),
     abortShare: one("p_a", "fraction of attempts that abort"),
     commitLatency: {
       tex: "T",
@@ -204,7 +207,7 @@ export const optimisticControl = defineModel({
       arguments: ["one", ...OF_TRANSACTION],
       result: "one",
       meaning:
-        "mean attempts: the product over a transaction's keys of 1/(1 − x), or of e^x if only reads are validated, where x is the mean number of other commits to the key within the validation window",
+        "mean number of attempts, computed as the product of one factor per key of the transaction. The factor is 1/(1 − x), or e^x if only reads are validated. Here x is the mean number of other commits to the key within the validation window",
       compute: (...given: Parameters<typeof attemptsOf>) => Math.min(attemptsOf(...given), NEVER),
     },
   },
@@ -251,7 +254,7 @@ export const optimisticControlClosed = defineModel({
       arguments: ["one", "time", "time", "time", "time", ...OF_TRANSACTION],
       result: "rate",
       meaning:
-        "throughput X that solves X (S'n(X) + δ(n(X) − 1) + Z) = N, by bisection; n(X) is the mean number of attempts in the open-loop model, counting only conflicts with the other N − 1 clients",
+        "throughput X that solves X (S'n(X) + δ(n(X) − 1) + Z) = N, found by bisection. Here n(X) is the mean number of attempts in the open-loop model, counting only conflicts with the other N − 1 clients",
       compute: closedThroughput,
     },
   },

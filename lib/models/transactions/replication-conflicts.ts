@@ -52,7 +52,7 @@ export const replicationConflicts = defineModel({
     power: {
       tex: "q",
       dimension: "one",
-      meaning: "exponent with which conflicts grow in the number of nodes",
+      meaning: "exponent e such that the conflict rate grows as the number of nodes to the power e",
     },
   },
   outputs: {
@@ -64,14 +64,15 @@ export const replicationConflicts = defineModel({
       tex: "q",
       arguments: ["choice"],
       result: "one",
-      meaning: "growth exponent: 2 for lazy-master, otherwise 3",
+      meaning:
+        "exponent with which the conflict rate grows in the number of nodes: 2 for lazy-master replication, and 3 otherwise",
       compute: (scheme: Scheme) => (scheme === "lazy-master" ? 2 : 3),
     },
     locksOf: {
       tex: "\\ell",
       arguments: ["choice"],
       result: "one",
-      meaning: "0 for lazy-group, otherwise 1",
+      meaning: "whether deadlocks can occur: 0 for lazy-group replication, and 1 otherwise",
       compute: (scheme: Scheme) => (scheme === "lazy-group" ? 0 : 1),
     },
   },

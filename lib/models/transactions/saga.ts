@@ -90,7 +90,7 @@ export const saga = defineModel({
       arguments: ["times", "shares", "times"],
       result: "run",
       meaning:
-        "success probability Π(1 − pᵢ), step time Σ tⱼ Π(1 − pᵢ), and compensation time Σ pⱼ Π(1 − pᵢ) Σ cᵢ, where the last two take i < j",
+        "computes the success probability Π(1 − pᵢ), the mean time in steps Σ tⱼ Π(1 − pᵢ), and the mean time in compensations Σ pⱼ Π(1 − pᵢ) Σ cᵢ. In the two times, j ranges over all steps, and i over the steps before j",
       compute: runOf,
     },
     successOf: read("p_c", "one", "probability of success", ({ succeeds }) => succeeds),

@@ -143,7 +143,7 @@ export const twoPhaseCommitLatency = defineModel({
   assumes: [
     "there is no queueing, and delays and write times are constant (with jitter, the slowest vote takes longer)",
     "a coordinating site requests all votes in parallel, and replies to its client once its decision is durable",
-    "with a dedicated coordinator, the client contacts one participant, which prepares first, sends its vote with the commit request, and replies when it receives the decision",
+    "with a dedicated coordinator, the client contacts one participant. That participant prepares first and sends its vote with the commit request. It replies to the client when it receives the decision",
     "a transaction with a single participant commits in one phase",
     "no node crashes, and no message is retransmitted",
   ],
@@ -154,7 +154,7 @@ export const twoPhaseCommitLatency = defineModel({
       default: "one",
       tex: "\\mathit{coordinator}",
       meaning:
-        "whether one dedicated node coordinates all transactions (one), or each is coordinated by the site where it began (site)",
+        'who coordinates: "one" means that a dedicated node coordinates all transactions, and "site" means that each transaction is coordinated by the site where it began',
     },
     ownPart: {
       tex: "\\pi",
@@ -216,7 +216,7 @@ export const twoPhaseCommitLatency = defineModel({
       arguments: ["choice"],
       result: "one",
       meaning:
-        "1 if an initiating participant prepares before contacting the coordinator, or 0 if the site coordinates",
+        "1 if an initiating participant prepares before contacting a dedicated coordinator, or 0 if the transaction's own site is the coordinator",
       compute: (coordinator: string): number => (coordinator === "site" ? 0 : 1),
     },
     spared: {

@@ -127,7 +127,7 @@ export const twoPhaseLocking = defineModel({
       arguments: ["rate", ...OF_LOCKING],
       result: "time",
       meaning:
-        "mean wait per lock request at a given rate of competing transactions; the smaller of two solutions, found by bisection",
+        "mean wait per lock request at a given rate of competing transactions. The equation for the wait has two solutions, and bisection finds the smaller one",
       compute: (others: number, ...of: Parameters<typeof locking>) =>
         rootOf((wait) => rateForWait(wait, locking(...of)) - others, waitAtMaxRate(locking(...of))),
     },
@@ -168,7 +168,7 @@ export const twoPhaseLockingClosed = defineModel({
   cites: COMMON.cites,
   assumes: [
     ...COMMON.assumes,
-    "access times vary little (peak throughput is up to 5% higher if they are constant, and up to 10% lower if they are exponential)",
+    "access times vary little (peak throughput is up to 5% higher than predicted if access times are constant, and up to 10% lower if they are exponential)",
   ],
   inputs: { clients: CLIENTS, ...ACCESSES, thinkTime: THINK_TIME },
   between: {
@@ -181,7 +181,7 @@ export const twoPhaseLockingClosed = defineModel({
     ...COMMON.outputs,
     peakClients: one(
       "N^*",
-      "number of clients that maximizes throughput; single-lock transactions have no peak and only approach the maximum",
+      "number of clients that maximizes throughput; with one lock per transaction, throughput has no peak and only approaches its maximum as clients are added",
     ),
   },
   functions: {

@@ -25,7 +25,7 @@ export const parameters = {
     choices: ["first", "named"],
     default: "first",
     meaning:
-      "how the fast quorum is chosen. first: the first replicas to reply, which must match the command leader's attributes; the client gets its reply before the commit is durable. named: the historically fastest replicas, which must match each other; the client gets its reply after the commit is durable",
+      'how the fast quorum is chosen. With "first", the quorum is the first replicas to reply. Their replies must match the attributes of the command leader, and the client gets its reply before the commit is durable. With "named", the quorum is the replicas that have been fastest so far. Their replies must match each other, and the client gets its reply after the commit is durable',
     source:
       "the authors' code uses the first replies and responds before it syncs the commit (efficient/epaxos, src/epaxos/epaxos.go, handlePreAcceptReply); Protolab also requires them to match the leader's attributes, which recovery depends on",
   },
@@ -34,7 +34,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "timeout for a stalled command, which then takes the slow path, is retransmitted, or is recovered; a command that waits this long for its dependencies also holds back new commands on its key; if the timeout is shorter than one round trip, recoveries can livelock; 0 means twice the longest round trip plus 20 ms",
+      "timeout for a stalled command. After the timeout, the command takes the slow path, is retransmitted, or is recovered. A command that waits this long for its dependencies also holds back new commands on its key. If the timeout is shorter than one round trip, recoveries can livelock. 0 means twice the longest round trip plus 20 ms",
     source: "Protolab's choice",
   }),
 } as const satisfies ParameterTable;

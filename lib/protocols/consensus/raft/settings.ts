@@ -26,13 +26,13 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "number of initial cluster members, counted from node 0; the other nodes wait to be added; 0 means all nodes",
+      "number of initial cluster members, which are the lowest-numbered nodes. The other nodes wait to be added. 0 means that all nodes are members",
     source: `${THESIS}, §4`,
   },
   initialLeader: {
     ...initialLeaderSetting,
     min: -1,
-    meaning: "node that starts the first election; -1 leaves it to the randomized election timeouts",
+    meaning: "node that starts the first election; -1 means that the randomized election timeouts decide",
   },
   headerBytes: headerBytesSetting,
   batchMax: batchMaxSetting,
@@ -59,7 +59,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "length of a clock tick; if set, nodes measure election timeouts and the time since the last leader contact in whole ticks, as etcd does; ticks are not synchronized across nodes; 0 means continuous time",
+      "length of a clock tick. If a tick is set, nodes measure election timeouts and the time since the last leader contact in whole ticks, as etcd does. Ticks are not synchronized across nodes. 0 means that time is continuous",
     source: "etcd/raft, Config.ElectionTick: 100 ms ticks, with timeouts of 10 to 19 ticks",
   },
   preVote: {

@@ -11,7 +11,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "timeout without progress; after one timeout, a node tries to catch up from its peers, and after a second, it starts a view change; 0 derives it from the longest round trip",
+      "timeout without progress. After one timeout, a node tries to catch up from its peers. After a second timeout, the node starts a view change. If 0, the timeout is derived from the longest round trip",
     source: "chosen for Protolab: 10 round trips, at least 100 ms",
   },
   batchLimit: {

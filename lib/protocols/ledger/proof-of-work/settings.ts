@@ -51,7 +51,7 @@ export const chainParameters = {
     choices: ["nothing", "links", "short-blocks", "unasked"],
     default: "short-blocks",
     meaning:
-      "how blocks propagate between miners. nothing: over the ordinary peer connections. links: the listed miners also form a full mesh. short-blocks: miners form the mesh and push compact blocks to each other. unasked: miners form the mesh and push full blocks to all their peers",
+      'how blocks propagate between miners. With "nothing", blocks travel only over the ordinary peer connections. With "links", the listed miners also form a full mesh. With "short-blocks", miners form the mesh and push compact blocks to each other. With "unasked", miners form the mesh and push full blocks to all their peers',
     source: "Gervais et al., CCS 2016",
   },
   confirmations: {
@@ -83,7 +83,7 @@ export const chainParameters = {
     max: 1,
     default: 0,
     meaning:
-      "probability that a node switches to a competing chain with equal work; 0 keeps the first one seen",
+      "probability that a node switches to a competing chain with equal work; with 0, a node keeps the chain that it saw first",
     source: "Eyal and Sirer 2014, who propose 0.5",
   },
   giveUp: countSetting(

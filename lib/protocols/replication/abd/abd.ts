@@ -29,7 +29,7 @@ import { countSetting, rpcTimeoutSetting } from "../../setting-shapes.ts";
 
 const parameters = {
   replicas: countSetting(
-    "number of nodes that store data, starting from node 0; the rest only coordinate requests; 0 means all nodes",
+    "number of nodes that store data, which are the lowest-numbered nodes. The other nodes only coordinate requests. 0 means that all nodes store data",
     0,
   ),
   writeBack: {
@@ -37,10 +37,10 @@ const parameters = {
     choices: ["always", "if needed", "off"],
     default: "always",
     meaning:
-      'when a read writes its result back to a majority: "always"; "if needed", only if the replies differ; or "off", which gives a regular register that allows new-old inversions',
+      'when a read writes its result back to a majority. With "always", every read does. With "if needed", a read does so only if the replies differ. With "off", no read does, which gives a regular register that allows new-old inversions',
   },
   patience: rpcTimeoutSetting(
-    "timeout before a request is resent to replicas that have not replied; 0 derives it from the longest round-trip time and the disk write time",
+    "timeout before a request is resent to replicas that have not replied; if 0, the timeout is derived from the longest round-trip time and the disk write time",
     0,
   ),
   headerBytes: headerBytesSetting,

@@ -29,11 +29,11 @@ export const parameters = {
     source: "Mohan, Lindsay & Obermarck, TODS 1986, §1",
   },
   participants: countSetting(
-    "number of participants per transaction; they are consecutive nodes, starting at the coordinating site or, with a fixed coordinator, at node 0; 0 means all nodes except dedicated coordinators and acceptors",
+    "number of participants per transaction. The participants are consecutive nodes. They start at the coordinating site, or at node 0 if the coordinator is fixed. 0 means all nodes except dedicated coordinators and acceptors",
     0,
   ),
   toleratedFaults: {
-    ...countSetting("number of acceptor failures that Paxos Commit tolerates; it uses 2F + 1 acceptors", 0),
+    ...countSetting("number of acceptor failures F that Paxos Commit tolerates, using 2F + 1 acceptors", 0),
     tex: "F",
   },
   colocated: {
@@ -45,7 +45,7 @@ export const parameters = {
     ...probabilitySetting("probability that a participant votes no"),
   },
   readOnly: probabilitySetting(
-    "probability that a participant other than the contacted node votes read-only, in which case it logs nothing and skips the second phase",
+    "probability that a participant votes read-only, logs nothing, and skips the second phase; the node that the client contacted never votes read-only",
   ),
   cooperative: {
     kind: "boolean",
@@ -54,7 +54,7 @@ export const parameters = {
     source: "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, 1987, §7.4",
   },
   patience: rpcTimeoutSetting(
-    "interval between timeout checks, which resend unanswered messages and detect blocked participants; 0 derives it from the longest round trip and the disk write time",
+    "interval between timeout checks, which resend unanswered messages and detect blocked participants; if 0, the interval is derived from the longest round trip and the disk write time",
     0,
   ),
   headerBytes: headerBytesSetting,

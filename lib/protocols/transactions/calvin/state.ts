@@ -19,7 +19,7 @@ export const parameters = {
   },
   servers: serversSetting,
   patience: rpcTimeoutSetting(
-    "timeout before a request is resent; 0 derives it from the longest round trip, the disk write time, and the epoch length",
+    "timeout before a request is resent; if 0, the timeout is derived from the longest round trip, the disk write time, and the epoch length",
     0,
   ),
   headerBytes: headerBytesSetting,
