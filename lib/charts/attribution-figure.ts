@@ -191,9 +191,9 @@ function componentTraces(bars: readonly Bar[], names: readonly string[], y: Axis
 }
 
 /**
- * Draws the hatching of the model's bars as lines, because Plotly's fill patterns make a PDF 100 times
- * larger. The lines would not move with the bars if a component were hidden, so legend clicks are disabled
- * for this figure.
+ * Draws the hatching of the model's bars as separate lines, because Plotly's fill patterns make a PDF 100
+ * times larger. Clicking a legend entry would hide a component and move the bars but not these lines, so
+ * legend clicks are disabled for this figure.
  */
 function hatching(
   bars: readonly Bar[],
@@ -274,8 +274,8 @@ function whiskers(bars: readonly Bar[], y: Axis): Data[] {
 }
 
 /**
- * Labels each bar with its total, unless the bars are too narrow. `lift` is the gap between the label and the
- * top of the bar or its error bar.
+ * Labels each bar with its total, unless the bars are too narrow. Each label is drawn `lift` above the top of
+ * the bar, or above the error bar if there is one.
  */
 function totals(bars: readonly Bar[], y: Axis, groupWidth: number, lift: number): Data[] {
   if (groupWidth * BAR_WIDTH < 40) return [];

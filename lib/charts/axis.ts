@@ -51,7 +51,10 @@ export interface Axis {
 
 const KEYS = ["name", "dimension", "unit", "scale", "range"];
 
-/** Units for each dimension, largest first, each with the smallest SI value for which it is used. */
+/**
+ * The display units of each dimension, largest first. Each unit is paired with a threshold in SI units, below
+ * which a smaller unit is used.
+ */
 const UNIT_THRESHOLDS: { readonly [D in Dimension]: readonly (readonly [string, number])[] } = {
   time: [
     ["d", 864_000],
@@ -183,8 +186,8 @@ export function withTicks(axis: Axis, ticks: readonly Tick[]): Axis {
 const LABEL_GAP = 8;
 
 /**
- * Blanks fixed tick labels that would overlap on a horizontal axis `pixels` long. Rounder values take
- * priority.
+ * Removes the text of fixed tick labels that would overlap on a horizontal axis that is `pixels` long. Where
+ * two labels collide, the label with the rounder value is kept.
  */
 export function withoutOverlaps(axis: Axis, pixels: number, size = 12): Axis {
   if (!axis.fixedTicks) return axis;

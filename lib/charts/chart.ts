@@ -52,7 +52,9 @@ export function chart<Input extends FigureText>(
   }) as Chart;
 }
 
-/** Overrides the axis titles. The original unit is appended unless the new title already includes a unit. */
+/**
+ * Overrides the axis titles. The axis's unit is appended to a new title that does not already include a unit.
+ */
 function withAxisLabels(figure: Figure, x: string | undefined, y: string | undefined): Figure {
   if (x === undefined && y === undefined) return figure;
   const layout = Object.fromEntries(

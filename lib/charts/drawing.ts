@@ -20,7 +20,7 @@ export function isDrawing(value: object): value is Drawing {
   return "svg" in value && typeof value.svg === "function";
 }
 
-/** The key of a chart's method that checks whether its JSON was edited. */
+/** The key of a chart method that returns whether the chart's Plotly JSON was edited after it was built. */
 export const IS_EDITED: unique symbol = Symbol.for("protolab.isEdited");
 
 /** Returns true for a chart that is unchanged since it was built, so that `staticSvg` can draw all of it. */

@@ -22,7 +22,10 @@ export interface Figure {
 export interface TopLabel {
   readonly text: string;
   readonly color: string;
-  /** True if it labels a region, such as the range where a model is unstable. False for a line. */
+  /**
+   * True if the label names a shaded region, such as the range where a model is unstable. False if it names a
+   * vertical line.
+   */
   readonly region: boolean;
   /** Horizontal position within the panel, from 0 to 1. */
   readonly fraction: number;
@@ -143,8 +146,8 @@ export function labelsHeight(labels: readonly PlacedLabel[]): number {
 }
 
 /**
- * Computes the figure's size and margins from their contents. The figure grows if its legend is taller than
- * its plot, because Plotly would clip the legend.
+ * Computes the figure's size and margins from the text and legend that must fit. If the legend is taller than
+ * the plot, the figure is made taller, because Plotly would otherwise clip the legend.
  */
 export function areaOf(text: FrameText, data: readonly Data[], needs: FrameNeeds): Area {
   const width = text.width ?? 860;

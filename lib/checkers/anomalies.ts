@@ -1,8 +1,8 @@
 /**
  * Classifies linearizability violations on a register.
  *
- * Each name describes the symptom that the witness shows, not the underlying bug. A lagging replica, a lost
- * log entry, and a retry without deduplication can all look alike to clients.
+ * Each anomaly is named after the symptom that clients observe, not after the underlying bug. A lagging
+ * replica, a lost log entry, and a retry without deduplication can all look alike to clients.
  */
 import type { CheckedOperation } from "../core/history-types.ts";
 import type { RegisterRules } from "./register-rules.ts";
@@ -45,8 +45,9 @@ function endedBefore(a: Zone, b: Zone, rules: RegisterRules): boolean {
 }
 
 /**
- * Decides which zone is older. Uses real-time order if the writes do not overlap. Otherwise, the value that
- * was read last is taken as the older one.
+ * Decides which of two conflicting zones holds the older value. A zone is a write together with the reads
+ * that returned its value. If the two writes do not overlap, their real-time order decides. Otherwise, the
+ * value that was read last is taken to be the older value.
  */
 function regressionOf(zones: readonly [Zone, Zone], rules: RegisterRules): Regression {
   const [a, b] = zones;
@@ -70,7 +71,7 @@ function isLostWrite({ older, newer }: Regression, rules: RegisterRules): boolea
 }
 
 /**
- * Returns the name of the anomaly that a zone conflict shows.
+ * Returns the name of the anomaly that a conflict between a register's reads and writes shows.
  *
  * @param history all operations on the register, including failed ones
  */

@@ -14,7 +14,7 @@ export interface CallColumns extends OperationColumns {
   readonly called?: readonly { readonly call: Call; readonly answer?: Plain }[];
 }
 
-/** Step budget for backtracking, in addition to two steps per operation. */
+/** Number of search steps allowed for backtracking. The search also gets two steps per operation. */
 const BACKTRACKING_STEPS = 50_000;
 const OUTCOMES = ["ok", "failed", "unknown"] as const;
 

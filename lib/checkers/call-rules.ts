@@ -1,5 +1,5 @@
 /**
- * The rules that the linearizability search for calls uses to interpret a history.
+ * The rules by which the linearizability checker interprets a history of method calls.
  *
  * As with `REGISTER_RULES`, mutation tests replace one rule at a time and must detect each change.
  */
@@ -17,23 +17,24 @@ export interface CallRules {
   /** Returns the latest time at which a completed call can take effect, in seconds. */
   ends(operation: CalledOperation): number;
   /**
-   * Returns true if the specification's result matches the observed one. May resolve placeholders in
-   * `unseen`.
+   * Returns true if the result from the sequential specification matches the result that the client observed.
+   * `unseen` holds placeholders for values that no client has observed yet, and a match may bind them to
+   * values.
    */
   matchesResult(given: unknown, answer: Plain | undefined, unseen: UnseenValues): boolean;
   /**
-   * Returns true if a call with this result cannot have changed the state, so no alternative needs to be
-   * tried.
+   * Returns true if a call with this result cannot have changed the state. The search then need not try other
+   * calls in this call's position.
    */
   changesNothing(call: Call, answer: Plain | undefined): boolean;
   /**
-   * Returns a key that identifies interchangeable calls. Among pending calls (those with no reply) that have
-   * the same key, the search tries only invocation order.
+   * Returns a key that is equal for interchangeable calls. If several pending calls (calls with no reply)
+   * have the same key, the search tries them only in the order in which they were invoked.
    */
   equivalenceKey(call: Call): string;
   /**
-   * Returns the latest time at which a call can have been invoked, given that its value took effect before
-   * `end`.
+   * Returns the latest possible invocation time of a call whose argument is known to have taken effect before
+   * time `end`.
    */
   latestInvocation(end: number): number;
   /**

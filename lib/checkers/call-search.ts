@@ -26,8 +26,8 @@ export interface CalledOperation extends CheckedOperation {
 }
 
 /**
- * The search result. On a violation, `by` is the earliest completion time at which the history up to that
- * time has no linearization.
+ * The result of the search for a linearization. On a violation, `by` is the completion time at which the
+ * history first stops being linearizable.
  */
 export type CallSearch =
   | { readonly verdict: "linearizable" | "unknown"; readonly steps: number }
@@ -74,8 +74,8 @@ class Search {
   private readonly marks: UnseenValues["mark"][] = [];
   private readonly unseen = new UnseenValues();
   /**
-   * For each linearized call, whether it left the state unchanged. If so, backtracking skips its
-   * alternatives.
+   * For each linearized call, whether the call left the state unchanged. Backtracking does not try other
+   * calls in the position of such a call.
    */
   private readonly free: boolean[] = [];
   private hasBacktracked = false;
@@ -179,7 +179,9 @@ class Search {
     return true;
   }
 
-  /** Returns the call with a placeholder as its argument. */
+  /**
+   * Returns a copy of the call whose argument is a placeholder for a value that no client has observed yet.
+   */
   private withPlaceholder({ semantics, name }: Call): Call {
     return semantics.call(
       name,

@@ -22,7 +22,10 @@ interface Updates {
   readonly by: readonly number[];
   /** Prefix sums of `by`. */
   readonly totals: readonly number[];
-  /** Suffix minima of `began`, which let a scan for concurrent updates stop early. */
+  /**
+   * Entry i is the earliest start time of the updates at index i and later. This lets a scan for concurrent
+   * updates stop early.
+   */
   readonly earliest: readonly number[];
 }
 

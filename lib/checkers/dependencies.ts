@@ -149,7 +149,8 @@ export class Dependencies {
     const replaced = this.rules.replaced(access, at.wrote >= 0 || at.read < 0 ? undefined : value[at.read]);
     at.wrote = at.versions.get(access.value) as number;
     if (replaced === undefined) {
-      // A blind write is only known to follow the key's initial value.
+      // A blind write is a write to a key that the transaction has not read. All that is known about its
+      // position is that it follows the key's initial value.
       const initial = at.versions.get(NO_VALUE) as number;
       if (this.first[initial] === NO_TRANSACTION) this.first[initial] = by;
       return;
@@ -166,7 +167,8 @@ export class Dependencies {
     }
     const isReported = access.replaced !== undefined;
     if (from !== by && !this.versions.isLast[version]) {
-      // The version's writer wrote the key again, so the two transactions overwrote each other.
+      // The transaction that wrote the overwritten version later wrote the key again, so the two transactions
+      // overwrote each other.
       const links = [{ kind: KIND.write, from, to: by, key: at.key, value: replaced }];
       this.faults.push({
         anomaly: "dirty write",
@@ -203,7 +205,10 @@ export class Dependencies {
     this.faults.push({ anomaly: "forked versions", by, links });
   }
 
-  /** Adds an edge from each reader of a version to the first transaction that overwrote it. */
+  /**
+   * For each version, adds an edge from every transaction that read the version to the first transaction that
+   * overwrote the version.
+   */
   private addAntiDependencies(): void {
     for (let i = 0; i < this.reader.length; i++) {
       const next = this.first[this.seen[i]];

@@ -49,7 +49,10 @@ export class DependencyGraph {
     this.digraph = edges.graph(nodes + this.ends.length, nodes);
   }
 
-  /** Returns the transaction that a node or waypoint belongs to. */
+  /**
+   * Returns the transaction that a graph node belongs to. A waypoint (an auxiliary node that encodes
+   * real-time order) belongs to the transaction whose completion it represents.
+   */
   transactionOf(node: number): number {
     const { waypoints } = this.digraph;
     return node < waypoints ? node >> 1 : this.ends[node - waypoints];
@@ -60,7 +63,10 @@ export class DependencyGraph {
     return to[edge] < waypoints && to[edge] % 2 === 1;
   }
 
-  /** Converts a cycle of graph edges to dependencies between transactions, skipping waypoints. */
+  /**
+   * Converts a cycle of graph edges to dependencies between transactions. Skips the auxiliary nodes that
+   * encode real-time order.
+   */
   linksOf(path: readonly number[], start: number): Link[] {
     const { to, label, waypoints } = this.digraph;
     const { kind, version, versions } = this.found;

@@ -8,8 +8,9 @@
 import { DomainError } from "./errors.ts";
 
 /**
- * Returns the initial ring buffer. It is small because random walks create many short logs, and it is written
- * as a literal because that allocates fastest. Its size must be a power of two.
+ * Returns the initial ring buffer, whose size must be a power of two. The buffer is small because randomized
+ * tests create many short logs. It is written as an array literal because literals are the fastest to
+ * allocate.
  */
 const firstRing = (): undefined[] => [
   undefined,
@@ -29,8 +30,8 @@ export class SlidingLog<T> {
   /** Index one past the last entry. */
   end: number;
   /**
-   * Number of overwrites and truncations so far. If this count and `end` are both unchanged, so are all
-   * retained entries.
+   * Number of overwrites and truncations so far. If neither this count nor `end` has changed, then no
+   * retained entry has changed.
    */
   rewrites = 0;
   private ring: (T | undefined)[];

@@ -1,8 +1,8 @@
 /**
  * Rejects unknown fields in system and workload specs.
  *
- * Builders check their own options, but a program can also copy a spec and add fields to it. Those would
- * otherwise be silently ignored.
+ * Builders check their own options, but a program can also copy a spec and add fields to the copy. Without
+ * this check, the added fields would be silently ignored.
  */
 import type { DistributionSpec } from "./distributions.ts";
 import { refuseStray } from "./errors.ts";

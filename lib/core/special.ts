@@ -32,8 +32,8 @@ const CONVERGED = 1e-15;
 /** Replaces a zero denominator in Lentz's method. */
 const TINY = 1e-300;
 /**
- * Degrees of freedom at which Student's t is replaced by the normal distribution with a first-order
- * correction. From here on, that approximation is exact to double precision.
+ * Degrees of freedom from which Student's t is computed as a normal distribution with a first-order
+ * correction. With this many degrees of freedom or more, that approximation is exact to double precision.
  */
 const NEARLY_NORMAL = 1e10;
 
@@ -181,8 +181,8 @@ function betaPrefactor(a: number, b: number, x: number, y: number): number {
 
 /**
  * Computes I_x(a, b) for x below the mean, using the continued fraction of DiDonato & Morris (1992, ACM TOMS
- * 18(3), section 3). Its terms are positive, whereas those of Abramowitz & Stegun 26.5.8 cancel if a and b
- * differ greatly.
+ * 18(3), section 3). This fraction has only positive terms. The fraction in Abramowitz & Stegun 26.5.8 has
+ * terms that cancel if a and b differ greatly.
  */
 function betaFraction(a: number, b: number, x: number, y: number): number {
   const lead = a * y - b * x + 1;
@@ -229,7 +229,10 @@ function checkDegreesOfFreedom(where: string, df: number): void {
 /** Beyond this t, P(T > t) equals its power-law asymptote to double precision, and t² risks overflow. */
 const ASYMPTOTIC_T = 1e100;
 
-/** Returns log c for the asymptote P(T > t) → c t^−df, which is x^(df/2) / (df B(df/2, ½)) with x = df/t². */
+/**
+ * Returns log c, where c t^−df is the asymptote of P(T > t) for large t. The asymptote equals x^(df/2) / (df
+ * B(df/2, ½)) with x = df/t².
+ */
 function logFarConstant(df: number): number {
   const logBeta = logGamma(0.5 * df) + 0.5 * Math.log(Math.PI) - logGamma(0.5 * df + 0.5);
   return (0.5 * df - 1) * Math.log(df) - logBeta;

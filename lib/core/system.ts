@@ -1,9 +1,10 @@
 /**
- * Specs of systems and workloads. The simulator and the analytical models both read them.
+ * Specs of systems and workloads. The simulator and the analytical models both read these specs.
  *
  * Specs are plain JSON data. The builders (`network`, `disk`, `cpu`, `workload`, and one per protocol)
- * validate them and fill in defaults. They can be sent to worker threads or saved to files, and their
- * canonical JSON identifies results. JSON has no Infinity, so `null` means unlimited bandwidth or no timeout.
+ * validate specs and fill in defaults. A spec can be sent to worker threads or saved to a file, and its
+ * canonical JSON identifies its results. JSON has no Infinity, so `null` means unlimited bandwidth or no
+ * timeout.
  */
 
 import type { DistributionSpec } from "./distributions.ts";
@@ -29,7 +30,8 @@ export interface NetworkSpec {
   /** `stream` links deliver in order, like TCP or a QUIC stream. `datagram` links may reorder, like UDP. */
   readonly order: "stream" | "datagram";
   /**
-   * Splits messages into packets of up to `payload` bytes, each with `overhead` extra bytes. None if absent.
+   * Splits messages into packets of up to `payload` bytes, each with `overhead` extra bytes. If this field is
+   * absent, messages are not split.
    */
   readonly framing?: { readonly payload: number; readonly overhead: number };
   /**
@@ -53,13 +55,14 @@ export interface CpuSpec {
   readonly perByte: number;
   readonly cores: number;
   /**
-   * CPU times to receive a client request and send its reply, in seconds. Default to `receive` and `send`.
+   * CPU time to receive a client request (`request`) and to send the reply, in seconds. By default, these are
+   * the same as `receive` and `send`.
    */
   readonly request?: DistributionSpec;
   readonly reply?: DistributionSpec;
   /** Extra latency of each message between nodes, in seconds. It uses no CPU time. None if absent. */
   readonly delay?: DistributionSpec;
-  /** Like `delay`, but for a client request and its reply combined. */
+  /** Extra latency of a client request and its reply combined, in seconds. It uses no CPU time. */
   readonly requestDelay?: DistributionSpec;
 }
 
@@ -139,15 +142,16 @@ export type ArrivalSpec =
   /** Closed loop: each of `clients` clients thinks, sends one request, and waits for the reply. */
   | { readonly process: "closed"; readonly clients: number; readonly think: DistributionSpec }
   /**
-   * The aggregate of client roles that have different arrival processes. `rate` is the total open-loop rate,
-   * and `clients` is the number of closed-loop clients.
+   * The combined arrivals of several client groups (roles) that have different arrival processes. `rate` is
+   * the total open-loop rate, and `clients` is the number of closed-loop clients.
    */
   | { readonly process: "mixed"; readonly rate: number; readonly clients: number };
 
 /** A group of clients, either colocated with the leader or another node, or located at a site. */
 export interface ClientSpec {
   /**
-   * `leader`, a site name, or a node such as `node 3`. Colocated clients have no network delay to their node.
+   * Location of the clients: `leader`, a site name, or a node such as `node 3`. Clients that are colocated
+   * with a node have no network delay to that node.
    */
   readonly at: string;
   /** Fraction of all operations that these clients send. The fractions in a workload sum to 1. */

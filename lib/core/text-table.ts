@@ -29,7 +29,8 @@ function width(text: string): number {
 }
 
 /**
- * Wraps text to `screenWidth` columns with a hanging indent, and puts the label in the first line's indent.
+ * Wraps text to `screenWidth` columns and indents every line. `label` is written in the space to the left of
+ * the first line.
  */
 export function paragraph(label: string, text: string, indent: number, screenWidth: number): string[] {
   const textWidth = Math.max(30, screenWidth - indent);

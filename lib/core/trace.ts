@@ -9,8 +9,8 @@
 /**
  * The timeline of one message in a trace.
  *
- * The time of a stage that the message never reached is null. If `fate` is absent, null means that the
- * message was still in flight at the end of the window.
+ * If the message never reached a stage, such as arrival, that stage's time is null. `fate` then gives the
+ * reason. If `fate` is absent, the message was still in flight when the trace ended.
  */
 export interface TraceMessage {
   readonly from: number;

@@ -26,8 +26,8 @@ export type Dimensionless = number;
 export type Dimension = "time" | "size" | "bandwidth" | "rate" | "timePerByte" | "one";
 
 /**
- * Conversion factor from each unit to the base unit. Decimal prefixes are powers of 1000, binary ones of
- * 1024.
+ * Conversion factor from each unit to the base unit. Decimal prefixes are powers of 1000, and binary prefixes
+ * are powers of 1024.
  */
 const UNITS: { readonly [D in Dimension]: Readonly<Record<string, number>> } = {
   // `yr` is the Julian year of 365.25 days, as in all of Protolab's models.
@@ -98,7 +98,10 @@ const UNITS: { readonly [D in Dimension]: Readonly<Record<string, number>> } = {
   one: { "": 1, "1": 1, "%": 0.01 },
 };
 
-/** Unambiguous alternative spellings. Ambiguous ones, such as KB, are rejected with a suggestion. */
+/**
+ * Alternative spellings of units that are accepted because they are unambiguous. Ambiguous spellings, such as
+ * KB, are rejected with a suggestion.
+ */
 const SPELLINGS: Readonly<Record<string, string>> = {
   "kb/s": "kbit/s",
   "Kb/s": "kbit/s",

@@ -7,7 +7,10 @@
 const ARRAY_KEYS = 1024;
 
 export class ValueStore {
-  /** A plain array, because stores are numerous and short-lived, and typed arrays are slower to create. */
+  /**
+   * Values of the small keys. This is a plain array because a typed array is slower to create, and many
+   * short-lived stores are created.
+   */
   private values: number[] = [];
   private others: Map<number, number> | null = null;
 

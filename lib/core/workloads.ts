@@ -24,7 +24,9 @@ export interface WorkloadOptions {
   readonly payload?: SizeInput | Distribution | DistributionSpec;
   /** Fraction of operations that are reads. Defaults to 0. */
   readonly reads?: number;
-  /** Number of keys. Defaults to the number in `popularity`, or else to 1. */
+  /**
+   * Number of keys. Defaults to the key count of `popularity` if that option is given, and to 1 otherwise.
+   */
   readonly keys?: number;
   /** Key access distribution, from a `popularity` builder. Defaults to uniform. */
   readonly popularity?: PopularitySpec;
@@ -43,7 +45,8 @@ export interface WorkloadOptions {
   readonly semantics?: string | { readonly spec: SemanticsSpec };
   /**
    * Makes each operation an atomic transaction on this many keys, using the `"transaction"` semantics.
-   * `reads` is then the fraction of its keys that are only read. The others are read and written.
+   * `reads` is then the fraction of a transaction's keys that are only read. The other keys are both read and
+   * written.
    */
   readonly transactionSize?: number;
 }
@@ -139,7 +142,10 @@ function buildWorkload(arrivals: ArrivalSpec, options: WorkloadOptions): Workloa
   };
 }
 
-/** Maximum number of keys per transaction. Each key takes a separate step. */
+/**
+ * Maximum number of keys per transaction. There is a limit because a transaction takes a separate step for
+ * each key.
+ */
 const MAX_TRANSACTION_SIZE = 1000;
 
 function transactions({ transactionSize, semantics, keys, popularity }: WorkloadOptions) {
@@ -159,7 +165,10 @@ function transactions({ transactionSize, semantics, keys, popularity }: Workload
   return { semantics: TRANSACTION, transactionSize };
 }
 
-/** Checks only the type. The name is validated later, when the semantics are looked up. */
+/**
+ * Converts the `semantics` option to a spec, checking only its type. The name of the semantics is validated
+ * later, when it is looked up.
+ */
 function semanticsSpec(given: NonNullable<WorkloadOptions["semantics"]>): SemanticsSpec {
   const spec: unknown = typeof given === "string" ? given : given?.spec;
   if (typeof spec === "string" || (spec !== null && typeof spec === "object")) return spec as SemanticsSpec;

@@ -65,9 +65,9 @@ function edgesFor(curve: Curve, r: number): { edges: Float64Array; height: numbe
 }
 
 /**
- * Returns the layers' edges. Uses bisection to find, to full precision, the start of the tail (r) at which
- * the layers reach height 1. The search starts near the published r to save time, because it runs at startup
- * in every process and thread.
+ * Returns the right edges of the ziggurat's layers. The edges depend on r, the start of the tail, which must
+ * be chosen so that the layers have a total height of 1. Bisection finds r to full precision. The search
+ * starts near the published r to save time, because it runs at startup in every process and thread.
  */
 function solveEdges(curve: Curve): Float64Array {
   let low = curve.published * (1 - 1e-12);

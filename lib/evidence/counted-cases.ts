@@ -29,7 +29,10 @@ export interface CountedCase {
    * operation.
    */
   readonly load: WorkloadSpec | null;
-  /** The metric's exact value. If null, the mean over all studies of this case is used as the true value. */
+  /**
+   * The metric's exact value. If null, the true value is estimated as the mean result of all simulations of
+   * this case.
+   */
   readonly truth: number | null;
 }
 
@@ -37,8 +40,8 @@ type Sweep = readonly [number, number, number, number];
 type Setting = Pick<CountedCase, "system" | "load" | "truth">;
 
 /**
- * Builds one test case of a metric for each event frequency in `LEVELS`, from the corresponding entry of
- * `values`.
+ * Builds a metric's test cases, one for each event frequency in `LEVELS`. The case for `LEVELS[i]` is built
+ * from the parameter `values[i]`.
  */
 const levels = (
   measure: string,

@@ -25,8 +25,8 @@ const STEPS = 180;
 /**
  * Builds a distribution that passes through the stated quantiles, with lognormal interpolation between them.
  *
- * With too few quantiles, it fits a lognormal to the mean and standard deviation. Returns undefined if
- * neither is possible.
+ * If there are too few quantiles, fits a lognormal distribution to the mean and standard deviation instead.
+ * Returns undefined if that is not possible either.
  */
 export function fromSummary(summary: LatencySummary): Distribution | undefined {
   const { mean, deviation, quantiles, least = 0, most = Number.POSITIVE_INFINITY } = summary;

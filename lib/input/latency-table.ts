@@ -107,7 +107,10 @@ function latencyColumn(table: NumberTable, known: string | undefined): number {
 const COUNTS =
   /^(?:(?:cumulative )?(?:count|counts|frequency|freq|occurrences|hits|samples|anzahl|häufigkeit)|n)$/;
 
-/** Returns the column of counts if the table is a histogram, which requires strictly increasing values. */
+/**
+ * Returns the index of the column of counts if the table is a histogram, and undefined otherwise. A table
+ * counts as a histogram only if its latencies are strictly increasing.
+ */
 function countColumn(table: NumberTable, values: number): number | undefined {
   const column = table.names.findIndex((name) => COUNTS.test(wordsOf(bareName(name)).join(" ")));
   if (column < 0 || column === values || table.body.length < 2) return undefined;
@@ -116,14 +119,15 @@ function countColumn(table: NumberTable, values: number): number | undefined {
 }
 
 /**
- * Maximum number of values that are stored exactly. Beyond it, values are rounded, and equal ones are stored
- * once with a count.
+ * Maximum number of samples that are stored exactly. If there are more, the samples are rounded, and each
+ * distinct value is stored once with a count.
  */
 const MAX_EXACT_VALUES = 10_000;
 const DIGITS = 4;
 
 /**
- * Accumulates samples. Large samples are rounded and counted, to keep memory use, specs, and results small.
+ * Accumulates latency samples. If there are many, they are rounded and stored as values with counts, to keep
+ * memory use, specs, and results small.
  */
 class Sample {
   count = 0;

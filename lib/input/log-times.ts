@@ -36,7 +36,7 @@ export function timesOfLog(source: TextSource): TextSource {
     .split(LINES)
     .filter((line) => line.trim() !== "")
     .slice(0, SAMPLE);
-  // Require timestamps on only a majority of lines, because an entry can span several.
+  // Only a majority of the lines need a timestamp, because one log entry can span several lines.
   if (lines.filter((line) => instantIn(line) !== undefined).length <= lines.length / 2) return source;
   return {
     ...source,
@@ -51,8 +51,8 @@ export function timesOfLog(source: TextSource): TextSource {
 const MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
 
 /**
- * Returns a function that converts consecutive chunks of a log. If timestamps have no year, it advances the
- * year whenever the month wraps around.
+ * Returns a function that replaces each log line with its timestamp, one chunk of the log at a time. If
+ * timestamps have no year, the function advances the year whenever the month wraps around.
  */
 function reader(): (text: string) => string {
   let [year, last] = [2000, 0];

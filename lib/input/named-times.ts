@@ -23,7 +23,10 @@ const SLASH_SEPARATED = new RegExp(
 const SAMPLE_LINE = new RegExp(`^[ \\t]*${NUMBER} ?(?:${UNIT})?[ \\t\\r]*$`, "gm");
 const MAX_BARE_NUMBERS = 5;
 
-/** A labeled time or count, with its unit (as units per second) if one is stated. */
+/**
+ * A time or count with its label. `unit` is the number of stated time units in a second, such as 1000 for ms,
+ * or undefined if no unit is stated.
+ */
 type LabeledValue = readonly [name: string, value: number, unit: number | undefined];
 
 interface Section {
@@ -79,7 +82,7 @@ function sectionsOf(text: string): Section[] {
 
 const isCount = (name: string): boolean => statisticOf(name) === "count";
 
-/** Parses any text that labels quantiles, or a mean and a standard deviation. */
+/** Parses any text that contains labeled quantiles, or a labeled mean and standard deviation. */
 export const namedTimes: Format = (_path, whole, given) => {
   // Ignore comments, which may summarize a table of raw samples below them.
   const text = whole.replace(/^[ \t]*#.*$/gm, "");

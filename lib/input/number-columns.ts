@@ -13,11 +13,11 @@ export interface NumberTable {
   /** Line number of the header or, if there is none, of the first row. */
   readonly line: number;
   readonly width: number;
-  /** Data rows. For a large file, only the first ones. */
+  /** Data rows. For a large file, this holds only the first rows. */
   readonly body: readonly SheetRow[];
-  /** Iterates over all data rows. For a large file, each call rereads it. */
+  /** Iterates over all data rows. A large file is read again on each call. */
   readonly every: () => Iterable<SheetRow>;
-  /** The unit stated in a title or comment, as units per second. */
+  /** The time unit stated in a title or comment, as the number of units in a second (1000 for ms). */
   readonly unit: number | undefined;
 }
 
@@ -28,8 +28,8 @@ const isNumeral = (text: string): boolean =>
 const SAMPLE = 100;
 
 /**
- * Returns the index of the first row that starts a run of values in some column. This skips titles such as
- * `200 requests`.
+ * Returns the index of the first row from which some column holds values in consecutive rows. Requiring
+ * consecutive values skips titles such as `200 requests`.
  */
 function firstMeasured(rows: readonly SheetRow[], isValue: (text: string) => boolean): number {
   const continues = (row: number, column: number): boolean =>
@@ -46,10 +46,11 @@ function firstMeasured(rows: readonly SheetRow[], isValue: (text: string) => boo
 const isTimeName = (text: string): boolean => /^\S+$/.test(text) && timeColumns([text]).length > 0;
 
 /**
- * Looks above the first number for a header such as `latency_us`, and returns the index of the row below it.
+ * Searches the rows above the first number for a header such as `latency_us`, and returns the index of the
+ * row below that header.
  *
- * The rows in between hold non-numeric values such as `ERR`. Treating one of them as the header would hide
- * the unit, so they are kept as data and handled when the column is read.
+ * The rows between the header and the first number hold non-numeric values such as `ERR`. Treating such a row
+ * as the header would hide the unit, so these rows are kept as data and handled when the column is read.
  */
 function belowTimeName(rows: readonly SheetRow[], first: number, column: number): number | undefined {
   for (let i = first - 1; i >= 0; i--) {
@@ -77,15 +78,18 @@ function firstDataRow(rows: readonly SheetRow[], first: number, isValue: (text: 
 }
 
 /**
- * Returns the most common number. It is used to find the table's width from the rows' cell counts, because a
- * footer with commas can look wider.
+ * Returns the most common of the given numbers. The table's width is taken to be the most common cell count,
+ * not the largest, because a footer that contains commas can have more cells than the data rows.
  */
 function modeOf(numbers: readonly number[]): number | undefined {
   const often = (number: number): number => numbers.filter((one) => one === number).length;
   return [...new Set(numbers)].sort((a, b) => often(b) - often(a))[0];
 }
 
-/** Transposes a table that has a few long rows of values, such as `nodes,1,2,4`. Returns others unchanged. */
+/**
+ * Transposes a table that has a few long rows of values, such as `nodes,1,2,4`. Returns any other table
+ * unchanged.
+ */
 function transposeIfWide(sheet: Sheet, isValue: (text: string) => boolean): Sheet {
   const width = Math.max(...sheet.rows.slice(0, 4).map(({ cells }) => cells.length));
   const areValues = (cells: readonly string[]): boolean =>
@@ -166,7 +170,8 @@ export const columnsOf = (
     const cells = body
       .slice(0, SAMPLE)
       .flatMap((row) => (isGap(row.cells[column] ?? "") ? [] : row.cells[column]));
-    // A majority is enough. Invalid cells are reported later, with their line numbers.
+    // A column qualifies if most of its cells are values. Invalid cells are reported later, with their line
+    // numbers.
     return cells.filter(isValue).length > cells.length / 2;
   });
 

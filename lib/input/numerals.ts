@@ -43,8 +43,8 @@ export function numberIn(text: string): number | undefined {
 const NUMERAL = /^[+-]?[\d.,]*\d[\d.,]*(?:[eE][+-]?\d+)?$/;
 
 /**
- * Removes spaces and apostrophes used as thousands separators and any leading `<`, and normalizes the minus
- * sign.
+ * Normalizes the text of a number. Removes a leading `<` and any spaces or apostrophes that separate
+ * thousands, and normalizes the minus sign.
  */
 const clean = (text: string): string => {
   if (/^[\d.,]+$/.test(text)) return text;
@@ -102,8 +102,8 @@ export class Numerals {
     if (point !== undefined || comma !== undefined) return point === undefined ? "," : ".";
     if (this.unsure === undefined) return ".";
     const { text, line, column } = this.unsure;
-    // A cell such as 1.234 could mean 1234. Read its period as a decimal point if the file is
-    // comma-separated, or if no plain integers in the table suggest otherwise.
+    // A cell such as 1.234 could also mean 1234. Read the period as a decimal point if the file is
+    // comma-separated, or if the table has no plain integers to suggest that the period separates thousands.
     const isDecimalPoint =
       text.includes(".") && (separator === "," || (separator !== ";" && !this.sawInteger));
     if (isDecimalPoint || separator === "json") return ".";

@@ -18,7 +18,10 @@ import {
 } from "./rtt-layout.ts";
 import type { Sheet, SheetRow } from "./sheet.ts";
 
-/** Reads the rows below the first header that has source, destination, and time columns, if there is one. */
+/**
+ * Finds the first header that has source, destination, and time columns, and reads the rows below it. Returns
+ * undefined if there is no such header.
+ */
 export function pairTable(where: string, sheet: Sheet, choice: RowChoice): Layout | undefined {
   const { path, rows } = sheet;
   for (const [i, header] of rows.slice(0, HEADER_SEARCH_ROWS).entries()) {
@@ -44,8 +47,9 @@ const isSameRow = ({ cells }: SheetRow, other: SheetRow): boolean =>
   cells.length === other.cells.length && cells.every((cell, i) => cell === other.cells[i]);
 
 /**
- * Returns true if most column names are also row names, as in a matrix. A header such as `DC1, DC2` then
- * names two sites, and not the source and destination columns of a list of pairs.
+ * Returns true if most column names are also row names, as in a matrix of sites. In a matrix, a header such
+ * as `DC1, DC2` names two sites. It must not be mistaken for the source and destination columns of a list of
+ * site pairs.
  */
 function isMatrixHeader({ cells }: SheetRow, below: readonly SheetRow[]): boolean {
   const names = cells.filter((name) => name !== "").map(siteKey);
@@ -99,7 +103,10 @@ export function splitPairColumn(sheet: Sheet): Sheet {
 
 type Pair = readonly [from: number, to: number];
 
-/** Returns the pair of columns in which a site appears, or the first pair if it appears in none. */
+/**
+ * Returns the pair of source and destination columns that contains the given site. If no pair contains the
+ * site, returns the first pair.
+ */
 function pairWith(pairs: readonly Pair[], rows: readonly SheetRow[], site = ""): Pair {
   const has = (pair: Pair): boolean =>
     rows.some(({ cells }) => pair.some((end) => siteKey(cells[end] ?? "") === siteKey(site)));

@@ -1,4 +1,7 @@
-/** Resolves data file paths against the working directory and then the project. */
+/**
+ * Resolves the paths of data files, looking first in the working directory and then in the project's
+ * directories.
+ */
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";

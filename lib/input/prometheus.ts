@@ -98,7 +98,8 @@ function outputOf(
     const rest = Object.entries(others).map(([key, label]) => `${key}=${label}`);
     const sort = quantile === undefined ? `le ${le}` : `quantile ${quantile}`;
     let key = [metric, ...rest].filter((part) => part !== "").join(" ");
-    // A repeated series comes from another server or another scrape, so it starts a new group.
+    // If the same series appears again, it comes from another server or another scrape, so start a new group
+    // of samples.
     while (groups.get(key)?.seen.has(sort)) key += " again";
     const group = groups.get(key) ?? { metric, quantiles: [], buckets: [], seen: new Set() };
     group.seen.add(sort);
@@ -141,8 +142,8 @@ function recordedOf(
     .filter(([upper]) => whole === undefined || upper < whole[0]);
   return {
     summary: {
-      // An empty bucket would give two quantiles the same probability. Raise the second one slightly, so
-      // that the probabilities keep increasing.
+      // An empty bucket would give two quantiles the same probability. Raise the second probability slightly,
+      // so that the probabilities keep increasing.
       quantiles: shares.map(([upper, count], i) => [
         (count / total) * (shares[i - 1]?.[1] === count ? 1 + 1e-9 : 1),
         upper / unit,

@@ -1,11 +1,11 @@
 /**
- * Access control for the workbench. Only its own pages may send requests, and only from a browser that has
- * opened the printed URL.
+ * Access control for the workbench server. Only the workbench's own pages may send requests, and only from a
+ * browser that has opened the login URL that the server printed.
  *
  * Any web page and any user on this machine can reach a local server, so there are three checks:
  * - The `Host` header blocks DNS rebinding.
  * - The `Origin` header blocks requests from other pages.
- * - The token blocks anyone who has not seen the URL.
+ * - The token blocks anyone who has not seen the login URL.
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";

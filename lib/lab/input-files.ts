@@ -4,7 +4,10 @@ import { resolve } from "node:path";
 import { fileState } from "../notebook/read-files.ts";
 import type { FileStates } from "./messages.ts";
 
-/** The polling interval in milliseconds. Polling detects a change however a program replaces the file. */
+/**
+ * The polling interval in milliseconds. Files are polled because polling detects a change no matter how a
+ * program replaces the file.
+ */
 const POLL_INTERVAL_MS = 500;
 
 export class InputFiles {

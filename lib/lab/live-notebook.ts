@@ -1,8 +1,9 @@
 /**
  * The server-side state of an open notebook: its kernel, its outputs, and its file.
  *
- * Outputs stay on the server and are sent to pages as HTML. Pages send back only cell ids and sources, so
- * they cannot lose outputs that they do not understand. An unchanged notebook is never rewritten.
+ * Outputs stay on the server and are sent to browser pages as HTML. Pages send back only cell ids and
+ * sources, so saving from a page cannot drop outputs in formats that the page does not support. An unchanged
+ * notebook is never rewritten.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -39,14 +40,14 @@ interface Execution {
 /** Minimum time between output updates of a running cell, in milliseconds. */
 const UPDATE_INTERVAL_MS = 60;
 /**
- * Milliseconds between repeated attempts to interrupt a cell. They are repeated because Node loses a signal
+ * Milliseconds between attempts to interrupt a cell. The interrupt is repeated because Node loses a signal
  * that arrives just as the cell starts to wait.
  */
 const INTERRUPT_RETRY_MS = 600;
 const MAX_INTERRUPTS = 6;
 /**
- * The number of past cell executions that are sent to a newly connected page. The page treats cells that were
- * executed before those as never run on this kernel.
+ * The maximum number of recent cell executions that are sent to a newly connected page. The page does not
+ * learn of older executions, so it treats those cells as never run on this kernel.
  */
 const MAX_HISTORY = 1000;
 
@@ -96,8 +97,8 @@ export class LiveNotebook {
   }
 
   /**
-   * Reads the notebook from disk and merges in unsaved outputs. `seen` is a hash of the file, used to detect
-   * conflicts.
+   * Reads the notebook from disk and merges in unsaved outputs. Also returns `seen`, a hash of the file that
+   * lets a later save detect whether the file has changed.
    */
   read(): { readonly notebook: Notebook; readonly seen: string } {
     const seen = this.#fileHash();
@@ -180,8 +181,8 @@ export class LiveNotebook {
   }
 
   /**
-   * Queues a cell, which runs after earlier cells finish or fail. A stop or a kernel restart cancels queued
-   * cells.
+   * Queues a cell, which runs after earlier cells finish or fail. Calling `stop` or restarting the kernel
+   * cancels queued cells.
    *
    * @returns true if the cell succeeded
    */
@@ -241,8 +242,8 @@ export class LiveNotebook {
   }
 
   /**
-   * Cleans up after a kernel exits. If no other kernel has replaced it yet, running the next cell starts a
-   * new one.
+   * Cleans up after a kernel exits. Unless another kernel has already taken its place, the next cell to run
+   * starts a new kernel.
    */
   #handleExit(kernel: Promise<KernelClient>, why: string): void {
     // The process is gone, but its sockets must still be closed.
@@ -257,7 +258,7 @@ export class LiveNotebook {
 
   #handleMessage(message: WireMessage): void {
     this.#collector.take(message);
-    // A cell can update a display that belongs to another cell, so refresh them all.
+    // A cell can update a display that belongs to another cell, so refresh the outputs of all cells.
     if (message.header.msg_type === "update_display_data")
       for (const cell of this.#executions.keys()) this.#changed.add(cell);
     const cell = this.#cellOf.get(message.parent.msg_id ?? "");

@@ -1,6 +1,6 @@
 /**
- * Measured round-trip times between the regions that Explore offers. Pages have no file system, so
- * `build-pages.ts` replaces this module with the precomputed table.
+ * Measured round-trip times between the regions that users can select on the Explore page. A browser has no
+ * file system, so `build-pages.ts` replaces this module with a precomputed table.
  */
 import { network } from "../input/rtt-matrix.ts";
 import { LOCATIONS, REGIONS_TABLE } from "./explore-table.ts";

@@ -25,8 +25,8 @@ export interface ExploredPoint {
 }
 
 /**
- * The parameters of a crash timeline, which a generated notebook reuses. Units are seconds and operations per
- * second.
+ * The parameters of the run that the Explore page simulates to chart latency around a crash. A notebook
+ * generated from the page reuses them. Units are seconds and operations per second.
  */
 export interface CrashRun {
   readonly seconds: number;
@@ -41,7 +41,7 @@ export interface ExploredStudy {
   readonly state: string;
   /** The rates that the page simulated, in operations per second. */
   readonly rates: readonly number[];
-  /** The crash timeline, or null if there is none. */
+  /** The parameters of the simulated run with a crash, or null if the page shows no such run. */
   readonly crash: CrashRun | null;
 }
 
@@ -71,8 +71,8 @@ export interface TimeLine {
 export interface Storm {
   readonly svg: string;
   /**
-   * The lowest load, as a fraction of capacity, at which retries keep the system overloaded. This is the
-   * model's prediction.
+   * The model's prediction of the lowest load at which retries keep the system overloaded, as a fraction of
+   * capacity.
    */
   readonly threshold: number;
   /**
@@ -86,8 +86,8 @@ export interface Storm {
 }
 
 /**
- * A request to Explore's worker. A new `curve`, `simulate`, or `size` request cancels the previous one of its
- * kind.
+ * A request to the Explore page's worker. A new `curve`, `simulate`, or `size` request cancels the previous
+ * request of the same kind.
  */
 export type Question =
   | {
@@ -95,7 +95,10 @@ export type Question =
       readonly id: number;
       readonly state: string;
       readonly width: number;
-      /** Whether to approximate the curve from a few points, which is fast enough for a moving slider. */
+      /**
+       * Whether to approximate the curve from a few points, which is fast enough to redraw while the user
+       * drags a slider.
+       */
       readonly sketch: boolean;
     }
   | {
@@ -105,7 +108,10 @@ export type Question =
       readonly width: number;
       readonly titled: boolean;
     }
-  /** Starts simulating. A null state only cancels the current simulation. */
+  /**
+   * Starts a simulation of the page's settings (`state`). If `state` is null, the request only cancels the
+   * current simulation.
+   */
   | { readonly ask: "simulate"; readonly id: number; readonly state: string | null }
   /** Records the messages of a run with the given faults. */
   | {
@@ -116,7 +122,7 @@ export type Question =
     }
   /** Generates the contents of a notebook file. */
   | { readonly ask: "notebook"; readonly id: number; readonly study: ExploredStudy }
-  /** Finds the smallest system that meets the state's sizing target. */
+  /** Finds the smallest system that meets the performance target in the page's settings (`state`). */
   | { readonly ask: "size"; readonly id: number; readonly state: string }
   | {
       readonly ask: "timeLine" | "storm";
@@ -152,7 +158,9 @@ export type Answer =
   | { readonly is: "notebook"; readonly id: number; readonly text: string }
   | { readonly is: "wrong"; readonly id: number; readonly message: string };
 
-/** A request from a notebook app to its worker. */
+/**
+ * A request from a notebook app (a notebook shown as a page with sliders) to the worker that runs its cells.
+ */
 export type CellRequest =
   /** Runs a cell. `given` holds the parameter values as source code. */
   { readonly run: string; readonly given: Readonly<Record<string, string>> } | { readonly stop: true };
@@ -170,8 +178,8 @@ export interface ListedNotebook {
   /** The notebook's first heading. */
   readonly title: string;
   /**
-   * The first sentence of the "Answer" paragraph, if there is one. For an unreadable notebook, the error
-   * message.
+   * The first sentence of the notebook's "Answer" paragraph, if there is one. If the notebook cannot be read,
+   * this holds the error message instead.
    */
   readonly answer: string;
   readonly topic: string;

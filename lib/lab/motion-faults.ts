@@ -9,8 +9,8 @@ export const linkOf = (a: number, b: number): FaultTarget => (a < b ? [a, b] : [
 export const isSame = (a: FaultTarget, b: FaultTarget): boolean => String(a) === String(b);
 
 /**
- * Returns the faults after a click at time `now`, which fails a healthy target or restores a failed one.
- * Faults and recoveries scheduled after `now` are discarded.
+ * Returns the updated list of faults after the user clicks a node or link at time `now`. The click fails a
+ * healthy target or restores a failed target. Faults and recoveries scheduled after `now` are discarded.
  */
 export function toggleFault(
   faults: readonly AnimationFault[],

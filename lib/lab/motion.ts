@@ -18,8 +18,8 @@ const MEAN_IN_FLIGHT = 0.5;
  */
 const MIN_SECONDS = 1.5;
 /**
- * For slow systems, the run continues after the last fault for at least this multiple of the round-trip time
- * and of the latency.
+ * After the last fault, the run also continues for at least this many round-trip times and this many
+ * operation latencies. This minimum matters only for slow systems.
  */
 const MIN_ROUND_TRIPS = 20;
 
@@ -31,8 +31,8 @@ function faultOf({ what, at, until }: AnimationFault): FaultSpec {
 }
 
 /**
- * Records the messages of a lightly loaded run. With a fixed seed, the run is identical up to the time of a
- * new fault, so the user can inject one during playback.
+ * Records the messages of a lightly loaded run. The seed is fixed, so adding a fault does not change the run
+ * before the time of that fault. The user can therefore inject a fault during playback.
  */
 export function motion(state: ExploreState, faults: readonly AnimationFault[]): SpaceTime {
   const explored = new Explored(state);

@@ -19,8 +19,8 @@ function isPartOfSources(path: string): boolean {
 }
 
 /**
- * Lists the user's notebooks and the shipped ones. Yields after each, so that a large folder does not block
- * the server.
+ * Lists the user's notebooks and those that ship with Protolab. Yields after each notebook, so that a large
+ * folder does not block the server.
  */
 export function* listNotebooks(folder: Folder): Generator<void, ListedNotebook[]> {
   const own = notebooksIn(folder.root).filter((path) => !isPartOfSources(path));

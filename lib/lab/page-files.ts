@@ -1,6 +1,6 @@
 /**
- * Replaces `scenario/files.ts` in Explore's bundle, which has one built-in table of round-trip times and no
- * files.
+ * Replaces `scenario/files.ts` in the browser bundle of the Explore page. The page cannot read files, so it
+ * uses one built-in table of round-trip times.
  */
 import { networks } from "../core/networks.ts";
 import { parseQuantity } from "../core/units.ts";

@@ -10,7 +10,7 @@ export interface Story {
   readonly idea: string;
   /** An experiment for the reader to try. */
   readonly attempt: string;
-  /** The state of Explore, as a URL query string. */
+  /** The settings with which the Explore page opens, as a URL query string. */
   readonly state: string;
 }
 

@@ -48,7 +48,10 @@ export function stormRun({ values, storm }: ExploreState): StormRun {
   return { settings, at, lasts, seconds, rate, operations: Math.round(rate * seconds) };
 }
 
-/** Simulates one retry storm, and evaluates the model for the load at which retries sustain an overload. */
+/**
+ * Simulates one retry storm. Also uses the model to predict the lowest load at which retries keep the system
+ * overloaded.
+ */
 export function storm(state: ExploreState, width: number): Storm {
   const explored = new Explored(state);
   const { settings, at, lasts, seconds, rate, operations } = stormRun(state);

@@ -21,9 +21,12 @@ export class CellCompiler {
   readonly #cache: CompiledCells;
   /** Created on the first cache miss, because loading the standard types takes a second. */
   #converter: Converter | undefined;
-  /** The results of `check`, keyed by declarations and source. The disk cache does not take every cell. */
+  /**
+   * The results of `check`, keyed by declarations and source. They are kept in memory because some cells
+   * cannot be stored in the disk cache.
+   */
   readonly #checked = new Map<string, Compilation>();
-  /** The cells with tslab's `@module` tag, which a new converter needs again. */
+  /** The cells with tslab's `@module` tag. They must be added again whenever the converter is replaced. */
   readonly #modules = new Map<string, Parameters<Converter["addModule"]>>();
 
   /**
@@ -36,7 +39,10 @@ export class CellCompiler {
     this.#cache = new CompiledCells(folder);
   }
 
-  /** Returns tslab's converter. It is replaced if one of the user's files has changed since it read them. */
+  /**
+   * Returns tslab's converter. A new converter is created if one of the user's files has changed since the
+   * current converter read it.
+   */
   converter(): Converter {
     this.#dropIfStale();
     if (this.#converter !== undefined) return this.#converter;
@@ -76,8 +82,8 @@ export class CellCompiler {
   }
 
   /**
-   * Compiles consecutive cells without running them, and returns the first one with errors. It gives up at a
-   * cell whose types may depend on running the earlier ones.
+   * Compiles consecutive cells without running them, and returns the first cell that has errors. Stops
+   * checking at a cell whose types may depend on running the earlier cells.
    */
   check(declarations: string, cells: readonly string[]): (Compilation & { readonly at: number }) | undefined {
     let [known, mayWrite, mayImportOutput] = [declarations, false, false];

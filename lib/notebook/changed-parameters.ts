@@ -71,6 +71,6 @@ export const statesNumbers = ({ source }: TextCell): boolean =>
       .replace(/^#[^\n]*$|`[^`]*`|\$[^$]*\$|\]\([^)]*\)/gm, ""),
   );
 
-/** `nodes = 5, rate = 2000` */
+/** Formats the default or current values of the changed parameters, such as `nodes = 5, rate = 2000`. */
 export const parameterText = (changed: readonly ChangedParameter[], which: "before" | "now"): string =>
   changed.map((parameter) => `${parameter.name} = ${parameter[which]}`).join(", ");

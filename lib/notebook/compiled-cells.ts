@@ -33,7 +33,8 @@ type States = Readonly<Record<string, string>>;
 const HERE = fileURLToPath(new URL(".", import.meta.url));
 const FOLDER = fileURLToPath(new URL("../../.protolab/cells", import.meta.url));
 /**
- * A file modified this recently before startup may have been read in either version, so nothing is cached.
+ * If a source file was modified this many milliseconds or less before startup, the kernel may have read
+ * either the old or the new version. Nothing is cached in that case.
  */
 const RECENT_CHANGE_MS = 2000;
 /** Cache files that have not been rewritten for this long are deleted. */
@@ -53,7 +54,8 @@ export class CompiledCells {
   readonly #cacheFolder: string;
   readonly #sources: typeof sourcesOfCell;
   /**
-   * Whether each manifest is still valid. It is checked once, because a kernel loads those files only once.
+   * For each manifest (a list of the files that a cell's types came from), whether those files are unchanged.
+   * Each manifest is checked only once, because a kernel loads those files only once.
    */
   readonly #isValid = new Map<string, boolean>();
   readonly #startedAt = Date.now();

@@ -116,8 +116,8 @@ export class StaleCellTracker {
 }
 
 /**
- * An "Out of date" line under the cell that made other cells stale. It is updated as they are rerun, and
- * cleared when none remain.
+ * An "Out of date" line, shown under the cell that made other cells stale. The line is updated as the stale
+ * cells are rerun, and cleared when no stale cells remain.
  */
 export class StaleNotice {
   #id: string | undefined;
@@ -127,7 +127,7 @@ export class StaleNotice {
     const text = old.length === 0 ? "" : `Out of date: ${old.map(({ count }) => `[${count}]`).join(", ")}`;
     const show = (type: "display_data" | "update_display_data", message: string): void =>
       publish(type, { data: { "text/plain": message }, metadata: {}, transient: { display_id: this.#id } });
-    // If the cell that just ran made more cells stale, move the line under it.
+    // If the cell that just ran made more cells stale, move the "Out of date" line under that cell.
     const hasNewStaleCells = old.some(({ cell }) => !this.#known.some((known) => known.cell === cell));
     if (this.#known.length > 0) show("update_display_data", hasNewStaleCells ? "" : text);
     if (hasNewStaleCells) {

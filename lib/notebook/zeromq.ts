@@ -34,8 +34,8 @@ export function loadZeroMq(): ZeroMq {
  * Sends messages over one socket in order, queueing them while the socket is busy.
  *
  * zeromq.js throws EBUSY after about 512 sends in one event loop iteration, which a `console.log` loop easily
- * reaches. Later messages wait for the next iteration. Otherwise, messages are sent immediately, so that a
- * cell that blocks the event loop still shows its progress.
+ * reaches. Further messages then wait for the next iteration. While the socket is not busy, messages are sent
+ * immediately, so that a cell that blocks the event loop still shows its progress.
  */
 export class OrderedSender {
   readonly #socket: ZmqSocket;

@@ -45,8 +45,8 @@ export interface Product {
   /** How the values in `costs` were obtained. */
   readonly costsSource: string;
   /**
-   * Accuracy of the preset against real measurements, and how to reproduce the comparison. Product listings
-   * show only the text before the first colon.
+   * Accuracy of the preset against real measurements, and how to reproduce the comparison. The list of
+   * products shows only the part of this string before the first colon.
    */
   readonly measured: string;
 }

@@ -14,8 +14,8 @@ import { redisSentinel } from "./redis-sentinel.ts";
 import { nats, rabbitmq, zookeeper } from "./replicated-logs.ts";
 
 /**
- * Options of a product preset: the usual machine options, plus settings under either the product's names or
- * the protocol's. Values may have units, as on the command line.
+ * Options of a product preset: the network and hardware options, plus settings. A setting may use either the
+ * product's name for it or the simulated protocol's name. Values may have units, as on the command line.
  */
 export type ProductGiven = Machines & Readonly<Record<string, unknown>>;
 

@@ -32,10 +32,10 @@ type Ctx<Table extends ParameterTable, Message extends MessageShape, Rules> = Ha
 /** A protocol's event handlers, any of which a mutant may replace. */
 interface Handlers<Table extends ParameterTable, Node, Message extends MessageShape, Durable, Rules> {
   /**
-   * Creates a node's state. `durable` is null on first boot, and the state on disk after a crash.
+   * Creates a node's state. `durable` is null on first boot. After a crash, it is the state on disk.
    *
-   * Annotate the return type, as in `boot: (): Node => …`, so that TypeScript infers it in all other
-   * handlers.
+   * Annotate the return type, as in `boot: (): Node => …`, so that TypeScript infers the node type in all
+   * other handlers.
    */
   boot(context: Ctx<Table, Message, Rules>, durable: Durable | null): Node;
   /** Handles a client request. Call `context.reply(operation, value)` here or in a later handler. */
@@ -51,7 +51,7 @@ interface Handlers<Table extends ParameterTable, Node, Message extends MessageSh
   };
   /**
    * Timer handlers by name. Start a timer with `context.setTimer(name, seconds)`. With `timerSets`, a node
-   * has several instances of each timer, and `set` identifies the one that fired.
+   * has several instances of each timer, and `set` identifies the instance that fired.
    */
   readonly timers?: Readonly<
     Record<string, (node: Node, context: Ctx<Table, Message, Rules>, set?: number) => void>
@@ -92,15 +92,16 @@ export interface ProtocolDefinition<
   /** The protocol's name, made of letters, digits, and dashes, such as `my-store`. */
   readonly name: string;
   /**
-   * Returns the size of a message on the wire, in bytes. Defaults to 64 plus the values of any writes in it.
+   * Returns the size of a message on the network, in bytes. Defaults to 64 plus the size of the values of any
+   * writes in the message.
    *
    * Annotate the parameter, as in `bytes: (message: Message) => 64`, so that TypeScript infers the message
    * type in all handlers.
    */
   bytes?(message: Message, settings: ValuesOf<Table>): number;
   /**
-   * The safety-critical decisions, one function each. Handlers call them through `context.rules`, so that a
-   * mutant can replace one.
+   * The protocol's safety-critical decisions, one function each. Handlers call these functions through
+   * `context.rules`, so that a mutant can inject a bug by replacing a function.
    */
   readonly rules?: Rules;
   /** Whether retrying a write is unsafe, especially at another node, because it could be applied twice. */
@@ -108,8 +109,9 @@ export interface ProtocolDefinition<
   /** Returns the number of Byzantine nodes tolerated. `protolab check` makes up to this many nodes Byzantine. */
   readonly maxByzantine?: Protocol<Table, Node, Message, Durable, Rules>["liars"];
   /**
-   * Conditions that mark recovery from a fault, by name. Each one adds a metric for the time until it holds.
-   * For example, a condition named `dataMoved` defines the metric `dataMovedAfterCrash`.
+   * Conditions that mark recovery from a fault, by name. Each condition adds a metric for the time from the
+   * fault until the condition holds. For example, a condition named `dataMoved` defines the metric
+   * `dataMovedAfterCrash`.
    */
   readonly recoveryConditions?: Protocol<Table, Node, Message, Durable, Rules>["moments"];
   /** Operator commands by name. Schedule one with `fault.command`. */
@@ -117,8 +119,8 @@ export interface ProtocolDefinition<
     Record<string, (node: Node, argument: number, context: Ctx<Table, Message, Rules>) => void>
   >;
   /**
-   * Known bugs by name, each given as the rules or handlers that it replaces. `npx protolab check FILE
-   * --mutants` verifies that the checker finds them.
+   * Known bugs by name. Each bug is given as faulty replacements for some rules or handlers. `npx protolab
+   * check FILE --mutants` verifies that the checker finds every bug.
    */
   readonly mutants?: Readonly<
     Record<

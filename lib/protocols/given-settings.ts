@@ -12,7 +12,7 @@ import type { SystemSpec } from "../core/system.ts";
 /** A product-specific setting that the user changed. */
 export interface ProductChange {
   readonly name: string;
-  /** The protocol settings that it maps to. */
+  /** The protocol settings that this product setting maps to. */
   readonly changes: readonly string[];
   /**
    * The reason why the setting has no effect, if the product can tell without consulting the protocol's

@@ -119,8 +119,8 @@ export async function serveRedis(
 }
 
 /**
- * Renews this process's registration every few seconds. It pauses the BullMQ workers while Redis rejects
- * commands, because they would otherwise retry thousands of times per second.
+ * Renews this process's registration every few seconds. Also pauses the BullMQ workers while Redis rejects
+ * commands, because the workers would otherwise retry thousands of times per second.
  */
 class Registration {
   private readonly id = randomUUID();

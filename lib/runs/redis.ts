@@ -97,8 +97,8 @@ interface Reporting {
 
 class RedisExecutor implements RemoteExecutor {
   /**
-   * Number of jobs that the live workers accept at once. It is at least 1, so that a job gets queued even
-   * while no worker is connected.
+   * Number of jobs that the live workers accept at once. The value is at least 1, so that a job gets queued
+   * even while no worker is connected.
    */
   workers = 1;
   private readonly pending = new Map<string, PendingJob>();
@@ -179,7 +179,8 @@ class RedisExecutor implements RemoteExecutor {
   }
 
   /**
-   * Resolves the jobs that have a result, and enqueues those that have neither a result nor a queue entry.
+   * Resolves the jobs that have a result in Redis. Enqueues any job that has no result and is not in the
+   * queue.
    */
   private async pollResults(ids: readonly string[]): Promise<void> {
     const open = ids.filter((id) => this.pending.has(id));

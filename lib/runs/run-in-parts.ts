@@ -16,8 +16,8 @@ const TARGET_BATCH_MS = 100;
 const GROWTH = 4;
 
 /**
- * Number of batches in progress across all tasks. They share one thread pool, so this count is used to
- * correct a batch's measured duration for the time that it spent queued.
+ * Number of batches in progress across all tasks. The batches share one thread pool, so a batch's measured
+ * duration includes time spent queued. This count is used to correct for that time.
  */
 let batchesInProgress = 0;
 

@@ -6,7 +6,7 @@ import { DataError } from "../core/errors.ts";
 export interface ArrayState {
   readonly running: readonly number[];
   readonly waiting: readonly number[];
-  /** Slurm's reasons for the waiting tasks, such as `Priority` or `Resources`. */
+  /** The reasons that Slurm gives for why tasks are still waiting, such as `Priority` or `Resources`. */
   readonly reasons: readonly string[];
 }
 

@@ -92,8 +92,8 @@ interface Lease extends Lock {
 }
 
 /**
- * Lease duration, in seconds. In a random walk, which has no clock, the unit is one action. Clients round
- * their timestamps down to integers.
+ * Lease duration, in seconds. Randomized checking has no clock, so there the unit is one action. Clients
+ * round their timestamps down to integers.
  */
 const LEASE_DURATION = 5;
 

@@ -43,9 +43,9 @@ export interface ResourceState {
   /** True if batches grow with the load, in which case 100% utilization does not imply overload. */
   readonly batches?: boolean;
   /**
-   * Length of the longest chain of other resources that a job can wait for while it holds this one. Defaults
-   * to 0. If several resources are saturated, the one with the shortest chain is the bottleneck, because it
-   * blocks the others.
+   * Length of the longest chain of other resources that a job can wait for while it holds this resource.
+   * Defaults to 0. If several resources are saturated, the resource with the shortest chain is the
+   * bottleneck, because the others are waiting for it.
    */
   readonly layers?: number;
 }
@@ -57,8 +57,8 @@ export interface Capacity<Settings, Node> {
    */
   readonly demands?: (settings: Settings, load: OfferedLoad) => readonly Demand[];
   /**
-   * Minimum number of calls to other nodes that one request causes at the node that receives it from the
-   * client. Defaults to 0.
+   * Minimum number of calls to other nodes that a node makes for each client request that it receives.
+   * Defaults to 0.
    */
   readonly callsPerRequest?: (settings: Settings) => number;
   /**
@@ -82,8 +82,8 @@ export interface Capacity<Settings, Node> {
   cachedEntries?(node: Node): number;
   /**
    * Returns the class of a node, such as "fast server". Nodes with the same class, site, and machine must be
-   * interchangeable, because the sizing search tests crashes of only the first few of them. Without this
-   * method, the search has to test more nodes.
+   * interchangeable, because the search for the smallest adequate system tests crashes of only the first few
+   * such nodes. Without this method, the search has to test more nodes.
    */
   nodeClass?(node: NodeId, settings: Settings): string;
 }

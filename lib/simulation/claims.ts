@@ -25,7 +25,10 @@ const DEFAULT_WINDOW = 1 << 14;
  */
 const FIRST_WINDOW = 64;
 
-/** Allocates a table of (slot, value) pairs, indexed by slot mod size. A newer slot evicts an older one. */
+/**
+ * Allocates a table of (slot, value) pairs, indexed by slot mod size. A newer slot evicts an older slot with
+ * the same index.
+ */
 function newWindow(size: number): Float64Array {
   return new Float64Array(2 * size).fill(-1);
 }

@@ -38,8 +38,8 @@ export const SHARED_NAMES = ["cores", "cpuPerByte", "cpuDelay", "fsync", "payloa
 export type SharedName = (typeof SHARED_NAMES)[number];
 
 /**
- * For each setting, the conditions under which it has an effect. If several of them fail, only the first
- * produces a warning.
+ * For each setting, the conditions under which the setting has an effect. If several conditions fail, only
+ * the first failure produces a warning.
  */
 export type Conditions<Settings> = {
   readonly [Name in keyof Settings | SharedName]?: readonly Condition<Settings>[];

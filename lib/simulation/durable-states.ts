@@ -30,7 +30,8 @@ export class DurableStates {
   }
 
   /**
-   * Initializes a node's disk on its first write or crash. Later boots recover from it, even if it is empty.
+   * Initializes a node's disk on the node's first write or crash. Later boots recover from the disk, even if
+   * it holds no records.
    */
   format(node: NodeId): void {
     this.held[node] ??=

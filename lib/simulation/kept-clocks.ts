@@ -22,8 +22,8 @@ export interface KeptClocks<Settings, Node, Rules = unknown> {
     >,
   ): TimeInterval | null;
   /**
-   * Returns the largest drift of the node's local clock at which `read` must still be correct. Random walks
-   * and fault schedules never inject a larger drift.
+   * Returns the largest drift of the node's local clock at which `read` must still be correct. Randomized
+   * checking and generated faults never inject a larger drift.
    */
   driftBound(node: NodeId, settings: Settings): number;
 }

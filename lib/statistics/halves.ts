@@ -16,7 +16,7 @@ export class Halves {
   private readonly sums: Float64Array;
   private size = 1;
   private count = 0;
-  /** Number of batches started. The last one holds `inLast` values. */
+  /** Number of batches started. The last batch holds `inLast` values. */
   private batches = 0;
   private inLast = 0;
 

@@ -1,6 +1,6 @@
 /**
  * Estimates the variance between runs by splitting each run into consecutive parts (batches). The means of a
- * few runs can agree by coincidence, but those of dozens of parts rarely do.
+ * few runs can agree by coincidence, but the means of dozens of parts rarely do.
  */
 import type { Series } from "./checks.ts";
 import { criticalValue } from "./critical-value.ts";
@@ -34,7 +34,8 @@ function varianceByParts(replications: readonly Series[]): number {
 
 /**
  * Widens a confidence interval that was computed from run means, if the batch means within the runs imply a
- * wider one. Without this, sequential stopping would tend to stop when a few runs happen to agree.
+ * wider interval. Otherwise, a study that adds runs until the interval is narrow would tend to stop when a
+ * few runs happen to agree.
  *
  * @param replications for each run, the means of its equal consecutive parts
  */

@@ -15,8 +15,8 @@ import { checkEnough } from "./checks.ts";
 const WINDOW = 0.25;
 
 /**
- * Returns one value per run. Their mean is the pooled p-quantile, and their spread reflects the variation
- * between runs.
+ * Converts the p-quantile into one value per run. The mean of these values is the p-quantile of all runs
+ * pooled, and their spread reflects the variation between runs.
  *
  * @param replications one histogram per run, with roughly equal counts. At least 2 are required.
  * @param p quantile level, strictly between 0 and 1

@@ -30,7 +30,10 @@ export interface BenchRow {
   readonly unit: string;
 }
 
-/** The runs of one engine. The warm-up run counts toward the mean, but not toward the speed. */
+/**
+ * The runs of one engine. The warm-up run counts toward the workload's mean result, but not toward the
+ * measured speed.
+ */
 export interface EngineRuns {
   readonly engine: string;
   readonly warmUp: Report | null;

@@ -169,7 +169,7 @@ function operationsOf(workload: Workload, engine: Engine, options: BenchOptions)
   const whole = workload.operations ?? engine.pace * (engine.length ?? 1);
   if (!Number.isFinite(whole))
     throw new DomainError(`bench: pace must be a number, got ${show(engine.pace)}`);
-  // Never shorten a memory benchmark, because its limit applies to the full run.
+  // Never shorten a memory benchmark, because the memory limit is defined for a full-length run.
   const share = options.quick && workload.reading !== "peak" ? whole / 5 : whole;
   // Apply the minimum only if the operation count was derived from the engine's speed. A workload may
   // deliberately specify very few operations, such as 8 table builds.

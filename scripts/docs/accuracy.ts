@@ -116,8 +116,8 @@ export function reproducedTables(): string {
 }
 
 /**
- * Tabulates the accuracy of analytical models on random systems, using the titles of the tests that enforce
- * it.
+ * Tabulates the accuracy of analytical models on random systems. The figures come from the titles of the
+ * tests that enforce that accuracy.
  */
 export function randomSystems(): string {
   const rows = sources("lib/study")
@@ -139,8 +139,8 @@ const formulaOf = (test: string, file: string): string =>
   [...`${test} ${file}`.matchAll(/\w+/g)].map(([word]) => word).find((word) => modelIndex.has(word)) ?? "";
 
 /**
- * Returns a key for grouping the cases that miss their reference value by explanation. Explanations that
- * differ only in their numbers get the same key.
+ * Returns a key that groups cases by the explanation of why they miss their reference value. Explanations
+ * that differ only in their numbers get the same key.
  */
 const reasonOf = ({ table: name, note = "" }: ClassifiedCase): string =>
   `${name} ${note.replace(/\d[\d.,]*/g, "#")}`;

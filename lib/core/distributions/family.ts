@@ -1,8 +1,8 @@
 /**
  * Declares a distribution family: its name, its parameters and their valid ranges, and its constructor.
  *
- * Factory functions, specs, and strings all use this declaration, so all three report the same error for a
- * bad value.
+ * A distribution can be created by a factory function, from a spec object, or from a string. All three ways
+ * use this declaration, so they report the same error for a bad value.
  */
 import { UsageError } from "../errors.ts";
 import { fillTable, type NumberParameter, readNumber } from "../numbers.ts";
@@ -34,7 +34,10 @@ export type DataReader = (
 
 export interface Family {
   readonly name: string;
-  /** Example syntax for errors and help. Uses the string syntax if the family has one, and code otherwise. */
+  /**
+   * An example of the family's syntax, shown in errors and help. The example is in string syntax if the
+   * family can be written as a string, and in TypeScript otherwise.
+   */
   readonly example: string;
   readonly forms: readonly Form[];
   readonly fromData?: DataReader;

@@ -1,7 +1,8 @@
 /**
  * The normal distribution truncated at 0, for durations that are given as "mean ± sd".
  *
- * The parameters describe the normal before truncation. The object's `mean` and `variance` describe it after.
+ * The parameters describe the normal distribution before truncation. The `mean` and `variance` of the
+ * resulting object describe the truncated distribution.
  */
 import { DomainError, show } from "../errors.ts";
 import type { RandomStream } from "../random.ts";
@@ -60,8 +61,8 @@ class NormalTruncated extends Base {
   }
 
   /**
-   * Samples the tail if `mean` is negative. Source: Robert (1995), "Simulation of truncated normal
-   * variables".
+   * Draws a sample when the mean before truncation is negative, so that only the normal's upper tail remains.
+   * Source: Robert (1995), "Simulation of truncated normal variables".
    */
   private tail(stream: RandomStream): number {
     const rate = 0.5 * (this.cut + Math.sqrt(this.cut * this.cut + 4));
@@ -76,7 +77,7 @@ class NormalTruncated extends Base {
     if (x <= 0) return 0;
     const step = x / this.sd;
     if (step * Math.max(1, Math.abs(this.cut)) < 1) return this.cdfNearZero(step);
-    // Subtract the probabilities of the smaller tail, to limit cancellation.
+    // Compute the difference from whichever tail has the smaller probabilities, to limit cancellation.
     const between =
       this.cut < 0
         ? normalSurvival(-this.cut - step) - normalSurvival(-this.cut)

@@ -74,7 +74,10 @@ class ShiftedExponential extends Shifted {
   }
 }
 
-/** Adds a constant to a distribution. Folds it into an existing constant or shift where possible. */
+/**
+ * Adds a constant to a distribution. If the distribution is already a constant or shifted, the two constants
+ * are merged where possible.
+ */
 export function shiftedBy(of: Distribution, by: number): Distribution {
   if (by === 0) return of;
   if (of instanceof Deterministic) return new Deterministic(of.mean + by);

@@ -24,7 +24,7 @@ function atRank(position: bigint): number {
 /**
  * Returns the smallest double x in [low, high] with P(X ≤ x) ≥ p, or `high` if there is none.
  *
- * Above the median, it uses the survival function, which is more precise there.
+ * Above the median, the search evaluates the survival function, which is more precise there than the CDF.
  */
 export function solveQuantile(
   distribution: { cdf(x: number): number; survival(x: number): number },

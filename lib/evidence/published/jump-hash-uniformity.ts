@@ -1,5 +1,6 @@
 /**
- * Key balance of ring hashing and jump consistent hash: Lamping and Veach's standard errors and intervals.
+ * Checks how evenly ring hashing and jump consistent hash spread keys over buckets, against the standard
+ * errors and intervals that Lamping and Veach published.
  */
 import { models } from "../../models/index.ts";
 import { placements } from "../../protocols/sharding/placements.ts";

@@ -1,4 +1,7 @@
-/** The write throughput that a leader's NIC can sustain, by model and by saturating Multi-Paxos. */
+/**
+ * The write throughput that a leader's NIC can sustain. It is computed with a model and measured in a
+ * simulation of Multi-Paxos at saturation.
+ */
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { models } from "../../models/index.ts";

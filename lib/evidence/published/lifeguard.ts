@@ -77,8 +77,8 @@ export const lifeguardLatency: Reproduction = {
 };
 
 /**
- * A subset of the paper's grid: the number of slow members, the seconds that they block, and the seconds
- * between blocks.
+ * A subset of the paper's experiments with slow members. Each entry gives the number of slow members, the
+ * seconds for which they are blocked, and the seconds between one blocked period and the next.
  */
 const GRID = [4, 16, 32].flatMap((members) =>
   [8.192, 32.768].flatMap((blocked) => [0.001, 0.064].map((free) => ({ members, blocked, free, from: 15 }))),
@@ -90,7 +90,7 @@ const TOO_FEW_NOTE =
 const REPLICATIONS = 5;
 const SECONDS = 120;
 
-/** Sums one configuration's false positives over the grid. */
+/** Sums the false positives of one protocol configuration over all slow-member experiments in `GRID`. */
 async function falsePositives(
   configuration: string,
   seed: number,

@@ -38,8 +38,8 @@ const QWEN = {
 /** The table's "round robin" is a Kubernetes Service, which actually picks a server at random. */
 const ROUTINGS = { "round robin": "random", "by prefix and load": "prefix" } as const;
 /**
- * Start time of the measured stage, in seconds. All 750 warm-up requests have finished by then, as in the
- * benchmark.
+ * Time at which the measured part of the benchmark starts, in seconds. All 750 warm-up requests have finished
+ * by then, as in the published benchmark.
  */
 const STAGE_START = 1000;
 /** The p90 TTFT, in seconds, above which the system counts as saturated. */
@@ -79,7 +79,10 @@ function stageOf(routing: keyof typeof ROUTINGS, rate: number, seconds: number, 
   return { mean: sampleMean(times), p90: sampleQuantile(times, 0.9) };
 }
 
-/** Returns the rate at which the TTFT exceeds `TTFT_LIMIT`, interpolated between stages. */
+/**
+ * Returns the request rate at which the time to first token exceeds `TTFT_LIMIT`, interpolating between the
+ * given rates.
+ */
 function saturationRate(rates: readonly number[], times: readonly number[]): number {
   const above = times.findIndex((time) => time > TTFT_LIMIT);
   if (above < 1) return above === 0 ? rates[0] : (rates.at(-1) as number);

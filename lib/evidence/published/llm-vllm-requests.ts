@@ -21,7 +21,8 @@ const RUNS = {
   a: {
     servers: 1,
     judged: 1,
-    // GPU kernel times plus 2 ms: decode-only steps took 26 to 28 ms, of which the kernels took 25.
+    // These are the GPU kernel times plus 2 ms of overhead. Decode-only steps took 26 to 28 ms, of which the
+    // kernels took 25 ms.
     steps: { stepBase: 13.2e-3, stepRequest: 20.4e-6, stepContext: 87.8e-9, promptToken: 40.5e-6 },
   },
   d: {

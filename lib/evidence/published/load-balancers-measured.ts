@@ -20,8 +20,8 @@ const POLICIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 type Row = Readonly<Record<string, string | number>>;
 
 /**
- * Builds a row's system and workload, using the mean service time and load that the measured run actually
- * sampled.
+ * Builds the system and workload for a row of the table. The measured run drew its arrivals and service times
+ * at random, so this uses the load and mean service time that actually occurred, not the nominal values.
  */
 function measuredSystem(row: Row) {
   const mean = Number(row["service_drawn_mean_ms"]) / 1000;

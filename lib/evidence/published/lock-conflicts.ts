@@ -5,7 +5,7 @@
 import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 
-/** Returns the exponent with which `f` grows, from its values at 1 and 2. */
+/** Returns the exponent k for which f(x) grows like x^k, estimated from f(1) and f(2). */
 const exponentOf = (f: (times: number) => number): number => Math.log2(f(2) / f(1));
 
 /** Returns lock waits and deadlocks per second for transactions that access their keys sequentially. */

@@ -31,7 +31,10 @@ const SATURATED = 100;
 const SERVERS = { first: 1, last: 5 } as const;
 /** Junqueira, Reed, and Serafini, DSN 2011: 0.1 ms ping on 1 Gbit/s Ethernet (`zab_latency`). */
 const RTT = "0.1 ms";
-/** The thesis's latency of a single write on one server, minus the disk write. */
+/**
+ * Time that a request spends in handoffs between threads. This is the thesis's latency of a single write on
+ * one server, minus the time of the disk write.
+ */
 const HANDOFF_DELAY = "0.45 ms";
 
 const build = systemBuilder(raft);

@@ -5,8 +5,8 @@ import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 /**
- * Number of tables to sample. Small tables vary more, and large ones are slow to build with rendezvous
- * hashing.
+ * Returns the number of lookup tables to sample. Small tables need more samples because they vary more, and
+ * large tables are slow to build with rendezvous hashing.
  */
 const tablesFor = (method: string, size: number): number =>
   method === "karger" ? 100 : size < 100_000 ? 40 : 8;

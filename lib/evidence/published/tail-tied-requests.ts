@@ -1,7 +1,7 @@
 /**
- * Tied requests in BigTable (Dean and Barroso). The latency distribution without them is fitted to its
- * percentiles. The effect of a second request 1 ms later is then predicted, assuming that the two servers are
- * independent.
+ * Tied requests in BigTable (Dean and Barroso). A latency distribution is fitted to the percentiles that were
+ * measured without tied requests. The effect of sending a second request 1 ms later is then predicted,
+ * assuming that the two servers are independent.
  */
 import { lognormal } from "../../core/distributions.ts";
 import { ms } from "../../core/units.ts";

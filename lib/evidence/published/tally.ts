@@ -1,4 +1,7 @@
-/** Counts reproduced cases by kind of evidence, so that fitted and repeated numbers do not count as agreement. */
+/**
+ * Counts comparisons with published values by kind of evidence. Values that were fitted, and repeats of the
+ * same prediction, do not count as agreement.
+ */
 import { median } from "simple-statistics";
 import { publishedTable } from "../../input/published-table.ts";
 import type { ReproducedCase } from "./case.ts";
@@ -14,8 +17,8 @@ export interface ClassifiedCase extends ReproducedCase {
   readonly simulated: boolean;
   readonly role: "counted" | "fitted" | "repeated";
   /**
-   * Whether a trivial baseline would also agree with this case. The baseline always predicts the median of
-   * the metric's reference values.
+   * Whether a trivial baseline would also match this case's reference value. The baseline always predicts the
+   * median of the metric's reference values.
    */
   readonly constantAgrees: boolean;
 }
@@ -26,8 +29,8 @@ export interface Tally {
   readonly differ: number;
   readonly undecided: number;
   /**
-   * Number of counted cases with which a trivial baseline also agrees. The baseline always predicts the
-   * median of the metric's reference values.
+   * Number of counted cases that a trivial baseline would also match. The baseline always predicts the median
+   * of the metric's reference values.
    */
   readonly constant: number;
   readonly fitted: number;
@@ -44,8 +47,8 @@ export function grouped<T>(items: readonly T[], keyOf: (item: T) => unknown): T[
 }
 
 /**
- * Classifies cases, keeping their order. For each table that appears in `cases`, all of its cases must be
- * included.
+ * Classifies cases, keeping their order. If `cases` includes any case from a published table, it must include
+ * all cases from that table.
  */
 export function classify(cases: readonly ReproducedCase[]): ClassifiedCase[] {
   const classified = new Map<ReproducedCase, ClassifiedCase>();

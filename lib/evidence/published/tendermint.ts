@@ -1,7 +1,7 @@
 /**
- * Tendermint in CometBFT's 200-node test. The gossip delay is fitted at the lowest rate, and the time per
- * transaction at 400/s. The simulation depends only on the offered rate, so every row at those two rates
- * counts as fitted.
+ * Tendermint in CometBFT's 200-node test. The gossip delay is fitted to the latency at the lowest offered
+ * rate, and the time per transaction is fitted at 400 transactions per second. The simulation depends only on
+ * the offered rate, so every row at those two rates counts as fitted.
  */
 import { mean } from "simple-statistics";
 import { networks } from "../../core/networks.ts";

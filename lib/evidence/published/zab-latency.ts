@@ -1,9 +1,9 @@
 /**
- * Zab's unloaded latency by number of servers. It is nearly flat, because a quorum's latency is an order
- * statistic.
+ * Zab's unloaded latency by number of servers. The latency barely changes with the number of servers, because
+ * the leader waits only for the fastest majority.
  *
  * The cost outside the broadcast round (clients, JVM, and disk) is unknown, so it is fitted to the 3-server
- * row. The model and the simulation then predict the rest of each column.
+ * row. The model and the simulation then predict the other rows.
  */
 import { cpu } from "../../core/machines.ts";
 import { workload } from "../../core/workloads.ts";

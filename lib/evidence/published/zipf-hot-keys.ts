@@ -4,14 +4,14 @@
 import { Cases, type Reproduction } from "./case.ts";
 
 /**
- * Returns the fraction of traffic for each top-k in `tops` (ascending), when key i has probability
- * proportional to i^(−s).
+ * Returns the fraction of traffic that goes to the k hottest keys, for each k in `tops`, which must be in
+ * ascending order. Key i has probability proportional to i^(−s).
  */
 export function zipfShares(s: number, keys: number, tops: readonly number[]): number[] {
   const sums = new Array<number>(tops.length).fill(0);
   let sum = 0;
-  // Sum the smallest terms first for accuracy. Each top-k fraction is 1 minus the fraction in the tail beyond
-  // k.
+  // Sum the smallest terms first for accuracy. The fraction for the k hottest keys is 1 minus the fraction
+  // for all other keys.
   let t = tops.length - 1;
   for (let i = keys; i > 0; i--) {
     while (t >= 0 && i === tops[t]) sums[t--] = sum;

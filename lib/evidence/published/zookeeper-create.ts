@@ -1,11 +1,11 @@
 /**
  * ZooKeeper's create throughput by number of workers and servers, modeled as a closed loop at the leader.
  *
- * Each worker has one create outstanding. An uncontended create takes S + Z, where the leader's service time
- * S grows linearly with the number of followers. The three unknowns are fitted to three of the twelve values:
- * 1 and 20 workers on the smallest ensemble, and 20 on the largest. Exact mean-value analysis predicts the
- * other nine. The 15% tolerance was chosen after seeing a first fit, so this illustrates the shape but is not
- * a test.
+ * Each worker has one create outstanding. An uncontended create takes S + Z. S is the leader's service time,
+ * which grows linearly with the number of followers, and Z is a fixed delay. The model has three unknowns,
+ * which are fitted to three of the twelve published values: 1 and 20 workers on the smallest ensemble, and 20
+ * workers on the largest. Exact mean-value analysis predicts the other nine values. The 15% tolerance was
+ * chosen after seeing a first fit, so the comparison illustrates the trend but is not a test.
  */
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";

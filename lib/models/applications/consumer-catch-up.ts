@@ -1,9 +1,9 @@
 /**
  * Consumer lag after a pause, and the time to catch up.
  *
- * This is a fluid model: the backlog λP shrinks at the rate μ − λ. Each partition has one consumer, so the
- * consumer with the most partitions, ⌈p/c⌉ of p, is the last to catch up. The group is as fast as p/⌈p/c⌉
- * equally loaded consumers.
+ * This is a fluid model: the backlog λP shrinks at the rate μ − λ. Each of the p partitions is read by one of
+ * the c consumers. The busiest consumer has ⌈p/c⌉ partitions and is the last to catch up. The group is
+ * therefore as fast as p/⌈p/c⌉ equally loaded consumers.
  */
 import { defineModel } from "../../formula/model.ts";
 

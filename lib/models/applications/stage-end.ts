@@ -1,17 +1,21 @@
 /**
  * Mean time at which the last task of a stage ends. All times are in units of a normal task's length.
  *
- * Each slot runs one task after another, so its start times form a renewal process. The queue of tasks runs empty
- * when the expected number of starts reaches the number of tasks. The stage ends with the last of the tasks that are
- * running then, and these are treated as independent. By Wald's identity, the mean slot ends after exactly
- * tasks × mean length / slots, so the result respects the work bound. It is exact for one wave and for one slot.
+ * Each slot runs one task after another, so its start times form a renewal process. The queue of tasks runs
+ * empty when the expected number of starts reaches the number of tasks. The stage ends when all tasks that
+ * are running at that time have finished, and their end times are treated as independent.
+ *
+ * By Wald's identity, a slot finishes on average after exactly tasks × mean length / slots. The result is
+ * therefore never below the total work divided by the number of slots. The result is exact if there is only
+ * one slot, or if each slot runs only one task.
  */
 
 /** Probabilities below this are dropped. */
 const NEGLIGIBLE = 1e-13;
 /**
- * Number of waves (rounds of one task per slot) after which the slots are taken to be in steady state. The
- * duration of three slow tasks is added to it. Each later wave just adds the mean task length to the stage.
+ * Number of waves (rounds of one task per slot) after which the slots are assumed to be in steady state. The
+ * duration of three slow tasks is added to this threshold. Each wave beyond the threshold just lengthens the
+ * stage by the mean task length.
  */
 const SETTLED_WAVES = 50;
 
@@ -20,7 +24,10 @@ type Start = readonly [time: number, probability: number];
 /** A time, and the probability that a slot's last task ends then. */
 type End = Start;
 
-/** Returns the times up to `until` at which a slot may start a task, in order, if tasks never run out. */
+/**
+ * Returns the times at which a slot may start a task, each with its probability, in ascending order up to
+ * `until`. Assumes that the queue of tasks never runs empty.
+ */
 function startTimes(slow: number, factor: number, until: number): Start[] {
   const starts = new Map<number, number>();
   // Maps k to the probability that k of the slot's first `done` tasks were slow.
@@ -40,8 +47,8 @@ function startTimes(slow: number, factor: number, until: number): Start[] {
 }
 
 /**
- * Returns the mean of the latest end time among groups of independent slots. The probabilities of each group
- * are normalized to sum to 1.
+ * Returns the expected time at which the last slot finishes. Slots are independent, and those in a group
+ * share one distribution of end times. The probabilities of each group are normalized to sum to 1.
  */
 function meanLatest(groups: readonly { readonly ends: readonly End[]; readonly slots: number }[]): number {
   const totals = groups.map(({ ends }) => ends.reduce((sum, [, probability]) => sum + probability, 0));
@@ -93,7 +100,8 @@ export function stageEnd(tasks: number, slots: number, slow: number, factor: num
       { ends: endsOf([emptyAt, 1]), slots: count },
       { ends: others, slots: slots - count },
     ]);
-  // The expected number of tasks in the last wave may be fractional, so interpolate.
+  // Interpolate, because the expected number of tasks in the last wave (the last round of one task per slot)
+  // may be fractional.
   const whole = Math.min(slots, Math.floor(waiting + 1e-9));
   const part = whole < slots ? Math.max(0, waiting - whole) : 0;
   return skipped * mean + (1 - part) * withLast(whole) + (part > 0 ? part * withLast(whole + 1) : 0);

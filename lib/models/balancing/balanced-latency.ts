@@ -62,8 +62,8 @@ function meanOverhead({ network, cpu }: SystemSpec, { payload }: WorkloadSpec): 
 }
 
 /**
- * Returns the mean latency that clients see in addition to the response time at the load balancer. It
- * consists of their round trip to the load balancer and the `requestDelay` setting.
+ * Returns the mean latency that clients see in addition to the response time at the load balancer. This extra
+ * latency is the clients' round trip to the load balancer plus the `requestDelay` setting.
  */
 function meanClientDelay(system: SystemSpec, { clients }: WorkloadSpec): number {
   const { requestDelay } = system.cpu;

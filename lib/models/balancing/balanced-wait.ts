@@ -81,7 +81,9 @@ function roundRobinRoot(stages: number, rho: number): number {
   return sigma;
 }
 
-/** Fractions of servers below this value are treated as zero. */
+/**
+ * If the fraction of servers with a given queue length is below this value, the fraction is treated as zero.
+ */
 const NEGLIGIBLE = 1e-12;
 const MAX_ITERATIONS = 10_000;
 
@@ -119,8 +121,8 @@ function geometric(rho: number): number[] {
 
 /**
  * Runs one step of the fixed-point iteration for s_k, the fraction of servers with at least k requests.
- * Derives the arrival rates from the previous fractions, `before`, and returns the fractions that balance
- * those rates.
+ * Derives the arrival rate at each queue length from the previous fractions, `before`. Returns updated
+ * fractions, based on the steady state of a server with those arrival rates.
  */
 function fixedPointStep(before: readonly number[], workers: number, load: number, d: number): number[] {
   const weights = [1];

@@ -28,8 +28,8 @@ export interface DiskState {
 }
 
 /**
- * The duration of a disk write is split into `BODY` intervals. The outermost intervals are then halved `TAIL`
- * times, so that the tails of the latency are computed more accurately.
+ * The time left in a disk write is discretized into `BODY` intervals. The first and last intervals are then
+ * halved `TAIL` times, so that the tails of the latency are computed more accurately.
  */
 const BODY = 16;
 const TAIL = 4;
@@ -93,7 +93,9 @@ export function waitInStep(out: Atoms, { left }: DiskState, write: number): Atom
 /** Returns the wait at the leader's own disk. */
 export const ownWait = ({ left }: DiskState): Atoms => constantDelay(left ?? 0, "diskWait");
 
-/** Averages a vote's statistics over all disk states. */
+/**
+ * Averages the statistics of a quorum vote over all disk states, weighted by the probability of each state.
+ */
 export function overStates(states: readonly DiskState[], votes: readonly VoteMeans[]): VoteMeans {
   const mean = (of: (vote: VoteMeans) => number): number =>
     votes.reduce((sum, vote, i) => sum + states[i].chance * of(vote), 0);

@@ -1,13 +1,13 @@
 /**
  * Two proposers that preempt each other (Lamport, "Paxos Made Simple", 2001, §2.4) and use random backoff.
  *
- * Each draws a backoff uniformly from [0, B] and then needs a time τ without interference. The gap g between
- * the two draws has density 2(1 − g/B)/B, so they collide with probability 1 − (1 − τ/B)². There are two
- * models of the aftermath:
+ * Each proposer draws a backoff uniformly from [0, B] and then needs a time τ without interference. The gap g
+ * between the two draws has density 2(1 − g/B)/B, so the proposers collide with probability 1 − (1 − τ/B)².
+ * What follows a collision is modeled in two ways:
  *
- * - Restart: both fail, and both draw a new backoff when the later attempt ends.
- * - Preemption: the later proposer continues. The earlier one finds out shortly afterward and draws a new
- *   backoff. If it retries within τ, it preempts the other in turn.
+ * - Restart: both proposers fail, and both draw a new backoff when the later attempt ends.
+ * - Preemption: the later proposer continues. The earlier proposer finds out shortly afterward and draws a
+ *   new backoff. If it retries within τ, it preempts its rival in turn.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 

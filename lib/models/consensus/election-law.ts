@@ -25,7 +25,7 @@ export interface Election {
   readonly later: Term;
   /**
    * Number of servers whose logs are up to date enough to win. An election can succeed only if one of these
-   * servers starts it.
+   * servers is the candidate.
    */
   readonly eligible: number;
   readonly timeoutMin: number;
@@ -52,16 +52,16 @@ interface Lattice {
 }
 
 /**
- * Resolution of the time grid. It aims for `RANGE_POINTS` points between the minimum and maximum election
- * timeout, but uses at most `TERM_POINTS` points per term.
+ * Resolution of the time grid. The grid has `RANGE_POINTS` points between the minimum and maximum election
+ * timeout, unless that would put more than `TERM_POINTS` points in one election term.
  */
 const TERM_POINTS = 3000;
 const RANGE_POINTS = 200;
 /** The time grid is truncated where the probability of a longer election falls to this value. */
 const OMITTED_TAIL = 1e-7;
 /**
- * Limits on the number of multiplications and grid points. To stay within them, the time grid gets coarser if
- * there are many failed terms or if they are long.
+ * Limits on the number of multiplications and grid points. If an election has many failed terms or long ones,
+ * the time grid is made coarser to stay within these limits.
  */
 const MAX_PRODUCTS = 1e8;
 const MAX_POINTS = 2e7;
@@ -107,9 +107,9 @@ export function voteCollectionTimes(
 }
 
 /**
- * For each point on the time grid, returns the probability that a term's first timeout occurs then and the
- * term elects a leader. Returns the same for terms that fail. All times are shifted by `base`, and those of
- * failed terms also by `restart`.
+ * For each point on the time grid, returns two probabilities: that a term's first timeout occurs at that
+ * point and the term elects a leader, and that the timeout occurs at that point and the term fails. All times
+ * are shifted by `base`. The times of failed terms are also shifted by `restart`.
  */
 function outcomes(
   term: Term,
@@ -151,7 +151,10 @@ function outcomes(
   };
 }
 
-/** Scales masses to sum to `total`, and splits each between two adjacent grid points to preserve the mean. */
+/**
+ * Adds the probability masses in `from` to the time grid `to`, scaled to sum to `total`. Each mass is split
+ * between two adjacent grid points so that the mean is preserved.
+ */
 function spread(from: Float64Array, to: Float64Array, total: number, shift: number): void {
   const sum = from.reduce((a, b) => a + b, 0);
   const part = shift - Math.floor(shift);
@@ -174,8 +177,8 @@ function addConvolution(into: Float64Array, starts: Float64Array, term: Lattice)
 }
 
 /**
- * Returns how many consecutive failed terms, not counting the first term, the time grid must be long enough
- * to cover.
+ * Returns the number of consecutive failed terms that the time grid must cover. The first term is not
+ * counted.
  */
 const failedTermsToCover = ([, later]: readonly [number, number]): number =>
   later > 0 ? Math.max(0, Math.ceil(Math.log(OMITTED_TAIL) / Math.log(later))) : 0;
@@ -198,8 +201,8 @@ function stepOf({ later, timeoutMin, restart }: Election, splits: readonly [numb
 }
 
 /**
- * Solves the renewal equation on the time grid. Returns the distribution of the time of the first timeout in
- * the term that elects a leader.
+ * Solves the renewal equation on the time grid. Returns the distribution of the time at which the successful
+ * term begins, which is when the first timer expires in the term that elects a leader.
  */
 function winners(election: Election, splits: readonly [number, number], step: number): Float64Array {
   const { first, later, eligible, timeoutMin, restart } = election;

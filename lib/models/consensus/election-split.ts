@@ -36,14 +36,14 @@ export function timersTogether(range: number): Timers {
   };
 }
 
-/** Tail probability of a delay that is ignored. */
+/** A delay distribution is truncated where its tail probability falls to this value. */
 const IGNORED_TAIL = 1e-9;
 const reach = (delay: Distribution): number =>
   Number.isFinite(delay.maximum) ? delay.maximum : delay.quantile(1 - IGNORED_TAIL);
 
 /**
- * Tail probability of the heartbeat delay that is ignored. It is larger than `IGNORED_TAIL` because this tail
- * may extend orders of magnitude beyond the election timeouts.
+ * The heartbeat delay distribution is truncated where its tail probability falls to this value. The value is
+ * larger than `IGNORED_TAIL` because this tail may extend orders of magnitude beyond the election timeouts.
  */
 const IGNORED_HEARTBEAT_TAIL = 1e-5;
 
@@ -55,7 +55,10 @@ function lastHeartbeat(range: number, heartbeat: Distribution): number {
     : Math.min(all, Math.max(3 * range, heartbeat.quantile(1 - IGNORED_HEARTBEAT_TAIL)));
 }
 
-/** Returns E[(y − H)⁺] as a function of y, for a delay H, approximated from 84 of its quantiles. */
+/**
+ * Returns the function y ↦ E[max(y − H, 0)] for a random delay H. The expectation is approximated from 84
+ * quantiles of H.
+ */
 function excessOver(delay: Distribution): (y: number) => number {
   const levels = pieces(0, 1, [0.01, 0.1, 0.5, 0.9, 0.99, 0.999]);
   const { nodes, weights } = gaussLegendre(12);
@@ -83,9 +86,10 @@ function excessOver(delay: Distribution): (y: number) => number {
 }
 
 /**
- * Returns timers that start when each server receives the last heartbeat: T = H + U, with U uniform over a
- * range r. The density at t is (F(t) − F(t − r))/r, where F is the CDF of H. P(T ≤ t) is the same difference
- * quotient of E[(t − H)⁺].
+ * Returns election timers that start when each server receives the last heartbeat. A timer expires at T = H +
+ * U, where H is the heartbeat's delay and U is uniform over a range r. The density of T is (F(t) − F(t −
+ * r))/r, where F is the CDF of H. The CDF of T follows from the same formula with E[(t − H)⁺] in place of
+ * F(t).
  */
 export function timersFromHeartbeat(range: number, heartbeat: Distribution): Timers {
   const [first, last] = [heartbeat.minimum, lastHeartbeat(range, heartbeat)];
@@ -148,7 +152,8 @@ const NODES = [
   { start: [6, 4, 4, 3, 2], vote: [6, 5, 4, 3, 3] },
 ] as const;
 /**
- * Limit on the number of competing candidates, s − q + 1. At this limit, the integrals take about a second.
+ * Limit on the number of competing candidates, which is s − q + 1 for s live servers and a quorum of q. At
+ * this limit, computing the split-vote probability takes about a second.
  */
 export const MAX_CANDIDATES = 5;
 
@@ -191,8 +196,8 @@ export class TermLaw {
   }
 
   /**
-   * Returns the probability of a split vote. It is computed from the ratio of two integrals that use the same
-   * nodes, so that quadrature errors from a steep density cancel.
+   * Returns the probability of a split vote. The result is computed from the ratio of two integrals that use
+   * the same quadrature points, so that the errors caused by a steep density cancel.
    */
   split(): number {
     const { low, knots } = this.term.timers;

@@ -23,19 +23,19 @@ type Matrix = readonly (readonly number[])[];
 /** Number of time steps in the longest round trip. */
 const TICKS = 80;
 /**
- * Length of the time window examined on each side of a request, in multiples of the longest round trip. A
- * command's dependency is submitted at most one one-way delay after the command. It then commits within two
- * round trips, and its commit message takes another one-way delay. A one-way delay is at most a round trip,
- * so 4 is enough.
+ * Length of the time window in which to look for interfering commands before and after a request, in
+ * multiples of the longest round trip. A command's dependency is submitted at most one one-way delay after
+ * the command. The dependency then commits within two round trips, and its commit message takes another
+ * one-way delay. A one-way delay is at most a round trip, so 4 is enough.
  */
 const REACH = 4;
 
 /** The outcome of a command that interferes with one other command. */
 export interface PairOutcome {
   readonly fast: boolean;
-  /** Seconds from the request until the command leader commits it. */
+  /** Seconds from the request until the command leader commits the command. */
   readonly committed: number;
-  /** Whether the command depends on the other one. */
+  /** Whether this command depends on the interfering command. */
   readonly waits: boolean;
 }
 
@@ -50,7 +50,10 @@ export class EPaxosPairs {
    */
   private readonly others: readonly (readonly number[])[];
   private readonly peers: number;
-  /** Length of a time step, in seconds. `windowTicks` steps are examined on each side of a request. */
+  /**
+   * Length of a time step, in seconds. Interfering commands are considered for `windowTicks` steps before and
+   * after a request.
+   */
   readonly tick: number;
   readonly windowTicks = REACH * TICKS;
   private readonly outcomes: readonly (readonly (readonly PairOutcome[])[])[];
@@ -94,7 +97,10 @@ export class EPaxosPairs {
     return this.peers === 0 ? 0 : this.round(leader, this.others[leader][this.peers - 1]);
   }
 
-  /** Seconds examined on each side of a request. No conflicting command takes longer than this. */
+  /**
+   * Number of seconds before and after a request in which interfering commands are considered. No conflicting
+   * command takes longer than this.
+   */
   get reach(): number {
     return this.tick * this.windowTicks;
   }
@@ -105,8 +111,8 @@ export class EPaxosPairs {
   }
 
   /**
-   * Returns the outcome of `leader`'s command if `other` receives an interfering one `after` seconds later.
-   * `after` may be negative.
+   * Returns the outcome of `leader`'s command if the replica `other` receives an interfering command `after`
+   * seconds later. `after` may be negative.
    */
   outcome(leader: number, other: number, after: number): PairOutcome {
     const { delays, majority, peers } = this;
@@ -141,8 +147,9 @@ export class EPaxosPairs {
   }
 
   /**
-   * Returns each latency that a command of `leader` can have on the slow path. With each latency, returns the
-   * expected number of other commands that would cause it if they interfered.
+   * Returns each latency that a command of `leader` can have on the slow path. Each latency comes with a
+   * `count`: the expected number of other commands that arrive at the right time to cause that latency,
+   * assuming that they all interfere.
    */
   slowOf(leader: number, rates: readonly number[]): { readonly committed: number; readonly count: number }[] {
     const counts = new Map<number, number>();

@@ -4,10 +4,11 @@
  * The protocol is from Moraru, Andersen, and Kaminsky, SOSP 2013, §4.3. Tollman, Park, and Ousterhout
  * ("EPaxos Revisited", NSDI 2021, §3) measured how long commands wait for their dependencies.
  *
- * Interfering commands arrive as a Poisson process. Each delays the command by the pairwise amount from
- * `epaxos-pair.ts`, or by more if a third command forces it onto the slow path. The largest delay wins. The
- * latency is therefore at most x if no command arrives that would push it past x, which has probability
- * exp(−rate · length of the window for such arrivals). Chains of four or more commands are ignored.
+ * Interfering commands arrive as a Poisson process. Each of them causes the delay that `epaxos-pair.ts`
+ * computes for a pair of commands. The delay is longer if a third command forces the interfering command onto
+ * the slow path. Only the largest delay counts. The latency is therefore at most x if no command arrives that
+ * would push the latency past x. This has probability exp(−rate · length of the window for such arrivals).
+ * Chains of four or more commands are ignored.
  */
 import { type Atoms, atomsOf } from "./atoms.ts";
 import type { EPaxosPairs } from "./epaxos-pair.ts";
@@ -27,20 +28,24 @@ export interface ConflictClass {
 }
 
 /**
- * For each latency on a grid, the expected number of other commands that would delay this command beyond that
- * latency if they interfered with it. `byOther` counts those that would do so directly. `byThird` counts
- * those that would do so because a third command slows them down.
+ * For each latency x on a grid, the expected number of other commands that arrive at the right time to delay
+ * this command beyond x, assuming that they all interfere. `byOther` counts the commands that cause such a
+ * delay by themselves. `byThird` counts the commands that cause it only because a third command slows them
+ * down.
  */
 interface Lateness {
   readonly byOther: Float64Array;
   readonly byThird: Float64Array;
-  /** Expected number of commands that would force the slow path if they interfered. */
+  /**
+   * Expected number of other commands that arrive at the right time to force this command onto the slow path,
+   * assuming that they all interfere.
+   */
   readonly slow: number;
 }
 
 /**
  * Adds `count` to every grid step before `step`. Only one entry is updated here, and `suffixSums` later
- * propagates it to the earlier steps.
+ * propagates the addition to the earlier steps.
  */
 function addBefore(counts: Float64Array, step: number, count: number): void {
   if (step > 0) counts[step - 1] += count;

@@ -13,9 +13,9 @@ type Delay = Parameters<typeof toDistribution>[1];
 export type Delays = readonly (readonly Distribution[])[];
 
 /**
- * A group of clients at one location. `replica` is the node they send requests to, and `share` is their
- * fraction of all requests. `roundTrip` is the mean round-trip time to that node in seconds, or null if they
- * are colocated with it.
+ * A group of clients at one location. `replica` is the node that the clients send requests to, and `share` is
+ * their fraction of all requests. `roundTrip` is the mean round-trip time to that node in seconds, or null if
+ * the clients are colocated with the node.
  */
 export interface ClientPlace {
   readonly replica: number;
@@ -115,7 +115,7 @@ export const quorumInput = (who: string): Count => ({
 export type Entry = number | "any";
 
 /**
- * Returns the node to which the clients at location `at` send requests, and their mean round-trip time to it.
+ * Returns the node that clients at location `at` send requests to, and the mean round-trip time to that node.
  * Simulated clients choose their node by the same rule.
  */
 export function clientGroupAt(
@@ -137,8 +137,8 @@ export function clientGroupAt(
 }
 
 /**
- * Returns the initial leader. A leaderless protocol has none, so this returns the node used by clients whose
- * location is given as "leader".
+ * Returns the initial leader. For a leaderless protocol, returns the node that clients use if their location
+ * is given as "leader".
  */
 export const leaderOf = ({ settings }: SystemSpec): number =>
   Math.max(0, Number(settings.initialLeader ?? 0));

@@ -30,7 +30,7 @@ export interface FlowLatency {
   readonly diskBusy: number;
 }
 
-/** Splits the total request rate into one class of operations per flow. */
+/** Splits the total request rate among the message flows. Returns one class of operations per flow. */
 export function classesOf(
   flows: readonly Flow[],
   places: readonly ClientPlace[],
@@ -86,15 +86,14 @@ export function flowLatency(
     total.propagation += share * propagation;
     total.disk += share * onDisk;
     total.diskWait += share * diskWait;
-    // Compute the waiting time by subtracting the other components from the total. This way, it includes the
-    // time spent waiting for earlier operations to commit, which is part of the total but of no named
-    // component.
+    // Compute the waiting time by subtracting the other components from the total. The waiting time then
+    // includes the wait for earlier operations to commit, which no other component covers.
     const waiting = moment.mean - moment.service - propagation - onDisk - diskWait;
     total.waiting += share * waiting;
     total.service += share * moment.service;
     total.replyEgress += share * (node === flow.at ? remoteShare : 1) * egress;
     // The reply may come from a node other than the one that received the request, such as the tail of a
-    // chain. It then needs extra time to reach the client.
+    // chain. The reply then needs extra time to reach the client.
     for (const place of places.filter(({ replica }) => replica === flow.at)) {
       const detour = delays[node][flow.at].mean - (place.roundTrip ?? 0) / 2;
       total.clientPropagation += place.share * (flow.share ?? 1) * Math.max(0, detour);

@@ -1,8 +1,9 @@
 /**
- * Computes the load that a flow puts on each CPU, NIC, and disk. Queueing and delays are not involved.
+ * Computes the load that a protocol's message flow puts on each CPU, NIC, and disk. Queueing and delays are
+ * not involved.
  *
- * The loads are exact, because a flow specifies how often each message is sent. They alone determine whether
- * the cluster can sustain a request rate.
+ * The loads are exact, because a flow specifies how often each message is sent. Whether the cluster can
+ * sustain a request rate depends only on these loads.
  */
 import type { Action, Carried, Flow } from "./message-flow.ts";
 
@@ -26,8 +27,8 @@ export interface FlowCosts {
 }
 
 /**
- * The operations that follow one flow. `rate` is in operations per second. `remoteShare` is the fraction
- * whose client is not colocated with the node that receives the request.
+ * The operations that follow one message flow. `rate` is in operations per second. `remoteShare` is the
+ * fraction of these operations whose client is not colocated with the node that receives the request.
  */
 export interface FlowClass {
   readonly flow: Flow;

@@ -81,13 +81,14 @@ export interface FlowDefinition<Own extends OwnInputs> {
   flows(nodes: number, own: { readonly [K in keyof Own]: InputValue<Own[K]> }): readonly Flow[];
   readonly requires: readonly string[];
   /**
-   * The node whose utilizations the model reports. It is either the name of an input in `own` or a node
-   * index.
+   * The node whose utilizations the model reports. Give either a node index or the name of an input in `own`
+   * that holds the index.
    */
   readonly view: string;
   /**
-   * The protocol whose system specifications `fromSystem` can read. Omit both `reads` and `fromSystem` if the
-   * protocol has no simulation.
+   * The name of the simulated protocol that this model describes. `fromSystem` derives the model's inputs
+   * from a system that runs this protocol. Omit both `reads` and `fromSystem` if the protocol has no
+   * simulation.
    */
   readonly reads?: string;
   fromSystem?(system: SystemSpec, workload: WorkloadSpec): ModelGiven<typeof FLOW_INPUTS & Own>;

@@ -1,10 +1,10 @@
 /**
- * Follows one operation through its flow to find when each message arrives and when the client gets its
- * reply.
+ * Follows one operation through its message flow to find when each message arrives and when the client gets
+ * its reply.
  *
- * Each instant is a sum of two parts. Link and disk delays are random and kept as distributions (`atoms.ts`).
- * Service and queueing times at CPUs and NICs are taken at their means. The vote that completes a quorum is
- * found with order statistics (`decision.ts`).
+ * Each of these times is a sum of two parts. Link and disk delays are random and kept as distributions
+ * (`atoms.ts`). Service and queueing times at CPUs and NICs are taken at their means. The vote that completes
+ * a quorum is found with order statistics (`decision.ts`).
  */
 import type { Atoms } from "../consensus/atoms.ts";
 import { decidingVote, kthInStep, kthTimes, type Voter } from "../consensus/decision.ts";
@@ -46,15 +46,15 @@ export interface Branch {
 export interface Turn {
   readonly node: number;
   /**
-   * Mean time at which this job arrives at the CPU. The jobs that handle a quorum's votes are ranked, and the
-   * k-th of them gets the mean arrival time of the k-th vote to arrive.
+   * Mean time at which this job arrives at the CPU. Among the jobs that handle a quorum's votes, the k-th job
+   * is given the mean arrival time of the k-th fastest vote.
    */
   time: number;
   readonly arrival: number;
   /**
-   * Number of earlier jobs on this node in the causal chain that led to this job. Jobs with the same number
-   * do not depend on each other, so their arrival times do not depend on this CPU. A job with a higher number
-   * is caused by one with a lower number.
+   * Number of earlier jobs on this node in the causal chain that led to this job. Jobs with the same `visit`
+   * do not cause each other, so the gaps between their arrivals do not depend on this CPU. A job with a
+   * higher `visit` is caused by a job with a lower `visit`.
    */
   readonly visit: number;
   readonly job: Job;
@@ -76,8 +76,9 @@ export interface Turn {
   /** Whether this job was merged into the equivalent job of another `oneOf` branch. */
   dropped: boolean;
   /**
-   * One entry for each quorum that this job votes in. `share` is the probability that this job completes the
-   * quorum. `ending` is the index of the job that holds the work to be done once the quorum is complete.
+   * One entry for each quorum in which this job casts a vote. `share` is the probability that this vote
+   * completes the quorum. `ending` is the index of the job that runs the quorum's actions once the quorum is
+   * complete.
    */
   readonly decides: { readonly share: number; readonly ending: number }[];
 }
@@ -100,8 +101,8 @@ export interface Stations {
    */
   burstWait(from: number, to: number, takeIn: number): number;
   /**
-   * Returns a link's delay and two probabilities for a message that leaves the link. One is that the message
-   * is the first of its burst. The other is that no earlier message blocked it.
+   * Returns the delay of a message on a link, along with two probabilities: that the message leaves the link
+   * as the first of a burst, and that no earlier message blocked it on the link.
    *
    * @param alone probability that the message is the first of its burst when it enters the link
    * @param held whether the message is sent when a disk write completes
@@ -116,17 +117,18 @@ export interface Stations {
    */
   burst(node: number): number;
   /**
-   * Shortens a vote's delay to account for cumulative acks. A later message can overtake this one and
-   * acknowledge the same operation sooner.
+   * Shortens a vote's delay to account for cumulative acks. A later message can overtake the message that
+   * carries this vote and acknowledge the same operation sooner.
    */
   overtaken(delay: Atoms, links: Atoms): Atoms;
   /**
-   * Lengthens a delay for in-order commit, where an operation must also wait for all earlier ones.
+   * Lengthens a delay to account for in-order commit, where an operation must also wait for all earlier
+   * operations.
    *
    * @param links the same delay without disk writes
    * @param elsewhere fraction of earlier operations that took a different `oneOf` branch. Operations that
-   *   were blocked together on a link count as one.
-   * @param written like `elsewhere`, but operations that shared a disk write also count as one
+   *   were blocked together on a link count as a single operation.
+   * @param written like `elsewhere`, but operations that shared a disk write also count as a single operation
    */
   inOrder(delay: Atoms, links: Atoms, elsewhere: number, written: number): Atoms;
 }
@@ -146,8 +148,8 @@ interface Vote {
   readonly weight: number;
   readonly visits: readonly number[];
   /**
-   * Whether this vote's time still lacks the wait behind the operation's other CPU jobs. That wait is added
-   * once all votes are known.
+   * True if this vote's arrival time does not yet include the wait behind the operation's other CPU jobs.
+   * That wait is added once the arrival times of all votes are known.
    */
   readonly early: boolean;
   /** Probability that another operation's vote took the same `oneOf` branch as this vote. */
@@ -176,7 +178,7 @@ const WRAP_OFFSET = 1e6;
 const withVisit = (visits: readonly number[], node: number): number[] =>
   visits.map((visit, i) => (i === node ? visit + 1 : visit));
 
-/** One pass through a flow, using the current estimates of the delay at each resource. */
+/** Traces one operation through a message flow, using the current estimates of the delay at each resource. */
 export class FlowPath {
   readonly turns: Turn[] = [];
   answer: Answer | null = null;
@@ -369,8 +371,9 @@ export class FlowPath {
   }
 
   /**
-   * Returns an extra wait for a vote that arrives in a burst. The votes ahead of it may complete the quorums
-   * of other operations, which costs CPU time. The time to merely receive those votes is counted elsewhere.
+   * Returns the extra wait of a vote that arrives in a burst. Earlier votes in the burst may complete the
+   * quorums of other operations, and this vote waits for the CPU work that follows. The CPU time to receive
+   * the earlier votes is not included here.
    */
   private burstDecisionWait(turn: number): number {
     const { stations } = this;
@@ -380,8 +383,8 @@ export class FlowPath {
   }
 
   /**
-   * Merges equivalent votes across `oneOf` branches. The k-th votes of all branches become one vote, whose
-   * arrival time is a mixture of theirs.
+   * Merges equivalent votes across `oneOf` branches. The k-th vote of each branch is merged into a single
+   * vote, whose arrival time is a mixture of the merged votes' arrival times.
    */
   private mergeBranchVotes(votes: readonly Vote[]): readonly Vote[] {
     const { turns } = this;
@@ -421,7 +424,8 @@ export class FlowPath {
   private placeVotes(votes: readonly Vote[], needed: number, decided: number | null): number {
     const { turns } = this;
     const { behind, voters } = joinOf(votes);
-    // A vote reaches the CPU slightly before it is counted, because it must be received first.
+    // A vote reaches the CPU slightly before it counts toward the quorum, because the CPU must first receive
+    // the message.
     const early = votes.map(({ moment, turn }) => moment.mean - turns[turn].arrival);
     const times = kthTimes(
       voters.map((voter, v) => ({ ...voter, offset: behind + voter.offset - early[v] })),

@@ -46,7 +46,10 @@ interface Waits {
   readonly cpu: readonly number[];
   /** Fraction of each CPU's wait that is ordinary queueing rather than waiting behind bursts. */
   readonly queueing: readonly number[];
-  /** Typical length of the job that an arrival waits behind, at each CPU and at each egress link. */
+  /**
+   * Typical service time of the job in progress that a new arrival must wait for, at each CPU and at each
+   * egress link.
+   */
   readonly typicalCpu: readonly number[];
   readonly typicalEgress: readonly number[];
   readonly egress: readonly number[];
@@ -121,7 +124,10 @@ export class FlowWaits {
     return storage === null ? 0 : (storage.records * meanDelay(storage.commit.write)) / storage.commit.batch;
   }
 
-  /** Returns the distribution of the time until `moment`, including link, disk, and queueing delays. */
+  /**
+   * Returns the distribution of the time at which an operation reaches the point `moment` in its flow,
+   * including link, disk, and queueing delays.
+   */
   lawOf(moment: Moment): Atoms {
     const { waits, load, costs } = this;
     let law = lawOfDelays(moment);
@@ -173,8 +179,8 @@ export class FlowWaits {
   }
 
   /**
-   * Returns the CPU time of the work that follows a disk write, excluding one given record. Only the work for
-   * the other records in the same write is counted.
+   * Returns the CPU time that the other records in the same disk write need once the write completes. The
+   * work for the record under consideration is not counted.
    */
   private companionWork(node: number): number {
     const storage = this.storages[node];
@@ -195,7 +201,8 @@ export class FlowWaits {
   }
 
   /**
-   * Returns the CPU work of the other messages in a message's burst, and how long the burst takes to arrive.
+   * For a message that arrives in a burst, returns the CPU time that the burst's other messages need, and the
+   * time that the whole burst takes to arrive.
    */
   private burstOf(from: number, to: number, time: number): readonly [work: number, lasts: number] {
     const storage = from < 0 ? null : this.storages[from];
@@ -207,8 +214,8 @@ export class FlowWaits {
   }
 
   /**
-   * Adds the wait for earlier operations when quorums complete out of order. That happens if links reorder
-   * messages or if some `oneOf` branches are slower than others.
+   * Adds the time that an operation waits for earlier operations when quorums complete out of order. Quorums
+   * can complete out of order if links reorder messages or if some `oneOf` branches are slower than others.
    *
    * Disks preserve order, so each quantile of the delay grows by as much as it would without disks. However,
    * operations on different branches reach a disk at different times. They may then end up in different disk
@@ -239,8 +246,8 @@ export class FlowWaits {
   }
 
   /**
-   * Returns the mean wait at a node's ingress link. A message does not queue behind others from the same
-   * sender unless the sender transmits faster than this node receives.
+   * Returns the mean wait at a node's ingress link. A message does not queue behind other messages from the
+   * same sender unless the sender transmits faster than this node receives.
    */
   private ingressWait(node: number, from: number): number {
     const { ingressPerByte, egressPerByte } = this.costs;

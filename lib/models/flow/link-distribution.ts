@@ -11,29 +11,32 @@ import { type Atoms, constantDelay, cutDelay, meanDelay } from "../consensus/ato
 import { type BurstStream, inOrderAmong, notHeldBack } from "../consensus/link-order.ts";
 
 /**
- * A random delay. Messages can emerge from it in bursts, and `alone` is the probability that a message is the
- * first of its burst.
+ * A random delay, such as that of a link or a disk. Messages can leave the link or disk in bursts, and
+ * `alone` is the probability that a message is the first of its burst.
  */
 export interface Delay {
   readonly delay: Atoms;
   readonly alone: number;
 }
 
-/** A link's delay. `free` is the probability that no earlier message of the same kind blocked this one. */
+/**
+ * The delay of a message on a link. `free` is the probability that no earlier message of the same kind
+ * blocked the message.
+ */
 export interface Passed extends Delay {
   readonly free: number;
 }
 
 /**
- * Messages are classified by `alone`, their probability of being first in a burst. They count as the same
- * kind if this probability agrees to this many significant digits.
+ * Messages are grouped into kinds by `alone`, their probability of being first in a burst. Two messages are
+ * of the same kind if their probabilities agree to this many significant digits.
  */
 const DIGITS = 9;
 
 export class LinkLaw {
   /**
-   * The link's delay without head-of-line blocking. The first pass through the message flows has no traffic
-   * counts yet, and uses only the mean of this delay.
+   * The link's delay without head-of-line blocking. The model counts the link's traffic in repeated passes
+   * through the message flows. The first pass has no counts yet, so it uses only the mean of this delay.
    */
   private readonly own: Atoms;
   private readonly mean: Atoms;
@@ -42,8 +45,8 @@ export class LinkLaw {
   /** Messages per second counted in this pass, keyed by the probability of being first in a burst. */
   private readonly counted = new Map<number, number>();
   /**
-   * Two caches. `delays` maps a message's probability of being first in a burst to its delay. `free` maps a
-   * message rate to the probability that a message is not blocked.
+   * Two caches. `delays` holds a message's delay, keyed by the message's probability of being first in a
+   * burst. `free` holds the probability that a message is not blocked, keyed by the message rate.
    */
   private readonly delays = new Map<number, Atoms>();
   private readonly free = new Map<number, number>();

@@ -40,8 +40,8 @@ export interface Quorum {
   readonly at: number;
   readonly needed: number;
   /**
-   * If set, only this many voters count toward the quorum: those whose votes have the earliest mean arrival
-   * times. Ties are broken by node ID, counting up from `at` and wrapping around.
+   * If set, only this many voters count toward the quorum. The voters whose votes have the earliest mean
+   * arrival times are chosen. Ties are broken by node ID, counting up from `at` and wrapping around.
    */
   readonly among?: number;
   /**
@@ -62,7 +62,10 @@ export interface Quorum {
 export interface Flow {
   /** The node that receives the request. */
   readonly at: number;
-  /** Fraction of that node's operations that use this flow (reads, for example). Defaults to 1. */
+  /**
+   * Fraction of the operations received by node `at` that follow this flow, such as the fraction of reads.
+   * Defaults to 1.
+   */
   readonly share?: number;
   readonly does: readonly Action[];
   /**
@@ -146,8 +149,9 @@ class FlowValidator {
         this.node(action.to);
         replies += this.actions(action.does);
       } else if ("oneOf" in action) {
-        // Only one branch runs, so start each from the same tally and keep the maximum for each quorum.
-        // Replies are counted on the first branch only; the others are assumed to match.
+        // Only one branch runs, so start each branch from the same vote counts and keep each quorum's maximum
+        // count. Replies are counted on the first branch only, and the other branches are assumed to send as
+        // many.
         const votesBefore = new Map(this.votes);
         const branchResults = action.oneOf.map((branch) => {
           for (const name of this.quorumNames) this.votes.set(name, votesBefore.get(name) ?? 0);

@@ -32,7 +32,8 @@ export interface Moment {
   /** The most recent random delay, or null if there has been none. */
   readonly step: Step | null;
   /**
-   * Mean service time at CPUs and NICs. `waiting` is the mean queueing time there, and `mean` is the total.
+   * Mean service time at CPUs and NICs so far. `waiting` is the mean queueing time at CPUs and NICs, and
+   * `mean` is the mean of the total elapsed time.
    */
   readonly service: number;
   readonly waiting: number;
@@ -191,7 +192,10 @@ export function joinOf(coming: readonly VoteArrival[], sooner: ShortenDelay = (d
   return { fork, behind: sumUp(fork, meanDelay), moments, voters, byLinks: sure ? voters : byLinks };
 }
 
-/** Returns the time at which a quorum completes, given the distribution of its deciding vote. */
+/**
+ * Returns the time at which a quorum completes, given the distribution of the arrival time of the vote that
+ * completes it.
+ */
 export function decidedAt({ fork, behind, moments }: Join, last: KthVote, lastByLinks: KthVote): Moment {
   const mean = (of: (moment: Moment) => number): number =>
     moments.reduce((sum, moment, v) => sum + last.byVoter[v] * of(moment), 0);
@@ -232,7 +236,7 @@ function randomPartOf({ times, weights, parts, offset }: KthVote): Atoms {
   });
 }
 
-/** Returns the equally weighted mixture of `moments`. */
+/** Returns a time that equals one of the given times, each with equal probability. */
 export function anyOf(moments: readonly Moment[]): Moment {
   const fork = forkOf(moments);
   const mean = (of: (moment: Moment) => number): number =>
@@ -267,8 +271,8 @@ export function heldUp(moment: Moment, order: (delay: Atoms, links: Atoms) => At
   if (step === null) return moment;
   const { values, weights } = order(step.delay, step.links);
   if (values === step.delay.values && weights === step.delay.weights) return moment;
-  // Keep the mean of each delay component, such as propagation, unchanged. The added time then belongs to no
-  // component and is reported as waiting.
+  // Keep the mean of each delay component, such as propagation, unchanged. The time added by waiting for
+  // earlier operations then belongs to no component, so it is reported as waiting time.
   const made = (part: DelayPart): Float64Array =>
     new Float64Array(values.length).fill(meanPartOf(step.delay, part));
   const parts = {

@@ -38,8 +38,8 @@ function signatures(protocol: Protocol, n: number): number {
 }
 
 /**
- * Number of message delays from proposal to commit. HotStuff is not listed, because its count depends on how
- * many consecutive views it needs to commit a block.
+ * Number of message delays from proposal to commit. HotStuff is not listed, because its number of delays
+ * depends on how many consecutive views are needed to commit a block.
  */
 const COMMIT_DELAYS: Partial<Record<Protocol, number>> = {
   pbft: 3,

@@ -9,7 +9,8 @@ export type Rule = "tusk" | "bullshark";
 
 /**
  * Number of full leader rotations to compute. All averages skip the first rotation as warm-up. The mean time
- * to order a header also skips the last two rotations, whose headers may not have been ordered yet.
+ * until a header is ordered also excludes the last two rotations, whose headers may not have been ordered
+ * yet.
  */
 const ROTATIONS = 7;
 
@@ -103,8 +104,8 @@ function commitTime(rule: Rule, all: readonly Round[], round: number, leader: nu
 }
 
 /**
- * Returns the mean time from proposing a header until the first node orders it. A header is ordered by the
- * first committed leader that references it, directly or transitively.
+ * Returns the mean time from proposing a header until the first node adds the header to the total order. A
+ * header is ordered when a node first commits a leader that references the header, directly or transitively.
  */
 export function orderTime(rule: Rule, delays: Delays, pace: number): number {
   const nodes = delays.length;

@@ -12,8 +12,8 @@ import { type Distribution, type DistributionSpec, distributionFrom } from "../.
 /** Step size of the trapezoidal rule in y = ln t. */
 const STEP = 1 / 32;
 /**
- * Sets the lower limit of integration, on the scale of ln t. The limit lies this far below the median or the
- * upper limit of integration, whichever is smaller.
+ * Width of the integration range on the scale of ln t. The lower limit of integration lies this far below the
+ * smaller of two values: the median and the upper limit of integration.
  */
 const LOG_RANGE = 42;
 

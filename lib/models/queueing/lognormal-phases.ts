@@ -9,8 +9,8 @@
 import type { Phases } from "./mg1-wait.ts";
 
 /**
- * Ratio of two variances on the log scale: that of the whole lognormal distribution to that of one Erlang
- * component of the mixture.
+ * The variance of the whole lognormal distribution divided by the variance of one Erlang component of the
+ * mixture. Both variances are taken on the log scale.
  */
 const VARIANCE_RATIO = 16;
 /**

@@ -77,8 +77,8 @@ function excess(z: number): number {
 }
 
 /**
- * Returns the root ζ > 0 of ρ(e^ζ − 1) = ζ. Newton's method starts above the root, where ρ(e^ζ − 1 − ζ) − (1
- * − ρ)ζ is convex and increasing.
+ * Returns the root ζ > 0 of ρ(e^ζ − 1) = ζ. Newton's method starts above the root, because the difference
+ * between the two sides is convex and increasing there.
  */
 export function decayRate(rho: number): number {
   const idle = 1 - rho;

@@ -66,8 +66,8 @@ const MEANS = [
 /**
  * Computes percentiles of the waiting and response times in an M/G/1 queue.
  *
- * They are exact for constant, exponential, Erlang, and hyperexponential service times, and for mixtures of
- * the last three. For lognormal service times, they are within 2%.
+ * The percentiles are exact for constant service times, and for exponential, Erlang, and hyperexponential
+ * service times and their mixtures. For lognormal service times, the error is within 2%.
  *
  * @example
  * models.mg1Quantiles({ arrivalRate: 400, service: "2 ms", probability: 0.1 }).responseTimeQuantile; // => 0.002

@@ -72,16 +72,15 @@ const formula = defineModel({
     "waitingDeviation = sqrt(waitingVariance)",
     "responseDeviation = sqrt(waitingVariance + serviceScv * serviceTime^2)",
   ],
-  // By the Cauchy–Schwarz inequality, the moments must satisfy E[S]·E[S³] ≥ E[S²]². The default third moment,
-  // that of a gamma distribution, always does. The check therefore applies only if `thirdMomentRatio` is
-  // given.
+  // By the Cauchy–Schwarz inequality, the moments must satisfy E[S]·E[S³] ≥ E[S²]². The default third moment
+  // comes from a gamma distribution and always satisfies this, so check only if `thirdMomentRatio` is given.
   requires: ["thirdMomentRatio >= (1 + serviceScv)^2 * (thirdMomentRatio > 0 ? 1 - 1e-12 : 0)"],
   stable: ["utilisation < 1"],
 });
 
 /**
- * Evaluates the model, but reports an infinite service variance as unstable rather than invalid. Such queues
- * exist, but their mean wait is infinite.
+ * Evaluates the model, but reports a queue with infinite service-time variance as unstable instead of
+ * rejecting the input. Such queues exist, but their mean wait is infinite.
  */
 function evaluate(given: Parameters<typeof formula>[0]): ReturnType<typeof formula.evaluate> {
   if (given?.serviceScv !== Number.POSITIVE_INFINITY) return formula.evaluate(given);

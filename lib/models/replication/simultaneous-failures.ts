@@ -51,8 +51,8 @@ function chanceDown(i: number, nodes: number, share: number): number {
 }
 
 /**
- * Returns the expectation of `value(i)` over the number i of nodes down. `value` must be non-decreasing, and
- * 0 below `first`.
+ * Returns the expected value of `value(i)`, where i is the number of nodes that are down. The function
+ * `value` must be non-decreasing, and must return 0 for i < `first`.
  */
 function overNodesDown(nodes: number, share: number, first: number, value: (i: number) => number): number {
   const mean = nodes * share;

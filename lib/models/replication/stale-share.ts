@@ -23,7 +23,9 @@ import type { FirstReplies } from "./first-answers.ts";
 
 /** Number of quasi-random reads to average over. */
 const READS = 512;
-/** Quadrature nodes between consecutive request arrivals. */
+/**
+ * Number of quadrature points in each interval between the arrivals of a read request at successive replicas.
+ */
 const NODES = 8;
 /**
  * Each point of the integration grid is `RATIO` times the previous one. To cover heavy tails, the grid
@@ -64,8 +66,8 @@ function quasiRandomPoints(dimensions: number, count: number): readonly (readonl
 }
 
 /**
- * Returns the grid for integrating over s, the time by which a write started before the read. The grid points
- * are derived from the delay distributions. At higher write rates, the grid starts closer to 0.
+ * Returns the grid for integrating over s, where s is how long before the read a write started. The grid
+ * points are derived from the delay distributions. At higher write rates, the grid starts closer to 0.
  */
 function cutsOf({ send, moments }: ReadsAndWrites, rate: number): readonly number[] {
   const last = Math.max(moments[moments.length - 1], send.mean);

@@ -15,9 +15,9 @@ import { FirstReplies } from "./first-answers.ts";
 import { staleShareOf } from "./stale-share.ts";
 
 /**
- * Resolution for discretizing a distribution. The lower half of its probability gets `LOWER` points. The next
- * quarter, the next eighth, and so on get `UPPER` points each, for `HALVES` such ranges. The tail needs this
- * detail because staleness depends heavily on it.
+ * Resolution for discretizing a distribution. The lower half of the probability mass gets `LOWER` points. The
+ * next quarter, the next eighth, and so on get `UPPER` points each, for `HALVES` such ranges. The upper tail
+ * needs this detail because slow messages cause most stale reads.
  */
 const LOWER = 60;
 const UPPER = 10;
@@ -51,17 +51,14 @@ function atomsOf(law: Distribution): Atoms {
 }
 
 /**
- * The distribution of the sum of two independent delays, with values in ascending order. For each value, it
- * also records the first of the two delays.
+ * The distribution of the sum of two independent delays, with the sums in ascending order. For each sum, the
+ * value of the first delay is also recorded.
  */
 interface Sums extends Atoms {
   /** For each sum, the index into `firsts` of its first delay. */
   readonly first: Uint16Array;
   readonly firsts: Float64Array;
-  /**
-   * For each value, the probability that the sum exceeds it, plus half the probability that the sum equals
-   * it.
-   */
+  /** For each value x, P(sum > x) + P(sum = x)/2. */
   readonly above: Float64Array;
 }
 
@@ -125,8 +122,8 @@ export class StalenessLaw {
    */
   private readonly single: Float64Array;
   /**
-   * Equally likely times at which a write completes. For each, `later` is the probability that a given
-   * replica's ack arrives after that time.
+   * Equally likely times at which a write completes. With each time, `later` gives the probability that a
+   * given replica's ack arrives after that time.
    */
   private readonly ends: readonly { readonly time: number; readonly later: number }[];
 
@@ -172,8 +169,8 @@ export class StalenessLaw {
   }
 
   /**
-   * Returns the probability that a given set of r replicas are the first to reply and are all stale, and that
-   * a given member of the set is the last of them to reply.
+   * Returns the joint probability of three events for a given set of r replicas: they are the first r to
+   * reply, they are all stale, and a given member of the set replies last among them.
    */
   private allMissing(missing: Float64Array): number {
     const { r, slower } = this;

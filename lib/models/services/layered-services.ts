@@ -46,8 +46,8 @@ function queueOf(rate: number, hold: number, variance: number, workers: number):
 }
 
 /**
- * Returns the steady state of every service, given the external request rate at the first one. `calls[i][j]`
- * is the number of calls to service j per request at service i.
+ * Returns the steady state of every service, given the rate of external requests to the first service.
+ * `calls[i][j]` is the number of calls to service j per request at service i.
  */
 export function layersOf(
   rate: number,

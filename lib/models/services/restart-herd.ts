@@ -13,7 +13,7 @@ const time = (tex: string, fallback: number, meaning: string) =>
 
 /**
  * Computes how many retrying clients it takes to keep a restarted service overloaded, and the backoff that
- * prevents it.
+ * lets the service recover.
  *
  * @example
  * models.restartHerd({ clients: 110, capacity: 100, timeout: "1 s" }).threshold; // => 100

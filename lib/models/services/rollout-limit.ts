@@ -8,8 +8,8 @@
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Computes how many servers a slower version can reach before it causes overload, and the fastest safe
- * rollout pace.
+ * Computes how many servers can be upgraded to a slower version before the fleet is overloaded, and the
+ * fastest safe rollout pace.
  *
  * @example
  * models.rolloutLimit({ servers: 20, load: 0.6, slowdown: 5 }).changed.toFixed(6); // => "10.000000"

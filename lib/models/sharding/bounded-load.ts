@@ -15,8 +15,8 @@ import { incompleteBeta } from "../../core/special.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Controls the subsampling of long sums. At index k, the step to the next evaluated term is about
- * k/RESOLUTION, but at least 1.
+ * Long sums are approximated by evaluating only some of their terms. At index k, the step to the next
+ * evaluated term is about k/RESOLUTION, but at least 1.
  */
 const RESOLUTION = 100;
 

@@ -57,8 +57,9 @@ class Queues {
   private readonly run: QueueRun;
   private readonly view: ServerView;
   /**
-   * `reportsEveryChange` is true if queue lengths are reported after every change. The next field is the
-   * interval between periodic load reports or controller updates, or 0 if there are none.
+   * `reportsEveryChange` is true if queue lengths are reported after every change. The field after it holds
+   * the interval between periodic load reports or between calls to the policy's `control`, or 0 if neither is
+   * used.
    */
   private readonly reportsEveryChange: boolean;
   private readonly interval: number;

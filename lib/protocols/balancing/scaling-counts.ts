@@ -17,7 +17,10 @@ export interface Scaler {
   /** Number of servers that are in use or starting up. */
   readonly target: number;
   readonly counts: ScalingCounts;
-  /** Whether a server is ready and part of the fleet. It may still be ejected. */
+  /**
+   * Whether a server is ready and part of the fleet. Such a server may nevertheless be ejected from the load
+   * balancer's rotation.
+   */
   uses(server: number): boolean;
   /** Called at the end of each `scaleInterval`. */
   look(know: ServerView, context: BalancerContext): void;
@@ -29,7 +32,7 @@ export interface Scaler {
 export class ScalingCounts {
   /** Total time for which servers were in use or starting, in server-seconds. */
   serverSeconds = 0;
-  /** Seconds for which utilization exceeded the target plus its tolerance. */
+  /** Seconds for which utilization exceeded the autoscaler's target by more than the tolerance. */
   secondsAbove = 0;
   /** Number of times that scaling changed direction (flapping). */
   reversals = 0;

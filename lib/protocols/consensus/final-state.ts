@@ -12,8 +12,8 @@ function reachOf(nodes: readonly unknown[], end: RunEnd | undefined) {
 }
 
 /**
- * Returns the ID of the current leader, or -1 if there is none. Of the leaders that can reach a quorum, this
- * is the one with the highest term (or ballot, or epoch).
+ * Returns the ID of the current leader, or -1 if there is none. If several nodes claim to lead and can reach
+ * a quorum, returns the node with the highest term (or ballot, or epoch).
  */
 export function leaderIn<Node>(
   nodes: readonly Node[],

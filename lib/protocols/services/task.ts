@@ -12,9 +12,7 @@ export interface LatencyBreakdown {
   readonly seconds: number;
   /** Seconds for each kind of delay, excluding time spent in the called services. */
   readonly parts: readonly number[];
-  /**
-   * The latency breakdown of the request's last downstream call. The field below covers the earlier calls.
-   */
+  /** The latency breakdown of the request's last downstream call. `earlier` covers the calls before it. */
   readonly call: LatencyBreakdown | null;
   readonly earlier: readonly LatencyBreakdown[];
 }
@@ -39,8 +37,8 @@ export class Task {
   /** The caches in which this request missed. They are filled when the request completes successfully. */
   fills: readonly KeyCache[] = NONE;
   /**
-   * The time at which the request last queued for a worker. The field below holds the time at which it last
-   * began a `work` step.
+   * The time at which the request last queued for a worker. The next field holds the time at which the
+   * request last began a `work` step.
    */
   since = 0.5;
   began = 0.5;

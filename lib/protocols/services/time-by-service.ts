@@ -4,8 +4,8 @@ import type { ServiceNode } from "./service-node.ts";
 import { KINDS } from "./task.ts";
 
 /**
- * A service can be busy only because it waits for a service that it calls. The called service is taken to be
- * the bottleneck if its utilization is at least this fraction of the caller's.
+ * A service may be busy only because it waits for a service that it calls. The called service is therefore
+ * taken to be the bottleneck if its utilization is at least this fraction of the caller's utilization.
  */
 const NEARLY_AS_BUSY = 0.9;
 
@@ -38,8 +38,8 @@ function bottleneck(services: readonly Service[], busy: ReadonlyMap<string, numb
 }
 
 /**
- * Describes the resource that limits a service. This is a connection pool, if one has a queue and is nearly
- * as busy as the workers. Otherwise, it is the worker pool.
+ * Describes the resource that limits a service. If a connection pool has a queue and is nearly as busy as the
+ * workers, that pool is the limit. Otherwise, the worker pool is the limit.
  */
 function limitOf(name: string, nodes: readonly ServiceNode[], workers: number): string {
   for (const node of nodes.filter(({ service, now }) => service.name === name && now > 0))

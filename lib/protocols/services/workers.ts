@@ -1,4 +1,7 @@
-/** Tracks the `work` steps in progress at one server. Each of their tasks already holds a worker. */
+/**
+ * Tracks the `work` steps in progress at one server. Each request that runs such a step already holds a
+ * worker.
+ */
 import type { ServicesContext } from "./services.ts";
 import type { Task } from "./task.ts";
 

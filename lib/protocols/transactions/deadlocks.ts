@@ -60,8 +60,8 @@ export function wound(node: LockServer, attempt: number, before: readonly number
 
 /**
  * Continues deadlock detection along a path of waiting transactions. Sends a probe for each transaction that
- * blocks the last one in the path. The probe goes to the blocker's coordinator, which knows the server where
- * the blocker is itself waiting.
+ * blocks the path's last transaction. The probe goes to the blocker's coordinator, which knows the server
+ * where the blocker is itself waiting.
  */
 function forwardProbe(node: StoreNode, path: readonly Waiter[], ctx: Ctx): void {
   for (const attempt of node.locks.waitForEdges(path[path.length - 1].attempt)) {

@@ -43,8 +43,8 @@ export class LockTable {
   }
 
   /**
-   * Returns the holders and earlier waiters that conflict with a lock request, whether or not it is already
-   * queued. An empty result means that the lock can be granted.
+   * Returns the holders and earlier waiters that conflict with a lock request. The request need not be queued
+   * yet. An empty result means that the lock can be granted.
    */
   before(key: number, who: number, exclusive: boolean, oldestFirst = false): readonly number[] {
     const lock = this.locks.get(key);

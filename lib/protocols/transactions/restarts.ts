@@ -11,8 +11,8 @@ export const nextAttempt = (attempt: number): number => attempt + 1 / ATTEMPTS;
 export const previousAttempt = (attempt: number): number => attempt - 1 / ATTEMPTS;
 
 /**
- * Converts an attempt ID to an integer. The checker needs an integer slot number to compare nodes' claims
- * about the attempt.
+ * Converts an attempt ID to an integer. The checker compares what different nodes report about an attempt,
+ * and it needs an integer to identify the attempt.
  */
 export const slotOf = (attempt: number): number => attempt * ATTEMPTS;
 

@@ -94,11 +94,11 @@ function verifyBundle(own: OwnProtocol, code: ProtocolCode, where: string): Prot
 }
 
 /**
- * Bundles the user-defined protocols among `names`. For each one that cannot be bundled, prints a warning and
- * sets `portable` to false.
+ * Bundles the user-defined protocols among `names`. For each protocol that cannot be bundled, prints a
+ * warning and sets `portable` to false.
  *
- * @throws DataError if one cannot be bundled and a journal is in use, because the journal could not detect
- *   changes to its code
+ * @throws DataError if a protocol cannot be bundled and a journal is in use, because the journal could not
+ *   detect changes to the protocol's code
  */
 export async function protocolCodes(
   where: string,

@@ -1,10 +1,11 @@
 /**
- * Strips a module down to side-effect-free declarations, so that a bundler can tree-shake the unused ones.
+ * Strips a module down to side-effect-free declarations, so that a bundler can tree-shake the unused
+ * declarations.
  *
  * Each initializer is wrapped in a call that is annotated as pure: `const x = (() => VALUE)()`. Statements
  * that declare nothing, such as running a study or calling `console.log`, are removed. Line numbers are
- * preserved. If a removed statement modifies a variable, its value would be wrong, so a bundle that needs it
- * throws an error on load.
+ * preserved. If a removed statement modifies a variable, that variable would have the wrong value. A bundle
+ * that needs such a variable therefore throws an error on load.
  */
 import type ts from "typescript";
 
@@ -256,10 +257,7 @@ class Purifier {
     this.edits.insert(node.end, ")();");
   }
 
-  /**
-   * Returns the error message for a variable that is modified after its declaration, or undefined if it is
-   * not.
-   */
+  /** Returns an error message if a variable is modified after its declaration, and undefined otherwise. */
   private changed(name: string): string | undefined {
     const place = this.changes.get(name);
     if (place === undefined) return undefined;

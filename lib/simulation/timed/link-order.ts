@@ -27,7 +27,10 @@ export class LinkOrder {
     if (this.table === null) this.allocate(FIRST_CAPACITY);
   }
 
-  /** Returns the message's arrival time, delayed if necessary so that it does not overtake an earlier one. */
+  /**
+   * Returns the message's arrival time, delayed if necessary so that the message does not overtake an earlier
+   * message on the same link.
+   */
   keep(from: number, to: number, arrival: number): number {
     const link = from * this.endpoints + to;
     const { table } = this;

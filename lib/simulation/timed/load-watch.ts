@@ -17,7 +17,7 @@ export interface Reading extends ResourceState {
 export interface LoadSample {
   readonly time: number;
   readonly readings: readonly Reading[];
-  /** Number of open durations for each `observed` metric. */
+  /** For each `observed` metric, the number of time measurements that have started but not finished. */
   readonly open: Readonly<Record<string, number>>;
 }
 
@@ -25,8 +25,8 @@ export interface LoadSample {
 export type Backlog = readonly [middle: number, threeQuarters: number, end: number];
 
 /**
- * Usage of one kind of resource, such as the CPUs of all nodes with a given role. It describes the busiest of
- * them.
+ * Usage of one kind of resource, such as the CPUs of all nodes with a given role. The values are those of the
+ * busiest resource of that kind.
  */
 export interface ResourceUse {
   readonly name: string;
@@ -57,7 +57,7 @@ export interface LoadProfile {
   readonly byArrival: ArrivalParts;
   /** The most heavily used resources, busiest first. */
   readonly resources: readonly ResourceUse[];
-  /** The backlog of open durations for each `observed` metric. */
+  /** For each `observed` metric, the backlog of time measurements that have started but not finished. */
   readonly open: Readonly<Record<string, Backlog>>;
 }
 
@@ -115,8 +115,8 @@ export function profileOf(
 }
 
 /**
- * Returns a function that finds a resource's reading in this sample. The index is the same in every sample
- * unless a node crashed or restarted.
+ * Returns a function that finds a resource's reading in this sample, given the resource's reading and index
+ * in another sample. The index is the same in every sample unless a node crashed or restarted.
  */
 function finderIn({ readings }: LoadSample): (reading: Reading, index: number) => Reading | undefined {
   let byKey: Map<string, Reading> | undefined;

@@ -33,7 +33,10 @@ export class Network {
   /** Busy seconds of each endpoint's NIC, by direction. */
   readonly egressBusy: Float64Array;
   readonly ingressBusy: Float64Array;
-  /** When the first bit of the last message sent reaches the receiver. Read it right after `send`. */
+  /**
+   * The time at which the first bit of the most recently sent message reaches the receiver. Read this field
+   * right after `send`.
+   */
   firstBit = 0;
   /**
    * Breakdown of the last `send`, for latency attribution: egress queueing, transmission, and propagation.

@@ -22,7 +22,10 @@ export interface Steadiness {
   readonly state: LoadState;
   /** Why the state is not steady; null if it is. */
   readonly reason: string | null;
-  /** True if the runs are unsettled because they improve over time, so that longer runs may give better results. */
+  /**
+   * True if the runs have not reached a steady state because performance is still improving. Longer runs may
+   * then give better results.
+   */
   readonly isImproving?: boolean;
 }
 
@@ -48,7 +51,10 @@ export interface Runs {
   readonly precision: number;
   /** Confidence level of the tests. */
   readonly level: number;
-  /** Whether an unsettled point will be run again with longer runs. The checks are then stricter. */
+  /**
+   * Whether a point that has not reached a steady state will be simulated again with longer runs. If so, the
+   * steady-state checks are stricter.
+   */
   readonly canLengthen: boolean;
 }
 

@@ -25,7 +25,10 @@ export function mergeWarnings(sources: readonly Labeled[], preposition = "at"): 
   return [...(sources[0]?.warnings.filter(isShared) ?? []), ...own];
 }
 
-/** Returns the first `most` messages of each kind. The last one notes how many were omitted. */
+/**
+ * Returns the first `most` messages of each kind of warning. If any messages of a kind are omitted, the last
+ * message of that kind says how many.
+ */
 export function warningMessages(warnings: readonly Warning[], most = 2): string[] {
   return [...new Set(warnings.map(({ kind }) => kind))].flatMap((kind) => {
     const messages = warnings.filter((warning) => warning.kind === kind).map(({ message }) => message);

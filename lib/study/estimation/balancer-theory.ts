@@ -31,7 +31,10 @@ type ModelResult =
   | { readonly stable: true; readonly outputs: Readonly<Record<string, number>> }
   | { readonly stable: false; readonly reason: string };
 
-/** Settings that no model covers, with the default value that each must keep. */
+/**
+ * Balancer settings that no queueing model accounts for, with their defaults. A model applies only if each of
+ * these settings keeps its default.
+ */
 const REQUIRED_DEFAULTS = {
   fanOut: 1,
   workers: 1,

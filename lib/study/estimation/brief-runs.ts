@@ -25,8 +25,8 @@ export function canBeBrief({ system, workload }: PointPlan, measures: readonly M
 }
 
 /**
- * Returns the number of operations in a short run. It starts from `least` and scales that up for systems
- * whose default run is longer (slow links, closed loops, or long bursts). The result is also large enough to
+ * Returns the number of operations in a short run. The number is at least `least`, and is scaled up for
+ * systems whose default run is longer (slow links, closed loops, or long bursts). It is also large enough to
  * leave at least 5 samples beyond each quantile.
  */
 export function briefLength(plan: PointPlan, least: number, quantiles: readonly number[]): number {
@@ -36,8 +36,8 @@ export function briefLength(plan: PointPlan, least: number, quantiles: readonly 
 }
 
 /**
- * Returns the confidence interval of a mean. For a latency, widens it if the batch means within the runs
- * imply a wider one.
+ * Returns the confidence interval of a mean. For a latency, the interval is widened if the means of
+ * consecutive batches within the runs imply more uncertainty.
  */
 export function cautiousInterval(
   replications: readonly Replication[],

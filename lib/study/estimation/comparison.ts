@@ -59,8 +59,8 @@ export interface CompareOptions<P> {
    */
   readonly map?: Readonly<Record<string, string | Predicted>>;
   /**
-   * Returns the model's inputs at a point. Required if the model cannot derive them from the system.
-   * Otherwise, it overrides the derived inputs.
+   * Returns the model's inputs at a point. This option is required if the model cannot derive its inputs from
+   * the system. If the model can, the returned inputs override the derived inputs.
    */
   readonly inputs?: (point: P, system: SystemSpec, workload: WorkloadSpec) => object;
 }
@@ -300,7 +300,10 @@ export function compare(
   });
 }
 
-/** Returns the verdict when the model predicts instability. It agrees if the simulation is also unstable. */
+/**
+ * Returns the verdict when the model predicts instability. The verdict is agreement if the simulation is also
+ * unstable.
+ */
 function unstableVerdict(state: LoadState): Verdict {
   if (state === "unstable") return "agrees";
   return hasMeans(state) ? "differs" : "undecided";
@@ -312,8 +315,9 @@ function steadyVerdict(state: LoadState): Verdict {
 }
 
 /**
- * Names something that a model ignores and that can change the latency several times over. A default model is not
- * compared in that case. A model that the user chose always is.
+ * Names a feature that a model ignores and that can change the latency several times over. If there is such a
+ * feature, a model that was selected by default is not compared with the simulation. A model that the user
+ * chose is always compared.
  */
 function majorGap(prediction: Prediction, { reads }: PointPlan["workload"]): string | undefined {
   const ignored = ignoredBy(prediction);

@@ -38,10 +38,10 @@ import { LATENCY_NAMES, type LatencyName, type MeasureReference } from "./measur
 import type { Replication } from "./task.ts";
 
 /**
- * Number of runs needed before the stopping rule trusts the sample variance of the means that control
- * variates have adjusted. Fewer runs may agree by chance, and sequential stopping tends to stop just when
- * they do. Without this minimum, one in eight Raft studies at 90% load stopped early for that reason, and a
- * third of those gave a wrong result.
+ * Number of runs needed before the stopping rule trusts the narrower confidence interval that control
+ * variates give. Fewer runs may agree by chance, and the stopping rule tends to stop just when they do.
+ * Without this minimum, one in eight Raft studies at 90% load stopped early for that reason, and a third of
+ * those studies gave a wrong result.
  */
 export const PILOT_RUNS = 13;
 /**
@@ -126,9 +126,12 @@ export class ControlVariates {
   }
 
   /**
-   * Returns the confidence interval that the stopping rule uses. Until there are `PILOT_RUNS` runs, it is
-   * about as wide as the interval without control variates. A few runs may underestimate how much the
-   * controls vary, so that part of the variance is computed by replaying the controls for `PILOT_RUNS` seeds.
+   * Returns the confidence interval that the stopping rule uses. Until there are `PILOT_RUNS` runs, this
+   * interval is about as wide as the interval without control variates.
+   *
+   * A few runs may underestimate how much the control variates vary. Their variance is therefore computed
+   * from `PILOT_RUNS` seeds. That needs no further simulation, because the values of the control variates
+   * depend only on the seed.
    */
   stoppingInterval(
     replications: readonly Replication[],
@@ -153,8 +156,8 @@ export class ControlVariates {
   }
 
   /**
-   * Returns the control values of a run. They depend only on its seed, so the run need not have been
-   * simulated.
+   * Returns the values of a run's control variates. The values depend only on the run's seed, so the run need
+   * not have been simulated.
    */
   private controlsOfRun(replication: number): ControlValues {
     while (this.cachedControls.length <= replication) {
@@ -239,7 +242,10 @@ function serviceDemand(replications: readonly Replication[]): number {
   return Number(Moments.of(each).mean.toPrecision(3));
 }
 
-/** One request's passage through the reference queue. */
+/**
+ * The timing of one request in the reference queue, the simple queue whose waiting time serves as a control
+ * variate.
+ */
 interface Served {
   readonly wait: number;
   readonly gap: number;

@@ -291,8 +291,8 @@ export function intervalOf(
 }
 
 /**
- * Returns the eight batch means of each run, in order. Returns null if the metric is not the latency that
- * clients see, or if any run is too short.
+ * Splits each run into eight consecutive batches and returns the batch means. Returns null if the metric is
+ * not the latency that clients see, or if any run is too short.
  */
 export function partsOf(replications: readonly Replication[], measure: string): (readonly number[])[] | null {
   const isClientLatency = ({ latencies: { commitLatency, clientLatency } }: Replication): boolean =>

@@ -2,7 +2,10 @@
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { changedSettings, idleSettings } from "../../protocols/idle-settings.ts";
 
-/** Settings that models already declare as features, such as "batching". */
+/**
+ * Settings that need no separate warning, because each model already declares whether it covers the
+ * corresponding feature, such as "batching".
+ */
 const FEATURE_SETTINGS = ["headerBytes", "batchMax", "batchDelay", "pipeline", "heartbeatInterval"];
 
 /**

@@ -121,7 +121,8 @@ export const LATENCY_NAMES = Object.keys(LATENCIES) as LatencyName[];
 export const SCALAR_NAMES = Object.keys(SCALARS) as ScalarName[];
 export const SHARE_NAMES = Object.keys(SHARES) as ShareName[];
 /**
- * Protocol-specific metrics of all built-in protocols. If several define the same name, the last one wins.
+ * Protocol-specific metrics of all built-in protocols. If several protocols define the same metric name, the
+ * last definition wins.
  */
 const PROTOCOL_METRICS: Readonly<Record<string, MeasureInfo>> = Object.assign(
   {},
@@ -199,8 +200,8 @@ function firstNode(protocols: readonly string[]): string {
 
 /**
  * Returns a metric's axis title for the given protocols. For example, `commitLatency` is "response time" for
- * a queue and "commit latency" for a log. If the protocols give different titles to a metric of their own,
- * they are joined with "or".
+ * a queue and "commit latency" for a log. If the protocols give different titles to a protocol-specific
+ * metric, the titles are joined with "or".
  */
 export function measureTitle(measure: string, protocols: readonly string[]): string {
   if (measure === "commitLatency") {

@@ -86,7 +86,9 @@ const UNREACHABLE_PRECISION = 1e-9;
 
 /** Factor by which runs are lengthened if they prove too short and the user did not set their length. */
 export const LENGTHEN = 4;
-/** Number of times that runs may be lengthened. Systems with many queues may get more. */
+/**
+ * Number of times that runs may be lengthened. Runs of systems with many queues may be lengthened more often.
+ */
 export const LONGER_RUNS = 2;
 /**
  * Runs may be lengthened until they have this many operations for each parallel queue. That is enough to
@@ -94,9 +96,9 @@ export const LONGER_RUNS = 2;
  */
 const MAX_OPERATIONS_PER_QUEUE = 1000;
 /**
- * After runs have been lengthened, at least this many are performed before the first precision check. A point
- * needs long runs when rare congestion episodes dominate its mean. A few runs that all miss those episodes
- * would agree by chance and give too narrow a confidence interval.
+ * Minimum number of runs before the first precision check, once runs have been lengthened. A point needs long
+ * runs when rare congestion episodes dominate its mean. A few runs that all miss those episodes would agree
+ * by chance and give too narrow a confidence interval.
  */
 const MIN_LENGTHENED_RUNS = 13;
 
@@ -199,7 +201,8 @@ async function runAtLength(
     precision: context.isSettled === undefined ? precision : UNREACHABLE_PRECISION,
     level,
     minReplications,
-    // Longer runs get a lower limit on their number, so that the total number of operations stays the same.
+    // When runs are longer, allow fewer of them, so that the maximum total number of operations stays the
+    // same.
     maxReplications: Math.max(minReplications, Math.ceil(maxReplications / factor)),
   });
   const warmUp = plan.warmUp ?? (await findWarmUp(plan, context));
@@ -245,8 +248,9 @@ async function runAtLength(
     );
     context.looked(plan, check.relative, replications.length + check.next);
     if (check.done) return done(diagnosis, check.reached && isWhole);
-    // With control variates, check the precision again at `PILOT_RUNS` runs. From then on their narrower
-    // interval is trusted, and it may already meet the target.
+    // With control variates, check the precision again at `PILOT_RUNS` runs. From then on, the narrower
+    // confidence interval that control variates give is trusted, and that interval may already meet the
+    // target.
     const isPilot = control?.isUsed && replications.length < PILOT_RUNS;
     next = isPilot ? Math.min(check.next, PILOT_RUNS - replications.length) : check.next;
   }

@@ -135,8 +135,8 @@ class Recorder {
   }
 
   /**
-   * If both latencies are identical, they share one sample object. The sharing survives transfer from a
-   * worker, so the sample is estimated only once.
+   * The recorded commit and client latencies. If the two are identical, they share one sample object. The
+   * object stays shared after transfer from a worker, so its estimates are computed only once.
    */
   get latencies(): Replication["latencies"] {
     const commitLatency = this.commit.sample;

@@ -169,8 +169,8 @@ async function writeManifest(folder: string, asked: PartsManifest): Promise<void
 }
 
 /**
- * Returns the manifest with the requested number of parts if that number may still change, and unchanged
- * otherwise.
+ * Returns the manifest, updated with the requested number of parts if that number may still change.
+ * Otherwise, returns the manifest unchanged.
  */
 function withPartCount(
   folder: string,

@@ -162,8 +162,8 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
 }
 
 /**
- * Returns the axis title. If the chart shows one statistic, such as p99, the title names it. If it shows
- * several, the legend names them instead.
+ * Returns the axis title. If the chart shows one statistic, such as p99, the title names that statistic. If
+ * the chart shows several statistics, the legend names them instead.
  */
 const titleOf = (
   references: readonly MeasureReference[],

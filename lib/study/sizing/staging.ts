@@ -27,9 +27,9 @@ export interface Staged {
 /** Health check interval in seconds for scenarios with a recovery deadline. This is HAProxy's default. */
 const DEFAULT_CHECK_INTERVAL = 2;
 /**
- * Minimum number of client requests between two health checks, so that the checks add little load. This
- * constant counts requests to all servers together, and the next one counts them per server. Both apply only
- * to scenarios without a recovery deadline.
+ * Minimum number of client requests between two health checks, so that the checks add little load.
+ * `REQUESTS_PER_CHECK` counts requests to all servers together, and the next constant counts requests per
+ * server. Both minimums apply only to scenarios without a recovery deadline.
  */
 const REQUESTS_PER_CHECK = 100;
 const REQUESTS_PER_CHECK_AND_SERVER = 10;
@@ -100,8 +100,8 @@ function timeoutFor({ protocol, settings, network }: SystemSpec, longestLimit: n
 }
 
 /**
- * Adds retries or timeouts, or moves clients to a live node, so that they do not wait forever on a dead one.
- * A workload that already has `retry` is left unchanged.
+ * Adds retries or timeouts, or moves clients to a live node, so that clients do not wait forever on a dead
+ * node. A workload that already has `retry` is left unchanged.
  */
 function withClientFailover(
   system: SystemSpec,

@@ -52,8 +52,9 @@ export interface Evidence {
 }
 
 /**
- * Maximum number of interim checks per candidate. Each check uses about twice as many runs as the previous
- * one. The allowed error probability is split evenly among the checks (Bonferroni correction).
+ * Maximum number of times that a candidate system is checked against the targets while its runs accumulate.
+ * Each check uses about twice as many runs as the previous check. The allowed error probability is split
+ * evenly among the checks (Bonferroni correction).
  */
 export const MAX_INTERIM_CHECKS = 8;
 /** Name of the implicit target that limits lost requests when the user's targets do not. */
@@ -80,8 +81,8 @@ export const allowsRejections = (requirements: readonly Requirement[]): boolean 
   hasUpperLimit(requirements, REJECTION_METRICS);
 
 /**
- * Returns a verdict for each target, plus one on lost requests if no target covers them. Needs at least 2
- * runs.
+ * Returns a verdict for each target. If no target limits lost requests, adds a verdict on lost requests.
+ * Needs at least 2 runs.
  */
 export function checkTargets(evidence: Evidence, requirements: readonly Requirement[]): TargetVerdict[] {
   const stated = requirements.map((requirement) => {
@@ -134,8 +135,9 @@ function checkPercentile(
   });
   const controlled = applyControlVariate(fractions, lateServices(limit));
   const { mean, variance, count } = Moments.of(controlled);
-  // Without a control variate, put a floor under the variance. The floor is the binomial variance that
-  // independent requests would have if the fraction of late ones were exactly at its limit.
+  // Without a control variate, apply a lower bound to the variance. The bound is the binomial variance of the
+  // fraction of late requests, assuming that requests are independent and that the fraction is exactly at the
+  // target's limit.
   const least = controlled === fractions || variance === 0 ? (p * (1 - p)) / operations : 0;
   const halfWidth = criticalValue(LEVEL, count - 1) * Math.sqrt(Math.max(variance, least) / count);
   const late = { mean, low: mean - halfWidth, high: mean + halfWidth, halfWidth, level: LEVEL, n: count };
@@ -169,8 +171,8 @@ function checkLosses(
   );
   if (hasGoodput || latencies.some(({ reference }) => reference.statistic !== "mean")) return [];
   const counts = countRequests(replications);
-  // Aborts and similar rejections are normal replies. Count them as losses if there is a mean latency target,
-  // because excluding them would flatter the mean.
+  // Aborts and similar rejections are normal replies. If there is a target on the mean latency, count them as
+  // losses anyway, because leaving them out would make the mean look better than it is.
   const isFailure = latencies.length > 0 || unservedShare({ ...counts, unanswered: 0 }, system) > 0;
   const countsRejected = isFailure && !allowsRejections(requirements);
   const countsTimeouts = !hasUpperLimit(requirements, ["unansweredShare"]);

@@ -1,4 +1,6 @@
-/** Simulates one candidate in one scenario until it is clear whether it meets the targets. */
+/**
+ * Simulates one candidate system in one scenario until it is clear whether the candidate meets the targets.
+ */
 import { hasClients } from "../../core/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -160,7 +162,8 @@ async function simulateScenario(
     return measure({ ...planned, warmUp, warmUpUntil: measureFrom }, settings, context);
   }
   // The warm-up ends once both its request count and the time `measureFrom` have been reached. Set the count
-  // six standard deviations below the expected number of arrivals, so that the time decides.
+  // six standard deviations below the expected number of arrivals, so that the count is reached first and
+  // `measureFrom` ends the warm-up.
   const warmUp = Math.max(0, Math.floor(expected - 6 * Math.sqrt(expected)));
   const fixed = (operations: number): Promise<Measured> =>
     measure(
@@ -211,7 +214,7 @@ async function measure(plan: PointPlan, settings: RunSettings, context: TrialCon
       // backlog, such as one left by a crash.
       const mayRecover = isImproving || (isAtCapacity && plan.warmUpUntil !== undefined);
       if (state === "unsettled" && (isMet || mayRecover) && soFar.canLengthen) return false;
-      // Rare events only make the metrics worse, so there is no need to wait for them once a target is
+      // Rare events only make the metrics worse, so there is no need to wait for such events once a target is
       // missed.
       isWhole = hasSeenRare || !isMet;
       return isWhole && doubt < error / MAX_INTERIM_CHECKS;

@@ -106,8 +106,8 @@ export class AvailabilityResult extends BaseResult implements Result<Availabilit
 
   private interval(measure: keyof AvailabilityRow, level = DEFAULT_LEVEL): Interval {
     const isRate = measure === "failoverRate";
-    // Downtime comes in whole outages, so count it in units of the repair time. If no outage was observed,
-    // the upper confidence bound then allows for an unobserved outage as long as a full repair.
+    // Downtime comes in whole outages, so measure downtime in units of the repair time. If no outage was
+    // observed, the upper confidence bound then allows for an unobserved outage as long as a full repair.
     const among = this.#seconds / (isRate ? 1 : Math.min(repairTime(this.system), this.#seconds));
     const runs = this.rows.map((row) => ({ events: Math.max(0, row[measure]) * among, among }));
     return countedInterval(runs, { isShare: !isRate, isTime: !isRate }, level) as Interval;

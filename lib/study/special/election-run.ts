@@ -72,8 +72,8 @@ export function runElection(protocol: AnyProtocol, task: ElectionTask, seed: num
   const random = new RandomStream(1, 2, 3, 4);
   random.restart(seed);
   let crash = after + within * random.uniform();
-  // If there is no leader to crash, postpone the crash by whole heartbeat intervals. Its position between two
-  // heartbeats then stays uniformly distributed.
+  // If there is no leader to crash, postpone the crash by whole heartbeat intervals. The crash time then
+  // stays uniformly distributed between two heartbeats.
   for (let moved = 0; ; moved++, crash += HEARTBEATS_BEFORE_CRASH * within) {
     const election = electionOf(protocol, task.system, task.workload, seed, crash);
     if (election !== null) return election;

@@ -34,7 +34,10 @@ import { type CountedMeasure, type PartitionTask, partitionRuns, type SideRun } 
 export interface PartitionOptions {
   /** The systems to compare, keyed by name. They should all use the same network. */
   readonly systems: Readonly<Record<string, SystemSpec>>;
-  /** The workload. It needs clients on every side, and a `timeout` after which a request counts as failed. */
+  /**
+   * The workload. It needs clients on every side of the partition, and a `timeout` after which a request
+   * counts as failed.
+   */
   readonly workload: WorkloadSpec;
   /** The sides of the partition, keyed by name. Each lists its sites, or nodes such as `"node 0"`. */
   readonly sides: Readonly<Record<string, readonly string[]>>;

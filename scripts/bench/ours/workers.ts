@@ -1,6 +1,6 @@
 /**
- * Times a Multi-Paxos study over a range of rates, including thread startup. The variant is the number of
- * threads, and `size` is the number of rates.
+ * Times a Multi-Paxos study over a range of rates, including thread startup. The argument `variant` gives the
+ * number of threads, and `size` gives the number of rates.
  */
 import { exponential, shifted } from "../../../lib/core/distributions.ts";
 import { cpu } from "../../../lib/core/machines.ts";

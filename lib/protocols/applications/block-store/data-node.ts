@@ -73,11 +73,14 @@ export class DataNode {
   /** Fully received flows, with the time at which each will be on disk. */
   private readonly flushing: { readonly flow: Flow; readonly at: number }[] = [];
   /**
-   * Block transfers that this node has handled since its last heartbeat. Each maps to the time at which its
-   * packets will have left the send queue.
+   * Block transfers that this node has handled since its last heartbeat. Each transfer is mapped to the time
+   * at which its packets will have left the send queue.
    */
   private readonly active = new Map<Flow, number>();
-  /** The time at which each flow was first seen or last reported. */
+  /**
+   * The time at which this node last reported each transfer's progress, or first saw the transfer if it has
+   * not reported yet.
+   */
   private readonly reportedAt = new WeakMap<Flow, number>();
   /** For each block being reconstructed, the number of source fragments received. */
   private readonly pieces = new Map<number, number>();
@@ -95,8 +98,8 @@ export class DataNode {
   }
 
   /**
-   * Reports the progress of slow or queued transfers to their clients and the name node, so that they do not
-   * time out. In a real system, acknowledgments and keep-alives serve this purpose.
+   * Reports the progress of slow or queued transfers to their clients and the name node, so that the
+   * transfers do not time out. In a real system, acknowledgments and keep-alives serve this purpose.
    */
   private reportProgress(context: BlockContext): void {
     const { patience, copyTimeout } = context.settings;
@@ -129,8 +132,8 @@ export class DataNode {
   /**
    * Sends the next packet of the stream that is due first.
    *
-   * A packet's transmission overlaps with its disk read and its rate-limit delay. The end-of-stream marker
-   * follows the last packet once both have elapsed.
+   * A packet's transmission overlaps with its disk read and its rate-limit delay. After the last packet, the
+   * end-of-stream marker is sent once both the disk read and the rate-limit delay have finished.
    */
   sendNext(context: BlockContext): void {
     if (this.sending.length === 0) return;
@@ -277,8 +280,8 @@ export class DataNode {
   }
 
   /**
-   * Handles stalled requests. A partly acknowledged write commits with the replicas it has. Other requests
-   * are retried.
+   * Handles stalled requests. If some nodes of a write's pipeline have acknowledged the block, the write
+   * commits with only those replicas. Other stalled requests are retried.
    */
   private checkTimeouts(context: BlockContext): void {
     const now = context.localTime();

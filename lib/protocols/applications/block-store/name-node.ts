@@ -82,7 +82,7 @@ export class NameNode {
   restored = 0;
   /**
    * `atOneCopy` counts the blocks that a node failure left with just enough replicas to be rebuilt. `lost`
-   * counts those that it left with too few.
+   * counts the blocks that a node failure left with too few replicas to be rebuilt.
    */
   atOneCopy = 0;
   lost = 0;
@@ -131,8 +131,9 @@ export class NameNode {
   }
 
   /**
-   * Picks a random node for a new replica, preferring one in `rack` if given. The predicate `may` says which
-   * racks are allowed, but it is ignored if no node satisfies it. Returns `NO_NODE` if no node is available.
+   * Picks a random node for a new replica, preferring a node in `rack` if given. The predicate `may` says
+   * which racks are allowed. If no allowed rack has a suitable node, `may` is ignored. Returns `NO_NODE` if
+   * no node is available.
    */
   private nodeFor(
     others: readonly NodeId[],
@@ -334,8 +335,8 @@ export class NameNode {
   }
 
   /**
-   * Handles a heartbeat: marks the node alive, records its new replicas, and schedules more re-replication
-   * from it.
+   * Handles a data node's heartbeat. Marks the node alive, records its new replicas, and schedules more
+   * re-replications with this node as the source.
    */
   handleHeartbeat(from: NodeId, beat: Extract<BlockMessage, { kind: "beat" }>, context: BlockContext): void {
     const { settings } = context;
@@ -356,8 +357,8 @@ export class NameNode {
 
   /**
    * Keeps the writes that pass through a congested node from timing out, by reporting progress to their
-   * clients. The node cannot report this itself, because it has not yet seen the packets that are queued at
-   * its link.
+   * clients. The congested node cannot report progress itself, because it has not yet seen the packets that
+   * are queued at its link.
    */
   private keepWritesAlive(node: NodeId, context: BlockContext): void {
     for (const [key, { chain, attempt }] of this.writing) {

@@ -129,7 +129,7 @@ export type JobMessage =
       readonly kind: "beat";
       readonly since: number;
       readonly scheduler: number;
-      /** Tickets of the attempts that are running or queued at the worker. */
+      /** IDs of the task attempts that are running or queued at the worker. */
       readonly held: readonly number[];
     };
 

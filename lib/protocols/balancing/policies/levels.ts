@@ -2,9 +2,9 @@
  * Keeps servers sorted by load, a small integer. Changing a load by one and picking a least loaded server
  * both take O(1).
  *
- * Servers with equal load are contiguous in an array. To move up a level, a server swaps with the last one in
- * its level, and the boundary shifts. Ties are broken at random, because breaking them by index would send
- * every dispatcher to the same first servers.
+ * Servers with equal load form a level and are contiguous in an array. To move up a level, a server swaps
+ * places with the last server in its level, and the boundary between the levels shifts. Ties are broken at
+ * random, because breaking them by index would make every dispatcher pick the same low-numbered servers.
  */
 import type { RandomStream } from "../../../core/random.ts";
 import type { Policy, View } from "./policy.ts";

@@ -28,8 +28,9 @@ export interface View {
   /** The servers in rotation, in no particular order. Never empty when `choose` is called. */
   readonly members: readonly number[];
   /**
-   * Each server's load as the dispatcher sees it: its outstanding requests (`information: "own"`), or the
-   * queue length that the server last reported (`"reported"`).
+   * Each server's load as the dispatcher sees it. With `information: "own"`, the load is the number of this
+   * dispatcher's outstanding requests at the server. With `"reported"`, it is the queue length that the
+   * server last reported.
    */
   readonly load: Int32Array;
   /** This dispatcher's outstanding requests at each server, regardless of `information`. */
@@ -71,8 +72,8 @@ export interface PolicyKind {
   readonly name: string;
   readonly source: string;
   /**
-   * The load signal that the policy needs: none, the dispatcher's own count, server reports, or either one,
-   * as set by `information`.
+   * The load signal that the policy needs: none, the dispatcher's own count of outstanding requests, or the
+   * servers' reports. With `"either"`, the `information` setting chooses between the count and the reports.
    */
   readonly reads: "nothing" | "own" | "reported" | "either";
   /** The settings that only this policy reads. */

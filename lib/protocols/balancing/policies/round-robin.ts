@@ -1,9 +1,10 @@
 /**
  * Round robin: sends requests to the servers in turn.
  *
- * Each server gets every nth request. With Poisson arrivals, its interarrival times are Erlang-n, which vary
- * less than exponential ones, so it is an E_n/M/1 queue (Kleinrock 1975, §6.4). Each dispatcher starts at a
- * random server, so that they do not all hit the same one first.
+ * Each server gets every nth request. With Poisson arrivals, a server's interarrival times are Erlang-n,
+ * which vary less than exponential times. Each server is therefore an E_n/M/1 queue (Kleinrock 1975, §6.4).
+ * Each dispatcher starts at a random server, so that dispatchers do not all send their first request to the
+ * same server.
  */
 import type { PolicyKind } from "./policy.ts";
 

@@ -3,7 +3,8 @@
  *
  * Source: Tantawi and Towsley, "Optimal static load balancing in distributed computer systems", J. ACM 32(2),
  * 1985, §4. At the optimum, the marginal delay μ/(μ − λ)² is equal at all servers that receive traffic. This
- * module finds it by bisection. The analytical model uses a closed form instead, so each checks the other.
+ * module finds that marginal delay by bisection. The analytical model uses a closed form instead, so the two
+ * implementations check each other.
  */
 
 /**
@@ -17,8 +18,8 @@ const HALVINGS = 100;
 /**
  * Returns the fraction of traffic to send to each server. The fractions sum to 1.
  *
- * @param rates service rates; if their sum cannot sustain the arrivals, the fractions are proportional to
- *   them
+ * @param rates service rates of the servers. If the servers together cannot sustain the arrivals, traffic is
+ *   split in proportion to these rates.
  */
 export function bestShares(rates: ArrayLike<number>, arrivals: number): Float64Array {
   const list = Array.from(rates);

@@ -28,8 +28,8 @@ const MAX_BACKOFF = 8;
 const COMMIT_TIME_FACTOR = 2;
 
 /**
- * Updates the moving average of `replica`'s commit time. The sample is capped, because a command that was
- * delayed by a fault says little about the next one.
+ * Updates the moving average of the time that `replica`'s commands take to commit. The new sample is capped,
+ * because a command that was delayed by a fault says little about the next command.
  */
 export function recordCommitTime(node: EPaxosNode, replica: NodeId, took: number, ctx: Ctx): void {
   const usual = node.meanCommitTime[replica];

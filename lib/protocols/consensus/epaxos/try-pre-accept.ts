@@ -64,7 +64,8 @@ export interface Trace {
   /** Number of identical votes, excluding the command leader's. */
   readonly votes: number;
   /**
-   * The replicas that may have been in the fast quorum. `spare` is their number minus the fast quorum size.
+   * The replicas that may have been in the fast quorum. `spare` is the number of these replicas minus the
+   * fast quorum size.
    */
   readonly quorum: NodeSet;
   readonly spare: number;
@@ -97,8 +98,8 @@ export function sendTryPreAccept(node: EPaxosNode, instance: Instance, lead: Rou
 }
 
 /**
- * Handles a reply to TryPreAccept. A single "impossible" verdict restarts phase 1. Phase 2 starts once a
- * majority has replied "possible".
+ * Handles a reply to TryPreAccept, which says whether the instance may have committed on the fast path. A
+ * single "impossible" reply restarts phase 1. Phase 2 starts once a majority has replied "possible".
  */
 export function handleVerdict(
   node: EPaxosNode,
@@ -119,8 +120,9 @@ export function handleVerdict(
 }
 
 /**
- * Handles TryPreAccept and returns the verdict. Preaccepts the attributes if the verdict is "possible".
- * Always promises the ballot, so that the replica cannot vote in an earlier one afterward.
+ * Handles TryPreAccept and returns a verdict on whether the instance may have committed on the fast path.
+ * Preaccepts the attributes if the verdict is "possible". Always promises the ballot, so that the replica
+ * cannot vote in an earlier ballot afterward.
  */
 export function handleTryPreAccept(node: EPaxosNode, instance: Instance, m: TryPreAccept, ctx: Ctx): Verdict {
   const verdict = ctx.rules.verdict(node, instance, m);
@@ -141,13 +143,18 @@ export function handleTryPreAccept(node: EPaxosNode, instance: Instance, m: TryP
 const hasVotedFor = (instance: Instance, m: TryPreAccept): boolean =>
   instance.voted === m.replica && sameAttributes(instance, m);
 
-/** Returns this replica's verdict, using the conditions described at the top of this file. */
+/**
+ * Returns this replica's verdict on whether the instance may have committed on the fast path. The header of
+ * this file derives the conditions.
+ */
 export function verdictOf(node: EPaxosNode, instance: Instance, m: TryPreAccept): Verdict {
   const { replica, operation, deps } = m;
   let { quorum, spare } = m;
-  // A vote in a later ballot has overwritten the original one, so this replica cannot decide.
+  // This replica's vote in a later ballot has overwritten its original vote, so it cannot tell whether the
+  // instance committed on the fast path.
   if (instance.voted > replica) return "open";
-  // The command leader knows that it did not commit in the initial ballot, unless it has restarted since.
+  // The command leader knows that it did not commit the instance in the initial ballot, unless the leader has
+  // restarted and forgotten.
   if (node.id === replica) return instance.forgot && hasVotedFor(instance, m) ? "possible" : "impossible";
   if (includes(quorum, node.id)) {
     if (hasVotedFor(instance, m)) return "possible";
@@ -162,7 +169,8 @@ export function verdictOf(node: EPaxosNode, instance: Instance, m: TryPreAccept)
       operation.kind === "write"
         ? Math.max(known.droppedWrites[r], known.droppedReads[r])
         : known.droppedWrites[r];
-    // An interfering command outside `deps` has already executed everywhere, without waiting for this one.
+    // An interfering command outside `deps` has already executed everywhere, without waiting for the command
+    // that is being recovered.
     if (gone > deps[r]) return "impossible";
     const last = latestInterfering(operation, known, r);
     for (let index = Math.max(deps[r] + 1, node.logs[r].first); index <= last; index++) {

@@ -34,8 +34,9 @@ export function sharedEmptyDeps(group: number): readonly number[] {
 }
 
 /**
- * Returns the element-wise maximum of two vectors. If one dominates, it is returned itself, so replicas that
- * agree share an array and can compare it by identity.
+ * Returns the element-wise maximum of two vectors. If one vector already equals the maximum, returns that
+ * same array instead of a copy. Replicas that agree therefore share an array and can compare vectors by
+ * identity.
  */
 export function elementwiseMax(known: readonly number[], other: readonly number[]): readonly number[] {
   if (known === other) return known;

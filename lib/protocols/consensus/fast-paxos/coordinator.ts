@@ -44,8 +44,8 @@ const isSettled = (node: FastPaxosNode, slot: number): boolean =>
   slot < node.tallies.first || slot < node.applied || node.log.get(slot)?.round === CHOSEN;
 
 /**
- * Yields the first few undecided slots. A slot's status is checked just before it is yielded, because the
- * caller's work on one slot can decide the next.
+ * Yields the first few undecided slots. Each slot's status is checked just before the slot is yielded,
+ * because the caller's work on one slot can decide the next slot.
  */
 function* unsettled(node: FastPaxosNode): Generator<number> {
   const upTo = Math.max(node.tallies.end, node.next);
@@ -154,11 +154,11 @@ export function handleVote(node: FastPaxosNode, m: Voted, from: NodeId, ctx: Ctx
 }
 
 /**
- * Decides the slot if one value has a fast quorum, or starts collision recovery if no value can still get
- * one.
+ * Decides the slot if one value has a fast quorum of votes. Starts collision recovery if no value can still
+ * reach a fast quorum.
  *
- * Unresponsive acceptors are assumed not to vote. If too few remain for a fast quorum, slots go straight to
- * the classic round.
+ * Unresponsive acceptors are assumed not to vote. If too few acceptors remain for a fast quorum, slots go
+ * straight to the classic round.
  */
 function evaluateFastVotes(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
   const most = mostVotes(tally);
@@ -271,7 +271,8 @@ function retrySlot(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): v
 }
 
 /**
- * Remembers a value proposed for a slot, even if this node voted for another, since it may still be chosen.
+ * Remembers a value proposed for a slot, even if this node voted for a different value, because the proposed
+ * value may still be chosen.
  */
 export function recordProposal(
   node: FastPaxosNode,

@@ -66,7 +66,8 @@ import {
 /** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
 const ROUNDING_FACTOR = 1 - 1e-9;
 /**
- * Minimum number of log slots to compact at once. Compaction applies the slots to the state machine on disk.
+ * Minimum number of log slots to compact at once. Compaction applies the slots' operations to the snapshot of
+ * the state machine on disk.
  */
 const MIN_FOLD_BATCH = 64;
 
@@ -88,7 +89,7 @@ function follow(node: FastPaxosNode, ballot: number, ctx: Ctx): void {
   node.promised = ballot;
   node.heardAt = ctx.localTime();
 }
-/** Adopts a coordinator's ballot and returns true, or rejects it as stale and returns false. */
+/** Adopts a coordinator's ballot and returns true. If the ballot is stale, rejects it and returns false. */
 function acceptBallot(node: FastPaxosNode, ballot: number, from: NodeId, ctx: Ctx): boolean {
   if (!ctx.rules.mayAccept(node, ballot)) {
     ctx.send(from, { kind: "refused", ballot: node.promised });

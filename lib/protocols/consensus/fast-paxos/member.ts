@@ -71,7 +71,10 @@ function sendVoted(node: FastPaxosNode, vote: Vote, proposer: NodeId, ctx: Ctx):
   if (proposer !== coordinator) ctx.send(proposer, voted);
 }
 
-/** Handles a proposal in the fast round (phase 2b). Votes for it, or repeats the earlier vote or decision. */
+/**
+ * Handles a proposal in the fast round (phase 2b). Votes for the proposal, unless this node has already voted
+ * in the slot or knows the chosen value. In that case, resends the vote or the decision.
+ */
 export function voteFast(
   node: FastPaxosNode,
   slot: number,
@@ -90,7 +93,7 @@ export function voteFast(
     sendVoted(node, vote, proposer, ctx);
   } else if (known?.round === fastRound(node.promised)) {
     // Resend the vote in case it was lost. If the vote was for a different value than this proposal, only the
-    // coordinator needs it.
+    // coordinator needs to receive the vote.
     const isSame = idOf(known.operation) === idOf(operation);
     if (!isSame && proposer !== coordinatorOf(node)) return;
     ctx.barrier();
@@ -113,7 +116,10 @@ export function voteClassic(node: FastPaxosNode, slot: number, operation: Operat
   retryLoser(node, slot, operation, ctx);
 }
 
-/** Proposes this node's operation again in a later slot, if it has lost `slot` to `winner`. */
+/**
+ * If this node proposed an operation for `slot` but a different value, `winner`, was chosen, proposes the
+ * operation again in a later slot.
+ */
 function retryLoser(node: FastPaxosNode, slot: number, winner: Operation | null, ctx: Ctx): void {
   const mine = node.ownProposals.get(slot);
   if (mine === undefined || mine.operation.id === idOf(winner)) return;
@@ -129,8 +135,8 @@ export function markChosen(node: FastPaxosNode, slot: number, operation: Operati
   ctx.claim("chosen", slot, idOf(operation) + 1);
   const entry = { slot, round: CHOSEN, operation };
   put(node, entry);
-  // An applied slot must be restorable after a crash, so persist the value. If this node voted for the value,
-  // it is already on disk.
+  // An applied slot must be restorable after a crash, so persist the chosen value. If this node voted for
+  // that value, the value is already on disk.
   if (vote === undefined || idOf(vote.operation) !== idOf(operation)) ctx.rules.saveVote(node, entry, ctx);
   let next = node.log.get(node.applied);
   while (next?.round === CHOSEN) {
@@ -190,8 +196,8 @@ export function countOwnVote(node: FastPaxosNode, m: Voted, from: NodeId, ctx: C
 }
 
 /**
- * Drops the slots below `held`, which every node has applied. If this node has restarted since, it first
- * reapplies them from its log.
+ * Drops the slots below `held`, which every node has applied. If this node has restarted since it applied
+ * those slots, it first applies them again from its log.
  */
 export function compactBefore(node: FastPaxosNode, held: number, ctx: Ctx): void {
   if (held <= node.held) return;

@@ -51,7 +51,10 @@ export interface FastPaxosRules {
   pick(votes: readonly Vote[], quorum: number, nodes: number, fastQuorum: number): Operation | null;
   /** Returns the first slot of a new coordinator's fast round, which must come after all reported votes. */
   openFrom(chosen: number, end: number): number;
-  /** Returns whether a stored vote is for the chosen value `id`. It may be for a value that lost the slot. */
+  /**
+   * Returns whether a stored vote is for the chosen value `id`. The check is needed because the node may have
+   * voted for a value that was not chosen.
+   */
   isSame(vote: Vote, id: number): boolean;
   fillsGaps: boolean;
   isRepeated(machine: StateMachine, write: Operation): boolean;
@@ -83,12 +86,12 @@ export const fastPaxosRules: FastPaxosRules = {
   isOfRound: (round, expected) => round === expected,
   addVote: (votes, from) => including(votes, from),
   /**
-   * Picks a value that is safe to propose, using only the votes from the highest round reported. If that is a
-   * classic round, all of its votes are for the same value.
+   * Picks a value that is safe to propose, using only the votes from the highest round reported. If that
+   * round is a classic round, all of its votes are for the same value.
    *
    * In a fast round, a value may have been chosen only if at most `nodes - fastQuorum` of the responding
-   * nodes did not vote for it. Quorum intersection allows at most one such value. If there is none, any value
-   * is safe.
+   * nodes did not vote for it. Quorum intersection allows at most one such value. If there is no such value,
+   * any value is safe.
    */
   pick(votes, quorum, nodes, fastQuorum) {
     let highest = -1;

@@ -91,7 +91,7 @@ export interface Any {
   readonly kind: "any";
   readonly ballot: number;
   readonly from: number;
-  /** All slots below `known` are chosen. Every node has applied those below `held`. */
+  /** All slots below `known` are chosen. Every node has applied all slots below `held`. */
   readonly known: number;
   readonly held: number;
 }
@@ -158,7 +158,7 @@ export interface FastPaxosNode {
    */
   promised: number;
   savedPromise: number;
-  /** Each slot's latest vote (persistent), or its value once that is known to be chosen. */
+  /** For each slot, this node's latest vote (persistent), or the chosen value once it is known. */
   readonly log: SlidingLog<Vote>;
   /** The ballot of the latest fast round opened at this acceptor. `fastFrom` is that round's first slot. */
   fastBallot: number;
@@ -167,7 +167,10 @@ export interface FastPaxosNode {
   applied: number;
   /** Schedules catch-up requests. */
   readonly resends: RetransmitTimer;
-  /** As last reported, all slots below `known` are chosen, and every node has applied those below `held`. */
+  /**
+   * The latest progress reported to this node. All slots below `known` are chosen, and every node has applied
+   * all slots below `held`.
+   */
   known: number;
   held: number;
   machine: StateMachine;
@@ -210,7 +213,10 @@ export interface FastPaxosDurable {
   base: number;
   readonly machine: StateMachine;
 }
-/** The disk record for a vote. It includes `held` so that the disk can compact the slots below it. */
+/**
+ * The disk record for a vote. The record includes `held`, the slot below which every node has applied the
+ * log, so that the disk can compact those slots.
+ */
 export interface VoteRecord extends Vote {
   readonly promised: number;
   readonly held: number;

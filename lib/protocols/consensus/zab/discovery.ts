@@ -21,8 +21,8 @@ export function restartElectionTimer(ctx: Ctx): void {
 }
 
 /**
- * Gives up any leadership and switches to `leader`, or to no leader if it is -1. Drops any pending sync
- * reads.
+ * Steps down if this node is a leader, and makes `leader` its new leader. A `leader` of -1 means no leader.
+ * Drops any pending sync reads.
  */
 export function switchLeader(node: ZabNode, leader: NodeId, role: "looking" | "following", ctx: Ctx): void {
   if (isEstablished(node)) ctx.clearTimer("ping");
@@ -36,8 +36,8 @@ export function switchLeader(node: ZabNode, leader: NodeId, role: "looking" | "f
 }
 
 /**
- * Asks node `to` to take this node as a follower, by sending it CEPOCH. If that node is already an
- * established leader, it treats the message as a request for missing transactions.
+ * Sends CEPOCH to node `to`, to become its follower. If `to` is already an established leader, `to` treats
+ * the message as a request for missing transactions.
  */
 export function join(node: ZabNode, to: NodeId, ctx: Ctx): void {
   const { promised, current, delivered } = node;
@@ -83,11 +83,13 @@ export function loseLeader(node: ZabNode, ctx: Ctx): void {
 const MISSED_HEARTBEATS = 2;
 
 /**
- * Handles a candidacy. Its rules make concurrent elections converge quickly on one candidate:
+ * Handles a node's announcement that it is a candidate. These rules make concurrent elections converge
+ * quickly on one candidate:
  * - A node without a live leader joins the sender.
- * - A node that is a candidate, or has joined one, switches if the sender is better. The newer history wins,
- *   and ties go to the higher node ID.
- * - A better candidate replies with its own candidacy, which the sender may have missed.
+ * - A node that is a candidate, or has joined a candidate, switches if the sender is better. The newer
+ *   history wins, and ties go to the higher node ID.
+ * - A node that is itself a better candidate replies with its own announcement, which the sender may have
+ *   missed.
  */
 export function handleCandidacy(
   node: ZabNode,

@@ -23,7 +23,7 @@ export interface ZabRules {
   /** A follower promises an epoch only if it is higher than all earlier promises (step f.1.2). */
   mayPromise(node: ZabNode, epoch: number): boolean;
   savePromise(node: ZabNode, ctx: Ctx): void;
-  /** Returns whether a follower's history is newer than the best one so far (step l.1.2). */
+  /** Returns whether a follower's history is newer than the newest history reported so far (step l.1.2). */
   isNewer(follower: Recency, best: Recency): boolean;
   /**
    * Replaces the node's history with the leader's (step f.2.1). Returns the first changed index, or -1 if
@@ -42,8 +42,8 @@ export interface ZabRules {
   mayTake(node: ZabNode, epoch: number): boolean;
   isNext(node: ZabNode, index: number): boolean;
   /**
-   * Returns whether the node may act on a commit message from `epoch`. It may do so only if its history comes
-   * from the leader of that epoch.
+   * Returns whether the node may act on a commit message from `epoch`. The node may do so only if it has
+   * adopted the history of that epoch's leader.
    */
   mayDeliver(node: ZabNode, epoch: number): boolean;
   quorum(settings: Settings): number;

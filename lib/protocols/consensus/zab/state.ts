@@ -128,8 +128,8 @@ export type ZabMessage =
   | { readonly kind: "closed" };
 
 /**
- * A node's role. A `looking` node has no established leader, and a `standing` node is a candidate. The last
- * three roles are a leader's phases 1 to 3.
+ * A node's role. A `looking` node has no established leader, and a `standing` node is a candidate. A leader
+ * is `discovering` in phase 1, `synchronising` in phase 2, and `broadcasting` in phase 3.
  */
 export type Role = "looking" | "following" | "standing" | "discovering" | "synchronising" | "broadcasting";
 
@@ -143,11 +143,14 @@ export interface Read {
 export interface ZabNode {
   readonly id: NodeId;
   role: Role;
-  /** The node that this one follows: itself if it is a candidate or leader, or -1 if none. */
+  /**
+   * The ID of this node's leader. A candidate or leader stores its own ID, and a node without a leader stores
+   * -1.
+   */
   leader: NodeId;
   /**
-   * How recent the history is of the candidate that this node has joined. The node may switch to a candidate
-   * with a newer history until an epoch is proposed.
+   * The recency of the history of the candidate that this node has joined. Until an epoch is proposed, the
+   * node may switch to a candidate with a newer history.
    */
   candidate: Recency | null;
   /** Local time at which this node last chose or heard from its leader. */
@@ -176,9 +179,12 @@ export interface ZabNode {
    * delivered all earlier transactions.
    */
   readonly syncFrom: number[];
-  /** For each node, the index through which it is known to have persisted the leader's history. */
+  /** For each node, the highest index of the leader's history that the node is known to have persisted. */
   readonly match: number[];
-  /** Sync reads in the current confirmation round. `gathering` holds those waiting for the next one. */
+  /**
+   * Sync reads that wait for the current round of leadership confirmation. `gathering` holds the reads that
+   * wait for the next round.
+   */
   confirming: Read[];
   gathering: Read[];
   round: number;
@@ -211,7 +217,8 @@ export function suffixFrom(node: ZabNode, index: number): HistorySuffix {
 }
 
 /**
- * The recency of a history, compared first by the epoch in which it was adopted and then by its last zxid.
+ * How up to date a history is. Histories are compared first by the epoch in which they were adopted and then
+ * by their last zxid.
  */
 export interface Recency {
   readonly current: number;
@@ -246,8 +253,8 @@ export function compareHistories(a: Recency, b: Recency): number {
 // Persistent state
 
 /**
- * A disk record. It always stores the promised epoch and the current epoch. Unless `from` is -1, it also
- * replaces the history starting at that index.
+ * A disk record. Every record stores the promised epoch and the current epoch. Unless `from` is -1, the
+ * record also replaces the history from index `from` on.
  */
 export interface ZabRecord {
   readonly promised: number;

@@ -168,7 +168,10 @@ function commit(node: ZabNode, index: number, ctx: Ctx): void {
   ctx.broadcast({ kind: "commit", epoch: node.current, index });
 }
 
-/** Returns true if `epoch` is below the promised one, after notifying the sender of the newer epoch. */
+/**
+ * Returns true if `epoch` is older than the epoch that this node has promised. In that case, also notifies
+ * the sender of the newer epoch.
+ */
 function rejectIfStale(node: ZabNode, epoch: number, from: NodeId, ctx: Ctx): boolean {
   if (epoch >= node.promised) return false;
   ctx.send(from, { kind: "refused", promised: node.promised });
@@ -252,7 +255,10 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
     ack(node, m, from, ctx) {
       if (leads(node, m.epoch)) updateMatchIndex(node, from, m.index, ctx);
     },
-    /** Accepts the next proposal, or requests the missing ones after a gap (step f.3.1). */
+    /**
+     * Accepts the next proposal in sequence. If there is a gap, requests the missing proposals instead (step
+     * f.3.1).
+     */
     propose(node, m, from, ctx) {
       if (!ctx.rules.mayTake(node, m.epoch)) {
         rejectIfStale(node, m.epoch, from, ctx);

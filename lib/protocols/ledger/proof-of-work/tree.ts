@@ -19,7 +19,8 @@ export const GENESIS: Block = { id: 0, height: 0, parent: null, miner: -1 };
 const RETAINED_DEPTH = 100;
 
 /**
- * The last common block of two chains, and each chain's next block, which is null if the chain ends there.
+ * The point where two chains diverge: their last common block, and the next block of each chain. A chain's
+ * next block is null if the chain ends at the common block.
  */
 export interface Fork {
   readonly common: Block;
@@ -67,7 +68,8 @@ export class BlockTree {
   }
 
   /**
-   * Returns the tip reached from `root` by always following the heaviest subtree. Ties go to the first seen.
+   * Returns the tip reached from `root` by always following the heaviest subtree. Ties go to the block that
+   * this node saw first.
    */
   heaviestTip(root: Block): Block {
     let tip = root;

@@ -50,7 +50,8 @@ function save(node: Replica, context: Ctx): void {
 }
 
 /**
- * Persists a vote or proposal, and then sends it to all nodes, including this one. Keeps it for resending.
+ * Persists a vote or proposal, and then sends it to all nodes, including this node. Also keeps the message
+ * for retransmission.
  */
 function persistAndBroadcast(node: Replica, message: ConsensusMessage, context: Ctx): void {
   node.said.push(message);
@@ -283,7 +284,10 @@ function gossip(node: Replica, context: Ctx): void {
   armProgressTimer(node, context);
 }
 
-/** Counts a stalled node's votes, and fetches any of its proposals and transactions that this node lacks. */
+/**
+ * Handles a retransmission from a stalled node. Counts that node's votes, and fetches any of its proposals
+ * and transactions that this node lacks.
+ */
 function onRetransmission(
   node: Replica,
   { height, said, pending }: Retransmission,

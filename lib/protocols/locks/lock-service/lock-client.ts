@@ -16,8 +16,8 @@ import {
 } from "./state.ts";
 
 /**
- * Returns the ID of the log operation for one step of a client's visit (acquire the lock, write, and
- * release). A retry reuses the ID, so the step is applied only once.
+ * Returns the ID of the log operation for one step of a client operation, such as acquiring or releasing the
+ * lock. A retry reuses the ID, so the step is applied only once.
  */
 const idOf = ({ operation, renewals }: Visit, step: Step): number =>
   operation.id * IDS_PER_VISIT + STEP_NUMBERS[step] + (step === "renew" ? renewals : 0);
@@ -48,10 +48,10 @@ const isLeased = ({ leasedFrom }: Visit, ctx: Ctx): boolean =>
   ctx.localTime() < leasedFrom + safeLeaseDuration(ctx.settings);
 
 /**
- * Handles the renewal timer. A holder renews its lease, and a waiter polls in case it missed the grant.
+ * Handles the renewal timer. A lock holder renews its lease, and a waiter polls in case it missed the grant.
  *
- * Renewals stop at `MOST_RENEWALS`, so a holder whose resource stays unresponsive loses the lock. Its pending
- * write is still protected by the fencing token.
+ * Renewals stop at `MOST_RENEWALS`, so a holder loses the lock if the protected resource stays unresponsive.
+ * The holder's pending write is still guarded by the fencing token.
  */
 export function renew(node: LockNode, ctx: Ctx): void {
   const { visit } = node;
@@ -60,7 +60,10 @@ export function renew(node: LockNode, ctx: Ctx): void {
   if (visit.asked === null) sendLockRequest(node, visit, visit.phase === "waiting" ? "look" : "renew", ctx);
 }
 
-/** Polls the lock after it changes hands. If a request is pending, its reply will show the change instead. */
+/**
+ * Polls the lock after it passes to a new holder. If a request is already pending, no poll is needed, because
+ * the reply will show the new holder.
+ */
 export function lockPassed(
   node: LockNode,
   { owner }: MessageOf<"lockPassed">,
@@ -85,9 +88,8 @@ export function lockState(node: LockNode, m: MessageOf<"lockState">, _from: Node
       begin(node, ctx);
       return;
     }
-    // Use the time at which this request was sent as a lower bound on the start of the lease. That does not
-    // hold for a poll that finds this client already holding the lock, because a poll does not renew the
-    // lease.
+    // Use the time at which this request was sent as a lower bound on the start of the lease. The exception
+    // is a poll that finds this client already holding the lock, because a poll does not renew the lease.
     if (m.place < 0) visit.leasedFrom = Number.NEGATIVE_INFINITY;
     else if (m.place > 0 || asked.step !== "look") visit.leasedFrom = asked.at;
   }

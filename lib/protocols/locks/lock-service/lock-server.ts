@@ -99,7 +99,10 @@ function updateLeases(
   return isNew;
 }
 
-/** Returns the expiry times for an updated queue. Existing clients keep theirs, and new ones get `fresh`. */
+/**
+ * Returns the lease expiry times for a lock's updated queue. Clients that were already queued keep their
+ * expiry times, and new clients expire at `fresh`.
+ */
 function expiriesOf(known: LeaseTimers, waiting: readonly number[], fresh: number): number[] {
   if (known.waiting === waiting) return known.until;
   let at = 0;

@@ -2,7 +2,7 @@
  * Lock service mutants, each of which breaks one rule.
  *
  * Only bugs that affect fencing tokens violate safety. If a lease is revoked early or released by another
- * client, the resource rejects the holder's write and the visit merely fails.
+ * client, the resource rejects the holder's write and the client's operation merely fails.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -13,8 +13,8 @@ import { joined, type LockRules, lockQueue, lockRules, semanticsBy } from "./sta
 
 const KLEPPMANN = "Kleppmann, How to do distributed locking, 2016";
 /**
- * A lease long enough for a client to acquire the lock and write during randomized checking, in which the
- * clock counts actions instead of seconds.
+ * Settings for randomized checking, where the clock counts actions instead of seconds. The lease is long
+ * enough for a client to acquire the lock and write.
  */
 const settings = { lease: 10 } as const;
 

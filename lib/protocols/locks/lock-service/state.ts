@@ -81,7 +81,7 @@ export type Queue = {
   readonly renewals: number;
 };
 /**
- * Placeholder for the renewal count in an `expire` call. It marks a client that is still waiting for the
+ * Value passed as the renewal count of an `expire` call if the client to be expired is still waiting for the
  * lock.
  */
 export const STILL_WAITING = -1;
@@ -96,7 +96,10 @@ export const joined = (state: Queue, owner: number): Change => {
   return withResult({ waiting: waiting.length === 0 ? [owner] : [...waiting, owner], token, renewals });
 };
 
-/** Removes a client from the queue. If it held the lock, the next client gets the lock with a new token. */
+/**
+ * Removes a client from the queue. If that client held the lock, the next client gets the lock with a new
+ * token.
+ */
 const without = (state: Queue, owner: number): Change => {
   const { waiting, token, renewals } = state;
   if (waiting[0] === owner) return withResult({ waiting: waiting.slice(1), token: token + 1, renewals: 0 });
@@ -141,8 +144,8 @@ export type Step = "enter" | "renew" | "leave" | "look";
 interface OfLock {
   readonly key: number;
   /**
-   * Identifies the client operation that wants the lock. It combines the operation's ID and the client's node
-   * ID.
+   * Identifies the client operation that requests the lock. This number combines the operation's ID and the
+   * client's node ID.
    */
   readonly owner: number;
 }

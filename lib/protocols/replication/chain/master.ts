@@ -53,7 +53,8 @@ function repairChain(
 ): Chain {
   const { replicas } = ctx.settings;
   const up = chain.members.filter(isUp);
-  // If all members are down, keep them and wait for one to recover. No other server has the data.
+  // If all members are down, keep them in the chain and wait for a member to recover, because no other server
+  // has the data.
   const members = up.length === 0 ? chain.members : up;
   let joining = chain.joining !== NO_NODE && isUp(chain.joining) ? chain.joining : NO_NODE;
   if (joining === NO_NODE && members.length < replicas)

@@ -60,7 +60,7 @@ export function newCopy(chain: Chain, self: NodeId, disk: DiskCopy | null): Copy
   };
 }
 
-/** Sends the successor a request for its last sequence number. */
+/** Sends the successor a request for the sequence number of the last update that the successor has. */
 export function sync(copy: Copy, ctx: Ctx): void {
   if (copy.next === NO_NODE) return;
   ctx.barrier();
@@ -158,8 +158,8 @@ export function reportCaughtUp(_node: ChainNode, copy: Copy, ctx: Ctx): void {
 export function resend(copy: Copy, last: number, sent: number, ctx: Ctx): void {
   const { chain, log, next } = copy;
   const isKept = last + 1 >= log.first;
-  // Only a joining server can need a snapshot. A full member keeps every update that it has acknowledged, so
-  // if it appears to need one, its reply must be stale.
+  // Only a joining server can need a snapshot. A full member keeps every update that it has acknowledged. If
+  // a full member appears to need a snapshot, its reply must be stale.
   if (next === NO_NODE || (!isKept && chain.joining !== next)) return;
   // The successor is slow but has lost nothing.
   if (copy.linked && last >= sent) return;
@@ -186,7 +186,7 @@ export function update(node: ChainNode, copy: Copy, operation: Operation, ctx: C
       { kind: "update", chain: copy.chain, seq: copy.last + 1, operation, first: copy.settled + 1 },
       ctx,
     );
-  // If the original is still in flight, the tail will reply.
+  // If the original update is still moving down the chain, the tail will reply to the client.
   else if (!isInFlight(copy, operation)) ctx.reply(operation, operation.id);
 }
 
@@ -198,8 +198,8 @@ function isInFlight({ latest, log, settled }: Copy, { id, key }: Operation): boo
 }
 
 /**
- * Handles an update from the predecessor: applies it if it is next, acknowledges a duplicate, or reports a
- * gap.
+ * Handles an update from the predecessor. Applies the update if it is next in sequence. Otherwise,
+ * acknowledges the duplicate or reports the gap.
  */
 export function handleUpdate(node: ChainNode, copy: Copy, update: Update, from: NodeId, ctx: Ctx): void {
   const { chain, last } = copy;

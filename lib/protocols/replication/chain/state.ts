@@ -131,7 +131,10 @@ export interface Copy {
   machine: StateMachine;
   /** Updates not yet known to have reached the tail. The paper calls this list `Sent`. */
   log: SlidingLog<Operation>;
-  /** The last sequence number applied and, at the tail, the last one that is durable. */
+  /**
+   * `last` is the sequence number of the last update applied. At the tail, `stored` is the sequence number of
+   * the last durable update.
+   */
   last: number;
   stored: number;
   /** The highest sequence number that the successor has acknowledged, and this server's commit point. */
@@ -140,9 +143,9 @@ export interface Copy {
   /** Whether this server has synced with its successor and may forward updates to it. */
   linked: boolean;
   /**
-   * Used at a tail whose successor is joining the chain. This is the sequence number that the successor must
-   * reach to be caught up. Later updates commit only once the successor acknowledges them. It is −1 if
-   * commits do not wait for the successor.
+   * The sequence number that a joining successor must reach to be caught up. Only the tail uses this field.
+   * Later updates commit only once the successor acknowledges them. The value is −1 if commits do not wait
+   * for the successor.
    */
   waitsFrom: number;
   /**
@@ -175,8 +178,8 @@ export interface Job {
 
 export interface MasterNode {
   /**
-   * For each server, the time of its last heartbeat, and whether one has arrived since the last failure
-   * check.
+   * For each server, the time of its last heartbeat, and whether a heartbeat has arrived since the last
+   * failure check.
    */
   readonly lastHeartbeat: number[];
   readonly fresh: boolean[];
@@ -331,7 +334,7 @@ export function derive(settings: Settings, { nodes, longestRtt }: SystemFacts): 
 
 /**
  * Returns a lower bound on the utilization of the busiest server. Heads execute every update, and tails apply
- * them. If `onlyTails` is true, tails also serve every query.
+ * every update. If `onlyTails` is true, tails also serve every query.
  */
 export function busiestServer(
   { servers, replicas, chains, queryTime, updateTime, applyTime }: Settings,

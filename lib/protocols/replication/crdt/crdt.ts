@@ -78,10 +78,10 @@ export type CrdtMessage =
 
 export interface CrdtNode {
   readonly states: Map<number, KeyState>;
-  /** The change number of each key's latest change. Change numbers increase monotonically. */
+  /** For each key, the sequence number of its latest change. These numbers increase monotonically. */
   readonly changes: Map<number, number>;
   lastChange: number;
-  /** The highest change number that each peer has acknowledged. */
+  /** For each peer, the sequence number of the latest change that the peer has acknowledged. */
   readonly acknowledged: Map<NodeId, number>;
   /** Number of merges of concurrent updates, where each side had an update that the other lacked. */
   concurrentMerges: number;
@@ -168,7 +168,7 @@ function send(node: CrdtNode, to: NodeId, message: CrdtMessage, ctx: Ctx): void 
 function gossip(node: CrdtNode, ctx: Ctx): void {
   const { deltas, gossip: interval } = ctx.settings;
   ctx.setTimer("gossip", interval);
-  // The previous state is still in the send queue. Another one would only lengthen the queue.
+  // The previous gossip message is still in the send queue. Sending another would only lengthen the queue.
   if (ctx.backlog() > interval) return;
   const other = ctx.random.integer(ctx.nodes - 1);
   const to = other < ctx.self ? other : other + 1;

@@ -14,8 +14,8 @@ export interface Tag {
   /** Sequence number among the origin's updates to this key, starting at 1. */
   readonly number: number;
   /**
-   * The origin's wall-clock time in microseconds, raised if necessary to exceed every timestamp held for the
-   * key.
+   * Wall-clock time of the update at the node where it originated, in microseconds. If necessary, the time is
+   * raised to exceed every timestamp that the node holds for the key.
    */
   readonly time: number;
   /** The set element or register value. */
@@ -40,13 +40,16 @@ export interface KeyState {
 /** The merge rules that convergence depends on. Mutants override them. */
 export interface CrdtRules {
   /**
-   * Merges two values of the counter total for the same origin node, by picking the one that reflects more
-   * updates.
+   * Merges two replicas' values of the total that one node has added to a counter. Returns the value that
+   * reflects more updates.
    */
   joinedTotal(mine: number, theirs: number): number;
   /** Whether a replica already holds a tag. */
   isHeld(tag: Tag, state: KeyState): boolean;
-  /** Whether a replica that lacks a tag has seen it before, which means that the tag was removed. */
+  /**
+   * Whether a replica that lacks a tag (a uniquely identified update) has seen the tag before, which means
+   * that the tag was removed.
+   */
   isRemoved(tag: Tag, state: KeyState): boolean;
   /** Whether `tag` beats `than` under last-writer-wins. */
   isLater(tag: Tag, than: Tag): boolean;
@@ -75,7 +78,7 @@ const byTag = (a: Tag | number, b: Tag | number): number =>
   (a as Tag).origin - (b as Tag).origin || (a as Tag).number - (b as Tag).number;
 const tagsOf = ({ content }: KeyState): readonly Tag[] => content as readonly Tag[];
 
-/** Adds `tag` to `tags`. If it conflicts with an existing tag, keeps only the later of the two. */
+/** Adds `tag` to `tags`. If `tag` conflicts with an existing tag, keeps only the later of the two. */
 function keepLatest(tags: readonly Tag[], tag: Tag, isRival: (other: Tag) => boolean, rules: CrdtRules) {
   const rival = tags.find(isRival);
   if (rival === tag || (rival !== undefined && !rules.isLater(tag, rival))) return tags;
@@ -162,7 +165,7 @@ export const dataTypes: Readonly<Record<TypeName, DataType>> = {
 /** Returns the state of a key that has never been updated. */
 export const initialState = (type: TypeName): KeyState => ({ type, clock: [], content: [] });
 
-/** Merges two states. Returns one of the arguments itself if the other adds nothing to it. */
+/** Merges two states. If one state already includes the other, returns that same object instead of a copy. */
 export function merged(mine: KeyState, theirs: KeyState, rules: CrdtRules): KeyState {
   if (mine === theirs) return mine;
   const content = dataTypes[mine.type].merged(mine, theirs, rules);
@@ -176,7 +179,7 @@ export function merged(mine: KeyState, theirs: KeyState, rules: CrdtRules): KeyS
 const isSame = (a: KeyState["content"], b: KeyState["content"]): boolean =>
   a.length === b.length && a.every((part, i) => part === b[i]);
 
-/** Whether `state` reflects every update in the second state. */
+/** Whether `state` reflects every update that the second argument reflects. */
 export const hasSeen = (state: KeyState | undefined, { clock }: KeyState): boolean =>
   clock.every((updates, origin) => updates <= (state?.clock[origin] ?? 0));
 
@@ -189,7 +192,7 @@ export function areConsistent(a: KeyState, b: KeyState): boolean {
 /** Size of a number in bytes. A tag takes four numbers plus its value. */
 const NUMBER_BYTES = 8;
 
-/** Returns the size of a state in bytes, on the wire or on disk. */
+/** Returns the size of a state in bytes, in a message or on disk. */
 export const stateBytes = ({ clock, content }: KeyState): number =>
   content.reduce<number>(
     (sum, part) => sum + (typeof part === "number" ? NUMBER_BYTES : 4 * NUMBER_BYTES + part.bytes),

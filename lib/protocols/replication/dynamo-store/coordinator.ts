@@ -31,7 +31,10 @@ import {
 } from "./versions.ts";
 
 export type DynamoMessage =
-  /** A write intended for the replica `home`. Any other node stores it as a hint. */
+  /**
+   * A write intended for the replica `home`. If another node receives the write, that node stores it as a
+   * hint for later handoff.
+   */
   | { readonly kind: "put"; readonly id: number; readonly home: NodeId; readonly cell: Siblings }
   | { readonly kind: "get"; readonly id: number; readonly home: NodeId; readonly key: number }
   | { readonly kind: "stored"; readonly id: number; readonly home: NodeId }
@@ -71,12 +74,15 @@ interface Pending {
   readonly operation: Operation;
   /** The node that forwarded the request, or null if it came directly from a client. */
   readonly forwarder: NodeId | null;
-  /** The node that contacts the replicas: this node, or the replica that it forwarded the request to. */
+  /**
+   * The node that contacts the replicas. This is either this node or the replica to which this node forwarded
+   * the request.
+   */
   coordinator: NodeId;
   readonly since: number;
   /** The replicas that have replied, either directly or through a fallback node. */
   readonly answered: NodeId[];
-  /** The fallback node chosen for each unresponsive replica. Null until one is needed. */
+  /** The fallback node chosen for each unresponsive replica. Null until a fallback is needed. */
   fallbacks: Map<NodeId, NodeId> | null;
   /** For a write, the versions to store. For a read, the merged versions from all replies so far. */
   cell: Siblings | null;
@@ -97,7 +103,7 @@ export interface DynamoNode extends RepairedNode {
   readonly pending: Map<number, Pending>;
   /**
    * The versions of each key that this node knows of. `clientContext` holds, for each key, the version vector
-   * that this node has returned to its clients. That vector is the causal context of their next write.
+   * that this node has returned to its clients. That vector is the causal context of the clients' next write.
    */
   readonly known: Map<number, Siblings>;
   readonly clientContext: Map<number, Siblings["seen"]>;
@@ -168,8 +174,8 @@ const tooManySiblingsMessage = (ctx: Ctx): string =>
 function newVersion(node: DynamoNode, { id, key, bytes }: Operation, ctx: Ctx): Siblings {
   const known = node.known.get(key);
   const context = node.clientContext.get(key);
-  // Pick a version number above every known one. Under last-writer-wins, a write then never loses to an
-  // earlier write that this node knew of.
+  // Pick a version number higher than every known version's. Under last-writer-wins, a write then never loses
+  // to an earlier write that this node knew of.
   const above = known === undefined ? 0 : known.versions[known.versions.length - 1].number / ctx.nodes;
   node.last = Math.max(node.last, Math.floor(above), Math.floor(1e6 * ctx.wallTime()) - 1) + 1;
   const number = node.last * ctx.nodes + ctx.self;
@@ -234,8 +240,8 @@ export function handleTimeouts(node: DynamoNode, ctx: Ctx): void {
       pending.coordinator = coordinatorFor(node, pending.operation, ctx);
       begin(node, pending, ctx);
     }
-    // The client has given up, so drop the request. This comes after the retry above, so that the retry still
-    // stores hints on the fallback nodes.
+    // The client has given up, so drop the request. The request is dropped only after it has been retried, so
+    // that the retry still stores hints on the fallback nodes.
     if (ctx.isAwaited?.(pending.operation) === false) node.pending.delete(id);
   }
   if (node.pending.size > 0) ctx.setTimer("impatient", patience, "adaptive");

@@ -113,8 +113,9 @@ function turnedAway(node: MultiRaftNode, m: MessageOf<"turnedAway">, _from: Node
 }
 
 /**
- * Removes and returns the gateway waiting for an operation. For a duplicate reply there is none, so this
- * returns the node itself, which ignores the reply.
+ * Removes and returns the gateway (the node that forwarded an operation) that is waiting for the reply. No
+ * gateway waits for a duplicate reply. In that case, returns this node's own ID, and this node then ignores
+ * the reply.
  */
 function takeGateway({ gateways }: MultiRaftNode, { id }: Operation, { self }: Ctx): NodeId {
   const gateway = gateways.get(id) ?? self;

@@ -72,7 +72,9 @@ class Jump implements Placement {
     return new Jump(nodesWith("jump", this.nodes, node), this.seed);
   }
 
-  /** Removes the last node. Removing any other would renumber the later buckets and move their keys (§2). */
+  /**
+   * Removes the last node. Removing any other node would renumber the later buckets and move their keys (§2).
+   */
   without(node: NodeId): Placement {
     const left = nodesWithout("jump", this.nodes, node);
     const last = this.nodes[this.nodes.length - 1];

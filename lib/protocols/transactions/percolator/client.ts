@@ -98,7 +98,10 @@ function prewriteOf(
   return { kind: "prewrite", attempt, start, oldest, keys, primary: written[0], bytes };
 }
 
-/** Locks the written keys: all at once if prewrites are parallel, or else only the next one. */
+/**
+ * Locks the keys that the transaction writes. With parallel prewrites, locks all keys at once. Otherwise,
+ * locks only the next key.
+ */
 function prewrite(running: Running, ctx: Ctx): void {
   const { writes, written, locked } = running;
   const next = ctx.settings.prewrites === "parallel" ? written : [serverOf(writes[locked], ctx.settings)];
@@ -236,8 +239,8 @@ export function checkTransactions(node: PercolatorNode, ctx: Ctx): void {
       ctx.refuse(running.operation, null);
       continue;
     }
-    // Send a heartbeat so that the primary lock is not cleaned up as expired. The heartbeat carries no value,
-    // because the server already has it.
+    // Send a heartbeat so that the primary lock is not cleaned up as expired. The heartbeat omits the value
+    // to be written, because the server already has that value.
     if (running.locked > 0 && running.phase !== "committing")
       ctx.send(running.written[0], prewriteOf(running, running.writes.slice(0, 1), 0));
     if (now - running.moved >= patience) enterPhase(running, running.phase, running.awaiting, ctx);

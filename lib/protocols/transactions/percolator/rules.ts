@@ -2,7 +2,10 @@
 import type { ConflictFlags, Prewrite } from "./state.ts";
 
 export interface PercolatorRules {
-  /** Returns the start timestamp, given the oracle's newest timestamp. It must cover all commits so far. */
+  /**
+   * Returns a transaction's start timestamp, given the oracle's newest timestamp. The start timestamp must be
+   * high enough for the transaction to see all earlier commits.
+   */
   start(drawn: number): number;
   /** Returns whether a read at timestamp `start` must wait for the key's lock to be released. */
   mustWait(lock: Prewrite, start: number): boolean;
@@ -13,9 +16,9 @@ export interface PercolatorRules {
   /** Returns whether a commit requires that the primary lock is still held. */
   needsLock(): boolean;
   /**
-   * For serializable snapshot isolation (SSI), returns whether the transaction must abort. It must if
-   * committing would create a pivot, a transaction with both an incoming and an outgoing read-write
-   * antidependency. The pivot can be this transaction or one that has already committed.
+   * For serializable snapshot isolation (SSI), returns whether the transaction must abort because its commit
+   * would create a pivot. A pivot is a transaction with both an incoming and an outgoing read-write
+   * antidependency. The pivot can be this transaction or a transaction that has already committed.
    */
   isDangerous(
     own: ConflictFlags,

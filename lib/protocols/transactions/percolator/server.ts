@@ -47,7 +47,10 @@ export function get(node: PercolatorNode, m: MessageOf<"get">, from: NodeId, ctx
   ctx.send(from, { kind: "got", attempt, key, value, newer, life: node.life });
 }
 
-/** SSI: records the read, and returns the transactions that have overwritten or locked the version read. */
+/**
+ * Records a read for serializable snapshot isolation (SSI). Returns the transactions that have overwritten or
+ * locked the version that was read.
+ */
 function trackRead(
   node: PercolatorNode,
   { key, attempt, start }: MessageOf<"get">,
@@ -187,7 +190,10 @@ export function settled(node: PercolatorNode, { attempt }: MessageOf<"settled">,
   if (left.length === 0) node.heard.push(attempt);
 }
 
-/** Resends commits that secondaries have had time to acknowledge. Returns whether any are unacknowledged. */
+/**
+ * Resends the commit messages whose acknowledgments from secondaries are overdue. Returns whether any commit
+ * is still unacknowledged.
+ */
 export function resendCommits(node: PercolatorNode, ctx: Ctx): boolean {
   let isAwaited = false;
   for (const [attempt, { at, left }] of node.log.outcomes) {
@@ -213,7 +219,10 @@ export function rollback(
   unlock(node, attempt, keys, ctx);
 }
 
-/** Handles a lock inquiry at the primary. Reports a commit, or rolls back if the primary lock has expired. */
+/**
+ * Handles another server's inquiry about a lock, at the server that holds the transaction's primary key.
+ * Reports that the transaction committed, or rolls the transaction back if its primary lock has expired.
+ */
 export function inquire(
   node: PercolatorNode,
   { attempt, start }: MessageOf<"inquire">,

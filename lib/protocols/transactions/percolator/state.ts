@@ -53,14 +53,14 @@ export const ORACLE: NodeId = 0;
 /** Garbage collection horizon, in timestamps. A transaction with an older snapshot must restart. */
 export const WINDOW = 1 << 11;
 
-/** Identifies one attempt of a transaction. The attempt ID is also the value that it writes. */
+/** Identifies one attempt of a transaction. The attempt also uses its ID as the value that it writes. */
 interface OfAttempt {
   readonly attempt: number;
 }
 
 /**
- * The incarnation number of each server that an attempt used. These reveal a restart, in which a server
- * forgets which keys the attempt has read.
+ * The incarnation number of each server that an attempt used. A changed number shows that the server has
+ * restarted and so has forgotten which keys the attempt read.
  */
 export type Incarnations = readonly (readonly [server: NodeId, life: number])[];
 
@@ -68,7 +68,7 @@ export type PercolatorMessage =
   | (OfAttempt & { readonly kind: "begin" })
   /**
    * The oracle's reply with a transaction's start timestamp, `start`. Every transaction that began before the
-   * timestamp `oldest` had ended by then.
+   * timestamp `oldest` had ended by the time of this reply.
    */
   | (OfAttempt & { readonly kind: "begun"; readonly start: number; readonly oldest: number })
   | (OfAttempt & { readonly kind: "get"; readonly key: number; readonly start: number })
@@ -162,8 +162,8 @@ export interface Outcome {
 export type PercolatorRecord =
   | (OfAttempt & Prewrite & { readonly what: "prewritten" })
   /**
-   * A commit record. `outcome` is set only at the primary. `heard` lists the attempts whose commits all
-   * secondaries have acknowledged since the previous commit record.
+   * A commit record. `outcome` is set only at the primary. `heard` lists the attempts whose commits have been
+   * acknowledged by all secondaries since the previous commit record was written.
    */
   | (OfAttempt & {
       readonly what: "committed";
@@ -220,8 +220,9 @@ export function applyRecord(log: PercolatorLog, record: PercolatorRecord): void 
 }
 
 /**
- * Stores a commit outcome, and drops earlier outcomes that are no longer needed. An outcome is needed until
- * all secondaries have acknowledged it, and for `WINDOW` timestamps, during which the client may still retry.
+ * Stores a commit outcome, and drops earlier outcomes that are no longer needed. An outcome is kept until all
+ * secondaries have acknowledged it. It is also kept for at least `WINDOW` timestamps, because the client may
+ * retry during that time.
  */
 function keepOutcome({ outcomes }: PercolatorLog, attempt: number, outcome: Outcome): void {
   outcomes.set(attempt, outcome);
@@ -267,8 +268,9 @@ export interface Running {
   /** Number of keys locked so far. Used only with sequential prewrites. */
   locked: number;
   /**
-   * For serializable snapshot isolation (SSI), the transactions that overwrote a version that this one read.
-   * Conversely, `readers` lists the transactions that read a version that this one overwrites.
+   * For serializable snapshot isolation (SSI), the transactions that overwrote a version that this
+   * transaction read. Conversely, `readers` lists the transactions that read a version that this transaction
+   * overwrites.
    */
   newer: readonly number[];
   readers: readonly number[];
@@ -279,8 +281,9 @@ export interface Running {
 }
 
 /**
- * The oracle's SSI state for a transaction. `readBefore` flags an incoming rw-antidependency (another
- * transaction read a version that it overwrote), and `readOld` flags an outgoing one.
+ * The oracle's state for a transaction under serializable snapshot isolation (SSI). `readBefore` is true if
+ * another transaction read a version that this transaction overwrote. `readOld` is true if this transaction
+ * read a version that another transaction overwrote.
  */
 export interface ConflictFlags {
   at: number;
@@ -305,7 +308,10 @@ export interface PercolatorNode {
   readonly storing: Map<number, Outcome & { readonly from: NodeId }>;
   /** Attempts that all secondaries have acknowledged, to be included in the next commit record. */
   heard: number[];
-  /** Highest timestamp seen. The next field is its value at the previous timeout check. */
+  /**
+   * The highest timestamp seen. The next field holds the highest timestamp that had been seen at the previous
+   * timeout check.
+   */
   latest: number;
   latestAtLastCheck: number;
   readonly running: Map<number, Running>;

@@ -7,7 +7,8 @@ export function act(node: SagaNode, { saga, undoes }: MessageOf<"act">, from: No
   const inProgress = working.findIndex((work) => work.saga === saga);
   if (log.undone.has(saga) || (log.done.has(saga) && !undoes)) sendReply(node, saga, undoes, from, ctx);
   else if (undoes && !log.done.has(saga)) {
-    // The step itself may still be in flight or in progress. Cancel it, and log that it must not run later.
+    // The step to be compensated may still be in flight or in progress. Cancel the step, and log that it must
+    // not run later.
     if (inProgress >= 0) working.splice(inProgress, 1);
     setFinishTimer(node, ctx);
     if (ctx.rules.remembersUndone()) write(node, { what: "undone", saga }, ctx);

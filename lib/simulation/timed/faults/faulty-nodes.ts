@@ -126,7 +126,8 @@ export class FaultyNodes extends TimedEngine {
     const before = this.states[node];
     this.states[node] = this.protocol.boot(this, this.durable.held[node]);
     this.protocol.countOn?.(this.states[node], before);
-    // Mark the node as up only after `boot`, during which `states` still held its pre-crash state.
+    // Mark the node as up only after `boot` returns, because `states` holds the node's pre-crash state until
+    // then.
     this.isUp[node] = true;
     this.ends.delete(node);
     this.started[node] = this.now;
@@ -194,7 +195,8 @@ export class FaultyNodes extends TimedEngine {
 
   override setWorkTimer(name: string, seconds: number): void {
     const { rate } = this.clocks;
-    // Work takes true time, so cancel the drift that `setTimer` applies.
+    // The duration of work does not depend on the node's clock, so cancel the clock drift that `setTimer`
+    // applies.
     super.setWorkTimer(name, seconds * rate[this.self]);
   }
 

@@ -27,7 +27,10 @@ export interface FaultTarget {
   close(node: NodeId): void;
   pause(node: NodeId, until: number): void;
   setClock(node: NodeId, offset: number, rate: number): void;
-  /** Makes a node Byzantine: it runs the named bug or, without one, equivocates. `conform` undoes this. */
+  /**
+   * Makes a node Byzantine. The node runs the named bug, or equivocates if no bug is named. `conform` undoes
+   * this.
+   */
   deviate(node: NodeId, bug: string | undefined): void;
   conform(node: NodeId): void;
   order(node: NodeId, command: string, argument: number): void;
@@ -178,7 +181,7 @@ export class Nemesis {
     else if (!DIRECT_FAULTS.includes(spec.fault) && instance.node >= 0) this.updateNodeEffects(instance.node);
   }
 
-  /** Crashes a node after a failed write. It restarts when its disk is repaired. */
+  /** Crashes a node after a failed disk write. The node restarts when its disk is repaired. */
   diskFailed(node: NodeId): void {
     this.takeDown(node);
   }

@@ -145,7 +145,7 @@ export class Recovery {
 
   private score(request: Ended): void {
     if (this.isOver) return;
-    // The end time of the outage is the time at which the request that follows the last bad one was issued.
+    // The outage ends when the first request after the last bad (failed or slow) request is issued.
     if (this.lastWasPeak) this.since = request.invoked;
     this.lastWasPeak = false;
     const { allowed, bound } = this;

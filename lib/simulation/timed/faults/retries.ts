@@ -85,7 +85,8 @@ export class Retries {
   }
 
   /**
-   * Handles a successful reply. If the latest attempt probed the nearest node, moves the clients back to it.
+   * Handles a successful reply. If the latest attempt was a probe of the clients' nearest node, the clients
+   * switch back to that node.
    */
   answered(operation: Operation): void {
     const clients = this.clients as Clients;
