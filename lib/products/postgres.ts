@@ -26,7 +26,7 @@ export const postgres: Product = {
       },
     },
     synchronous_standby_names: {
-      meaning: "number of standbys that a commit waits for; PostgreSQL names none by default",
+      meaning: "number of standbys that a commit waits for; by default, PostgreSQL waits for no standby",
       source: MANUAL,
       as: { "ANY 1 (*)": { acks: "1" }, "ANY 2 (*)": { acks: "2" } },
     },
@@ -38,7 +38,7 @@ export const postgres: Product = {
     FSYNC,
   ),
   costsSource:
-    "median and p99 latency of one INSERT on an idle machine with synchronous_commit=local, minus the disk write; for synchronous_commit=off, the latency as measured",
+    "the overhead is the median and p99 latency of one INSERT on an idle machine with synchronous_commit=local, minus the disk write; with synchronous_commit=off, the measured latency is used unchanged",
   measured:
     "4 of 4 medians within 3% and p99s within 10%: standbys 10 and 40 ms away; two other cases were used for calibration (npx protolab reproduce postgres_measured)",
 };

@@ -64,7 +64,7 @@ export const redisSentinel: Product = {
     "redis-benchmark -t set -c 50 -n 200000",
   ),
   costsSource:
-    "measured with redis-benchmark -t set on one machine: CPU time per request with 50 clients, with and without two replicas, and the median latency of a single client",
+    "measured with redis-benchmark -t set on one machine. The CPU time per request was measured with 50 clients, both with two replicas and without replicas. The median latency was measured with a single client",
   measured:
     "4 of 4 mean outage durations within 8%: primary killed or partitioned (npx protolab reproduce redis_failover_measured)",
 };

@@ -34,7 +34,7 @@ export const zookeeper: Product = {
   },
   costs: { requestDelay: "lognormal(p50=0.14 ms, p99=0.23 ms)", cpuDelay: "0.36 ms", electionWait: "0.63 s" },
   costsSource:
-    "requestDelay is the latency of a read on an idle server; cpuDelay is the write latency at the leader, minus one round trip and a disk write, split between two messages; electionWait was measured by killing the leader 15 times",
+    "requestDelay is the latency of a read on an idle server; cpuDelay is half of the write latency at the leader after subtracting one round trip and a disk write, because a write needs two messages; electionWait was measured by killing the leader 15 times",
   measured: `4 of 4 medians within 4%: ${MEASURED}; the 11 s outage after partitioning the leader is predicted within 9% (zookeeper_failover_measured)`,
 };
 
@@ -53,7 +53,7 @@ export const nats: Product = {
   },
   costs: { requestDelay: "lognormal(p50=0.15 ms, p99=1 ms)", cpuDelay: "0.12 ms" },
   costsSource:
-    "write latency at the stream leader, minus one round trip, split among the request and two messages",
+    "the overhead is the write latency at the stream leader minus one round trip; it is divided among the client request and two messages between servers",
   measured: `2 of 2 medians within 2%: ${MEASURED}`,
 };
 
@@ -65,6 +65,6 @@ export const rabbitmq: Product = {
   settings: {},
   costs: { requestDelay: "lognormal(p50=0.27 ms, p99=1.85 ms)", cpuDelay: "0.27 ms" },
   costsSource:
-    "publisher confirm latency at the queue leader, minus one round trip and a disk write, split among the request and two messages",
+    "the overhead is the latency of a publisher confirm at the queue leader, minus one round trip and a disk write; it is divided among the client request and two messages between servers",
   measured: `1 of 1 medians within 3%: ${MEASURED}`,
 };

@@ -39,7 +39,8 @@ const casRegister = define<number | null>({
     },
     cas: {
       refuses: true,
-      meaning: "sets a new value if the current one equals the expected one; returns whether it did",
+      meaning:
+        "sets a new value if the current value equals the expected value; returns whether the value was set",
       draw: (random) => [random.integer(DISTINCT_VALUES), random.integer(DISTINCT_VALUES)],
       apply: (now, old: number, value: number) => (now === old ? [value, true] : [now, false]),
     },
@@ -64,7 +65,7 @@ const lock = define<Lock>({
     acquire: {
       refuses: true,
       meaning:
-        "acquires the lock for an owner; returns its fencing token (the same one if it already holds the lock), or null if another owner holds it",
+        "acquires the lock for an owner and returns the fencing token; returns the existing token if that owner already holds the lock, or null if another owner holds the lock",
       draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply(held, owner: number) {
         if (held.owner === owner) return [held, held.token];

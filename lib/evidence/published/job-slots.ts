@@ -7,7 +7,8 @@ const printed = (value: number): number => Number(value.toPrecision(4));
 
 export const sparrowZeroWait: Reproduction = {
   table: "sparrow_zero_wait",
-  tried: "all probabilities larger than the tolerance, by model",
+  tried:
+    "the model's probabilities are compared with all published probabilities that are larger than the tolerance",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4");

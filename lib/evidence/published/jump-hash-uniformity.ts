@@ -21,7 +21,7 @@ const RINGS = new Map([
 ]);
 const ROUNDING_NOTE = "the published value is rounded to two decimals";
 const JUMP_NOTE =
-  "the paper does not state the number of buckets. The exact 31-bit Markov chain matches its value at about 40 buckets, and gives 32 times as much at the 1000 buckets that fit its ring results. Both are far too small to observe with any number of keys";
+  "the paper does not state the number of buckets. The exact 31-bit Markov chain matches the published standard error at about 40 buckets. The paper's ring results suggest 1000 buckets, for which the chain gives a standard error 32 times as large. Both errors are far too small to observe with any number of keys";
 
 /** Returns the coefficient of variation of fractions that sum to 1. */
 function relativeSpread(shares: readonly number[]): number {
@@ -48,7 +48,7 @@ export function jumpShares(buckets: number, steps = 2 ** 31): number[] {
 export const jumpHashUniformity: Reproduction = {
   table: "jump_hash_uniformity",
   tried:
-    "rings by model and by sampling random rings of 1000 buckets; jump hash by its exact 31-bit Markov chain",
+    "ring hashing is checked with the model and by sampling random rings of 1000 buckets; jump hash is checked with its exact 31-bit Markov chain",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const [deviation, interval] = [cases.tolerance("sd 1%"), cases.tolerance("CI 2%")];

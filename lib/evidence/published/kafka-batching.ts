@@ -38,7 +38,7 @@ function printedCosts(comment: string): { readonly fixed: number; readonly each:
 export const kafkaBatching: Reproduction = {
   table: "kafka_batching",
   tried:
-    "the two cost constants, fitted to both rows; the rate at batch size 50, predicted from batch size 1 and the link bandwidth alone",
+    "the cost per batch and the cost per message are fitted to both rows; the rate at batch size 50 is also predicted from only the rate at batch size 1 and the link bandwidth",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");

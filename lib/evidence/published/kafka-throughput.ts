@@ -66,7 +66,7 @@ async function rateOf(given: SetUp, seed: number, signal: AbortSignal) {
 export const kafkaLinkedinThroughput: Reproduction = {
   table: "kafka_linkedin_throughput",
   tried:
-    "one producer, with the time per record calibrated on the unreplicated row and the message delay on the 2 ms end-to-end latency",
+    "the throughput of one producer is simulated; the CPU time per record is calibrated on the row without replication, and the message delay is calibrated on the published end-to-end latency of 2 ms",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("15% shape");
@@ -102,7 +102,7 @@ export const kafkaLinkedinThroughput: Reproduction = {
 export const kafkaRecordSize: Reproduction = {
   table: "kafka_record_size_latency",
   tried:
-    "throughput at all record sizes, with the time per record calibrated on the smallest size and the bandwidth on the largest",
+    "throughput is simulated at all record sizes; the CPU time per record is calibrated on the smallest size, and the bandwidth is calibrated on the largest size",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% throughput");

@@ -15,7 +15,7 @@ const build = systemBuilder(multiPaxos);
 export const leaderNicBound: Reproduction = {
   table: "leader_nic_bound",
   tried:
-    "all rows by model; Multi-Paxos with 3 to 13 nodes also by simulation, saturated by a closed-loop workload",
+    "all rows are compared with the model; the rows for Multi-Paxos with 3 to 13 nodes are also compared with a simulation that a closed-loop workload saturates",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("5%");

@@ -46,7 +46,7 @@ export const lifeguardLatency: Reproduction = {
   table: "lifeguard_latency",
   onlySimulated: true,
   tried:
-    "the medians of all rows, from 100 crashes each; the 99th percentiles with --effort 4; not the 99.9th percentiles",
+    "the median times of all rows are compared, each from 100 simulated crashes; the 99th percentiles are compared only with --effort 4, and the 99.9th percentiles are not compared",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("5%");
@@ -84,7 +84,7 @@ const GRID = [4, 16, 32].flatMap((members) =>
   [8.192, 32.768].flatMap((blocked) => [0.001, 0.064].map((free) => ({ members, blocked, free, from: 15 }))),
 );
 const BLOCKING_MODEL_NOTE =
-  "not explained. A blocked member is modeled by blocking specific protocol loops. That model was chosen after a first run, which delayed all of the member's messages instead and produced false positives mostly at healthy members";
+  "not explained. The simulation models a slow member by blocking specific protocol loops. This approach was chosen after a first attempt, which delayed all of the slow member's messages and produced false positives mostly at healthy members";
 const TOO_FEW_NOTE =
   "60 runs produce too few false positives for a reliable percentage; --effort 4 produces more";
 const REPLICATIONS = 5;
@@ -112,7 +112,7 @@ export const lifeguardFalsePositives: Reproduction = {
   table: "lifeguard_false_positives",
   onlySimulated: true,
   tried:
-    "false positives as a percentage of SWIM's, over 12 of the paper's slow-member configurations with 5 runs each; not the message counts, which include the paper's TCP traffic",
+    "false positives are compared as a percentage of plain SWIM's, using 5 runs for each of 12 of the paper's slow-member experiments; message counts are not compared, because the published counts include TCP traffic",
   async run({ seed, effort, signal, progress }: ReproduceContext) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10 points");

@@ -96,7 +96,7 @@ const OVERHEAD_NOTE =
 export const llmRateLadder: Reproduction = {
   table: "llm_rate_ladder",
   tried:
-    "Qwen3-32B, run 1: the saturation rate without prefix routing, and the time to first token; gpt-oss-120b is omitted because neither its step times nor its memory size is published",
+    "for run 1 of Qwen3-32B, the time to first token and the saturation rate without prefix routing are compared; gpt-oss-120b is omitted because neither its step times nor its memory size is published",
   async run(context) {
     const cases = new Cases(this.table);
     const rows = cases.table.rows.filter(({ deployment }) => deployment === "Qwen3-32B run 1");

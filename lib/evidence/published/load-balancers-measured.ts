@@ -43,12 +43,13 @@ function measuredSystem(row: Row) {
 }
 
 const SINGLE_RUN_NOTE =
-  "where it differs: each row is a single run of about a minute. Of 100 simulated runs as long as the one at load 0.84, 90 have a p99 between 527 and 931 ms, and 17 have a p99 below the measured 567 ms";
+  "where it differs: each row comes from a single run of about a minute, so its p99 is noisy. At load 0.84, for example, the measured p99 is 567 ms. Of 100 simulated runs of the same length, 90 have a p99 between 527 and 931 ms, and 17 have a p99 below 567 ms";
 
 export const loadBalancersMeasured: Reproduction = {
   table: "load_balancers_measured",
   onlySimulated: true,
-  tried: "all rows: mean, median, and p99, at the load that each run actually sampled",
+  tried:
+    "the mean, median, and p99 latency of all rows are compared, each at the load that actually occurred in the measured run",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10% of mean, median and p99");

@@ -16,7 +16,7 @@ function conflictsOf(arrivalRate: number, transactionSize: number, actionTime: n
 }
 
 const HOLD_TIME_NOTE =
-  "a waiting transaction holds its locks longer, which makes others wait more; the two-phase locking model includes this effect and matches all of the rates above";
+  "a waiting transaction holds its locks longer, which makes other transactions wait more; the two-phase locking model includes this effect and matches all of the table's wait and deadlock rates";
 
 const UNCONFIRMED_NOTE =
   "the published exponent is unconfirmed: according to secondary sources, the proceedings print 4 and a corrected copy prints 5";
@@ -34,7 +34,8 @@ const SCHEMES = {
 
 export const grayDangersScaling: Reproduction = {
   table: "gray_dangers_scaling",
-  tried: "the exponents of all rows, from the per-request two-phase locking model at low contention",
+  tried:
+    "the scaling exponents of all rows are compared with those of the per-request two-phase locking model at low contention",
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exponents exact");
@@ -75,7 +76,7 @@ export const grayDangersScaling: Reproduction = {
 export const graySingleNodeSim: Reproduction = {
   table: "gray_single_node_sim",
   tried:
-    "wait and deadlock rates by the per-request two-phase locking model; their exponents by the paper's formula",
+    "the rates of lock waits and deadlocks are compared with the per-request two-phase locking model; the exponents with which these rates grow are compared with the paper's formula",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("sim 5%");

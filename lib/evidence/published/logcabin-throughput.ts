@@ -26,7 +26,7 @@ import { Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 import { saturate } from "./saturation.ts";
 
 const TOLERANCE_NOTE =
-  "the file states no tolerance, so the 15% of the similar table zookeeper_throughput is used";
+  "the data file states no tolerance, so the 15% tolerance of the similar table zookeeper_throughput is used";
 const SATURATED = 100;
 const SERVERS = { first: 1, last: 5 } as const;
 /** Junqueira, Reed, and Serafini, DSN 2011: 0.1 ms ping on 1 Gbit/s Ethernet (`zab_latency`). */
@@ -49,7 +49,7 @@ interface Costs {
 export const logcabinThroughput: Reproduction = {
   table: "logcabin_throughput",
   tried:
-    "the rows with 100 threads by the leader model, and all rows by simulating Raft; both are fitted to 100 threads on 1 and 5 servers",
+    "the rows with 100 threads are compared with a model of the leader's load, and all rows are compared with a simulation of Raft; the model and the simulation are both fitted to the rows with 100 threads on 1 and 5 servers",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = new Cases("zookeeper_throughput").tolerance("calibrate-then-predict 15%");

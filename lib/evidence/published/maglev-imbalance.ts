@@ -12,9 +12,9 @@ const tablesFor = (method: string, size: number): number =>
   method === "karger" ? 100 : size < 100_000 ? 40 : 8;
 const TWO_32 = 2 ** 32;
 const RING_NOTE =
-  "the paper reports a single run and does not say how slots are looked up; here, slot i of M is at position i/M on the ring. The file's own 5% to 95% range of repeated single runs does not contain the published value either";
+  "the paper reports a single run and does not say how table slots are mapped to the ring; Protolab puts slot i of M at position i/M. The data file gives a 5% to 95% range for repeated single runs, and the published value lies outside that range too";
 const SINGLE_RUN_NOTE =
-  "the paper reports a single run, and ours is the mean of many; the tolerance is half of the file's 5% to 95% range of single runs";
+  "the paper reports a single run, whereas Protolab's value is the mean of many runs; the tolerance is half of the 5% to 95% range that the data file gives for single runs";
 
 type Owner = (slot: number) => number;
 
@@ -38,7 +38,8 @@ function tableOf(method: string, size: number, nodes: readonly number[], views: 
 
 export const maglevImbalance: Reproduction = {
   table: "maglev_imbalance",
-  tried: "all 6 rows by building lookup tables; rendezvous hashing also by the balls-into-bins model",
+  tried:
+    "all 6 rows are checked by building lookup tables; the rows for rendezvous hashing are also compared with the balls-into-bins model",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     for (const [i, row] of cases.table.rows.entries()) {

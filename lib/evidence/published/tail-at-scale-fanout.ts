@@ -9,7 +9,7 @@ import { asPrinted, Cases, type Reproduction } from "./case.ts";
 export const tailAtScaleFanout: Reproduction = {
   table: "tail_at_scale_fanout",
   tried:
-    "both fan-outs and the extra load from hedging at the p95, by model; the BigTable measurement is omitted because its latencies are not published",
+    "both fan-out examples and the extra load from hedging at the p95 are compared with the model; the BigTable measurement is omitted because its latencies are not published",
   async run({ progress }) {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact for the binomial");

@@ -16,7 +16,7 @@ const FITTED = ["50", "99"];
 export const tailTiedRequests: Reproduction = {
   table: "tail_tied_requests",
   tried:
-    "both loads. Without tied requests, a lognormal distribution is fitted to the median and p99 and compared with the other percentiles. With tied requests, the percentiles are compared with a model of two independent replies",
+    "both published loads are checked. Without tied requests, a lognormal distribution is fitted to the median and p99 and compared with the other percentiles. With tied requests, the percentiles are compared with a model of two independent replies",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("+-15% on quantiles");

@@ -17,7 +17,7 @@ import { Cases, eachOverRuns, type Reproduction } from "./case.ts";
 const LATER_BLOCK_NOTE =
   "not explained: the spread of the measured latencies suggests that at some of these rates, a few transactions waited for a later block";
 const SATURATION_NOTE =
-  "the fitted time per transaction does not determine the saturation point. The real system also rejects transactions when its mempool is full, and loses rounds. Neither is simulated";
+  "the fitted time per transaction does not determine the saturation point. The real system also rejects transactions when its mempool is full, and some of its consensus rounds fail. Neither effect is simulated";
 
 /**
  * Transactions per simulated operation, maximum transactions per block (CometBFT's default mempool size), and
@@ -63,7 +63,7 @@ function solve(rising: (value: number) => number, target: number, most: number):
 export const tendermintSaturation: Reproduction = {
   table: "tendermint_saturation",
   tried:
-    "mean latency up to saturation and throughput beyond it, simulated with 10 validators instead of 175; the gossip delay and the transaction check time are each fitted at one rate",
+    "mean latency is compared up to saturation, and throughput is compared beyond saturation. The simulation has 10 validators instead of 175. The gossip delay and the time to check a transaction are each fitted at one rate",
   async run(context) {
     const cases = new Cases(this.table);
     const [latency, throughput] = [cases.tolerance("30% latency"), cases.tolerance("15% throughput")];

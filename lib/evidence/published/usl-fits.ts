@@ -16,7 +16,8 @@ const DATA: Readonly<Record<string, string>> = {
 
 export const uslFits: Reproduction = {
   table: "usl_fits",
-  tried: "both datasets, fitted by least squares with α, β >= 0; the third peak by the formula alone",
+  tried:
+    "both datasets are fitted by least squares with α, β >= 0; the third row's peak is computed from the formula alone, without a fit",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4 rel");

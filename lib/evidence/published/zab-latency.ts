@@ -22,7 +22,7 @@ const build = systemBuilder(zab);
 export const zabLatency: Reproduction = {
   table: "zab_latency",
   tried:
-    "the change in latency from 3 to 13 servers, by model and by simulating Zab, with the baseline fitted at 3 servers",
+    "the change in latency from 3 to 13 servers is compared with the model and with a simulation of Zab; the fixed part of the latency is fitted at 3 servers",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1 ms timer resolution");
@@ -48,7 +48,7 @@ export const zabLatency: Reproduction = {
 };
 
 const UNCACHED_NOTE =
-  "the measurements show no trend either. Without a write cache, they vary with disk seeks (44 to 67 ms), for which no distribution is published. The 1 ms tolerance is the timer's resolution and does not cover that variation";
+  "like the model, the measurements show no trend with the number of servers. Without a write cache, they vary from 44 to 67 ms because of disk seeks, for which no distribution is published. The 1 ms tolerance is the timer's resolution and does not cover that variation";
 
 /**
  * Returns the modeled and simulated unloaded latency on the table's network: 1 Gbit/s, 0.1 ms ping, and 1 kB

@@ -22,7 +22,7 @@ export function zipfShares(s: number, keys: number, tops: readonly number[]): nu
 
 export const zipfHotKeys: Reproduction = {
   table: "zipf_hot_keys",
-  tried: "all 12 rows by direct summation over the keys",
+  tried: "all 12 rows are checked by summing the probabilities of the keys directly",
   async run({ progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4");

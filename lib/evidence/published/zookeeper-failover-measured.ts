@@ -36,7 +36,8 @@ function outage(isPartition: boolean, nodes: number, rtt: number, run: number): 
 export const zookeeperFailoverMeasured: Reproduction = {
   table: "zookeeper_failover_measured",
   onlySimulated: true,
-  tried: "all rows: the mean write outage; the election time is calibrated on the killed-leader rows",
+  tried:
+    "the mean write outage of all rows is compared with a simulation; the election time is calibrated on the rows in which the leader is killed",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10% of the mean");

@@ -11,7 +11,7 @@ import { Cases, type Reproduction } from "./case.ts";
 export const zookeeperThroughput: Reproduction = {
   table: "zookeeper_throughput",
   tried:
-    "writes by the leader model and reads by a linear model, each fitted to 3 and 13 servers and predicting 5 to 9",
+    "write throughput is compared with a model of the leader's load, and read throughput with a linear model; each model is fitted to 3 and 13 servers and predicts the rows with 5 to 9 servers",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("calibrate-then-predict 15%");

@@ -49,7 +49,11 @@ export const blockRecovery = defineModel({
   },
   between: {
     bytes: { tex: "V", dimension: "size", meaning: "total size of the lost blocks" },
-    most: { tex: "m", dimension: "one", meaning: "effective limit on concurrent streams in the cluster" },
+    most: {
+      tex: "m",
+      dimension: "one",
+      meaning: "effective limit on the number of concurrent replication streams in the cluster",
+    },
   },
   outputs: {
     orderTime: { tex: "T_o", dimension: "time", meaning: "time the name node needs to schedule all copies" },

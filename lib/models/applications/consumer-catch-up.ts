@@ -43,7 +43,12 @@ export const consumerCatchUp = defineModel({
     },
   },
   between: {
-    readers: { tex: "r", dimension: "one", meaning: "effective number of consumers" },
+    readers: {
+      tex: "r",
+      dimension: "one",
+      meaning:
+        "effective number of consumers: the number of partitions divided by the partitions of the busiest consumer",
+    },
     capacity: {
       tex: "\\mu",
       dimension: "rate",

@@ -33,7 +33,7 @@ export const logCommitLatency = defineModel({
   cites: ["Kreps, Narkhede, Rao 2011, §3", "Kafka documentation, Replication"],
   assumes: [
     "arrivals are Poisson, all requests have the same size, and a whole number of requests fills a batch; there is no queueing at CPUs, links, or disks",
-    "the waits for a follower's next fetch and for the producer's in-flight window are approximations",
+    "two waits are approximated: the wait for a follower's next fetch, and the wait when the producer has reached its limit on in-flight batches",
     "all in-sync replicas are up",
   ],
   inputs: {
@@ -52,7 +52,11 @@ export const logCommitLatency = defineModel({
     },
     batchLimit: count("B", 1e6, "number of requests in a full batch"),
     inFlight: count("k", 5, "maximum in-flight batches from a producer to one broker"),
-    partitions: count("p", 1, "number of partitions on the broker, which share the in-flight window"),
+    partitions: count(
+      "p",
+      1,
+      "number of partitions on the broker, which share the producer's limit on in-flight batches",
+    ),
     leaderTrip: {
       tex: "R_l",
       dimension: "time",
@@ -71,7 +75,7 @@ export const logCommitLatency = defineModel({
     utilisation: {
       tex: "\\rho",
       dimension: "one",
-      meaning: "utilization of the producer's in-flight window",
+      meaning: "fraction of the producer's limit on in-flight batches that is in use",
     },
     idle: {
       tex: "q",
@@ -83,7 +87,7 @@ export const logCommitLatency = defineModel({
     windowWait: {
       tex: "W_k",
       dimension: "time",
-      meaning: "mean wait for a free slot in the in-flight window",
+      meaning: "mean time that a batch waits because the producer has reached its limit on in-flight batches",
     },
   },
   outputs: {
@@ -100,7 +104,8 @@ export const logCommitLatency = defineModel({
       tex: "\\mathrm{E}[n]",
       arguments: ["rate", "time", "one"],
       result: "one",
-      meaning: "mean size of a batch that is sent after time L or when it holds B requests",
+      meaning:
+        "mean number of requests in a batch that is sent after time L, or earlier if the batch reaches B requests",
       compute: (rate: number, linger: number, limit: number) => gather(rate, linger, limit).batch,
     },
     waited: {

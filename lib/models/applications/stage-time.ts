@@ -72,7 +72,7 @@ export const stageTime = defineModel({
       arguments: ["one", "one", "one", "one", "one"],
       result: "one",
       meaning:
-        "mean time until the last slot finishes, in task durations, with each slot modeled as a renewal process",
+        "mean time until the last slot finishes, as a multiple of the normal task duration; each slot is modeled as a renewal process",
       compute: stageEnd,
     },
   },

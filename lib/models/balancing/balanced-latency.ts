@@ -105,7 +105,7 @@ export const balancedLatency = defineModel({
   cites: ["Erlang 1917", "Kleinrock 1975, §6.3", "Mitzenmacher 2001, §3", "Allen 1990, §5.3.4"],
   assumes: [
     "arrivals are Poisson, servers are identical, each has one first-come, first-served queue, and the system is in steady state",
-    "join-the-shortest-queue is modeled as one queue shared by all servers, which is a close lower bound",
+    "join-the-shortest-queue is modeled as one queue shared by all servers, which gives a close lower bound on the wait",
     "the power of d choices is modeled in the limit of many servers",
     "non-exponential service scales the wait by (1 + C²)/2, which is exact for random dispatch to single-worker servers and approximate otherwise",
   ],
@@ -196,7 +196,7 @@ export const balancedLatency = defineModel({
       arguments: ["choice", "one", "one", "one", "one"],
       result: "one",
       meaning:
-        "mean wait with exponential service, in units of the mean service time divided by the number of workers per server",
+        "mean wait if service times are exponential; the unit is the mean time between completions at a fully busy server",
       compute: (policy: string, n: number, w: number, a: number, d: number) =>
         waitDistribution(policy as Balancing, n, w, a, d).mean,
     },

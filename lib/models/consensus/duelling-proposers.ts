@@ -47,13 +47,13 @@ export const duellingProposers = defineModel({
       tex: "m",
       dimension: "one",
       meaning:
-        "mean of the earlier backoff given no collision, times the probability of no collision (in units of B)",
+        "mean of the shorter of the two backoffs in a round without a collision, multiplied by the probability of no collision, as a fraction of the maximum backoff",
     },
     secondClose: {
       tex: "M",
       dimension: "one",
       meaning:
-        "mean of the later backoff given a collision, times the probability of a collision (in units of B)",
+        "mean of the longer of the two backoffs in a round with a collision, multiplied by the probability of a collision, as a fraction of the maximum backoff",
     },
     window: {
       tex: "w",

@@ -29,9 +29,9 @@ export const electionTime = defineModel({
   title: "Duration of a Raft election",
   cites: ["Ongaro 2014, ch. 9"],
   assumes: [
-    "the leader crashes at a random time between two heartbeats, and all live servers received the last one",
+    "the leader crashes at a random time between two heartbeats, and all live servers received the last heartbeat",
     "one-way latencies are independent and identically distributed, and disk writes take a fixed time",
-    "after a split vote, all timers restart one mean latency after the first timeout, as in Ongaro's thesis; a real candidate restarts its timer earlier, so with 3 servers the predicted mean is 1.5% too high if the timeout range is 8.6 times the latency, and 0.5% too high if it is 14 times",
+    "after a split vote, all timers restart one mean latency after the first timeout, as in Ongaro's thesis. A real candidate restarts its timer earlier, so the predicted mean is slightly too high. With 3 servers, the error is 1.5% if the timeout range is 8.6 times the latency, and 0.5% if the range is 14 times the latency",
     "there is no PreVote; servers that cannot win do not delay the others, but they can split the vote",
   ],
   inputs: {
@@ -66,7 +66,7 @@ export const electionTime = defineModel({
       above: 0,
       max: 0.999999,
       default: 0.99,
-      meaning: "probability of the reported quantile",
+      meaning: "probability that selects the reported quantile, such as 0.99 for the 99th percentile",
     },
   },
   between: {
@@ -76,11 +76,16 @@ export const electionTime = defineModel({
       meaning: "largest number of competing candidates at which a majority is still possible",
     },
     standing: { tex: "e'", dimension: "one", meaning: "number of servers that can win" },
-    first: { tex: "\\mathcal{T}_1", type: "term", meaning: "timers and request delay of the first term" },
+    first: {
+      tex: "\\mathcal{T}_1",
+      type: "term",
+      meaning: "election timers and vote request delay in the first term after the crash",
+    },
     later: {
       tex: "\\mathcal{T}",
       type: "term",
-      meaning: "timers and request delay of later terms, in which all timers start together",
+      meaning:
+        "election timers and vote request delay in each later term, in which all timers start together",
     },
     firstSplit: { tex: "p_1", dimension: "one", meaning: "probability of a split vote in the first term" },
     meanLatency: { tex: "E[L]", dimension: "time", meaning: "mean one-way latency" },
@@ -124,14 +129,15 @@ export const electionTime = defineModel({
       tex: "\\mathrm{term}",
       arguments: ["choice", "one", "one", "time", "distribution", "time"],
       result: "term",
-      meaning: "one term: live servers, quorum size, timer distribution, and request delay",
+      meaning:
+        "describes an election term by its live servers, quorum size, timer distribution, and vote request delay",
       compute: termOf,
     },
     together: {
       tex: "\\mathrm{term}_0",
       arguments: ["one", "one", "time", "distribution", "time"],
       result: "term",
-      meaning: "one term in which all timers start together",
+      meaning: "describes an election term in which all timers start together",
       compute: (n: number, s: number, range: number, latency: Distribution, ask: number) =>
         termOf("together", n, s, range, latency, ask),
     },
@@ -147,7 +153,7 @@ export const electionTime = defineModel({
       arguments: ["term", "one"],
       result: "time",
       meaning:
-        "mean time by which the first of e timeouts exceeds the minimum; r/(e + 1) if all timers start together",
+        "mean time by which the earliest of e election timeouts exceeds the minimum timeout; if all timers start together, this is the timeout range divided by e + 1",
       compute: firstTimeout,
     },
     mean: {
@@ -161,14 +167,15 @@ export const electionTime = defineModel({
       tex: "L + W",
       arguments: ["distribution", "time"],
       result: "distribution",
-      meaning: "a voter's disk write plus the return trip",
+      meaning: "time for a voter to write its vote to disk, plus the network delay back to the candidate",
       compute: votesOf,
     },
     collect: {
       tex: "E_{(q-1)}",
       arguments: ["term", "distribution"],
       result: "time",
-      meaning: "mean time to the (q − 1)-th of s − 1 votes requested at the same time",
+      meaning:
+        "mean time until a candidate has received q − 1 of the s − 1 votes that it requested at the same time",
       compute: (term: Term, vote: Distribution) =>
         voteCollectionTimes(term, vote).reduce((sum, { time, weight }) => sum + time * weight, 0),
     },

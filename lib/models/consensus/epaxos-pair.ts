@@ -15,7 +15,7 @@ export const FAST_VOTES = {
   default: "first",
   tex: "\\mathit{votes}",
   meaning:
-    "fast-path rule: the first replicas to reply must report no conflict (first), or preselected replicas must agree with each other (named)",
+    'condition for committing on the fast path: with "first", the first replicas to reply must report no conflict; with "named", preselected replicas must agree with each other',
 } as const;
 
 type Matrix = readonly (readonly number[])[];

@@ -86,7 +86,7 @@ export const epaxosWanCommit = defineModel({
   assumes: [
     "only propagation delays count, each at its mean; there is no queueing or disk",
     "Poisson arrivals, keys drawn independently, no faults",
-    "a third command can force a dependency onto the slow path, but longer chains are ignored; for write-only workloads, the error depends on how many commands a key receives during the longest round trip: it is within 1% for one command, +3% for two, and +7% for four (+4% with a preselected fast quorum)",
+    "a third command can force a command's dependency onto the slow path, but longer chains of dependencies are ignored. For write-only workloads, the resulting error depends on how many commands a key receives during the longest round trip. The error is within 1% for one command, +3% for two, and +7% for four (+4% with a preselected fast quorum)",
   ],
   ignores: allFeaturesBut(
     "client distance",
@@ -158,7 +158,7 @@ export const epaxosWanCommit = defineModel({
       arguments: ["delays", "places", "rate", "keys", "one", "one", "choice"],
       result: "latencies",
       meaning:
-        "latency distribution: a fast-quorum round, a majority round after a conflict, and the wait for dependencies (epaxos-wan-distribution.ts)",
+        "distribution of the commit latency, which consists of a round trip to the fast quorum, a second round to a majority after a conflict, and the wait for dependencies (epaxos-wan-distribution.ts)",
       compute: latenciesOf,
     },
     mean: {

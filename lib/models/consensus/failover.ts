@@ -26,7 +26,7 @@ export const failover = defineModel({
   assumes: [
     "no other node fails during a failover",
     "the leader writes to disk in parallel with the followers",
-    "the downtime quantile uses the mean recovery time; it can be off by the length of a whole election term if the probability of needing a second term is close to the quantile's tail probability",
+    "the quantile of the downtime is computed with the mean recovery time. The quantile can be off by a whole election term if the probability of needing a second term is close to the quantile's tail probability, such as 1% for the 99th percentile",
     "clients retry indefinitely and find the new leader within the discovery time",
   ],
   inputs: {
@@ -57,7 +57,8 @@ export const failover = defineModel({
       dimension: "time",
       min: 0,
       default: 0,
-      meaning: "a quantile of the election time (see electionTime); 0 means use the mean",
+      meaning:
+        "election time at the quantile of interest (see the electionTime model); 0 means that the mean election time is used",
     },
     roundTrip: delayInput("R", "round-trip time between the new leader and a follower"),
     diskWrite: time("W", "time for a follower to write an entry to disk"),

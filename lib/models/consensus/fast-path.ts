@@ -37,7 +37,7 @@ export const fastPath = defineModel({
   cites: ["Moraru, Andersen, Kaminsky 2013, §4.3", "Lamport 2006, §2.2, §3.2"],
   assumes: [
     "other proposers' commands arrive as a Poisson process, and each interferes with this one independently",
-    "a command takes the slow path if and only if an interfering command arrives within the conflict window; EPaxos preselects its fast quorum, and has no slow path if that quorum has two members",
+    "a command takes the slow path if and only if an interfering command arrives within the conflict window; EPaxos preselects its fast quorum, and never takes the slow path if that quorum has only two members",
     "round trips are independent and identically distributed; there is no queueing, disk, or wait for execution",
   ],
   inputs: {
@@ -72,7 +72,11 @@ export const fastPath = defineModel({
     },
   },
   between: {
-    exposed: { tex: "D", dimension: "time", meaning: "effective conflict window" },
+    exposed: {
+      tex: "D",
+      dimension: "time",
+      meaning: "effective length of the time window within which two commands conflict",
+    },
   },
   outputs: {
     fastQuorum: {
@@ -100,7 +104,7 @@ export const fastPath = defineModel({
       arguments: ["choice", "one"],
       result: "one",
       meaning:
-        "0 for EPaxos if the fast quorum needs only one reply, so that replies cannot disagree; otherwise 1",
+        "1 if the protocol can take the slow path, and 0 if it cannot; EPaxos cannot if its fast quorum needs only one reply, because replies then cannot disagree",
       compute: (protocol: Protocol, quorum: number) => (protocol === "epaxos" && quorum <= 2 ? 0 : 1),
     },
     round: {

@@ -29,9 +29,9 @@ const OUTPUTS = {
   commitLatencyP50: span("T_{c,50}", "median commit latency"),
   commitLatencyP99: span("T_{c,99}", "99th percentile of the commit latency"),
   clientLatency: span("T", "mean latency seen by the client"),
-  cpuUtilisation: one("\\rho_c", "CPU utilization of the observed node (the node that a study measures)"),
-  egressUtilisation: one("\\rho_x", "egress link utilization of the observed node"),
-  diskUtilisation: one("\\rho_d", "disk utilization of the observed node"),
+  cpuUtilisation: one("\\rho_c", "CPU utilization of the node that a study measures"),
+  egressUtilisation: one("\\rho_x", "egress link utilization of the node that a study measures"),
+  diskUtilisation: one("\\rho_d", "disk utilization of the node that a study measures"),
   busiestCpu: one("\\rho_c^+", "highest CPU utilization of any node"),
   busiestEgress: one("\\rho_x^+", "highest egress link utilization of any node"),
   busiestIngress: one("\\rho_y^+", "highest ingress link utilization of any node"),
@@ -48,7 +48,7 @@ const ASSUMES = [
   "no faults, steady state, Poisson arrivals",
   "each queueing delay is replaced by its mean",
   "messages from different nodes are independent, and records reach a disk one at a time",
-  "on a multicore node, the work released by one disk write is spread evenly over the cores",
+  "on a multicore node, the CPU work that follows a completed disk write is spread evenly over the cores",
 ];
 const IGNORES: readonly Feature[] = [
   "cost of requests",
@@ -183,7 +183,7 @@ const FUNCTIONS = {
     arguments: ["delays", "flows", "places", "disk", "choice", "costs", "rate", "one"],
     result: "path",
     meaning:
-      "latency components, averaged over clients; queueing delays account for the correlation between an operation's jobs (flow-waits.ts), and quorum delays come from order statistics (flow-path.ts)",
+      "latency components, averaged over clients; queueing delays account for the correlated arrival times of one operation's CPU jobs (flow-waits.ts), and quorum delays come from order statistics (flow-path.ts)",
     compute: (
       delays: Delays,
       flows: readonly Flow[],
@@ -208,13 +208,17 @@ const FUNCTIONS = {
     compute: ({ nodes }: FlowLoad, disk: DiskLaw | null) =>
       Math.max(...nodes.map(({ recordBytes }) => recordBytes * (disk?.perByte ?? 0))),
   },
-  diskBusyOf: ofPath("b_d", "fraction of time that the observed node's disk is writing", "diskBusy"),
+  diskBusyOf: ofPath(
+    "b_d",
+    "fraction of time that the disk is writing on the node that a study measures",
+    "diskBusy",
+  ),
   lawOf: {
     tex: "\\mathcal{L}",
     arguments: ["path"],
     result: "law",
     meaning:
-      "commit latency distribution, as a sum of independent delays and queueing waits; each wait is gamma distributed, with a point mass at 0",
+      "commit latency distribution, computed as a sum of independent delays and queueing waits; each wait is either 0 or gamma distributed",
     compute: (path: FlowLatency) => path.law,
   },
   quantile: COMMIT_FUNCTIONS.quantile,

@@ -147,7 +147,7 @@ export const blockBandwidth = defineModel({
   cites: ["Danezis et al. 2022, §1"],
   assumes: [
     "votes and certificates are small compared with transactions",
-    "the limit is the same for a fixed leader and for rotating leaders",
+    "the throughput limit is the same for a fixed leader and for rotating leaders",
   ],
   inputs: {
     nodes: { tex: "n", dimension: "one", integer: true, min: 2, meaning: "number of nodes" },

@@ -51,7 +51,8 @@ export const md1 = defineModel({
       tex: "w",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "waiting-time quantile in service times, by Franx's method, with a relative error below 1e-9",
+      meaning:
+        "quantile of the waiting time, as a multiple of the service time; computed with Franx's method to a relative error below 1e-9",
       compute: md1WaitQuantile,
     },
   },

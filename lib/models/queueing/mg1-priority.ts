@@ -158,7 +158,7 @@ const OUTPUTS = {
 const ASSUMES = [
   "each class arrives as a Poisson process, independent of the other classes and of service times",
   "service within a class is first come, first served",
-  "quantiles are accurate to 2%; they treat service times as exponential if the squared coefficient of variation is 1, constant if it is 0, and lognormal otherwise",
+  "quantiles are accurate to 2%. To compute them, service times are assumed to be exponential if their squared coefficient of variation is 1, constant if that coefficient is 0, and lognormal otherwise",
   "the system is in steady state",
 ] as const;
 

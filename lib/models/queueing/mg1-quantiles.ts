@@ -166,7 +166,8 @@ export const mg1GammaQuantile = defineModel({
       tex: "\\Gamma^{-1}",
       arguments: ["one", "time", "one", "time"],
       result: "time",
-      meaning: "quantile of a point mass at 0 plus a gamma distribution, matched to two moments",
+      meaning:
+        "quantile of a wait that is either 0 or gamma distributed, with the gamma distribution fitted to the first two moments",
       compute: waitQuantile,
     },
   },

@@ -37,11 +37,16 @@ const formula = defineModel({
       min: 0,
       default: 0,
       meaning:
-        "normalized third moment of the service time, E[S³]/E[S]³; it affects only the standard deviations; 0 means the value for a gamma distribution with the same variance, (1 + C²)(1 + 2C²)",
+        "normalized third moment of the service time, E[S³]/E[S]³, which affects only the standard deviations; if set to 0, the model uses the value for a gamma distribution with the same variance, (1 + C²)(1 + 2C²)",
     },
   },
   between: {
-    third: { tex: "m_3'", dimension: "one", meaning: "third-moment ratio after applying the default" },
+    third: {
+      tex: "m_3'",
+      dimension: "one",
+      meaning:
+        "normalized third moment of the service time that the model uses: the given value, or the gamma distribution's value by default",
+    },
     waitingVariance: { tex: "\\sigma_W^2", dimension: "s^2", meaning: "variance of the time in queue" },
   },
   outputs: {

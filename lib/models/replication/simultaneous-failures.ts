@@ -147,7 +147,7 @@ export const independentLoss = defineModel({
   cites: ["Cidon et al. 2015, §2", "Cidon et al. 2013, §3"],
   assumes: [
     ...ASSUMES,
-    "if there are at most N/R copysets, they are disjoint; any further copysets are formed by splitting random permutations of the nodes into disjoint sets",
+    "up to N/R copysets (sets of R nodes that hold the same data) are disjoint; any further copysets are formed by splitting random permutations of the N nodes into disjoint sets",
     "a loss lasts until one node of the lost copyset is rebuilt",
   ],
   inputs: {
@@ -169,7 +169,7 @@ export const independentLoss = defineModel({
       tex: "\\mathit{MTTDL}",
       dimension: "time",
       meaning:
-        "mean time between losses; reported as 1e300 × MTTF if no new loss can start because one is always in progress",
+        "mean time between data losses; if some data is always lost, no new loss can start, and the value is reported as 1e300 × MTTF",
     },
   },
   functions: {
@@ -189,7 +189,7 @@ export const independentLoss = defineModel({
       arguments: ["one", "one", "one", "one"],
       result: "one",
       meaning:
-        "Σ Pr(i) · i · (P(loss | i) − P(loss | i − 1)), the expected number of down nodes whose failure completed a loss",
+        "expected number of down nodes whose failure took down the last replica of some data, Σ Pr(i) · i · (P(loss | i) − P(loss | i − 1))",
       compute(load: number, n: number, r: number, c: number) {
         let [last, before] = [-1, 0];
         return overNodesDown(n, load / n, r, (i) => {

@@ -26,7 +26,7 @@ export const timeToDataLoss = defineModel({
   assumes: [
     "copies fail independently with exponential lifetimes; correlated failures such as power outages and bad disk batches are ignored",
     "a repair starts immediately after the failure and takes an exponentially distributed time",
-    "groups share no nodes; if they do, losses cluster together and the first loss comes later",
+    "replica groups share no nodes; in a system where groups do share nodes, losses cluster together and the first loss comes later than predicted",
   ],
   inputs: {
     fragments: {
@@ -114,7 +114,8 @@ export const timeToDataLoss = defineModel({
       tex: "Q",
       arguments: ["one", "one", "time", "time", "one"],
       result: "chain",
-      meaning: "transition rates: with i copies missing, n − i can fail and min(i, c) are being rebuilt",
+      meaning:
+        "transition rates of the Markov chain: when i of the n copies are missing, n − i copies can fail and min(i, c) copies are being rebuilt",
       compute: lossChain,
     },
     passage: ofChain("\\mathrm{E}[T]", "exact mean first-passage time to data loss", meanTimeToLoss),
@@ -127,7 +128,8 @@ export const timeToDataLoss = defineModel({
       tex: "\\mathrm{P}(T \\le t)",
       arguments: ["chain", "time"],
       result: "one",
-      meaning: "probability of data loss within a given time, by uniformization; relative error below 1e-11",
+      meaning:
+        "probability of data loss within a given time, computed by uniformization of the Markov chain with a relative error below 1e-11",
       compute: lossWithin,
     },
   },

@@ -19,7 +19,7 @@ export const alertDelay = defineModel({
   title: "Alerting delay (Prometheus, Alertmanager)",
   cites: ["Prometheus, rules/alerting.go", "Alertmanager, dispatch/dispatch.go"],
   assumes: [
-    "the problem starts at a random time and outlasts the delay, and scrapes and rule evaluations are not aligned",
+    "the problem starts at a random time and lasts until the notification is sent; scrapes and rule evaluations are not synchronized",
     "the alert is the first of its group (an alert that joins an already notified group waits for the next group interval)",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],

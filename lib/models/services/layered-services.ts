@@ -175,7 +175,8 @@ export const layeredServices = defineModel({
     calls: matrixInput("matrix", "V", "1", {
       dimension: "one",
       min: 0,
-      meaning: "number of calls to the column's service per request at the row's service",
+      meaning:
+        "matrix whose entry in row i and column j is the number of calls that service i makes to service j per request",
     }),
     roundTrip: {
       tex: "d",
@@ -200,7 +201,7 @@ export const layeredServices = defineModel({
       arguments: ["rate", "times", "counts", "counts", "counts", "counts", "matrix", "time"],
       result: "layers",
       meaning:
-        "solves each service as an M/G/c queue, callees first; a blocking worker is held for its own work and its calls",
+        "solves each service as an M/G/c queue, callees before callers; a worker that blocks on calls stays busy during both its own work and those calls",
       compute: (
         rate: number,
         work: Numbers,

@@ -31,7 +31,7 @@ export const rolloutLimit = defineModel({
       tex: "f",
       dimension: "one",
       above: 1,
-      meaning: "service time of the new version, as a multiple of the old one",
+      meaning: "service time of the new version, as a multiple of the old version's service time",
     },
     alarmDelay: {
       tex: "d",

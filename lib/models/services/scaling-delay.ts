@@ -25,7 +25,7 @@ export const scalingDelay = defineModel({
   cites: ["Kubernetes, Cluster Autoscaler FAQ"],
   assumes: [
     "the load rises in one step at the start of a scaling interval (other timings change the delay by up to one interval)",
-    "work is a deterministic fluid, spread evenly over the servers",
+    "requests are modeled as a continuous flow without randomness, spread evenly over the servers",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {

@@ -93,7 +93,7 @@ export const boundedLoad = defineModel({
       arguments: ["one", "one"],
       result: "one",
       meaning:
-        "probability that a node is full, meaning that for some k, the k arcs of the ring that end at it hold more keys than k nodes may store",
+        "probability that a node is full; a node is full if, for some k, this node and its k − 1 predecessors on the ring are assigned more keys than k nodes may store",
       compute: fullShare,
     },
     passed: {

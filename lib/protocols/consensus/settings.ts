@@ -46,7 +46,8 @@ export const batchDelaySetting = {
   dimension: "time",
   min: 0,
   default: 0,
-  meaning: "how long the leader waits for a batch to fill; with 0, it sends as soon as its CPU is free",
+  meaning:
+    "how long the leader waits for a batch to fill; with 0, the leader sends a batch as soon as its CPU is free",
 } as const satisfies NumberParameter;
 
 export const pipelineSetting = {

@@ -45,7 +45,7 @@ const parameters = {
   },
   rebuiltFrom: {
     ...countSetting(
-      "number of replicas that must be read to rebuild a lost one: 1 for replication, or the number of data blocks for erasure coding",
+      "number of replicas that must be read to rebuild a lost replica: 1 for replication, or the number of data blocks for erasure coding",
       1,
       1,
     ),
@@ -83,7 +83,7 @@ const parameters = {
   diskRate: bandwidth("disk bandwidth of a node, shared by reads and writes", 800e6, HDFS),
   clientRate: bandwidth("bandwidth limit for one client read or write", 10e9, "no limit"),
   clientNodes: countSetting(
-    "number of nodes, counting from the last, that only serve clients and store no blocks",
+    "number of nodes that only serve clients and store no blocks; these are the highest-numbered nodes",
     0,
   ),
   patience: rpcTimeoutSetting("time without progress after which a read or write is retried", 60, "HDFS"),
@@ -170,7 +170,7 @@ export const blockStore: Protocol<
     "a block with a surviving replica is restored to full replication, on more than one rack if possible",
   assumes: "there is one name node, and its block map survives crashes; data nodes keep their blocks on disk",
   leavesOut:
-    "partially filled blocks (repair copies full ones), files and directories, checksums, rebalancing, moving replicas when a rack recovers, client access to erasure-coded blocks",
+    "partially filled blocks (repair always copies a full block), files and directories, checksums, rebalancing, moving replicas when a rack recovers, client access to erasure-coded blocks",
   parameters,
   defaults: { nodes: 31, clients: "none", horizon: "2 h", bandwidth: "1 Gbit/s" },
   rules: blockStoreRules,

@@ -59,7 +59,7 @@ const parameters = {
     },
     default: [],
     meaning:
-      "stages of each job; if empty, a stage with two 10 ms tasks per worker is followed by a stage with one per worker",
+      "stages of each job; if empty, a job has two stages: the first has two 10 ms tasks per worker, and the second has one task per worker",
   },
   slots: { ...countSetting("number of tasks that a worker can run concurrently", 1, 1), max: 64 },
   startUp: timeSetting("delay from a job's arrival until its first task can start", 0),
@@ -76,7 +76,7 @@ const parameters = {
     kind: "boolean",
     default: true,
     meaning:
-      "whether to use speculative execution: a free slot runs a second attempt of a slow task, and the first to finish wins",
+      "whether to use speculative execution: a free slot runs a second attempt of a slow task, and the attempt that finishes first is used",
   }),
   doneShare: fractionSetting(
     "fraction of a stage's tasks that must finish before speculative execution starts",

@@ -43,7 +43,7 @@ export const parameters = {
   heartbeatInterval: {
     ...heartbeatIntervalSetting,
     meaning:
-      "interval at which the coordinator announces its fast round and nodes check for lost proposals; 0 derives it from the longest round trip",
+      "interval at which the coordinator announces its fast round and nodes check for lost proposals; 0 means a value derived from the longest round trip",
   },
   electionTimeoutMin: multiPaxosParameters.electionTimeoutMin,
   electionTimeoutMax: multiPaxosParameters.electionTimeoutMax,

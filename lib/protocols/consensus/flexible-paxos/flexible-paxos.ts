@@ -41,7 +41,7 @@ const parameters = {
     default: 0,
     tex: "q_2",
     meaning:
-      "phase 2 quorum size: number of nodes, including the leader, that must accept a value; 0 means a majority or, if prepareQuorum is set, the smallest size that intersects it",
+      "phase 2 quorum size: number of nodes, including the leader, that must accept a value; 0 means a majority or, if prepareQuorum is set, the smallest size that intersects every phase 1 quorum",
     source: SOURCE,
   },
   prepareQuorum: {

@@ -31,7 +31,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "minimum election timeout; a follower abandons a leader that it has not heard from for this long, and a leader steps down if it has not heard from a quorum; 0 derives it from the heartbeat interval and the longest round trip",
+      "minimum election timeout; a follower abandons a leader that has been silent for this long, and a leader steps down if no quorum has responded for this long; 0 means a value derived from the heartbeat interval and the longest round trip",
     source: ELECTION_SOURCE,
   },
   electionTimeoutMax: {
@@ -54,7 +54,7 @@ export const parameters = {
     choices: ["sync", "local"],
     default: "local",
     meaning:
-      "how reads are served. local: from the contacted server's state, which may be stale but is never older than any state that the client has seen; such reads are checked against the session guarantees. sync: after the server has caught up with the leader, which confirms its leadership with a quorum",
+      "how reads are served. A local read uses the contacted server's state, which may be stale but is never older than any state that the client has seen; such reads are checked against the session guarantees. A sync read waits until the server has caught up with the leader and the leader has confirmed its leadership with a quorum",
     source:
       "Hunt et al., ZooKeeper, USENIX ATC 2010, §2.3 and §4.4: reads are local; the quorum round is Protolab's addition to ZooKeeper's sync",
   },

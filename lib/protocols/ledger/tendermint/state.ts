@@ -48,7 +48,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "time without progress after which a node resends its votes; 0 derives it from the longest round trip and the disk write time",
+      "time without progress after which a node resends its votes; 0 means a value derived from the longest round trip and the disk write time",
     source: "chosen for Protolab: 3 round trips and disk writes; CometBFT leaves retransmission to TCP",
   },
   blockLimit: {

@@ -29,7 +29,7 @@ export const parameters = {
     default: 2,
     tex: "L",
     meaning:
-      "lease duration: time after its last renewal at which a lock expires, like Chubby's 12 s lease, a ZooKeeper session timeout, or an etcd TTL",
+      "lease duration: how long a lock stays held after its last renewal, like Chubby's 12 s lease, a ZooKeeper session timeout, or an etcd TTL",
   },
   lockDelay: timeSetting(
     "extra time for which an expired lock stays unavailable to other clients (Chubby's lock-delay)",
@@ -40,7 +40,7 @@ export const parameters = {
     choices: ["next", "all"],
     default: "next",
     meaning:
-      "waiters to wake when a lock is released: the next in the queue, as in ZooKeeper's recipe, Chubby, and etcd (next), or all of them, which causes a thundering herd (all)",
+      'which waiters to wake when a lock is released: "next" wakes only the first in the queue, as in ZooKeeper\'s recipe, Chubby, and etcd; "all" wakes every waiter, which causes a thundering herd',
   },
   drift: {
     dimension: "one",
@@ -54,7 +54,7 @@ export const parameters = {
   hold: timeSetting("time that a lock holder works before it writes", 0.01),
   writeDelay: timeSetting("delay between a holder's last lease check and sending its write", 0.001),
   patience: rpcTimeoutSetting(
-    "timeout before a request is resent; 0 derives it from the longest round trip and the disk write time",
+    "timeout before a request is resent; 0 means a value derived from the longest round trip and the disk write time",
     0,
   ),
   heartbeatInterval: heartbeatIntervalSetting,

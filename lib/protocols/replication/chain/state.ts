@@ -31,7 +31,7 @@ export const parameters = {
   },
   heartbeatInterval: heartbeatIntervalSetting,
   lease: timeSetting(
-    "duration of a server's lease from the master; a server that fails to renew it is removed; 0 means four heartbeat intervals",
+    "duration of a server's lease from the master; a server that fails to renew its lease is removed from its chains; 0 means four heartbeat intervals",
     0,
   ),
   clockDriftBound: {

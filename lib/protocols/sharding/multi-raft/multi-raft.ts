@@ -43,7 +43,7 @@ const parameters = {
   ),
   log: logSetting,
   patience: rpcTimeoutSetting(
-    "timeout after which a request is resent to another member of its group; 0 derives it from the longest round-trip time and the disk write time",
+    "timeout after which a request is resent to another member of its group; 0 means a value derived from the longest round-trip time and the disk write time",
     0,
   ),
   heartbeatInterval: heartbeatIntervalSetting,
