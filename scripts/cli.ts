@@ -126,7 +126,10 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
   return program;
 }
 
-/** Describes a flag in the help, without the empty default that Commander prints for a repeatable one. */
+/**
+ * Returns a flag's help text. For a repeatable flag, omits the empty default value that Commander would
+ * print.
+ */
 const optionDescription = (option: Option): string =>
   new Help().optionDescription(option).replace(" (default: [])", "");
 
@@ -294,8 +297,8 @@ function addFuzzing(add: Add, choose: Choose): void {
 }
 
 /**
- * Explains a failed import of `bench`. The published package omits it, because it needs the other engines'
- * sources and development dependencies.
+ * Explains a failed import of the `bench` command. The published package omits that command, because
+ * benchmarking needs the other engines' sources and development dependencies.
  */
 function explainMissingBench(error: NodeJS.ErrnoException): never {
   if (error.code !== "ERR_MODULE_NOT_FOUND") throw error;

@@ -249,7 +249,10 @@ function heatmap(
   } as unknown as Data; // Plotly's types lack 2D `hovertext`.
 }
 
-/** Returns the visual center of each cell, which differs from its swept value if the steps are uneven. */
+/**
+ * Returns the midpoint of each cell as drawn. If the sweep's steps are uneven, the midpoint differs from the
+ * cell's parameter value.
+ */
 function cellCenters(edges: CellEdges, axes: { x: Axis; y: Axis }): CellEdges {
   const between = (list: readonly number[], log: boolean) =>
     list.slice(1).map((v, i) => (log ? Math.sqrt(v * list[i]) : (v + list[i]) / 2));

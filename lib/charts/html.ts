@@ -38,8 +38,8 @@ function base64(text: string): string {
 }
 
 /**
- * Wraps an SVG in an `<img>`. This prevents its IDs from colliding with those of the page, and HTML
- * sanitizers from removing it.
+ * Wraps an SVG in an `<img>`. This keeps the SVG's element IDs from colliding with the page's IDs. It also
+ * keeps HTML sanitizers from removing the SVG.
  */
 export function svgImage(svg: string, title: string): string {
   return `<img alt="${escapeHtml(title)}" style="max-width:100%" src="data:image/svg+xml;base64,${base64(svg)}">`;

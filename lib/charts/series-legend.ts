@@ -67,8 +67,8 @@ function primaryModelLabel(lines: readonly SeriesLine[]): string {
 }
 
 /**
- * Returns the entries that explain markers, bands, and dashes. They are gray unless there is only one series,
- * in which case they use its style.
+ * Returns the legend entries that explain markers, bands, and dashes. If the chart has only one series, the
+ * entries use that series' style. Otherwise, they are gray.
  */
 function styleLegend(
   lines: readonly SeriesLine[],

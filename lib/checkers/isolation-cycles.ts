@@ -5,15 +5,18 @@ import { DependencyGraph } from "./dependency-graph.ts";
 import type { IsolationAnomaly } from "./isolation-anomalies.ts";
 import { type IsolationRules, KIND, STAGE } from "./isolation-rules.ts";
 
-/** Limit on edges examined in the search for the shortest cycle. After that, the best so far is returned. */
+/**
+ * Maximum number of edges to examine in the search for the shortest cycle. When the search reaches this
+ * limit, it returns the shortest cycle found so far.
+ */
 const MAX_SEARCH_STEPS = 2e7;
 
 /**
- * Searches for the cycles that a stage forbids.
+ * Searches for the dependency cycles that one stage of the isolation check forbids (see `STAGE`).
  *
  * Transactions are indexed in order of completion, and few edges point backward in that order. The last
- * transaction of any cycle has such a back edge, so each search starts from one and visits only earlier
- * transactions.
+ * transaction of any cycle has such a back edge. Each search therefore starts from a back edge and visits
+ * only earlier transactions.
  */
 export class ForbiddenCycles {
   private readonly stage: number;
@@ -80,8 +83,8 @@ export class ForbiddenCycles {
   }
 
   /**
-   * Returns the shortest cycle through `node` whose other transactions all completed before the transaction
-   * of `node`. Returns null if no such cycle is shorter than `below`.
+   * Returns the shortest cycle through the transaction `node`. The search visits only transactions that
+   * completed before `node`. Returns null if there is no such cycle with a length less than `below`.
    */
   private through(node: number, isSingle: boolean, below = Number.POSITIVE_INFINITY): readonly Link[] | null {
     const { graph, closed } = this;
@@ -123,9 +126,9 @@ export function nameCycle(stage: number, cycle: readonly Link[], found: Dependen
   if (anti.length > 1) return "long fork";
   const { key } = anti[0];
   if (into[0].key === key) return "non-repeatable read";
-  // The reader saw one write of a transaction. If that transaction also wrote the key on which the reader
-  // missed a write, it was only partly visible. Its version of that key must be later than the one that was
-  // read, or the cycle would have no anti-dependency.
+  // The reader saw one write of another transaction, the writer. If the writer also wrote the key on which
+  // the reader missed a write, the reader saw only part of the writer's updates. The writer's version of that
+  // key must be later than the version that was read, or the cycle would have no anti-dependency.
   const { accesses } = found.transactions[into[0].from];
   const isHalfSeen = accesses.some((access) => access.kind === "write" && access.key === key);
   return isHalfSeen ? "fractured read" : "read skew";

@@ -6,7 +6,7 @@ import type { CheckedTransaction, IsolationLevel } from "../core/history-types.t
 import type { IsolationRules } from "./isolation-rules.ts";
 import { type ScheduleOptions, searchSchedule } from "./isolation-search.ts";
 
-/** Total step budget for minimizing a witness. */
+/** Maximum total number of search steps to spend on shrinking a counterexample. */
 const SHRINK_STEPS = 200_000;
 
 /**
@@ -59,8 +59,8 @@ export function tryOrders(
   const unordered = unorderedKeys(transactions, rules);
   if (!unordered.any) return { verdict: "holds" };
   const isWeak = level.startsWith("read-");
-  // The two weakest levels forbid only cycles of ww and wr edges. If no version order is prescribed, an
-  // acyclic one always exists.
+  // The two weakest levels forbid only cycles of ww and wr edges. If no write to an ambiguously ordered key
+  // names its predecessor, there is always a version order without such cycles.
   if (isWeak && !unordered.told) return { verdict: "holds" };
   const constraints = {
     serial: !level.includes("snapshot"),

@@ -172,7 +172,10 @@ class Search {
     return at;
   }
 
-  /** Returns true if another open transaction writes one of the same keys, and so could no longer commit. */
+  /**
+   * Returns true if another open transaction writes a key that transaction `at` also writes. The two
+   * transactions could not both commit.
+   */
   private overlaps(at: number): boolean {
     const keys = new Set(this.tasks[at].writes.map(([key]) => key));
     return this.tasks.some(
@@ -214,7 +217,8 @@ class Search {
   private valueOf = (key: number): number => this.store.get(key) ?? NO_VALUE;
 
   /**
-   * Returns true if this state is a known dead end. Skips the costly encoding until one has been recorded.
+   * Returns true if the current search state is a known dead end. Encoding the state is costly, so it is
+   * skipped while no dead end has been recorded.
    */
   private isKnownDeadEnd = (): boolean => this.deadEnds.size > 0 && this.deadEnds.has(this.encodeState());
 

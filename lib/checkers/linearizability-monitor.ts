@@ -120,11 +120,12 @@ export class LinearizabilityMonitor {
   }
 
   /**
-   * Fast path for write-only chunks. Returns true, and counts the row, if this write needs no zone.
+   * Fast path for write-only chunks. If the write in `row` need not be tracked, counts the write as processed
+   * and returns true.
    *
    * A write that ended before a later write in the chunk began would be dropped at the next check anyway (see
-   * `ZoneSweep.release`). It can be skipped if it also cannot conflict with a retained value, which holds if
-   * it ended after every operation on those values began.
+   * `ZoneSweep.release`). Such a write can be skipped if it also cannot conflict with a retained value. That
+   * is the case if the write ended after every operation on the retained values began.
    */
   private trySkipWrite(chunk: OperationColumns, row: number): boolean {
     const { keys } = this;
@@ -263,8 +264,8 @@ export class LinearizabilityMonitor {
   }
 
   /**
-   * Raises a zone's `until`, the latest invocation of an operation on its value, to the invocation time of
-   * operation `id`.
+   * Raises `until` to the invocation time of operation `id`. A zone summarizes the operations on one value,
+   * and its `until` is their latest invocation time.
    */
   private raiseUntil(slot: number, invoked: number, id: number): void {
     const { zones, keys } = this;
@@ -275,8 +276,8 @@ export class LinearizabilityMonitor {
   }
 
   /**
-   * Lowers a zone's `since`, the earliest completion of an operation on its value, to the completion time of
-   * operation `id`. Also adds the zone to its key's list.
+   * Lowers `since` to the completion time of operation `id`, and adds the zone to its key's list. A zone
+   * summarizes the operations on one value, and its `since` is their earliest completion time.
    */
   private lowerSince(slot: number, time: number, id: number): void {
     const { zones, keys } = this;

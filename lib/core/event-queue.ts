@@ -41,8 +41,8 @@ const MIN_REFILL = 16;
  */
 const MAX_DEPTH = 12;
 /**
- * Threshold above which `shedTail` moves an event out of the near array. It is a multiple of the median time
- * from the first event to the others.
+ * Threshold for `shedTail`, which moves distant events out of the sorted array of next events. An event is
+ * distant if its time after the first event exceeds this multiple of the median for that array.
  */
 const OUTLIER_FACTOR = 16;
 /**
@@ -247,8 +247,8 @@ export class EventQueue extends EventLists {
    */
   private shedTail(): void {
     const { nearTime: times, nearPayload: payloads, nearStart: start, nearEnd: end } = this;
-    // The rungs or the far list may hold more recently pushed events at time `nearMax`. Moving older events
-    // with that time there would break FIFO order.
+    // The rungs or the far list may hold more recently pushed events at time `nearMax`. Older events with the
+    // same time must stay in the near array, or FIFO order would break.
     if (end === start || times[end - 1] >= this.nearMax) return;
     const first = times[start];
     const horizon = first + OUTLIER_FACTOR * (times[(start + end) >> 1] - first);
@@ -332,7 +332,8 @@ export class EventQueue extends EventLists {
   }
 
   /**
-   * Opens an empty rung below the current one. Returns false at the depth limit or if the span is too narrow.
+   * Opens an empty rung that subdivides part of the current rung. Returns false if `MAX_DEPTH` rungs are
+   * already open or the time span is too narrow to divide.
    */
   private openRung(min: number, max: number, count: number): boolean {
     if (this.depth === MAX_DEPTH) return false;

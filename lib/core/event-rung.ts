@@ -30,7 +30,10 @@ export class EventRung {
   private taken = 0;
   private start = 0;
   private bucketsPerSecond = 0;
-  /** Index of the overflow bucket after the regular ones. Unlike them, it can be emptied and refilled. */
+  /**
+   * Index of the overflow bucket, which follows the regular buckets. It is the only bucket that can be
+   * refilled after it has been emptied.
+   */
   private spare = 0;
 
   /**
@@ -57,7 +60,8 @@ export class EventRung {
 
   /**
    * Returns the bucket for a time below `max`. If that bucket has already been consumed, returns the first
-   * unconsumed bucket instead. This preserves time order, because all other events in that bucket are later.
+   * unconsumed bucket instead. This preserves time order, because all other events in the returned bucket are
+   * later.
    */
   bucketOf(time: number): number {
     const x = (time - this.start) * this.bucketsPerSecond;

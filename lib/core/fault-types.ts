@@ -10,8 +10,8 @@ import type { DistributionSpec } from "./distributions.ts";
 /**
  * Timing of a scheduled fault, which starts at `at`, lasts for `lasts`, and repeats with period `every`.
  *
- * The fault ends for good at `until`. A null `lasts` means that it never heals, a null `every` that it occurs
- * once, and a null `until` that there is no cutoff.
+ * The fault ends for good at `until`. If `lasts` is null, the fault never heals. If `every` is null, the
+ * fault occurs once. If `until` is null, there is no cutoff.
  */
 export interface ScheduledTimes {
   readonly times: "scheduled";
@@ -49,11 +49,11 @@ interface Timed {
 }
 interface AtNode extends Timed {
   readonly node: FaultTarget;
-  /** If the fault targets `each`, limits it to the nodes with this protocol role. */
+  /** If the fault's target is `each`, only nodes with this protocol role are affected. */
   readonly role?: string;
-  /** If the fault targets `each`, limits it to these nodes. */
+  /** If the fault's target is `each`, only these nodes are affected. */
   readonly nodes?: readonly number[];
-  /** If the fault targets `random`, the fraction of the nodes that it picks when it starts. */
+  /** If the fault's target is `random`, the fraction of the nodes that are picked when the fault starts. */
   readonly share?: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The fixed list of system and workload features that an analytical model may ignore. Comparisons report
- * those in use as "not represented."
+ * The fixed list of system and workload features that an analytical model may ignore. If a system uses a
+ * feature that its model ignores, comparisons report the feature as "not represented."
  */
 import { distributionFrom } from "./distributions.ts";
 import { refuseUnknown } from "./errors.ts";
@@ -74,7 +74,7 @@ const isHighlyVariable = (spec: Parameters<typeof distributionFrom>[0]): boolean
 };
 
 /**
- * Utilizations above which a CPU counts as busy. The first is the general threshold, and the second applies
+ * Utilizations above which a CPU counts as busy. `BUSY` is the general threshold. The next constant applies
  * when messages arrive in bursts.
  */
 const BUSY = 0.7;
@@ -160,7 +160,8 @@ const QUANTILE_FEATURES: readonly Feature[] = [
 ];
 
 /**
- * Features that are relevant only to models that represent jitter and CPU time, but not their interaction.
+ * Features that describe how network jitter and CPU time interact. They are relevant only to models that
+ * represent both jitter and CPU time.
  */
 const JITTER_AND_CPU_FEATURES: readonly Feature[] = [
   "jitter at a busy processor",
@@ -171,7 +172,7 @@ const JITTER_AND_CPU_FEATURES: readonly Feature[] = [
 const NEVER_REPRESENTED: readonly Feature[] = ["unequal machines"];
 
 /**
- * Returns the features that a simple model ignores, given the ones that it represents.
+ * Returns the features that a simple model ignores, which are those not listed in `represented`.
  *
  * Omits features that apply only to quantile predictions or to the interaction of jitter and CPU time.
  *

@@ -7,7 +7,8 @@
 import { DataError, show } from "./errors.ts";
 
 /**
- * The format version that is written for each kind of file. It is also the highest version that can be read.
+ * The format version that Protolab writes for each kind of file. Protolab cannot read files with a higher
+ * version.
  */
 export const FILE_FORMATS = {
   /** `result.json`. */
@@ -16,7 +17,7 @@ export const FILE_FORMATS = {
   columns: 1,
   /** A study's journal. Version 2 adds a checksum to each line. */
   journal: 2,
-  /** `asked.json` of a study that is split into parts. */
+  /** Format version of `asked.json`, the file that describes a study that is split into parts. */
   parts: 1,
   /** `metadata.protolab.format` of an executed notebook. */
   notebook: 1,

@@ -1,6 +1,6 @@
 /**
- * Measures how often confidence intervals for event fractions and rates contain the true value. Each seed
- * gives one study of a few short runs.
+ * Measures how often confidence intervals for event fractions and rates contain the true value. For each
+ * seed, the experiment runs one study that consists of a few short runs.
  */
 import { study } from "../study/study.ts";
 import { COUNTED_CASES, type CountedCase, type LEVELS } from "./counted-cases.ts";
@@ -19,7 +19,10 @@ export interface CountedCoverage {
   readonly tooLow: number;
   /** Number of studies that observed no events. */
   readonly noneSeen: number;
-  /** Operations per study, or simulated seconds if there are no clients. */
+  /**
+   * Number of operations in each study. For a system without clients, the number of simulated seconds
+   * instead.
+   */
   readonly operations: number;
 }
 

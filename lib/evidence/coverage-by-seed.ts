@@ -50,7 +50,10 @@ interface Bounds {
   readonly high: number;
 }
 
-/** Counts all intervals, those that contain the true value, and those entirely below it. */
+/**
+ * Counts the confidence intervals in total, the intervals that contain the true value, and the intervals that
+ * lie entirely below the true value.
+ */
 export function countCovered(
   given: readonly Bounds[],
   truth: number,

@@ -51,7 +51,7 @@ interface Bounds {
   readonly high: number;
 }
 
-/** Runs one study and returns its intervals, or null if it found no steady state. */
+/** Runs one study and returns its confidence intervals. Returns null if the study found no steady state. */
 async function intervalsOf(
   load: number,
   seed: number,
@@ -87,7 +87,7 @@ function summary(
 
 /**
  * Measures, at each utilization, how often the confidence intervals contain the true value. After an abort,
- * only the completed utilizations are returned.
+ * returns results only for the utilizations whose studies have all finished.
  */
 export async function measureCoverage(options: CoverageOptions): Promise<Coverage[]> {
   const all = await studiesBySeed(

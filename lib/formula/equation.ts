@@ -49,7 +49,8 @@ function parseTree(where: string, text: string): MathNode {
 }
 
 /**
- * Parses an expression. Uses the precompiled result for this exact text if there is one, and mathjs if not.
+ * Parses an expression. If this exact text was precompiled, uses the precompiled result. Otherwise, calls the
+ * mathjs parser.
  */
 function readExpression(where: string, text: string): Pick<Equation, "expression" | "tree"> {
   const prepared = PREPARED.expressions.get(text);

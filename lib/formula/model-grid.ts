@@ -171,8 +171,9 @@ function unexplained(id: string, row: number): DomainError {
 }
 
 /**
- * Throws for the first row with a non-finite value. The generated loop detects such values through a sum over
- * all rows. If that sum merely overflowed, there is no such row and nothing is thrown.
+ * Throws an error for the first row that has a non-finite value. The generated loop detects such values by
+ * checking whether a sum over all rows is finite. If the sum merely overflowed, all rows are finite and this
+ * function returns normally.
  */
 function rejectNonFiniteRow(
   w: Workings,

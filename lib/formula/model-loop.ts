@@ -21,8 +21,8 @@ export type GridFunction = (
 ) => number;
 
 /**
- * Returns code that tests whether a number is in its input's domain. NaN fails any bound, but infinity can
- * pass.
+ * Returns code that tests whether a number is within the allowed range of a model input. NaN fails every
+ * comparison with a bound, but infinity can pass.
  */
 function domainCode(name: string, p: NumberInput): string {
   const tests = [

@@ -80,8 +80,8 @@ function notFinite(w: Workings, name: string, value: number, values: Values): Do
 }
 
 /**
- * Handles a failed condition. Throws for a `requires` condition, and returns an unstable result for a
- * `stable` one.
+ * Handles a model condition that does not hold. If the condition is a precondition (`requires`), throws an
+ * error. If it is a stability condition (`stable`), returns a result that is marked unstable.
  */
 export function failedCondition(
   w: Workings,

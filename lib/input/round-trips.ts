@@ -18,8 +18,8 @@ export interface RoundTrips {
   /** The distinct pairs that have at least one measurement. */
   readonly pairs: readonly (readonly [from: string, to: string])[];
   /**
-   * Returns text to append to the error for a pair with no measurement. It quotes the pair's non-numeric cell
-   * and gives its line. Returns "" if the file has no cell for the pair.
+   * Returns text to append to the error for a pair of sites with no measurement. The text quotes the pair's
+   * non-numeric cell and gives that cell's line number. Returns "" if the file has no cell for the pair.
    */
   readonly gap: (from: string, to: string) => string;
   /** Assumptions made while reading the file. */

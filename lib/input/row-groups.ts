@@ -42,8 +42,8 @@ const rowsWith = (table: NumberTable, column: number, value: string): NumberTabl
 });
 
 /**
- * Selects the rows that contain a given cell value, such as `GET`. Returns undefined if no text column
- * separates such rows from the others.
+ * Selects the rows that contain a given cell value, such as `GET`. Returns undefined if there is no text
+ * column in which only some of the rows have that value.
  */
 export function rowsNamed(table: NumberTable, wanted: string): ChosenRows | undefined {
   for (const { column, names } of textColumns(table)) {

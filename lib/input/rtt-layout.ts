@@ -14,7 +14,10 @@ export interface Entry {
 /** The measurements extracted from a table, and how to interpret them. */
 export interface Layout {
   readonly entries: readonly Entry[];
-  /** The unit, as units per second, or undefined if the file does not state one. */
+  /**
+   * The file's time unit, given as the number of such units in one second (1000 for ms). Undefined if the
+   * file states no unit.
+   */
   readonly unit: number | undefined;
   /** Factor that converts a value to a round-trip time: 2 if the file holds one-way delays. */
   readonly ways: 1 | 2;
@@ -26,8 +29,8 @@ export interface RowChoice {
   /** The measurement window. Defaults to the latest. */
   readonly window?: string;
   /**
-   * A site that must be present. If the table has columns of both site names and site codes, those that
-   * contain this site are used.
+   * A site that must be present. A table may list both site names and site codes, in separate columns. In
+   * that case, the columns that contain this site are used.
    */
   readonly place?: string;
   /** In a file of availability zones, the region whose rows to read. */

@@ -33,10 +33,11 @@ export interface RttMatrixOptions extends PortOptions {
   /**
    * Round-trip time between two nodes at the same site.
    *
-   * Either a duration, or the path of a file of availability zones (columns `region`, `from`, `to`, and
-   * `rtt_ms`), which is averaged over each region's cross-zone pairs. It is required if a site has several
-   * nodes and the main file has no entry from that site to itself. If it is omitted, clients at a single-node
-   * site have no delay to that node.
+   * Give either a duration or the path of a file of availability zones, with the columns `region`, `from`,
+   * `to`, and `rtt_ms`. For a file, the mean over each region's cross-zone pairs is used.
+   *
+   * This option is required if a site has several nodes and the main file has no entry from that site to
+   * itself. Without the option, clients at a single-node site have no delay to that node.
    */
   readonly within?: TimeInput;
   /** Coefficient of variation of each one-way delay, since the files give only means. Defaults to 0. */
@@ -73,8 +74,8 @@ const average = (values: readonly number[]): number =>
   values.length === 1 ? values[0] : values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /**
- * Threshold for reporting the measurements between two sites as inconsistent. It is their largest allowed
- * difference, as a fraction of the smallest measurement.
+ * Threshold for reporting the measurements between two sites as inconsistent. They are reported if the
+ * largest exceeds the smallest by more than this fraction.
  */
 const MAX_RELATIVE_SPREAD = 0.2 + 1e-9;
 

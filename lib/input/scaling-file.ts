@@ -78,7 +78,10 @@ function scalingTable(path: string, options: ScalingOptions): ChosenTable {
   return { table, isChosen: rows.length > 0, columns: { ...(first === undefined ? {} : both), ...options } };
 }
 
-/** Returns the requested column or, if there is none, all columns whose names match `words`. */
+/**
+ * Returns the index of the column named `wanted`. If `wanted` is undefined, returns the indexes of all
+ * columns whose names match `words`.
+ */
 const named = (table: NumberTable, wanted: string | undefined, words: RegExp): number[] =>
   wanted !== undefined
     ? [columnNamed(table, wanted)]
@@ -162,7 +165,8 @@ function scalingColumns(table: NumberTable, options: ScalingOptions): readonly [
   const [size] = sizes;
   const others = rates.filter((column) => column !== size);
   if (sizes.length === 1 && others.length === 1) return [size, others[0]];
-  // If neither of two columns has a recognized name, assume size and then throughput.
+  // If the table has exactly two columns and neither name is recognized, assume that the first holds the
+  // system size and the second the throughput.
   if (table.width === 2 && others.length === 0 && sizes.length === 0) return [0, 1];
   if (table.width === 2 && sizes.length + rates.length === 1)
     return size === 1 || rates[0] === 0 ? [1, 0] : [0, 1];

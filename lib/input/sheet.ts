@@ -25,11 +25,14 @@ export interface Sheet {
    * that unit is added as a comment.
    */
   readonly comments: readonly string[];
-  /** `json` if the rows came from JSON, whose numbers always have a decimal point as their mark. */
+  /**
+   * The column separator, or `json` if the rows came from JSON. Numbers in JSON always use a decimal point,
+   * never a decimal comma.
+   */
   readonly separator: Separator | "json";
-  /** Nonempty rows, without trailing empty cells. For a large file, only the first ones. */
+  /** The nonempty rows, without trailing empty cells. For a large file, this holds only the first rows. */
   readonly rows: readonly SheetRow[];
-  /** Iterates over all rows. For a large file, each call rereads it. */
+  /** Iterates over all rows. A large file is read again on each call. */
   readonly every: () => Iterable<SheetRow>;
   /** Summary rows at the end of the table, such as totals. They are not included in `rows`. */
   readonly totals: readonly SheetRow[];
@@ -102,7 +105,8 @@ function* furtherRows(
   last: number,
 ): Generator<SheetRow, void, undefined> {
   yield* first;
-  // Hold back the latest chunk, so that summary rows can be removed if it turns out to be the last.
+  // Hold back the most recent chunk of rows. If the file ends with that chunk, its summary rows must be
+  // removed first.
   let held: SheetRow[] = [];
   for (const { text, line } of wholeLines(source.pieces())) {
     const rows = parsed(text, line).filter((row) => row.line > last);
@@ -138,8 +142,8 @@ const OTHER_UNIT =
   /^(?:[-–—%#]?|[([]?(?:count|text|bytes|[kmg]?i?b(?:\/s)?|(?:1|ops|req|requests)\/s)[)\]]?)$/i;
 
 /**
- * Removes a row of units below the header. A single shared unit is returned as a comment, and differing units
- * are appended to the column names.
+ * Removes a row of units below the header. If all columns share one unit, returns that unit as a comment.
+ * Otherwise, appends each column's unit to its name.
  */
 function takeUnits(rows: SheetRow[]): string[] {
   const at = rows
@@ -179,8 +183,8 @@ function separatorOf(text: string): Separator {
 }
 
 /**
- * Returns true if the text has a single column of numbers, so that its commas are decimal marks. Lines
- * without a comma are the evidence for this.
+ * Returns true if the text has a single column of numbers, which means that its commas are decimal commas and
+ * not separators. Lines without any comma indicate a single column.
  */
 function hasOneColumn(sample: string): boolean {
   const lines = sample.split(/\r\n|\r|\n/).filter((line) => line.trim() !== "");

@@ -166,8 +166,8 @@ export function squareMatrix(sheet: Sheet): Layout | undefined {
 }
 
 /**
- * Returns the entries of a square matrix whose first site is in column `start`, or undefined if it is not
- * one.
+ * Returns the entries of a square matrix whose first site is in column `start`. Returns undefined if the rows
+ * do not form a square matrix.
  */
 function squareFrom({ rows }: Sheet, top: number, start: number): Layout["entries"] | undefined {
   const [{ cells: header, line: above }, ...below] = rows.slice(top);
@@ -176,8 +176,8 @@ function squareFrom({ rows }: Sheet, top: number, start: number): Layout["entrie
   if (n < 2 || names.some((name) => name === "" || isNumberOrGap(name))) return undefined;
   if (below.length > n || below.length < n - 1) return undefined;
   if (below.some(({ cells }) => cells.length > start + n)) return undefined;
-  // In a triangular matrix, the first or last row is empty, and the parser drops empty rows. Use line numbers
-  // to find each row's position in that case.
+  // In a triangular matrix, the first or last row is empty, and the parser drops empty rows. If a row is
+  // missing, derive each row's position from its line number.
   const row = (line: number, i: number): number => (below.length === n ? i : line - above - 1);
   const entries = below.flatMap(({ cells, line }, i) =>
     names.map((to, at) => ({

@@ -14,7 +14,10 @@ const CHUNK_BYTES = 2 ** 16;
 /** The text of a file, which may be only partly in memory. */
 export interface TextSource {
   readonly path: string;
-  /** All of a small file, or the start of a large one. Ends at a line break unless there is none. */
+  /**
+   * The whole text of a small file, or the first part of a large file. That part ends at a line break, if it
+   * contains any.
+   */
   readonly start: string;
   readonly isWhole: boolean;
   /** Streams the text from the start, in chunks that may end mid-line. Each call rereads the file. */

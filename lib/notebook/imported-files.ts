@@ -56,8 +56,9 @@ export class ImportedFiles {
   }
 
   /**
-   * Returns the prefix that turns a specifier relative to the notebook into one relative to the root. It is
-   * empty if the notebook's folder has no such file, so that imports relative to the root also work.
+   * Returns the prefix that makes an import path relative to the kernel's working directory instead of the
+   * notebook's folder. The prefix is empty if the notebook's folder has no such file, so that imports
+   * relative to the working directory also work.
    */
   prefixOf(specifier: string): string {
     const path = relative(this.#root, this.#notebookFolder).replaceAll(sep, "/");
@@ -69,7 +70,10 @@ export class ImportedFiles {
     return this.#loaded.get(path)?.text;
   }
 
-  /** Wraps the cells' `require`. Each import reports the files behind it, with their fingerprints. */
+  /**
+   * Wraps the cells' `require`. For each import, calls `onImport` with the path and fingerprint of the
+   * imported file and of each user file that it imports in turn.
+   */
   track(require: NodeJS.Require, onImport: (path: string, state: string) => void): NodeJS.Require {
     const load = (specifier: string): unknown => {
       const isPath = isRelative(specifier) || isAbsolute(specifier);
@@ -80,7 +84,8 @@ export class ImportedFiles {
       try {
         return require(file);
       } finally {
-        // If the file throws, the files that it imported stay loaded, and the cause may be in one of them.
+        // If the imported file throws, the files that it imported stay loaded, and one of those files may
+        // have caused the error.
         const added = Object.keys(this.#cache).filter((path) => !before.has(path) && isUserFile(path));
         for (const path of added) this.#remember(path);
         const module = this.#cache[file];
@@ -97,7 +102,7 @@ export class ImportedFiles {
       this.#loaded.set(path, { module, state, text: readFileSync(path, "utf8") });
   }
 
-  /** Removes each edited file, and each file that imports one, from Node's module cache. */
+  /** Removes each edited file from Node's module cache, along with every file that imports an edited file. */
   #evictEdited(): void {
     const loaded = [...this.#loaded];
     const edited = new Set(loaded.flatMap(([path, { state }]) => (fileState(path) === state ? [] : [path])));

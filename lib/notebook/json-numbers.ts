@@ -14,7 +14,9 @@ interface WithNumberTexts {
   [key: string]: unknown;
 }
 
-/** Prefix of the placeholder string that replaces such a number during parsing and serialization. */
+/**
+ * Prefix of the placeholder string that temporarily replaces a number whose original text must be preserved.
+ */
 const PLACEHOLDER_PREFIX = "\0number ";
 const TOKEN = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
 const PLACEHOLDER = /"\\u0000number ([-+.\deE]+)"/g;

@@ -109,7 +109,8 @@ export class CellRunner {
     try {
       failed = this.#compiler.check(this.#declarations, cells);
     } catch {
-      // tslab threw. It will throw again when the cell runs, and the cell will report it.
+      // tslab threw an exception. The same exception will occur when the cell runs, and it will be reported
+      // then.
       this.#compiler.close();
     }
     if (failed === undefined) return undefined;
@@ -236,8 +237,8 @@ export class CellRunner {
   }
 
   /**
-   * Reports an exception that was thrown after its cell finished, on the stderr of the cell that started the
-   * failing task. The notebook runner recognizes it by the `kind` prefix.
+   * Reports an exception that was thrown after its cell finished. The report goes to the stderr of the cell
+   * that started the failing task. It starts with `kind`, by which the notebook runner recognizes it.
    */
   reportLateError(kind: "UncaughtException" | "UnhandledRejection", thrown: unknown): void {
     if (thrown instanceof Interrupted) return;

@@ -61,8 +61,8 @@ function typeRoots(folder: string): string[] {
 
 /**
  * Returns a compiler host that also resolves package `exports`, which tslab ignores. In a cell, a subpath
- * such as `mathjs/number` is typed `any`, which matters only if the library re-exports its types. Resolving
- * it here avoids spurious errors.
+ * import such as `mathjs/number` therefore has the type `any`. That matters only if the library re-exports
+ * the subpath's types, so this check resolves subpaths to avoid spurious errors.
  */
 function hostWithSubpaths(compiler: typeof ts, options: ts.CompilerOptions): ts.CompilerHost {
   const host = compiler.createCompilerHost(options);

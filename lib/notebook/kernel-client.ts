@@ -42,7 +42,10 @@ export class KernelDied extends Error {
 }
 
 export interface KernelOptions {
-  /** The notebook's folder. The kernel resolves imports from it, and works in its project root. */
+  /**
+   * The notebook's folder. The kernel resolves imports from this folder, and uses the root of the enclosing
+   * project as its working directory.
+   */
   readonly folder: string;
   /** Startup timeout, in seconds. Defaults to 180, because the compiler starts slowly on a busy machine. */
   readonly startTimeout?: number;
@@ -129,8 +132,8 @@ export class KernelClient {
   /**
    * Starts a kernel and waits until it responds on both the shell and iopub channels.
    *
-   * The kernel binds its ports about a second after they are chosen. If another process takes one in between,
-   * the kernel exits and is restarted with new ports.
+   * The kernel binds its ports about a second after they are chosen. If another process takes one of the
+   * ports in between, the kernel exits and is restarted with new ports.
    *
    * @throws KernelDied if the kernel exits during startup
    * @throws Error if startup times out
@@ -173,8 +176,8 @@ export class KernelClient {
   }
 
   /**
-   * Waits on a timer inside the kernel, so that exceptions due in that time have arrived even on a busy
-   * machine.
+   * Waits for `seconds` on a timer inside the kernel. Any exception from a kernel timer that was due earlier
+   * has then been reported, even on a busy machine.
    *
    * @throws KernelDied if the kernel exits first
    */

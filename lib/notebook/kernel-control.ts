@@ -40,9 +40,9 @@ const INTERRUPT_GRACE_MS = 200;
 /** Time that the kernel has to exit after a shutdown request before it is killed. */
 const SHUTDOWN_MS = 3000;
 /**
- * Maximum time to wait at exit for the control thread to close its sockets. Exiting while it binds them
- * aborts the process, and a thread can take seconds to start on a busy machine. The limit is reached only if
- * the thread has died.
+ * Maximum time to wait at exit for the control thread to close its sockets. The process aborts if it exits
+ * while that thread is binding the sockets, and a thread can take seconds to start on a busy machine. This
+ * timeout expires only if the thread has died.
  */
 const CLOSE_MS = 20_000;
 
@@ -98,8 +98,8 @@ export async function runControlThread(): Promise<void> {
   const interrupt = (): void => {
     Atomics.store(shared, SHARED.stopped, 1);
     post({ kind: "interrupt" });
-    // SIGINT stops code that blocks outside the cell's own source. Repeat it until the main thread clears the
-    // flag.
+    // SIGINT stops code that blocks outside the cell's own source. Keep sending the signal until the main
+    // thread clears the `stopped` flag.
     const signal = (): void => {
       if (Atomics.load(shared, SHARED.stopped) === 0 || Atomics.load(shared, SHARED.inCell) === 0) return;
       process.kill(process.pid, "SIGINT");
@@ -131,7 +131,7 @@ export async function runControlThread(): Promise<void> {
         if (msg_type === "shutdown_request")
           setTimeout(() => process.kill(process.pid, "SIGKILL"), SHUTDOWN_MS);
       } catch {
-        // The main thread parses the message again and logs why it is ignored.
+        // Ignore the invalid message here. The main thread parses it again and logs the reason.
       }
       post({ kind: "request", frames });
     }

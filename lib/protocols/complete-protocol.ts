@@ -25,7 +25,7 @@ function estimateBytes(body: object): number {
   return bytes;
 }
 
-/** The fields of `Protocol` that have another name in a definition. */
+/** The fields of `Protocol` that are named differently in a user's protocol definition. */
 const RENAMED_FIELDS = {
   asksOnce: { preferredName: "noWriteRetry" },
   liars: { preferredName: "maxByzantine" },

@@ -1,6 +1,6 @@
 /**
- * Finds idle settings: those that the user specified but that have no effect, or much less than they appear
- * to.
+ * Finds idle settings. A setting is idle if the user specified it, but it has no effect or much less effect
+ * than the user would expect.
  */
 
 import { meanOf } from "../core/distributions.ts";
@@ -177,7 +177,8 @@ function derivedDefault(
 }
 
 /**
- * Reports that a product's setting has no effect, if none of the protocol settings that it maps to has any.
+ * Reports a product's setting as having no effect. Such a setting maps to one or more protocol settings, and
+ * it is reported only if none of them has an effect.
  */
 function idleChange(
   protocol: AnyProtocol,

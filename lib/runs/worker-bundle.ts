@@ -77,7 +77,8 @@ export function workerBundle(source: string, folder = FOLDER): string | null {
 }
 
 /**
- * Returns a content-based name for a module's bundle, the same on every machine. Null if it cannot be built.
+ * Returns a name for a module's bundle. The name is derived from the bundle's content, so it is the same on
+ * every machine. Returns null if the bundle cannot be built.
  */
 export function bundleName(source: string): string | null {
   const bundle = workerBundle(source);
@@ -131,8 +132,8 @@ export function bundle(source: string): { readonly contents: Uint8Array; readonl
     platform: "node",
     // Always target the oldest supported Node, so that the bundle's hash is the same on every machine.
     target: "node20.19",
-    // Minify to keep the package small. It ships one bundle per worker module, and a quarter of each bundle
-    // would otherwise be whitespace and comments.
+    // Minify to keep the package small. The package ships one bundle per worker module, and a quarter of each
+    // bundle would otherwise be whitespace and comments.
     minifyWhitespace: true,
     lineLimit: 200,
     metafile: true,
@@ -176,8 +177,8 @@ export function keepBundle(
 }
 
 /**
- * Writes a file atomically by renaming a temporary file, because other processes may read or write it
- * concurrently.
+ * Writes a file atomically by renaming a temporary file, because other processes may read or write the same
+ * path concurrently.
  */
 function writeAtomically(path: string, content: Uint8Array): void {
   const tempPath = `${path}.${process.pid}`;

@@ -17,7 +17,10 @@ type Case = Pick<PointPlan, "point" | "system" | "workload">;
 
 /** Relative error within which a default model counts as agreeing with the simulation. */
 export const DEFAULT_TOLERANCE = 0.1;
-/** No default model is chosen above this node count, because some would take longer than the simulation. */
+/**
+ * No default model is chosen above this node count, because some models would take longer to evaluate than
+ * the simulation takes to run.
+ */
 const MAX_NODES = 50;
 
 /**
@@ -38,7 +41,10 @@ export function defaultModels(cases: readonly Case[]): CompareSpec[] {
   return [...chosen.values()].map((spec) => withoutPartialLatency(spec, cases));
 }
 
-/** Drops the comparison of client latency if some system has a request delay that the model leaves out. */
+/**
+ * Removes client latency from the compared metrics if the model ignores the delay of client requests and some
+ * system has such a delay.
+ */
 function withoutPartialLatency(spec: CompareSpec, cases: readonly Case[]): CompareSpec {
   const isPartial =
     spec.model.ignores?.includes("delay of requests") &&

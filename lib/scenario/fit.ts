@@ -18,8 +18,8 @@ import { fitProduct } from "./fit-product.ts";
 type Fitted = readonly [data: object, lines: readonly string[]];
 
 /**
- * Fits a latency distribution, the universal scalability law, or a product's costs. Returns the data and its
- * text.
+ * Fits a latency distribution, the universal scalability law, or a product's costs to measurements. Returns
+ * the result both as data and as lines of text.
  */
 export function fitFiles(what: string, paths: readonly string[]): Fitted {
   const product = productIndex.get(what);

@@ -23,7 +23,8 @@ export const defaultParts = (stated: readonly string[]): IdlePart[] =>
   );
 
 /**
- * Runs a simulation, and reruns it without any defaults that turn out to have no effect.
+ * Runs a simulation. If some default hardware settings turn out to have no effect, removes those settings and
+ * runs the simulation again.
  *
  * @throws IdleError if a setting that the user specified has no effect
  */

@@ -10,7 +10,7 @@ import { aroundHandlers } from "./around-handlers.ts";
 import type { Moment } from "./own-measures.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
-/** The part of the engine that the watch uses. */
+/** The part of the engine that `MomentWatch` uses. */
 interface EngineView {
   readonly self: number;
   /** The virtual time that the current handler has reached. */
@@ -75,7 +75,10 @@ export class MomentWatch {
     );
   }
 
-  /** Removes a node from the counts before a handler runs (-1), or adds it back afterward (+1). */
+  /**
+   * Updates the number of nodes that satisfy each condition. A node is subtracted before a handler runs on it
+   * (`by` is -1), and added back afterward (`by` is +1).
+   */
   private updateCounts(node: object, by: 1 | -1): void {
     for (const one of this.awaited) {
       if (!one.is(node)) continue;

@@ -3,8 +3,8 @@
  * reports directly.
  *
  * A duration can start and end on different nodes. It is measured in true time, which handlers cannot read.
- * Durations that start during warm-up are ignored. So are those still open when the run ends, and the study
- * reports how many there were.
+ * Durations that start during warm-up are ignored. Durations that have not ended when the run ends are also
+ * ignored, but the study reports their number.
  */
 import { UsageError, unknownName } from "../core/errors.ts";
 import type { RoleSpec } from "../core/system.ts";

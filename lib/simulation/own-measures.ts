@@ -114,8 +114,8 @@ export interface Tally {
   /** True if each trial has at most one event, so that the metric cannot exceed 1. */
   readonly isShare: boolean;
   /**
-   * True if `events` holds the seconds spent in some state instead of a count. The number of independent
-   * events is then unknown.
+   * True if `events` holds the seconds spent in some state instead of a count. In that case, the number of
+   * independent events is unknown.
    */
   readonly isTime?: true;
   /** The metric's value when there are no events, such as 1 attempt per request. Defaults to 0. */
@@ -235,7 +235,7 @@ export const counted = { total, per: perOther, part: partOf, share: shareOf, lar
 
 /**
  * Returns the event counts from which each metric is computed, by metric name. Only dimensionless metrics and
- * rates have them. Metrics in seconds or bytes do not count events.
+ * rates have event counts. Metrics in seconds or bytes do not count events.
  *
  * @param of the counters of each node, or those of a history checker
  */
@@ -272,8 +272,8 @@ export class OwnCounts {
   private readonly protocol: AnyProtocol;
   private readonly states: readonly object[];
   /**
-   * Counters by node. `before` holds their values when measuring started. `kept` holds the counts that were
-   * saved when the node restarted.
+   * Counters, indexed by node. `before` holds their values when measuring started. `kept` holds the counts
+   * from before the node's restarts, which the restarts would otherwise have erased.
    */
   private readonly before: Counts[] = [];
   private readonly kept: Counts[] = [];

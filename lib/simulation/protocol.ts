@@ -73,8 +73,8 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   /** True while a fault makes this node Byzantine. Its handlers may then equivocate or do anything else. */
   readonly isByzantine?: boolean;
   /**
-   * An older name for `isByzantine`. Built-in protocols still read it, because a custom context may set this
-   * field and not the newer one.
+   * An older name for `isByzantine`. Built-in protocols still read `lies`, because a custom context may set
+   * it and not `isByzantine`.
    */
   readonly lies?: boolean;
   /** The protocol's random stream, independent of the streams for arrivals, links, and faults. */
@@ -86,8 +86,8 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    */
   lots?(thing: number): RandomStream;
   /**
-   * Sends a message. A message to `self` costs nothing and is delivered after this handler returns or, if it
-   * follows a `persist`, once the record is durable.
+   * Sends a message. A message to `self` costs nothing and is delivered after this handler returns. If the
+   * handler called `persist` first, such a message is delivered only once the record is durable.
    */
   send(to: NodeId, message: Message): void;
   /** Sends a message to every other node, in ascending order of node ID. */
@@ -117,7 +117,8 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   queued(job: object): void;
   /**
    * Records that `job` has left the queue after `seconds` of service, and attributes the rest of this handler
-   * to it. If `workers` is given, the time counts toward the node's utilization. Not needed after `work`.
+   * to that job. If `workers` is given, the time counts toward the node's utilization. Do not call this
+   * method for a job that was run with `work`.
    */
   served(job: object, seconds: number, workers?: number): void;
   /**
@@ -131,8 +132,9 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    */
   compute?(seconds: number): void;
   /**
-   * Writes a record to disk. The protocol's `recordBytes` gives its size. This handler's later sends and
-   * replies wait until the record is durable. Earlier ones do not. Without a disk, it is durable immediately.
+   * Writes a record to disk. The protocol's `recordBytes` gives the record's size. Messages and replies that
+   * this handler sends after the call wait until the record is durable. Those sent before the call do not
+   * wait. Without a disk, the record is durable immediately.
    */
   persist(record: object): void;
   /** Holds this handler's later sends until all of the node's pending writes are durable. */
@@ -190,8 +192,8 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    */
   claim(what: string, slot: number, value: number): void;
   /**
-   * Starts timing instance `id` of the `observed` metric `name`. Call `ended`, on any node, to stop. Both use
-   * true simulation time, and both do nothing in untimed drivers.
+   * Starts timing instance `id` of the `observed` metric `name`. Call `ended`, on any node, to stop the
+   * timing. `began` and `ended` use true simulation time, and they do nothing in untimed drivers.
    */
   began?(name: string, id: number): void;
   ended?(name: string, id: number): void;
@@ -278,8 +280,8 @@ export interface Protocol<
   /** Validates constraints between settings, such as heartbeat < election timeout. Throws `DomainError`. */
   readonly check?: (settings: ValuesOf<Table>, nodes: number) => void;
   /**
-   * Returns the largest clock drift at which the protocol is still correct, for example because it uses
-   * leases. If this member is absent or returns Infinity, any drift is tolerated.
+   * Returns the largest clock drift at which the protocol is still correct. Protocols that use leases have
+   * such a limit. If this member is absent or returns Infinity, any drift is tolerated.
    */
   readonly driftBound?: (settings: ValuesOf<Table>) => number;
   /** Resolves defaults that depend on the system. For example, a quorum size of 0 becomes a majority. */
@@ -317,8 +319,8 @@ export interface Protocol<
    */
   readonly leastUtilisation?: (settings: ValuesOf<Table>, load: ServedLoad) => number | null;
   /**
-   * True if the protocol supports calls of any semantics, because all replicas apply them in the same order
-   * (see `StateMachine`). To support only some semantics, list their names.
+   * True if the protocol supports operations on any data type (any `semantics`), because all replicas apply
+   * them in the same order (see `StateMachine`). To support only some semantics, list their names.
    */
   readonly calls?: boolean | readonly string[];
   /** The isolation level of multi-key transactions. Defaults to `strict-serializable`. */
@@ -326,9 +328,9 @@ export interface Protocol<
   /** Required for crash recovery. Without it, runs that include crashes are rejected. */
   readonly durable?: DurableState<ValuesOf<Table>, Durable, Rules>;
   /**
-   * Creates a node's state. `durable` is null on first boot. After a crash it is the state on disk, or
-   * `empty` if the node wrote nothing. Copy any part of it that you will modify, because the disk keeps the
-   * original.
+   * Creates a node's state. `durable` is null on first boot. After a crash, `durable` is the state on disk,
+   * or the result of `empty` if the node wrote nothing. Copy any part of `durable` that you will modify,
+   * because the disk keeps the original.
    */
   boot(context: Context<ValuesOf<Table>, Message, Rules>, durable: Durable | null): Node;
   /** Returns true once the system can accept clients, for example when a leader has been elected. */
@@ -349,15 +351,16 @@ export interface Protocol<
   /** Message handlers, by message `kind`. */
   readonly messages: MessageHandlers<ValuesOf<Table>, Node, Message, Rules>;
   /**
-   * The message that peers receive when a node's process is killed, and in response to anything they send it
-   * while it is down. If absent, peers are not notified.
+   * The message that tells peers that a node's connections have closed. Peers receive it when the node's
+   * process is killed, and in response to anything they send to the node while it is down. If this field is
+   * absent, peers are not notified.
    */
   readonly closed?: Message;
   /** Operator commands with one numeric argument, such as "transfer leadership to 2" or "add node 4". */
   readonly commands?: Readonly<
     Record<string, (node: Node, argument: number, context: Context<ValuesOf<Table>, Message, Rules>) => void>
   >;
-  /** Size of a message on the wire, in bytes. */
+  /** Returns the size of a message as sent over the network, in bytes. */
   bytes(message: Message, settings: ValuesOf<Table>): number;
   /**
    * The message kinds sent without TCP_NODELAY. Under Nagle's algorithm, a partial packet waits until the
@@ -368,7 +371,10 @@ export interface Protocol<
   recordBytes?(record: object, settings: ValuesOf<Table>): number;
   /** Returns a node's role, such as `router` or `server`, if nodes differ. Machines can be set per role. */
   role?(node: NodeId, settings: ValuesOf<Table>): string;
-  /** Whether a node is billed as a machine. By default, all are, except the roles `client`, `dispatcher`, and `router`. */
+  /**
+   * Whether a node is billed as a machine. By default, every node is billed unless its role is `client`,
+   * `dispatcher`, or `router`.
+   */
   isBilled?(node: NodeId, settings: ValuesOf<Table>): boolean;
   /** Returns whether a node is a leader. Faults and diagrams use this to find "the leader". */
   leads?(node: Node): boolean;
@@ -378,10 +384,10 @@ export interface Protocol<
    */
   readonly always: Readonly<Record<string, (nodes: readonly Node[], changed?: Node) => boolean>>;
   /**
-   * Returns a revision number for the node. It must change whenever the node changes any state that the
-   * invariants in `always` read. Random walks and large timed runs skip the invariants while the number stays
-   * the same, although a walk still checks them at its end. Without this method, both check the invariants
-   * after every handler.
+   * Returns a revision number for the node. The number must change whenever the node changes any state that
+   * the invariants in `always` read. Random walks and large timed runs skip the invariants while the number
+   * stays the same, although a walk still checks them at its end. Without this method, the invariants are
+   * checked after every handler.
    */
   revision?(node: Node): number;
   /** Conditions that must be reachable, by name. Fuzzing runs report how often each one occurred. */
@@ -414,7 +420,10 @@ export interface Protocol<
    * nodes appear in their last state. Without `end`, all nodes are assumed to be up.
    */
   outcome?(nodes: readonly Node[], end?: RunEnd): Readonly<Record<string, string | number>>;
-  /** Clocks that the protocol maintains. `clockMeasures` report their error. Handlers never see true time. */
+  /**
+   * The clocks that the protocol maintains. The metrics in `clockMeasures` report how far these clocks are
+   * from true time, which handlers never see.
+   */
   readonly clocks?: KeptClocks<ValuesOf<Table>, Node, Rules>;
   /**
    * Set this if rejections are part of normal operation (aborts, held locks, full queues). Otherwise, a

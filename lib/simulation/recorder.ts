@@ -41,7 +41,10 @@ export class Recorder {
   private readonly marks: TraceMark[] = [];
   private readonly quorumEdges = new Set<number>();
   private readonly committed = new Set<string>();
-  /** Commits that the current handler has made since its last reply: the claim name and the diagram mark. */
+  /**
+   * The commits that the current handler has made since its last reply. Each entry has the name passed to
+   * `context.claim` and the commit's mark in the diagram.
+   */
   private commitsSinceReply: { readonly what: string; readonly mark: Mark }[] = [];
   /** Indexes of unhandled messages, by message object and receiver. A broadcast shares one object. */
   private readonly inFlight = new Map<MessageShape, Map<number, number[]>>();

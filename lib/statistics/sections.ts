@@ -52,8 +52,8 @@ export function sectionedQuantiles(
   const n = replications.length;
   return list.map((p) => {
     const bucket = merged.quantileBounds(p);
-    // If many tied values fall in the quantile's bucket, the fraction of values above its lower edge varies
-    // differently between runs than the fraction above its upper edge. Use the larger variance.
+    // Compute the between-run variance of the fraction of values above each edge of the quantile's histogram
+    // bucket. If the bucket holds many tied values, the two variances differ, so use the larger one.
     const variance = Math.max(
       shareVariance(replications, bucket.low),
       shareVariance(replications, bucket.high),

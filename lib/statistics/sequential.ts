@@ -96,7 +96,7 @@ function allowedHalfWidth(target: PrecisionPlan["target"], interval: Interval): 
   return Math.max(relative, target.absolute ?? Number.NEGATIVE_INFINITY);
 }
 
-/** Returns the number of runs at the next checkpoint, which is a quarter more than n. */
+/** Returns the number of runs at which precision is next checked, which is 25% more than n. */
 function nextCheckpoint(n: number): number {
   return n + Math.ceil(n / 4);
 }

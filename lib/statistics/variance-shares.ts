@@ -44,8 +44,9 @@ export interface VarianceShare {
 /** Number of independently shifted copies of the lattice. Their variation gives the confidence intervals. */
 const PARTS = 8;
 /**
- * The lattices, as [number of points, generator]. Each generator gave the narrowest intervals in trials with
- * sums, products, queues, and the Ishigami function, for 2 to 6 inputs.
+ * The lattices from which input points are sampled, as [number of points, generator]. Each generator was
+ * chosen because it gave the narrowest confidence intervals on test functions with 2 to 6 inputs: sums,
+ * products, queueing formulas, and the Ishigami function.
  */
 const LATTICES = [
   [31, 11],

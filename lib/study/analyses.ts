@@ -129,8 +129,8 @@ export class StudyAnalyses {
   }
 
   /**
-   * Appends units to a scenario's values. This matters for presets of real products, which interpret a bare
-   * number in the unit that the product's own documentation uses. That unit may not be SI.
+   * Appends units to a scenario's values. This matters for presets of real products. A preset reads a bare
+   * number in the unit that the product's documentation uses, which may not be the SI unit.
    */
   private withUnits(point: PointShape, units: Subject<Dimension>): PointShape {
     if (this.presets === undefined) return point;

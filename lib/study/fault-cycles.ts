@@ -10,7 +10,7 @@ import { isPermanent } from "./requests.ts";
 /** The timing of a recurring fault. Times are in seconds, and are means for a random fault. */
 export interface FaultCycle {
   readonly name: string;
-  /** Time from one start to the next. */
+  /** Time from one start of the fault to the next. */
   readonly period: number;
   readonly lasts: number;
   /** Time of the first start. Null for a random fault. */
@@ -69,7 +69,8 @@ export const secondsFor = ({ period, lasts, first, sources, isMemoryless }: Faul
 export function coveringFaults(lengths: Lengths, system: SystemSpec, rate: number): Lengths {
   const cycles = faultCycles(system);
   if (cycles.length === 0) return lengths;
-  // Extend the warm-up only if all faults recur. Otherwise, a one-time fault could fall inside it.
+  // Extend the warm-up only if all faults recur. Otherwise, a one-time fault could fall inside the extended
+  // warm-up and go unmeasured.
   const allRecur = cycles.length === system.faults?.filter((fault) => !isPermanent(fault)).length;
   const start = allRecur ? Math.max(...cycles.map(({ first, lasts }) => first ?? 2 * lasts)) : 0;
   let warmUp = Math.max(lengths.warmUp, rate * start);
@@ -84,9 +85,10 @@ export function coveringFaults(lengths: Lengths, system: SystemSpec, rate: numbe
 }
 
 /**
- * Returns the next quiet time after `time`, which lies three quarters of the way from the end of a scheduled
- * fault to its next start. Measuring should start and end at such times. Run lengths are counted in requests,
- * so the actual times vary, and the margin keeps them clear of the fault and its backlog.
+ * Returns the next quiet time after `time`. A quiet time lies three quarters of the way from the end of a
+ * scheduled fault to the fault's next start. Measuring should start and end at such times. Run lengths are
+ * counted in requests, so the actual start and end times vary. The margin keeps them clear of the fault and
+ * its backlog.
  */
 function quietTimeAfter(time: number, { first, period, lasts }: FaultCycle): number {
   const quiet = (first ?? 0) - (period - lasts) / 4;

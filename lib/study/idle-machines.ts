@@ -31,8 +31,8 @@ const MAX_PROBED_POINTS = 8;
 
 /**
  * Rejects hardware settings that have no effect, such as a disk that is never written. A setting is rejected
- * only if its resource is unused at every point that was probed. A single point may leave it unused for good
- * reason, such as having one node or serving all reads locally.
+ * only if its resource is unused at every sweep point that was probed. A single point may leave the resource
+ * unused for good reason, such as having one node or serving all reads locally.
  */
 export class IdleMachines {
   private readonly plans: readonly PointPlan[];
@@ -45,7 +45,8 @@ export class IdleMachines {
   }
 
   /**
-   * Throws an IdleError if the point has a resource that neither its runs nor the probed points use.
+   * Throws an IdleError if a resource is unused both at this sweep point and at the other points that are
+   * probed.
    *
    * @param probe simulates a short run of another point, and returns null if the run ended early
    */

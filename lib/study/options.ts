@@ -41,7 +41,7 @@ export interface RunOptions {
   readonly minRuns?: number;
   /**
    * Maximum number of runs per point, even if the precision is not reached. Defaults to 200. If a point's
-   * runs are lengthened, the limit shrinks by the same factor.
+   * runs are lengthened, this maximum is divided by the same factor.
    */
   readonly maxRuns?: number;
   /** Alias of `minRuns`. */
@@ -64,10 +64,11 @@ export interface RunOptions {
    */
   readonly operations?: number;
   /**
-   * Number of operations in the short runs that are tried before full-length ones. A point is done if the
-   * short runs estimate the means within half of `precision`. Otherwise, it restarts with full-length runs.
-   * This saves the most time when latency varies little. Quantiles become less precise and need enough
-   * operations, such as 500 for p99. By default, no short runs are tried.
+   * Number of operations in the short runs that are tried before full-length runs. A point is done if the
+   * short runs estimate the means within half of `precision`. Otherwise, the point restarts with full-length
+   * runs. Short runs save the most time when latency varies little. They make quantiles less precise, and
+   * they must be long enough for each quantile, such as 500 operations for p99. By default, no short runs are
+   * tried.
    */
   readonly minOperations?: number;
   /**
@@ -157,10 +158,10 @@ export interface RunSettings {
   readonly minReplications: number;
   readonly maxReplications: number;
   readonly operations: number | null;
-  /** If absent, all runs have full length. */
+  /** Number of operations in the short runs that are tried first. If absent, all runs have full length. */
   readonly minOperations?: number;
   readonly warmUp: WarmUp | null;
-  /** Null if the size of the study determines the number of threads. */
+  /** Number of threads, or null to derive it from the size of the study. */
   readonly workers: number | null;
   readonly attribution: boolean;
   readonly histories: boolean;
@@ -168,7 +169,7 @@ export interface RunSettings {
   readonly maxEvents: number;
   /** Time limit in seconds. If absent, it is derived from each system's faults. */
   readonly horizon?: number;
-  /** Null to use the study's default metrics. */
+  /** The metrics to which the precision target applies, or null to use the study's default metrics. */
   readonly measures: readonly MeasureReference[] | null;
   readonly commonRandomNumbers: boolean;
   /** Absent if control variates are off. */

@@ -1,6 +1,6 @@
 /**
- * Runs a study's points on an executor, most expensive first. Stops all of them if one throws or the study is
- * canceled.
+ * Runs a study's points on an executor, most expensive first. Stops all points if any point throws or the
+ * study is canceled.
  */
 
 import { allowManyListeners } from "../runs/builtin.ts";

@@ -1,6 +1,6 @@
 /**
- * The default abort signal for studies that are given none. In a notebook, it is the Stop button of the
- * running cell.
+ * The default abort signal, for studies that are run without a `signal` option. In a notebook, the Stop
+ * button of the running cell triggers it.
  */
 let ambient: () => AbortSignal | undefined = () => undefined;
 

@@ -63,15 +63,15 @@ async function registerHooks(): Promise<void> {
   hooked = true;
   const entryPoint = pathToFileURL(modulePath("lib/index")).href;
   const running = await runningLibrary();
-  // When Protolab runs from source, a TypeScript loader is already registered. Otherwise, the user's file
-  // needs one.
+  // When Protolab runs from source, a TypeScript loader is already registered. Otherwise, register a loader
+  // for the user's file.
   if (entryPoint.endsWith(".js") || running !== undefined) (await import("tsx/esm/api")).register();
   register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, { data: { entryPoint, running } });
 }
 
 /**
- * Returns the URL of a module that re-exports this process's library, if it runs as the single-file bundle
- * `runs/program.cjs`. Returns undefined otherwise.
+ * If Protolab is running as the single-file bundle `runs/program.cjs`, returns the URL of a module that
+ * re-exports the library in that bundle. Returns undefined otherwise.
  */
 async function runningLibrary(): Promise<string | undefined> {
   const key = "protolab.library";

@@ -82,8 +82,8 @@ const SIMPY_2: Tool = {
 };
 
 /**
- * Returns the C++, SimPy, and ns-3 engines for a workload. `paces` has one entry per engine, in the order
- * below.
+ * Returns the C++, SimPy, and ns-3 engines for a workload. `paces` gives each engine's approximate operations
+ * per second, in the order in which this function lists the engines.
  */
 function baselineEngines(program: string, paces: readonly number[]): Engine[] {
   const tools: readonly (readonly [engine: string, tool: Tool, first: readonly string[]])[] = [

@@ -103,8 +103,8 @@ export function parseMutantTable(text: string, path: string): MutantRow[] {
 }
 
 /**
- * A detection rate counts as having dropped only if it is this many standard errors below half of its
- * recorded value. The margin allows for sampling noise.
+ * Margin for sampling noise, in standard errors. A mutant's detection rate counts as having dropped only if
+ * it is below half of the recorded rate by more than this margin.
  */
 const STANDARD_ERRORS = 3;
 

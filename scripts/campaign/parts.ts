@@ -146,7 +146,8 @@ function entriesOf(index: string): readonly Entry[] {
 }
 
 /**
- * Resolves an index file to the files that `text` uses from it. Any other file resolves to itself.
+ * Given an index file, returns the files in that index that the source code `text` uses. Given any other
+ * file, returns that file.
  *
  * An entry is used if `text` names it, for example as `fastPaxos`, `fastPaxosMutants`, or `fast-paxos`. An
  * `export *` entry is always followed. If `text` is null, every entry is used.

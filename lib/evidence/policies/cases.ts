@@ -1,7 +1,7 @@
 /**
- * Defines the grid of load balancing experiments: every policy at each utilization and server count, its
- * theoretical latency, and the known orderings between policies. All of it, including the tolerances, is
- * fixed before any run.
+ * Defines the grid of load balancing experiments. The grid covers every policy at each utilization and server
+ * count. This file also gives each policy's theoretical latency and says which policies are known to be
+ * faster than others. The experiments and their tolerances are fixed before any run.
  *
  * The setup matches the theorems' assumptions: one dispatcher, identical servers with exponential service
  * times of mean 1, Poisson arrivals, and no network delay. Times are in mean service times.
@@ -42,8 +42,9 @@ export interface PolicyCase {
   /** Number of keys in the workload. Defaults to 1. */
   readonly keys?: number;
   /**
-   * True if the queues evolve independently, so each mixes as slowly as an M/M/1 queue. Queues that share
-   * load mix n times faster and need fewer than half as many runs for the same interval width.
+   * True if the servers' queues evolve independently, so that each converges as slowly as an M/M/1 queue.
+   * When n queues share load, they converge n times faster. They then need fewer than half as many runs for
+   * an equally narrow confidence interval.
    */
   readonly independent: boolean;
   /**

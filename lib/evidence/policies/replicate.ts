@@ -47,7 +47,7 @@ export function replicate(task: Replication): Replicated {
   return task.messages ? byMessages(task, system, keys) : byQueues(task, system, keys);
 }
 
-/** `replicate`, wrapped for a worker. */
+/** Wraps `replicate` so that a worker can execute it as one piece of a job. */
 export const replicatePiece = inPieces(replicate);
 
 /** The job definition that workers use to run the grid. */

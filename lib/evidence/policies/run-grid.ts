@@ -1,4 +1,7 @@
-/** Runs the policy grid on workers and computes its verdicts. */
+/**
+ * Simulates each load balancing policy at each utilization and server count, and compares the results with
+ * theory. The runs execute on workers.
+ */
 
 import { pieceOf } from "../../runs/piece.ts";
 import { runPieces } from "../../runs/run-pieces.ts";
@@ -28,8 +31,8 @@ export interface GridRow {
   readonly theory: Theory;
   readonly tolerance: number;
   /**
-   * The result of comparing the simulation with theory. A theoretical value is compared within the tolerance,
-   * and theoretical bounds are compared without one. Null if theory gives no number.
+   * The result of comparing the simulation with theory. If theory gives a single value, the comparison allows
+   * the tolerance. If theory gives bounds, no tolerance is allowed. Null if theory gives no number.
    */
   readonly verdict: Verdict | null;
   readonly operations: number;

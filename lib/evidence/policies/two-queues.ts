@@ -154,10 +154,12 @@ function flowInto(
   let flow = 0;
   // An arrival joins the shorter queue: (a, b − 1) → (a, b).
   if (b > 0) flow += arrivals * joinsShorter(policy, b - 1) * at(a, b - 1);
-  // An arrival joins the longer queue: (a − 1, b) → (a, b). If the queues were equal, every arrival does.
+  // An arrival joins the longer queue: (a − 1, b) → (a, b). If the queues had equal lengths, every arrival
+  // causes this transition.
   if (a > b) flow += arrivals * (a - 1 === b ? 1 : 1 - joinsShorter(policy, b)) * at(a - 1, b);
   // A departure leads to (a, b) from the longer queue of (a + 1, b) or from the shorter queue of (a, b + 1).
-  // If that state's queues are equal, either server can cause it, so the flow counts twice.
+  // If the two queues were equally long before the departure, either server can cause the transition, so the
+  // flow counts twice.
   if (a < maxLength) flow += at(a + 1, b);
   if (b < a) flow += (b + 1 === a ? 2 : 1) * at(a, b + 1);
   return flow;

@@ -1,4 +1,7 @@
-/** Kubernetes autoscaling delay from a load increase to new servers, as a sum of stages and by simulation. */
+/**
+ * Reproduces the Kubernetes autoscaling delay, which is the time from a load increase until new servers are
+ * ready. The delay is both computed as a sum of stages and simulated.
+ */
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { models } from "../../models/index.ts";
@@ -10,7 +13,7 @@ import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(balancer);
-/** Number of runs. The load rises at a different phase of the autoscaler's interval in each. */
+/** Number of runs. In each run, the load rises at a different point in the autoscaler's polling interval. */
 const RUNS = 15;
 const [SERVERS, SERVICE] = [10, 0.05];
 

@@ -89,7 +89,8 @@ const RELAYS: Readonly<Record<string, Chain["betweenMiners"]>> = {
   "Relay Network": "short-blocks",
 };
 /**
- * Above this block interval, in seconds, a miner's uploads to non-miners delay its blocks to other miners.
+ * Block interval, in seconds, above which blocks are so large that a miner's uploads to non-mining peers
+ * delay its uploads to other miners.
  */
 const LONG_INTERVAL = 10;
 const LONG_SIMULATED = [60, 600];

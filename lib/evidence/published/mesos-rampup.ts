@@ -1,6 +1,6 @@
 /**
- * Mesos ramp-up time: how long a job waits for occupied slots, modeled as the maximum of n task times and
- * simulated.
+ * Reproduces the Mesos ramp-up time, which is how long a job waits for occupied slots to become free. The
+ * time is both simulated and modeled as the maximum of n task durations.
  */
 import { exponential } from "../../core/distributions.ts";
 import { networks } from "../../core/networks.ts";

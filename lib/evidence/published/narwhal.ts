@@ -1,4 +1,7 @@
-/** Narwhal as its authors measured it across five regions. The tables' headers list the caveats. */
+/**
+ * Reproduces the authors' measurements of Narwhal across five regions. The header of each data table lists
+ * its caveats.
+ */
 import { mean } from "simple-statistics";
 import { workload } from "../../core/workloads.ts";
 import { narwhal } from "../../protocols/ledger/narwhal/narwhal.ts";
@@ -54,8 +57,8 @@ function latencies({ nodes, offered, workers }: Setup, context: ReproduceContext
 const UNEXPLAINED = "not explained: measured times rise at the highest rates, while simulated times do not";
 
 /**
- * Compares the simulation with the Tusk rows whose measured latency shows that the system was not saturated.
- * Each table's header says how many rows this excludes.
+ * Compares the simulation with the published measurements of Tusk. Rows whose latency shows that the system
+ * was saturated are skipped. Each table's header says how many rows are skipped.
  */
 async function compareTusk(
   table: string,

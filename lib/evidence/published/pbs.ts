@@ -1,6 +1,6 @@
 /**
- * Quorum store staleness as published by Bailis et al., computed from their model's exact distribution and in
- * closed form.
+ * Reproduces the quorum store staleness that Bailis et al. published. The values are computed from the exact
+ * distribution of the authors' model, or from their closed-form formula.
  */
 import { exponential, mixture, pareto } from "../../core/distributions.ts";
 import { models } from "../../models/index.ts";

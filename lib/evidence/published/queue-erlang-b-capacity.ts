@@ -19,8 +19,8 @@ const SIMULATED = [5, 20];
 const REPLICATIONS = 20;
 
 /**
- * Simulates a loss system and returns the fraction of arrivals that are blocked. The measured arrivals are
- * preceded by a warm-up with a tenth as many.
+ * Simulates a loss system and returns the fraction of arrivals that are blocked. A warm-up, a tenth as long
+ * as the measurement, runs first.
  */
 export function lostShare(
   servers: number,

@@ -1,4 +1,4 @@
-/** Explore's export buttons, which produce a notebook, a link, or a chart file. */
+/** The export buttons of the Explore page, which produce a notebook, a link, or a chart file. */
 import type { ExploredStudy } from "../messages.ts";
 import { element, fetchJson, reasonOf } from "./dom.ts";
 import { isPublished } from "./hosting.ts";

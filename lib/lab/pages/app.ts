@@ -22,7 +22,9 @@ const freshness = new Freshness(data.cells.filter(({ hasRun }) => hasRun));
 freshness.filesChanged(data.files);
 /** Cells without saved outputs. They run as soon as the page loads. */
 const unrun = new Set(data.cells.flatMap(({ id, hasRun }) => (hasRun ? [] : [id])));
-/** The newest output of each cell. It replaces the old output only when the cell finishes. */
+/**
+ * The newest output of each cell. The page keeps showing a cell's previous output until the cell finishes.
+ */
 const latest = new Map<string, string>();
 let cells: readonly AppCell[] = data.cells;
 

@@ -89,7 +89,7 @@ export class CellList {
     this.cells[this.#selectedIndex + by]?.box.focus();
   }
 
-  /** Selects the text in the next cell that contains it. Returns the number of matching cells. */
+  /** Finds the next cell that contains `text` and selects the match. Returns the number of matching cells. */
   findNext(text: string): number {
     const matches = this.cells.filter(({ source }) => source.toLowerCase().includes(text.toLowerCase()));
     const next = matches.find((cell) => this.cells.indexOf(cell) > this.#selectedIndex) ?? matches[0];

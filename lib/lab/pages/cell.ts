@@ -113,8 +113,8 @@ export class Cell {
   }
 
   /**
-   * Updates the form of the parameters cell. Reuses the fields unless the names change, so that they keep the
-   * focus.
+   * Updates the form of the parameters cell. If the parameter names are unchanged, the existing input fields
+   * are reused, so that the focused field keeps its focus.
    */
   #drawForm(): void {
     if (!this.tags.includes("parameters") || this.#fields?.update() === true) return;

@@ -1,4 +1,4 @@
-/** Explore's control panel: the system selector, the sliders, and the seed. */
+/** The control panel of the Explore page: the system selector, the sliders, and the seed. */
 import { EXPLORED, type ExploreState, numberOf, readState, stateText } from "../explore-table.ts";
 import { element, reasonOf } from "./dom.ts";
 import { choiceRow, knobRow } from "./knob.ts";

@@ -1,6 +1,7 @@
 /**
- * Schedules curve computations while sliders move. Sketches the latest state, skips intermediate ones, and
- * computes the full curve once the sliders are still.
+ * Schedules curve computations while sliders move. During a move, it computes a quick approximation (a
+ * sketch) for the latest slider values and skips intermediate values. Once the sliders are still, it computes
+ * the full curve.
  */
 
 /** A quick approximation for a moving slider, or the full curve. */

@@ -12,8 +12,8 @@ import { defineModel } from "../../formula/model.ts";
 import { poissonAtLeast } from "./fullest-bin.ts";
 
 /**
- * Number of integration steps per unit of t·d, where t is the balls per bin and d is the number of choices.
- * It keeps the Runge–Kutta error below 1e-12.
+ * Sets the number of integration steps, which is STEPS·t·d for t balls per bin and d choices. This many steps
+ * keep the Runge–Kutta error below 1e-12.
  */
 const STEPS = 256;
 /**

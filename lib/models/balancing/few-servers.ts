@@ -28,12 +28,15 @@ export function shorterOfTwo(rho: number): number {
   return 0.5 / (1 - rho) + 0.5 - rho * (1 - rho) * curve;
 }
 
-/** Above this many servers, the wait in a shared queue is negligible, so that lower bound is skipped. */
+/**
+ * The wait in one queue shared by all servers is a lower bound on the result. Above this many servers, that
+ * wait is negligible and is not computed.
+ */
 const MANY_SERVERS = 1000;
 
 /**
- * Returns the extra response time of a small cluster, in service times. Add it to the mean-field limit and
- * its first-order correction.
+ * Returns the extra response time of a small cluster, in service times. The caller adds this time to the
+ * mean-field response time, together with the first-order correction in 1/n.
  *
  * @throws DomainError if so few servers are idle that the model's error could exceed 5%
  */

@@ -13,8 +13,8 @@ import { ARRIVAL_RATE, PROBABILITY, SERVICE_TIME } from "../queueing/queue-symbo
 import { smallestLoad } from "./load-fixed-point.ts";
 
 /**
- * Returns the utilization including hedges. If there is no steady state, returns the load with every request
- * hedged, which is at least 1.
+ * Returns the utilization including hedged requests. If there is no steady state, returns the offered load
+ * that would result if every request were hedged. That load is at least 1.
  */
 export function hedgedUtilisation(baseLoad: number, delayInServices: number): number {
   const root = smallestLoad(baseLoad, (rho) => {

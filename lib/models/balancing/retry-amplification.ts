@@ -26,8 +26,8 @@ function retriesAt(rho: number, timeout: number, retries: number): readonly [num
 }
 
 /**
- * Returns the utilization including retries. If there is no steady state, returns the load with every allowed
- * retry sent.
+ * Returns the utilization including retries. If there is no steady state, returns the offered load that would
+ * result if clients sent every allowed retry.
  *
  * @param baseLoad utilization from first attempts alone
  * @param timeout client timeout, in service times

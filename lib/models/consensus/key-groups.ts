@@ -15,7 +15,7 @@ export interface KeyGroup {
 const SHARE_SUM_TOLERANCE = 1e-6;
 /**
  * With Zipf popularity, this many of the most popular keys each form a group of their own. The remaining keys
- * are grouped by rank, and each group extends to 1.5 times the rank at which it starts.
+ * are grouped by rank. A group that starts at rank r ends at about rank 1.5r.
  */
 const UNGROUPED_KEYS = 16;
 

@@ -113,8 +113,8 @@ export const leaderCommitLatency = defineModel({
     "voteJob = (takeInVote + byFollower * batch * sendReply / max(1, followers)) / cores",
     "rateOn = messageRate * arrivalPeak",
     // Rate at which the leader's CPU drains a burst of votes from one follower. Other work keeps arriving,
-    // which slows the draining. However, that follower sends no more votes until its next disk write ends,
-    // and the model credits half of the CPU time that this saves.
+    // which slows the draining. However, that follower sends no more votes until its next disk write ends.
+    // The model therefore adds back half of the CPU time that the follower's votes normally take.
     "wear = 1 - min(0.999, cpuUtilisation * arrivalPeak) + rateOn * voteJob / 2",
     "pileUp = together * max(0, voteJob - wear * spacing)",
     "burst = (together * spacing + pileUp) / 2",

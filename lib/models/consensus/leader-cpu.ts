@@ -10,7 +10,7 @@ import type { Round } from "./quorum-round.ts";
 export interface CpuWaits {
   /** Time that a request waits behind other operations. */
   readonly others: number;
-  /** Extra time that the deciding vote waits behind jobs of its own operation. */
+  /** Extra time that the vote that completes the quorum waits behind other CPU jobs of the same operation. */
   readonly deciding: number;
   readonly typicalJob: number;
 }

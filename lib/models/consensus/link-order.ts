@@ -49,7 +49,7 @@ export function inOrderAmong(delay: Atoms, kinds: readonly BurstStream[], alone:
   return { ...delay, weights: result };
 }
 
-/** `inOrderAmong` for a link that carries only one kind of message. */
+/** Returns the delay on an in-order link that carries only one kind of message. See `inOrderAmong`. */
 export const inOrder = (delay: Atoms, rate: number, alone = 1): Atoms =>
   inOrderAmong(delay, [{ rate, alone }], alone);
 

@@ -29,9 +29,9 @@ export interface DetectorWanted {
   /** Distribution of the heartbeat delay, or only its mean and variance (in s²). */
   readonly delay: DistributionInput | { readonly mean: TimeInput; readonly variance: number };
   /**
-   * Whether clocks are synchronized. `together` (the default) means that they are, and configures the NFD-S
-   * detector of Chen et al. `apart` means that they are not, and configures NFD-E, which uses only the
-   * variance of the delay.
+   * Whether the nodes' clocks are synchronized. `together` (the default) means synchronized clocks and
+   * configures the NFD-S detector of Chen et al. `apart` means unsynchronized clocks and configures their
+   * NFD-E detector, which uses only the variance of the delay.
    */
   readonly clocks?: "together" | "apart";
 }

@@ -51,8 +51,9 @@ export function exactMva(demands: readonly number[], thinkTime: number, customer
 }
 
 /**
- * A population vector gives a number of customers for each class, from 0 up to its entry in `customers`.
- * Returns the number of such vectors, and each class's stride in the flat array that they index.
+ * Returns the number of population vectors, and each class's stride in the flat array that these vectors
+ * index. A population vector gives a number of customers for each class, from 0 up to that class's entry in
+ * `customers`.
  */
 function strides(customers: readonly number[]): {
   readonly count: number;
@@ -78,7 +79,7 @@ function nextPopulation(population: number[], customers: readonly number[]): voi
  * Solves a multiclass closed network by exact MVA, visiting all Π(N + 1) population vectors.
  *
  * @param demands service demands in seconds, with one row per class and one column per station
- * @throws DomainError if populations × stations exceeds 2,000,000
+ * @throws DomainError if the number of population vectors times the number of stations exceeds 2,000,000
  * @example
  * exactMvaClasses([[1, 3], [2, 4]], [0, 0], [1, 1]).throughput[0]; // => 3 / 19
  */
@@ -119,7 +120,8 @@ const MAX_ITERATIONS = 100_000;
 
 /**
  * Solves a closed network with the Bard–Schweitzer approximation, whose cost does not depend on the number of
- * customers. It assumes that removing one customer shortens each queue of its class by the fraction 1/N.
+ * customers. The approximation assumes that removing one of a class's N customers reduces that class's queue
+ * length at every station by the fraction 1/N.
  *
  * @throws DomainError if the iteration does not converge
  * @example

@@ -16,8 +16,8 @@ import { type Complex, complement, invert, over, type Phases, survivalQuantile, 
 import type { Numbers } from "./queue-symbols.ts";
 
 /**
- * Number of Erlang phases that approximate a constant service time. The standard deviation is about 3% of the
- * mean.
+ * Number of phases of the Erlang distribution that approximates a constant service time. With this many
+ * phases, the standard deviation is about 3% of the mean.
  */
 const NEARLY_CONSTANT = 1000;
 
@@ -30,7 +30,10 @@ const plus = ([a, b]: Complex, [c, d]: Complex, by = 1): Complex => [a + by * c,
 const ONE: Complex = [1, 0];
 const ZERO: Complex = [0, 0];
 
-/** Iteration limit for σ. Convergence is slowest when the higher classes are near saturation. */
+/**
+ * Iteration limit for solving the equation for σ(s) in the file header. Convergence is slowest when the
+ * higher-priority classes nearly saturate the server.
+ */
 const MAX_ITERATIONS = 10_000;
 
 /**

@@ -36,8 +36,8 @@ export const PROBABILITY = {
 } as const satisfies NumberInput;
 
 /**
- * An input for the quantile level whose default, 0, skips the quantile. It is meant for models whose
- * quantiles are far slower to compute than their means.
+ * A model input for the quantile level. Its default, 0, means that no quantile is computed. Use this input in
+ * models whose quantiles are far slower to compute than their means.
  */
 export const OPTIONAL_PROBABILITY = {
   ...PROBABILITY,

@@ -22,8 +22,8 @@ export function sharedQueueQuantile(waitProbability: number, spare: number, p: n
 }
 
 /**
- * Returns the exact p-quantile of the response time, in seconds, over M/M/1 queues with the service rates
- * `rates` and the arrival rates `split`.
+ * Returns the exact p-quantile of the response time, in seconds, when requests are split among several M/M/1
+ * queues. `rates` holds each queue's service rate, and `split` holds each queue's arrival rate.
  */
 export function splitQuantile(rates: readonly number[], split: readonly number[], p: number): number {
   const total = split.reduce((a, b) => a + b, 0);
@@ -49,8 +49,8 @@ export function closedQuantile(clients: number, think: number, p: number): numbe
   if (p === 0) return 0;
   const others = clients - 1;
   if (think === 0 || others === 0) return erlangMixtureQuantile([others], [1], p);
-  // Start at the most likely number k of requests found at the server. There, the ratio of consecutive
-  // weights is 1, which means that others − k = think.
+  // Start at the most likely number k of requests that an arrival finds at the server. At that k, consecutive
+  // weights are equal, which means that others − k = think.
   const top = Math.max(0, Math.min(others, Math.ceil(others - think)));
   const weights = new Map([[top, 1]]);
   for (let k = top, weight = 1; k < others && weight > NEGLIGIBLE; k++) {
@@ -84,8 +84,8 @@ function erlangMixtureQuantile(found: readonly number[], weights: readonly numbe
 }
 
 /**
- * Returns the p-quantile of the response time under join-idle-queue, with the same assumptions as the model's
- * mean.
+ * Returns the p-quantile of the response time under join-idle-queue. The assumptions are the same as for the
+ * mean response time in the `joinIdleQueue` model.
  *
  * A fraction a (`informed`) of requests goes to idle servers. The rest go to a random server, which is busy
  * with probability ρ and then has a geometric queue length with ratio ρ(1 − a).

@@ -13,9 +13,10 @@ import { harmonicNumber } from "../../core/harmonic.ts";
 import { defineModel } from "../../formula/model.ts";
 
 /**
- * Considers the distinct keys accessed within a window of `time` operations. Returns three values: the
- * expected number of those keys, the derivative of that number with respect to `time`, and the fraction of
- * all operations that go to those keys.
+ * Returns three values that describe the distinct keys accessed within a window of `time` operations:
+ * - the expected number of such keys
+ * - the derivative of that number with respect to `time`
+ * - the fraction of all operations that go to those keys
  */
 function touchedWithin(
   time: number,

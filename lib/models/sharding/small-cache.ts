@@ -35,7 +35,10 @@ function imbalance(nodes: number, entries: number, missing: number): number {
   }
 }
 
-/** Returns the number of uncached keys, up to a few per node, that maximizes the imbalance. */
+/**
+ * Returns the number of uncached keys that maximizes the load imbalance. Considers at most
+ * `FEW_KEYS_PER_NODE` uncached keys per node.
+ */
 function worstFew(nodes: number, entries: number): number {
   let [worst, most] = [1, 0];
   for (let missing = 1; missing <= FEW_KEYS_PER_NODE * nodes; missing = Math.ceil(1.2 * missing)) {

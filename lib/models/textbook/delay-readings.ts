@@ -1,7 +1,8 @@
 /**
  * Corrected versions of the textbook formula for broadcast delay, d = t(n − 1)/b. With its printed units,
- * that formula does not yield a time. Each model here interprets the symbols so that it does. The models
- * cover a sender limited by its link, a sender limited by its CPU, parallel senders, and a broadcast tree.
+ * that formula does not yield a time. Each model here gives the symbols a meaning under which the result is a
+ * time. The models cover a sender limited by its link, a sender limited by its CPU, parallel senders, and a
+ * broadcast tree.
  *
  * The link limit matches Ongaro, "Consensus: Bridging Theory and Practice" (2014), ch. 10, where 1 KiB
  * entries over 1 Gbit/s limit three servers to about 60,000 entries per second. All of these models give the

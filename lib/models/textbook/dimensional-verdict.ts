@@ -69,7 +69,10 @@ export function dimensionalVerdict(
 
 /** The dimensional checks that a textbook-formula model offers in addition to evaluation. */
 export interface PrintedFormula {
-  /** The verdict under the dimensions that the source article states. */
+  /**
+   * The result of the dimensional check when each symbol has the dimension that the formula's source article
+   * states.
+   */
   readonly dimensionalVerdict: DimensionalVerdict;
   /** Returns the verdict with some symbols' dimensions overridden, as in `readAs({ t: "bit" })`. */
   readAs(other: Readonly<Record<string, DimensionText>>): DimensionalVerdict;

@@ -45,9 +45,9 @@ export class ServerNode {
     const reported = settings.information === "reported";
     this.reportsLength = reported && settings.reportInterval === 0;
     this.reportsIdle = policyNamed(settings.policy).hearsIdle === true;
-    // Send `hello` only after a restart. It tells dispatchers that their earlier requests to this server are
-    // lost. At first boot, it could arrive after they had sent their first requests, which would then be
-    // wrongly treated as lost.
+    // Send `hello` only after a restart. The message tells dispatchers that their earlier requests to this
+    // server are lost. At first boot, `hello` could arrive after a dispatcher had sent its first requests,
+    // and the dispatcher would wrongly treat those requests as lost.
     if (this.started > 0)
       for (let to = 0; to < settings.dispatchers; to++) context.send(to, { kind: "hello" });
     if (this.reportsIdle) for (let worker = 0; worker < this.workers; worker++) this.reportIdle(context);

@@ -38,8 +38,8 @@ interface JobEntry<Job> {
   /** Total service time in seconds. */
   readonly work: number;
   /**
-   * Remaining service time. Under processor sharing, it is instead the virtual time at which the job
-   * finishes.
+   * Remaining service time. Under processor sharing, this field instead holds the virtual time at which the
+   * job finishes.
    */
   left: number;
   /** The time at which the job last entered service. */
@@ -66,8 +66,8 @@ export class ServiceStation<Job extends object> {
   private waitingCount = 0;
   private next: JobEntry<Job> | null = null;
   /**
-   * The virtual time for processor sharing (seconds of service given to each job), and the time of its last
-   * update.
+   * The virtual time for processor sharing, which advances by the seconds of service that each job receives.
+   * `updatedAt` is the time of the last update.
    */
   private virtualTime = 0;
   private updatedAt = 0;
@@ -169,7 +169,8 @@ export class ServiceStation<Job extends object> {
   private interrupt(present: JobEntry<Job>, now: number): void {
     const stopped = this.served.pop() as JobEntry<Job>;
     stopped.left = Math.max(0, stopped.left - (now - stopped.since));
-    this.queueFor(stopped.rank).unshift(stopped); // It arrived before every waiting job of its rank.
+    // The preempted job arrived before every waiting job of its rank.
+    this.queueFor(stopped.rank).unshift(stopped);
     this.waitingCount++;
     this.insert(present, servedLater);
   }

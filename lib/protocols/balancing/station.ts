@@ -112,7 +112,7 @@ function admit(
   }
 }
 
-/** Returns the outcome to the client, through the station that it contacted. */
+/** Returns the outcome to the client, through the station that the client contacted. */
 function leave(operation: Operation, home: NodeId, served: boolean, ctx: Ctx): void {
   if (home !== ctx.self) ctx.send(home, { kind: "leave", operation, served });
   else if (served) ctx.reply(operation, operation.id);

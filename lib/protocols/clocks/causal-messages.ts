@@ -259,8 +259,8 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
       (changed === undefined ? nodes : [changed]).every(({ times, causes }) =>
         causes.every((cause) => areInOrder(cause, times)),
       ),
-    // No node's vector clock counts more events of another node than that node has actually had. Vector order
-    // therefore implies happened-before.
+    // Checks that no vector clock counts more events at a node than have really occurred there. If this
+    // holds, the order of vector timestamps implies happened-before.
     nobodyKnowsMore: (nodes) =>
       nodes.every(({ times }) => nodes.every(({ self, events }) => times.vector[self] <= events)),
   },

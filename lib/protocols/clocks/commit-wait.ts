@@ -142,7 +142,9 @@ function acknowledgePassed(node: CommitNode, ctx: Ctx): void {
     ctx.setTimer("passed", Math.max(next - time.earliest, MIN_TIMER_DELAY));
 }
 
-/** Minimum timer delay in seconds, which ensures that the clock has advanced when the timer fires. */
+/**
+ * Minimum timer delay, in seconds. A positive delay ensures that the clock has advanced when the timer fires.
+ */
 const MIN_TIMER_DELAY = 1e-9;
 
 function boot(_ctx: Ctx, _disk: object | null, parts: readonly Part[]): CommitNode {

@@ -17,8 +17,8 @@
 export const nextLamport = (time: number, received = 0): number => Math.max(time, received) + 1;
 
 /**
- * A vector timestamp: the number of each node's events that happened before an event, including the event
- * itself.
+ * The vector timestamp of an event. Entry i counts the events at node i that happened before this event. The
+ * event itself is counted too.
  */
 export type VectorTime = readonly number[];
 

@@ -1,6 +1,6 @@
 /**
- * Computes an interval that contains the true time from an exchange with a time server, and widens it as the
- * local clock drifts.
+ * Uses a request to a time server and its reply to compute an interval that contains the true time. The
+ * interval then widens over time to allow for drift of the local clock.
  *
  * Sources:
  * - Cristian, "Probabilistic clock synchronization", Distributed Computing 3, 1989.

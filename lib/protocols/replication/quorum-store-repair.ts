@@ -89,13 +89,14 @@ export interface RepairedNode {
 }
 
 /**
- * Seconds that a coordinator waits for more replies after the first. Dynamo (§5) says "a small period of
- * time."
+ * Seconds that a coordinator waits for more replies to a read after the first reply. The Dynamo paper (§5)
+ * says only "a small period of time."
  */
 const REPAIR_WINDOW = 1;
 
 /**
- * Records a replica's reply to a read, and sends the newest value to every replica that returned a stale one.
+ * Records a replica's reply to a read, and sends the newest value to every replica that returned a stale
+ * value.
  */
 export function recordReadReply(
   node: RepairedNode,

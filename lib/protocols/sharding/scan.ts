@@ -1,9 +1,9 @@
 /**
- * Range scans. A scan of consecutive keys is split into one sub-request per shard, and completes when all of
- * them have.
+ * Range scans. A scan of consecutive keys is split into one sub-request per shard, and completes when all
+ * sub-requests have completed.
  *
- * With range partitioning, a scan touches one or two servers. With hash partitioning, it touches nearly one
- * per key (DeWitt and Gray, "Parallel database systems", CACM 35(6), 1992, §2.3).
+ * With range partitioning, a scan touches one or two servers. With hash partitioning, nearly every key in the
+ * scan is on a different server (DeWitt and Gray, "Parallel database systems", CACM 35(6), 1992, §2.3).
  */
 import type { Operation } from "../../simulation/protocol.ts";
 import type { Piece } from "./shard-map.ts";

@@ -58,7 +58,10 @@ export class ShardMap {
     return newest;
   }
 
-  /** Applies an ownership claim wherever it is newer than the map. Returns true if anything changed. */
+  /**
+   * Applies an ownership claim to each position for which the claim's epoch is newer than the map's. Returns
+   * true if anything changed.
+   */
   learn(claim: Piece): boolean {
     let changed = false;
     const next: Piece[] = [];

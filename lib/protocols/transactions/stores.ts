@@ -71,7 +71,7 @@ export function replyToClient(
 }
 
 /**
- * Returns a store's timeouts. While network transfers are slow, all of them are lengthened by the same
+ * Returns a store's timeouts. While network transfers are slow, all timeouts are lengthened by the same
  * `factor`. A transaction spans many requests, so its timeout must grow whenever the request timeout does.
  */
 export function adaptiveTimeouts(context: {

@@ -30,9 +30,11 @@ export function systemUnderTest(task: CampaignTask): {
 }
 
 /**
- * Returns the commands that replay a fuzzing task's failures, each with its trace hash. There is one command
- * each for the first random walk that failed, the first fault schedule that failed, and the first fault
- * schedule after which the system made no progress.
+ * Returns the commands that replay a fuzzing task's failures, each with its trace hash. There are up to three
+ * commands, which replay:
+ * - the first random walk that failed
+ * - the first fault schedule that failed
+ * - the first fault schedule after which the system made no progress
  */
 export function replayLines(
   task: CampaignTask,

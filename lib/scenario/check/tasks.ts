@@ -1,4 +1,7 @@
-/** Turns the settings of `check` into fuzzing tasks, and rejects invalid ones before any thread starts. */
+/**
+ * Turns the settings of `protolab check` into fuzzing tasks. Invalid settings are rejected before any thread
+ * starts.
+ */
 
 import { campaignSystem } from "../../campaign/campaign.ts";
 import type { CampaignTask } from "../../campaign/run-campaigns.ts";
@@ -28,7 +31,8 @@ export const readInteger = (name: string, text: string, min: number): number => 
 };
 
 /**
- * Returns the cluster size. For a BFT protocol, the default is raised until it tolerates one Byzantine node.
+ * Returns the cluster size. For a BFT protocol, the default size is raised until the cluster tolerates one
+ * Byzantine node.
  */
 function nodesOf(name: string, flags: CheckSettings): number {
   const nodes = readInteger("nodes", flags.nodes, 1);

@@ -45,7 +45,8 @@ export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: num
     const cpuAhead = ahead(cpuFree[node]);
     add(node, CPU, (cpuBusy[node] - cpuAhead) / coresPerNode, cores?.waitingAt(node) ?? cpuAhead);
     const sent = network.sentUntil(time, node, cpuFree[node], cpuBusy[node]);
-    // Messages that the CPU has yet to produce are not waiting for the link.
+    // Subtract the CPU's backlog. Messages that the CPU has not produced yet do not count as waiting for the
+    // link.
     add(node, EGRESS, sent, Math.max(0, ahead(network.egressFree[node]) - cpuAhead));
     const incoming = ahead(network.ingressFree[node]);
     add(node, INGRESS, network.ingressBusy[node] - incoming, incoming);

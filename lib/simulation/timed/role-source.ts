@@ -25,7 +25,10 @@ class MergedArrivals implements ArrivalProcess {
    * single role the interarrival times pass through without rounding error.
    */
   private readonly left: number[];
-  /** Index of the process that produced the last `gap`, or -1 before the first. */
+  /**
+   * Index of the arrival process that produced the most recent interarrival time (`gap`), or -1 if there has
+   * been none.
+   */
   last = -1;
 
   constructor(merged: readonly ArrivalProcess[]) {

@@ -6,7 +6,10 @@ import type { EngineOptions } from "../engine-options.ts";
 import type { Clients } from "./clients.ts";
 import { Network } from "./network.ts";
 
-/** Returns whether every node's sends occur in time order: a single core, no send cost, and no faults. */
+/**
+ * Returns whether every node's sends occur in time order. This holds if nodes have a single core, sending
+ * costs no CPU time, and there are no faults.
+ */
 const sendsInTimeOrder = (
   { cpu, machines, faults = [] }: SystemSpec,
   { queuedCpu }: EngineOptions,
@@ -20,7 +23,10 @@ const sendsInTimeOrder = (
 
 const isZero = (time: DistributionSpec): boolean => time.distribution === "deterministic" && time.value === 0;
 
-/** Returns the extra per-message software delay, which uses no resource, or null if there is none. */
+/**
+ * Returns the extra delay that software adds to each message, or null if there is none. This delay occupies
+ * neither the CPU nor the link.
+ */
 const softwareDelay = (
   { cpu }: SystemSpec,
   streams: RandomStreams,

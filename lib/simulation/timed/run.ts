@@ -2,7 +2,8 @@
  * Runs one simulation. The inputs are a protocol, a system, a workload, and a seed. The outputs include
  * counts, utilizations, and audits.
  *
- * The audits are exact and always on. A run that fails one throws, because its numbers would be wrong.
+ * Audits are exact consistency checks, such as Little's law, and they are always on. A run that fails an
+ * audit throws, because its numbers would be wrong.
  */
 import { DomainError, refuseStray, refuseUnknown, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/parameters.ts";
@@ -174,8 +175,8 @@ export interface RunResult {
   /** The trace of the `record` window, or null if none was requested. */
   readonly trace: SpaceTime | null;
   /**
-   * Number of operations whose latency could not be attributed, usually because the tracer had evicted their
-   * steps.
+   * Number of operations whose latency could not be broken down into components, usually because the tracer
+   * had already discarded their recorded steps.
    */
   readonly untraced: number;
   /** Number of times that an adaptive timeout was postponed because large messages were in transit. */
@@ -183,8 +184,8 @@ export interface RunResult {
 }
 
 /**
- * Simulates one run of a protocol on a system under a workload. If `workload` is null, the run ends once all
- * timed conditions have been met or no events remain.
+ * Simulates one run of a protocol on a system under a workload. If `workload` is null, the run ends when no
+ * events remain, or once every condition that a `timeUntil` or recovery metric waits for has been met.
  *
  * @throws DomainError if an option is out of range, an invariant is violated, or an audit fails
  * @throws LimitError if the run reaches `maxEvents`, or is so overloaded that a million operations are in
@@ -232,7 +233,8 @@ export function simulateRun(
   const engineOptions = engineOptionsOf(options, tracer, retry, deviants);
   const engine = new (faulty ? FaultEngine : TimedEngine)(traced, system, clients, streams, engineOptions);
   invariants?.listenTo(engine);
-  // Without clients, stop as soon as every timed condition has been met.
+  // Without clients, stop as soon as every condition that a `timeUntil` or recovery metric waits for has been
+  // met.
   let waits = [moments, afterFaults].filter(({ times }) => Object.keys(times).length > 0).length;
   const onLast = (): void => {
     if (--waits === 0 && clients === null) engine.stop();

@@ -8,8 +8,9 @@
  */
 
 /**
- * Number of events after which the base time is moved forward. It is small so that this happens before V8
- * optimizes the code. A branch that is first taken later would force a deoptimization.
+ * Number of events after which the base time is moved forward. The number is small so that the first move
+ * happens before V8 optimizes the code. A branch that is first taken after optimization would force a
+ * deoptimization.
  */
 const REBASE_EVERY = 256;
 

@@ -18,7 +18,8 @@ export class SessionVersions {
   /** Records that a server replied to an operation at the given version. */
   answer({ handle }: Operation, mark: number): void {
     this.used = true;
-    // If there are two replies, either may arrive first. Keeping the higher version is safe for both.
+    // If an operation gets two replies, either may arrive first. Keeping the higher version is safe in both
+    // cases.
     if (!(this.sent[handle] >= mark)) this.sent[handle] = mark;
   }
 
@@ -34,7 +35,10 @@ export class SessionVersions {
     return this.used ? (this.sent[handle] ?? 0) : 0;
   }
 
-  /** Starts an operation. Returns the client's version, or -1 if no reply in this run has carried one. */
+  /**
+   * Starts an operation. Returns the highest version that the client has seen, or -1 if no reply in this run
+   * has carried a version.
+   */
   issue(handle: number, client: number): number {
     if (!this.used) return -1;
     this.sent[handle] = 0;

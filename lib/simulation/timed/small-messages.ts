@@ -49,10 +49,10 @@ export class SmallMessages {
   private readonly engine: Engine;
   /** When the last partial packet on each link is acknowledged. */
   private readonly acknowledged: Float64Array;
-  /** Bytes buffered on each link until that acknowledgment. */
+  /** Bytes buffered on each link while the link waits for its last partial packet to be acknowledged. */
   private readonly bytes: Float64Array;
   private readonly waiting: (Waiting[] | undefined)[] = [];
-  /** The link of the last message sent if that message was delayed, or -1. */
+  /** The link of the most recently sent message, or -1 if that message was not delayed. */
   private last = NO_LINK;
 
   constructor(kinds: readonly string[], engine: Engine) {
@@ -71,7 +71,10 @@ export class SmallMessages {
     return wait;
   }
 
-  /** Records the event slot of the last message sent, if it was delayed, so that it can be released early. */
+  /**
+   * If the most recently sent message was delayed, records its event slot so that the message can be released
+   * early.
+   */
   hold(slot: number, arrival: number): void {
     const { last, waiting } = this;
     if (last === NO_LINK) return;

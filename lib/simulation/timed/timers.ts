@@ -9,7 +9,10 @@
 export class TimerTable {
   readonly names: readonly string[];
   private readonly indexOf: ReadonlyMap<string, number>;
-  /** Two entries per timer: its deadline and the time of its queued event. Infinity means none. */
+  /**
+   * Two entries per timer: its deadline and the time of its queued event. Infinity means that there is no
+   * deadline or no queued event.
+   */
   private readonly times: Float64Array;
   /** 1 for each timer that marks the end of some work. Pausing the process delays these timers. */
   private readonly isWork: Uint8Array;

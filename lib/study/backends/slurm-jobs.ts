@@ -39,8 +39,8 @@ export interface Submission {
 }
 
 /**
- * Maximum number of times that a failed part is requeued. Preemptions and node failures do not count, because
- * Slurm requeues those itself.
+ * Maximum number of times that a failed part is requeued. Preemptions and node failures do not count toward
+ * this limit, because Slurm itself requeues the part in those cases.
  */
 const RETRIES = 2;
 
@@ -156,8 +156,8 @@ export async function submitParts(submission: Submission): Promise<PartsJob[]> {
 }
 
 /**
- * Returns the next smaller job array size to try. The size is a power of ten, so that a log file can be named
- * after its part number by putting a fixed prefix before the zero-padded task index.
+ * Returns the next smaller job array size to try. The size is a power of ten. A part's number, which names
+ * its log file, is then a fixed prefix followed by the zero-padded task index.
  */
 const nextSize = (size: number, highestPart: number): number =>
   size === Number.POSITIVE_INFINITY ? 10 ** Math.floor(Math.log10(highestPart)) : size / 10;

@@ -39,7 +39,9 @@ export interface DayPartAnswer {
   readonly p99: number;
   /** Fraction of this part's requests that were rejected, failed, or got no reply. */
   readonly lostShare: number;
-  /** Start of this part's busiest piece, in seconds from the start of the day. */
+  /**
+   * Start of the busiest time slice (piece) in this part of the day, in seconds from the start of the day.
+   */
   readonly busiestAt: number;
 }
 
@@ -79,7 +81,7 @@ export interface DayData {
 
 /** The result of `simulateDay`. Converting it to a string gives its summary. */
 export interface DayAnswer extends DayData, Result<DayPoint> {
-  /** One row per simulated piece of the day. Same as `timeline`. */
+  /** One row per simulated time slice (piece) of the day. Same as `timeline`. */
   readonly rows: readonly DayPoint[];
   export(folder: string, options?: RowExportOptions): Promise<ExportedFiles>;
   /** The main metrics in one sentence, followed by any warnings. */

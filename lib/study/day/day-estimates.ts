@@ -14,10 +14,10 @@ import type { Interval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import type { Totals } from "./day-totals.ts";
 
-/** The piece of the day that one run sampled from a stratum. */
+/** The time slice (piece) that one run sampled from a stratum, which is a group of similar time slices. */
 export interface Sample {
   readonly totals: Totals;
-  /** Number of pieces that the sampled piece represents. */
+  /** Number of the day's time slices (pieces) that this sample represents. */
   readonly weight: number;
 }
 
@@ -62,8 +62,8 @@ export class DayEstimator {
     this.runs = runs;
     this.followed = meanOf(followed.map((totals) => ({ totals, weight: 1 })));
     this.day = this.followed.plus(sampled);
-    // Backlogs drain at different times in different runs, so the runs simulate different numbers of pieces
-    // continuously. Rescale the sampled pieces to cover the rest of the day.
+    // Backlogs drain at different times in different runs, so the runs simulate different numbers of time
+    // slices (pieces) continuously. Rescale the sampled time slices to cover the rest of the day.
     const rest = (totals: Totals): number =>
       (this.day.get("pieces") - totals.get("pieces")) / (sampled.get("pieces") || 1);
     const ofStrata = strata.map((samples, i): Component => {
@@ -84,15 +84,16 @@ export class DayEstimator {
   mean(metric: Metric, least = 0): Interval {
     const value = metric(this.day);
     const half = this.halfWidth(metric);
-    // Widen the upper side. When the noise is comparable to the value, the distribution is right-skewed.
+    // Widen the upper side of the interval. When the noise is comparable to the value, the distribution is
+    // right-skewed.
     const skew = value > 0 ? 1 + Math.min(1, half / (2 * value)) : 1;
     return this.interval(value, value - Math.hypot(half, least), value + Math.hypot(skew * half, least));
   }
 
   /**
-   * Returns a ratio estimator (Cochran, §6.2) for a metric that may be proportional to the load. It corrects
-   * for samples that happen to be busier or quieter than average. Returns the original metric if that has a
-   * narrower interval.
+   * Returns a ratio estimator (Cochran, §6.2) for a metric that may be proportional to the load. The
+   * estimator corrects for samples that happen to be busier or quieter than average. If the original metric
+   * has a narrower interval, returns the original metric instead.
    * @param expected the expected number of requests in the whole day
    */
   perLoad(metric: Metric, expected: number): Metric {
@@ -101,8 +102,8 @@ export class DayEstimator {
   }
 
   /**
-   * The number of late or lost requests that could occur in a burst without any run sampling it, as a
-   * fraction of all requests in the day.
+   * The size of a burst of late or lost requests that all runs could have missed, as a fraction of all
+   * requests in the day.
    */
   get unseenFraction(): number {
     return (BURST * this.unseenWeight(this.components)) / Math.max(1, this.day.get("requests"));
@@ -122,7 +123,8 @@ export class DayEstimator {
   sum(metric: Metric, unit: number, estimate = metric): Interval {
     const quiet = this.components.filter((one) => varianceOf(one, metric) <= (1e-6 * unit) ** 2);
     const { mean, low, high } = this.mean(estimate, unit * this.unseenWeight(quiet));
-    // The total cannot be lower than the amount already observed in the continuously simulated pieces.
+    // The day's total cannot be lower than the amount already observed in the time slices that were simulated
+    // continuously.
     const seen = metric(this.followed) - this.halfWidth(metric) - unit;
     return this.interval(mean, seen > low ? Math.min(seen, mean) : low, high);
   }

@@ -46,8 +46,8 @@ const capUpperBound = (interval: Interval, most: number): Interval =>
   withBounds(interval, interval.low, Math.max(interval.mean, Math.min(most, interval.high)));
 
 /**
- * Removes the upper bound of an estimate that may be too low, and the lower bound of one that may be too
- * high.
+ * Removes the confidence bounds that bias makes unreliable. An estimate that may be too low loses its upper
+ * bound, and an estimate that may be too high loses its lower bound.
  */
 export const withoutBiasedBounds = (
   interval: Interval,

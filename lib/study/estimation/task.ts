@@ -26,7 +26,7 @@ export interface ReplicationTask extends SystemTask {
   readonly maxSeconds: number | null;
 }
 
-/** Moments and histogram of one latency in one run. */
+/** The statistical moments and the histogram of one latency metric in one run. */
 export interface LatencySample {
   readonly moments: MomentsData;
   readonly histogram: HistogramData;
@@ -55,7 +55,8 @@ export interface Replication {
   /** Backlogs and resource utilization. This and the next four fields are absent from older journals. */
   readonly load?: LoadProfile | null;
   /**
-   * Four batch means for each observed metric, in completion order. Omits metrics with fewer than 40 values.
+   * For each observed metric, the means of the four consecutive quarters of its values, in completion order.
+   * Omits metrics with fewer than 40 values.
    */
   readonly quarters?: Readonly<Record<string, readonly number[]>>;
   /** Number of measurements still in progress when the run ended, by observed metric. */

@@ -72,8 +72,9 @@ function partsAt({ control, replications }: PairedPoint, measure: string): Contr
 }
 
 /**
- * Applies control variates to the paired differences of a quantile. It uses as controls the adjustments that
- * were made to the two designs' mean latencies, because the same noise shifts both means and quantiles.
+ * Applies control variates to the paired differences of a quantile. The controls are the adjustments that
+ * were already made to the two designs' mean latencies. This works because the same noise shifts both means
+ * and quantiles.
  */
 function adjustQuantile(
   before: readonly ControlledParts[],

@@ -61,8 +61,8 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
   }
 
   /**
-   * Charts the first metric of each design. The paired differences are more precise than these confidence
-   * intervals suggest.
+   * Charts the first metric of each design. The chart shows each design's own confidence interval. The paired
+   * differences between designs are more precise than those intervals suggest.
    */
   plot(words?: FigureWords): Chart {
     const [{ measure }] = this.differences;

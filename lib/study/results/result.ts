@@ -114,8 +114,8 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
   }
 
   /**
-   * The study's main metric, which is the first one to which the `precision` option applies. Tables and
-   * charts show it by default.
+   * The study's main metric, which tables and charts show by default. It is the first of the metrics to which
+   * the `precision` option applies.
    */
   get mainMeasure(): MeasureReference {
     return this.facts.measures[0];

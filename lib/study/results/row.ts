@@ -60,9 +60,9 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
    */
   readonly measures: ByMeasure<Estimate | null>;
   /**
-   * Latency estimates for a point that has no steady state. If the point is unstable, they also include the
-   * protocol's own time metrics. All of these values depend on the run length. Null if the point is steady or
-   * has too few successful requests.
+   * Latency estimates for a point that has no steady state. If the point is unstable, the estimates also
+   * include the durations that the protocol itself measures. All of these values depend on the run length.
+   * Null if the point is steady or has too few successful requests.
    */
   readonly transient: Readonly<Record<(typeof LATENCY_NAMES)[number], Estimate>> | null;
   readonly replications: number;
@@ -152,7 +152,10 @@ export function makeRow(
   };
 }
 
-/** Returns the names of a protocol's own time metrics. Like latencies, they have no mean under overload. */
+/**
+ * Returns the names of the duration metrics that a protocol defines. Like latencies, they have no mean under
+ * overload.
+ */
 function observedTimes(protocol: string): string[] {
   const { measures = {} } = protocolNamed(protocol);
   return observedNames(measures).filter((name) => measures[name].dimension === "time");

@@ -14,7 +14,10 @@ import { faultText } from "./fault-text.ts";
 /** A description of a fault schedule, with enough information to reproduce it. */
 export interface ScheduleReport {
   readonly seed: number;
-  /** Hash of every handler call, its time, and the violation. Identical runs have the same hash. */
+  /**
+   * Hash of every handler call and its time, and of the violation if there was one. Identical runs have the
+   * same hash.
+   */
   readonly hash: string;
   /** Descriptions of the faults that the seed generates. */
   readonly faults: readonly string[];

@@ -39,8 +39,8 @@ interface SensitivityData {
 }
 
 /**
- * A parameter's Sobol' indices: the fractions of a metric's variance that it explains, alone and with
- * interactions. Parameters are assumed uniform over their ranges.
+ * A parameter's Sobol' indices: the fractions of a metric's variance that the parameter explains, alone and
+ * together with its interactions. Parameters are assumed to be uniformly distributed over their ranges.
  */
 export interface ParameterShare extends VarianceShare {
   readonly parameter: string;
@@ -68,8 +68,8 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
   /** One effect per parameter and metric, grouped by metric, with the largest first. */
   readonly effects: readonly ParameterEffect[];
   /**
-   * The lowest and highest values that the first metric takes when all parameters are set to ends of their
-   * ranges at once. Null if there is only one parameter or the base point has no value.
+   * The lowest and highest values of the first metric when every parameter is at one end of its range. Null
+   * if there is only one parameter, or if the metric has no value at the base point.
    */
   readonly together: Corners | null;
   /**
@@ -137,8 +137,8 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
   }
 
   /**
-   * Describes the largest first-order index, which is the fraction of variance removed by knowing that
-   * parameter exactly.
+   * Describes the parameter with the largest first-order Sobol' index. That index is the fraction of the
+   * variance that would disappear if the parameter were known exactly.
    */
   private shareText([first, second]: readonly ParameterShare[], measure: string): string {
     const name = toWords(first.parameter);
@@ -306,7 +306,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
   }
 
   override toString(): string {
-    // The headline already gives the reason for an end that has no steady state.
+    // Omit any warning that the headline already states, such as why an end of a range has no steady state.
     const others = this.warnings.filter(
       ({ message }) => !this.headline.includes(message.replace(/^at .*?, /, "")),
     );

@@ -49,10 +49,14 @@ export interface StorageGiven {
    */
   readonly scatterWidth?: number;
   /**
-   * Time until a node permanently loses its data: a distribution such as `weibull`, or an exponential mean.
+   * Time until a node permanently loses its data. Give a distribution such as `weibull`, or the mean of an
+   * exponential distribution.
    */
   readonly lifetime: TimeInput | Distribution | DistributionSpec;
-  /** Time to rebuild one fragment at a node's full bandwidth: a distribution, or an exponential mean. */
+  /**
+   * Time to rebuild one fragment at a node's full bandwidth. Give a distribution, or the mean of an
+   * exponential distribution.
+   */
   readonly rebuildTime: TimeInput | Distribution | DistributionSpec;
   /**
    * Maximum number of concurrent rebuilds per node. Further rebuilds queue. Defaults to 1, and 0 means no

@@ -15,7 +15,10 @@ type Beat = Extract<JobMessage, { kind: "beat" }>;
 
 export class JobMaster {
   readonly role = "scheduler";
-  /** Start time of this incarnation. Reports addressed to an earlier incarnation are ignored. */
+  /**
+   * The time at which this scheduler process started. Reports addressed to the scheduler before its last
+   * restart are ignored.
+   */
   readonly since: number;
   readonly open = new Map<number, Attempt>();
   /** Running jobs, oldest first, and jobs that are still starting up. */
@@ -279,7 +282,7 @@ export class JobMaster {
       for (let slot = 0; slot < context.settings.slots; slot++) this.release(from);
     }
     // Abandon any overdue attempt that the worker does not list in its heartbeat. Either the `run` message
-    // that starts it or the `ran` message that reports its end was lost.
+    // that starts the attempt or the `ran` message that reports its end was lost.
     const timeout = adaptiveTimeout(context.settings.deadAfter, context);
     for (const attempt of worker.open)
       if (now - attempt.began > timeout && !held.includes(attempt.ticket))

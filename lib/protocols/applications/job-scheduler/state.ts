@@ -11,7 +11,7 @@ export interface Attempt {
 }
 
 export interface Task {
-  /** Unique within one incarnation of the scheduler. */
+  /** The attempt's ID. IDs are unique only until the scheduler restarts. */
   readonly id: number;
   readonly stage: Stage;
   /** Index within the stage, which is also the data partition that the task processes. */
@@ -21,7 +21,10 @@ export interface Task {
   isDone: boolean;
   /** Number of attempts in progress. */
   attempts: number;
-  /** The worker that stores the output, and the duration of the attempt that produced it. */
+  /**
+   * The worker that stores the task's output. `seconds` is the duration of the attempt that produced the
+   * output.
+   */
   holder: NodeId;
   seconds: number;
   /** The time at which the task was last requeued. */

@@ -81,7 +81,7 @@ export class RecordAudit {
     const statuses = this.holders.map((_, node) => this.oracle.status(node));
     const isUp = (node: NodeId): boolean => statuses[node] === "running" || statuses[node] === "paused";
     for (const node of statuses.keys()) if (!isUp(node)) this.abandonUnsent(node);
-    // A restarted replica is removed from the in-sync set, unless it is the last member.
+    // A restarted replica is removed from the in-sync set, unless it is the set's only remaining member.
     const electable = this.leaderships.map(({ inSync }) =>
       inSync.some(isUp) ? inSync.filter(isUp) : inSync.filter((node) => statuses[node] !== "gone"),
     );

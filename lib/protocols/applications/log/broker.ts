@@ -117,9 +117,9 @@ export function onFetch(node: LogNode, message: Message<"fetch">, from: NodeId, 
 }
 
 /**
- * Updates the leader's record of a follower's progress. As in Kafka, a follower counts as caught up if it has
- * reached the offset at which the leader's log ended during the follower's previous fetch. A small constant
- * lag therefore does not remove it from the in-sync replica set (ISR).
+ * Updates the leader's record of a follower's progress. At each fetch, the leader records where its own log
+ * ends. As in Kafka, the follower counts as caught up if it has reached that offset by its next fetch. A
+ * small constant lag therefore does not remove a follower from the in-sync replica set (ISR).
  */
 function updateFollowerProgress(
   lead: LeaderState,
@@ -158,7 +158,7 @@ function maybeExpandIsr(node: LogNode, partition: number, replica: Replica, from
 
 /**
  * Proposes a new in-sync replica set (ISR) to the controller. Until the controller replies, a batch commits
- * only once every replica in the old and the proposed set has it (KIP-497).
+ * only after it has reached every replica in both the old set and the proposed set (KIP-497).
  */
 function proposeIsr(
   node: LogNode,
@@ -178,8 +178,8 @@ export function shrinkIsr(node: LogNode, ctx: Ctx): void {
   for (const [partition, { lead }] of node.replicas) {
     if (lead === null) continue;
     if (lead.proposedInSync !== null) {
-      // Resend the pending proposal instead of making a new one. The controller may already have accepted it,
-      // and its reply may have been lost (KIP-497).
+      // Resend the pending proposal instead of making a new one. The controller may already have accepted the
+      // proposal, and the reply may have been lost (KIP-497).
       proposeIsr(node, partition, lead, lead.proposedInSync, ctx);
       continue;
     }
@@ -315,8 +315,8 @@ export function onDiverged(node: LogNode, message: Message<"diverged">, ctx: Ctx
 }
 
 /**
- * Restarts a follower's log at the leader's log start offset, because the leader has deleted the batches
- * before it.
+ * Resets a follower's log so that it begins at the leader's log start offset. The leader has deleted all
+ * batches before that offset.
  */
 export function onReset(node: LogNode, { partition, epoch, first, last }: Message<"reset">, ctx: Ctx): void {
   const replica = node.replicas.get(partition);

@@ -16,7 +16,7 @@ export function onAssignment(node: LogNode, message: Message<"shares">, ctx: Ctx
 }
 
 function applyAssignment(node: LogNode, { shares, rejoin }: Message<"shares">, ctx: Ctx): void {
-  // Drop partitions that the coordinator reassigned while it considered this consumer dead.
+  // Drop the partitions that the coordinator reassigned while this consumer was presumed dead.
   for (const partition of node.readers.keys())
     if (!shares.some((share) => share.partition === partition)) node.readers.delete(partition);
   for (const { partition, offset, grant, isOver } of shares) {
@@ -103,7 +103,7 @@ export function onPolled(
 
 /**
  * Starts processing the next poll, which is a group of buffered records. If these are a partition's last
- * buffered records, it also prefetches more, as Kafka's consumer does.
+ * buffered records, the consumer also prefetches more, as Kafka's consumer does.
  */
 function work(node: LogNode, ctx: Ctx): void {
   const { queue, readers } = node;

@@ -22,7 +22,10 @@ import {
   replicasOf,
 } from "./state.ts";
 
-/** Kafka's controller checks eight times per broker session (QuorumController.maybeFenceStaleBrokerPeriodNs). */
+/**
+ * Number of times per session timeout that the controller checks for dead brokers. The value is Kafka's
+ * (QuorumController.maybeFenceStaleBrokerPeriodNs).
+ */
 const CHECKS_PER_SESSION = 8;
 
 export const watchInterval = ({ brokerSession, consumerSession }: Settings): number =>

@@ -198,8 +198,8 @@ const messages: Handlers["messages"] = {
   joined: onJoined,
   alive: onAlive,
   metadata(node, { start, all }, _from, ctx) {
-    // Ignore metadata meant for an earlier incarnation. It could make this node the leader after it has lost
-    // the end of its log.
+    // Ignore metadata that was sent before this node restarted. Such metadata could make the node the leader
+    // even though the crash lost the end of its log.
     if (start !== node.start) return;
     const before = node.leaderships;
     node.leaderships = all.map((one, i) => (one.version > before[i].version ? one : before[i]));

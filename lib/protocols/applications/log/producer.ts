@@ -97,7 +97,8 @@ export function onProduced(node: LogNode, { partition, id }: Message<"produced">
 }
 
 /**
- * Resends unacknowledged batches to a new leader, and probes the current leader for overdue ones.
+ * Resends unacknowledged batches if their partition has a new leader. If the leader is unchanged, sends it a
+ * probe for each overdue batch.
  *
  * An overdue batch may still be in transit, and TCP would resend it only if it had been lost. The probe
  * follows the batch on the same link, so if the leader lacks the batch when the probe arrives, the batch was

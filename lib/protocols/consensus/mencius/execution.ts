@@ -17,8 +17,8 @@ import {
 
 /**
  * Proposes ("suggests") an operation in this server's next slot (Rule 1). If the server has reserved the slot
- * in advance, it sends the suggestion while its own disk write is still in progress. Its own vote counts once
- * that write is durable.
+ * in advance, it sends the suggestion while its own disk write is still in progress. The server's own vote
+ * counts once that write is durable.
  */
 export function suggest(node: MenciusNode, operation: Operation, ctx: Ctx): void {
   const slot = node.next;
@@ -76,8 +76,8 @@ export function recordSkips(node: MenciusNode, owner: NodeId, from: number, next
 }
 
 /**
- * Records the value chosen for a slot. Returns true if it must be persisted, because it differs from this
- * server's vote.
+ * Records the value chosen for a slot. Returns true if the value differs from this server's vote and must
+ * therefore be persisted.
  */
 export function choose(node: MenciusNode, slot: number, operation: Operation | null, ctx: Ctx): boolean {
   if (isSettled(node, slot)) return false;

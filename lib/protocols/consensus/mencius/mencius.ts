@@ -181,8 +181,9 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       const node = newNode(ctx.self, ctx.nodes, disk ?? durable.empty(), ctx.rules.leavesAlone(ctx.settings));
       ctx.setTimer("beat", skipDelay * ctx.random.uniform());
       ctx.setTimer("watch", suspectAfter * (1 + ctx.random.uniform()), "adaptive");
-      // Replay the log before writing anything. Peers have dropped the slots that this server reported as
-      // executed, so its next disk record must still show all of those slots as executed.
+      // Replay the log before writing anything. Before the crash, this server reported slots as executed, and
+      // its peers may have dropped those slots. The server's next disk record must therefore still show them
+      // as executed.
       executeReady(node, ctx);
       revokeOwnOpenSlots(node, ctx);
       return node;
@@ -196,7 +197,8 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
     },
     timers: {
       beat(node, ctx) {
-        // Peers drop slots based on this heartbeat, so the progress that it reports must be durable.
+        // Peers drop log slots based on the progress that this heartbeat reports, so persist that progress
+        // first.
         save(node, [], ctx);
         const { skippedFrom: from, next, executed } = node;
         const beat = { kind: "beat", from, next, executed, settled: settledUntil(node) } as const;

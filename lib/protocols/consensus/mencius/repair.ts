@@ -32,8 +32,9 @@ export function sendChosen(node: MenciusNode, to: NodeId, slots: readonly number
 }
 
 /**
- * Returns the slot up to which this server needs to execute. This is the slot after its last unexecuted
- * operation. If it knows of no such operation, it is the furthest point that any server has executed.
+ * Returns the slot up to which this server needs to execute the log. Normally, that is the slot after the
+ * server's last unexecuted operation. If the server knows of no such operation, returns the furthest point
+ * that any server has executed.
  */
 export function wantedUntil(node: MenciusNode): number {
   for (let slot = node.slots.end - 1; slot >= node.executed; slot--) {
@@ -43,7 +44,7 @@ export function wantedUntil(node: MenciusNode): number {
   return Math.max(node.executed, ...node.executedAt);
 }
 
-/** Returns this server's first own slot that is not yet decided. */
+/** Returns the first undecided slot among the slots that this server owns. */
 export function settledUntil(node: MenciusNode): number {
   let slot = Math.max(node.settled, firstOf(node, node.id, node.slots.first));
   while (slot < node.next && isSettled(node, slot)) slot += node.group;

@@ -33,8 +33,8 @@ export function revoke(node: MenciusNode, owner: NodeId, from: number, to: numbe
 }
 
 /**
- * Returns the undecided slots in a range. If one is promised to a higher ballot, rejects the request and
- * returns null.
+ * Returns the undecided slots in a range. If this server has promised a higher ballot for any of them,
+ * rejects the request and returns null.
  */
 function openSlots(
   node: MenciusNode,

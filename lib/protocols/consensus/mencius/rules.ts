@@ -25,8 +25,8 @@ export interface MenciusRules {
   /** Persists a suggestion before its owner's vote counts. */
   saveSuggestion(node: MenciusNode, slot: number, ctx: Ctx): void;
   /**
-   * Returns how far past its persisted next slot a restarted server must resume, because it may already have
-   * used the slots in between.
+   * Returns the number of slots that a restarted server must leave unused, counted from its persisted next
+   * slot. The server may already have used those slots before the crash.
    */
   leavesAlone(settings: Settings): number;
   /** Persists votes, and the skips that the reply will report, before the reply is sent. */
@@ -39,27 +39,30 @@ export interface MenciusRules {
   /** Skips this server's slots below `to`, because they are being revoked. */
   passRevoked(node: MenciusNode, to: number): void;
   /**
-   * Returns the first slot to mark as skipped when `owner` reports that it has skipped its slots starting at
-   * `from`. The result must not be below `from`.
+   * Returns the first slot to mark as skipped. `owner` has reported that it skipped its own slots starting at
+   * `from`, so the result must not be below `from`.
    */
   skipsBegin(node: MenciusNode, owner: NodeId, from: number): number;
   /** Returns whether a vote reported in phase 1 of a revocation supersedes the best one so far. */
   outranks(vote: Vote, best: Vote | undefined): boolean;
-  /** Returns the value for phase 2 of a revocation: the accepted one if there is any, or else a no-op. */
+  /**
+   * Returns the value to propose in phase 2 of a revocation. This is the highest-ballot value reported in
+   * phase 1, or a no-op if no value was reported.
+   */
   valueToPropose(best: Vote | undefined): Operation | null;
   /** Returns whether the next slot in the log can execute, which requires it to be chosen. */
   isReady(slot: Slot | undefined): boolean;
   /**
-   * Called when an operation is chosen in this server's slot. It must not reply yet, since earlier slots may
-   * be open.
+   * Called when an operation is chosen in this server's slot. The server must not reply to the client yet,
+   * because earlier slots may still be undecided.
    */
   whenChosen(node: MenciusNode, operation: Operation, ctx: Ctx): void;
   apply(node: MenciusNode, operation: Operation): void;
 }
 
 /**
- * Turns this server's unused slots below `slot` into no-ops. They need no votes, and are chosen as soon as
- * `next` is durable.
+ * Turns this server's unused slots below `slot` into no-ops. These no-ops need no votes. They are chosen as
+ * soon as the server has persisted its next-slot counter, `next`.
  */
 function skipTo(node: MenciusNode, slot: number): void {
   const next = firstOf(node, node.id, slot);

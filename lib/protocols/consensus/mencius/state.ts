@@ -97,7 +97,7 @@ export type MenciusMessage =
       readonly kind: "suggest";
       readonly slot: number;
       readonly operation: Operation;
-      /** The sender has skipped its own slots from this one up to `slot` (Optimization 2). */
+      /** The sender has skipped its own slots in the range [`from`, `slot`) (Optimization 2). */
       readonly from: number;
     }
   /** The reply to a suggestion, with the sender's skips piggybacked (Optimization 1). */
@@ -113,8 +113,8 @@ export type MenciusMessage =
   | (Range & { readonly kind: "accept"; readonly votes: readonly Vote[] })
   | (Range & { readonly kind: "acceptedRange" })
   /**
-   * Sent by a server to itself, and delivered once its pending disk writes are durable. `next` is the
-   * next-slot counter that those writes recorded.
+   * A message that a server sends to itself. It is delivered once the server's pending disk writes are
+   * durable. `next` is the next-slot counter that those writes recorded.
    */
   | { readonly kind: "saved"; readonly next: number }
   | { readonly kind: "refused"; readonly ballot: number };
@@ -158,18 +158,21 @@ export interface MenciusNode {
   /** The slot for this server's next suggestion, I_p in the paper (persistent). */
   next: number;
   /**
-   * Start of the range of own slots that this server has skipped since its last suggestion. The range ends at
-   * `next` (persistent).
+   * The first slot that this server has skipped since its last suggestion. The server has skipped all of its
+   * own slots from here up to `next` (persistent).
    */
   skippedFrom: number;
   /**
-   * End of this server's reserved range. For a slot below this one, the server may send a suggestion before
-   * persisting it, because the server will not reuse the slot after a restart.
+   * End of this server's reserved range of slots. After a restart, the server never reuses a reserved slot.
+   * It may therefore send a suggestion for such a slot before the suggestion is on disk.
    */
   reserved: number;
   /** The value that `next` had when this server last started a disk write to reserve more slots. */
   savingNext: number;
-  /** The first unexecuted slot. `executedAt` holds the value that each server last reported. */
+  /**
+   * The first slot that this server has not executed. `executedAt` holds the same position for every server,
+   * as each last reported it.
+   */
   executed: number;
   readonly executedAt: number[];
   /** Every server has durably executed all slots below this one. */
@@ -178,15 +181,15 @@ export interface MenciusNode {
   readonly notedFrom: number[];
   readonly notedTo: number[];
   /**
-   * Servers that this one has heard from since its last heartbeat. `heardWatched` holds those that it has
-   * heard from since the `watch` timer last fired.
+   * The peers that this server has heard from since it sent its last heartbeat. `heardWatched` holds the
+   * peers heard from since the `watch` timer last fired.
    */
   heard: NodeSet;
   heardWatched: NodeSet;
   suspected: NodeSet;
   /** Number of heartbeat intervals since each server was last heard from. */
   readonly silence: number[];
-  /** This server's own slots below this one are decided. */
+  /** All slots that this server owns below this position are decided. */
   settled: number;
   /** The value of `next` at the last heartbeat. */
   nextAtLastBeat: number;
@@ -202,7 +205,8 @@ export interface MenciusNode {
   waited: number;
   misses: number;
   /**
-   * The value of `executed` at the last `watch` timer. `blocked` counts consecutive checks without progress.
+   * The value of `executed` when the `watch` timer last fired. `blocked` counts how many times in a row that
+   * timer has found no progress.
    */
   executedWatched: number;
   blocked: number;
@@ -332,8 +336,8 @@ export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: 
   for (let slot = first; slot < Math.max(disk.slots.end, disk.executed, written); slot++) {
     const stored = disk.slots.get(slot);
     if (stored === undefined || stored.ballot < 0) {
-      // A slot with no value on disk was skipped in two cases: it has already executed, or this server owns
-      // it and had moved past it before the crash.
+      // A slot with no value on disk is known to have been skipped in two cases. Either the slot has already
+      // executed, or this server owns the slot and had moved past it before the crash.
       if (slot < disk.executed || (slot % group === id && slot < written && stored === undefined))
         slots.set(slot, SKIPPED);
       else if (stored !== undefined)

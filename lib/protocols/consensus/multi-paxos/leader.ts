@@ -25,8 +25,8 @@ import { ADOPTED, CHOSEN, configOf, FILLED_GAP, fingerprint, RESENT, TOOK_OVER }
 
 const NO_OPERATIONS: readonly Operation[] = [];
 /**
- * Number of heartbeat intervals without progress before a message is presumed lost. An interval is at least
- * one round trip.
+ * Number of heartbeat intervals without progress before a message is presumed lost. A heartbeat interval is
+ * at least one round trip long.
  */
 const CHECKS_BEFORE_RETRY = 2;
 /** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
@@ -75,7 +75,8 @@ export function handlePromise(node: MultiPaxosNode, m: PromiseMessage, from: Nod
   if (m.chosen > node.holds[from]) node.holds[from] = m.chosen;
   const leads = node.role === "leader";
   if (!leads) applyUpTo(node, m.held, -1, m.held, ctx);
-  // A leader has already proposed in all slots below `next`, but a late promise can still affect later ones.
+  // A leader has already proposed in all slots below `next`. A late promise can therefore affect only the
+  // slots from `next` on.
   const open = leads ? node.next : node.chosen;
   if (!ctx.rules.canTell(m.first, open)) {
     if (leads) stepDown(node, ctx);
@@ -140,8 +141,8 @@ function propose(node: MultiPaxosNode, operations: readonly Operation[], members
 }
 
 /**
- * Returns whether the leader may propose in its next slot. The limit on open slots must allow another one,
- * and a quorum of that slot's configuration must have promised (§3).
+ * Returns whether the leader may propose in its next slot. The number of open (proposed but not yet chosen)
+ * slots must be below its limit. Also, a quorum of that slot's configuration must have promised (§3).
  */
 function mayPropose(node: MultiPaxosNode, ctx: Ctx): boolean {
   if (node.next - node.chosen >= node.window) return false;
@@ -175,8 +176,8 @@ export function flush(node: MultiPaxosNode, ctx: Ctx): void {
 /**
  * Proposes the next slot's previously accepted value (§2.2, P2c), or a no-op if there is none (§3).
  *
- * A client's operation must not fill a gap. It would be ordered before later slots, whose operations may have
- * completed before it was submitted.
+ * A new client operation must not fill a gap in the log. Operations in later slots may have completed before
+ * the new operation was submitted, so ordering it before them would violate linearizability.
  */
 function fillNextSlot(node: MultiPaxosNode, ctx: Ctx): void {
   const found = node.accepted.get(node.next);
@@ -323,8 +324,8 @@ function checkFollowers(node: MultiPaxosNode, ctx: Ctx): void {
     const promised = includes(node.promises, peer);
     stalled[peer] = upTo > before || (upTo === node.next && promised) ? 0 : stalled[peer] + 1;
     if (peer === ctx.self || stalled[peer] < leastStall || (promised && upTo >= node.chosen)) continue;
-    // The peer has not promised yet, or is missing chosen slots. Send it Prepare, because the reply will
-    // report how far the peer has progressed.
+    // The peer has not promised yet, or is missing chosen slots. Send the peer a Prepare message, because the
+    // reply will report how far the peer has progressed.
     ctx.send(peer, { kind: "prepare", ballot: node.promised, from: node.next });
     node.happened |= RESENT;
   }

@@ -79,7 +79,8 @@ export function sendCatchUp(node: MultiPaxosNode, from: number, to: NodeId, ctx:
 }
 
 export function handleCatchUp(node: MultiPaxosNode, m: Learned, from: NodeId, ctx: Ctx): void {
-  if (node.role === "leader") return; // A leader fills its gaps by proposing in them.
+  // A leader needs no catch-up, because it fills the gaps in its log by proposing values for them.
+  if (node.role === "leader") return;
   const before = node.chosen;
   for (const entry of m.entries) if (entry.slot >= node.accepted.first) node.accepted.set(entry.slot, entry);
   ctx.persist(m);

@@ -2,7 +2,7 @@
  * Multi-Paxos mutants: variants that each break one rule.
  *
  * P1 to P18 are the single-decree bugs of `paxos.mutants.ts`, adapted to a log. M1 to M8 are specific to
- * logs. There is no P17, because a new leader always starts with no votes, which makes it the same as P15.
+ * logs. P17 is omitted. A new leader always starts with no votes, so P17 would behave exactly like P15 here.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";

@@ -85,7 +85,7 @@ function acceptBallot(node: MultiPaxosNode, ballot: number, from: number, ctx: C
 
 /**
  * Returns whether to ignore `candidate` because this node has a live leader. This is leader stickiness, which
- * the `checkQuorum` setting enables. Without it, a partitioned node could depose a healthy leader.
+ * the `checkQuorum` setting enables. Without stickiness, a partitioned node could depose a healthy leader.
  */
 function sticksToLeader(node: MultiPaxosNode, candidate: number, ctx: Ctx): boolean {
   const { checkQuorum, electionTimeoutMin } = ctx.settings;
@@ -114,7 +114,8 @@ function handleElectionTimer(node: MultiPaxosNode, ctx: Ctx): void {
 }
 
 /**
- * Coverage conditions (`sometimes`) that a run can reach only if the `alpha` or `keep` setting is above 0.
+ * Conditions that tests expect to hold at some point in a run (`sometimes`). They can be reached only if the
+ * `alpha` or `keep` setting is above 0.
  */
 export const multiPaxosOnRequest = {
   groupChanged: happened(RECONFIGURED),

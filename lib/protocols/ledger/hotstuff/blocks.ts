@@ -28,7 +28,10 @@ export function prune(blocks: Map<Ref, Block>, done: Ref, kept = 0): void {
   for (const ref of blocks.keys()) if (ref !== done && ref.height <= done.height - kept) blocks.delete(ref);
 }
 
-/** Creates a block that extends `parent`, with pending transactions that its ancestors do not contain. */
+/**
+ * Creates a block that extends `parent`. The block contains pending transactions that are not already in one
+ * of its ancestors.
+ */
 export function blockOn(node: Replica, parent: Certificate<Ref>, context: Ctx): Block {
   const inAncestors = new Set<number>();
   for (let block = node.blocks.get(parent.of); block; block = node.blocks.get(block.parent.of))

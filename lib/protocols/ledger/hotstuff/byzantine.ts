@@ -13,15 +13,15 @@ function recentCertificates(node: Replica): Certificate<Ref>[] {
 }
 
 /**
- * Picks one of the node's recent certificates at random. A Byzantine node sends it in place of its highest
- * certificate.
+ * Picks one of the node's recent certificates at random. A Byzantine node sends this certificate in place of
+ * its highest certificate.
  */
 export const randomCertificate = (node: Replica, { random }: Ctx): Certificate<Ref> =>
   recentCertificates(node)[random.integer(4)] ?? node.best;
 
 /**
- * Acts as a Byzantine leader. It either stays silent or proposes three blocks, on different branches if
- * possible, in a random order for each node.
+ * Acts as a Byzantine leader, which either stays silent or proposes three conflicting blocks. The blocks
+ * extend different branches if possible, and each node receives them in a random order.
  */
 export function equivocate(node: Replica, context: Ctx): void {
   const { random } = context;

@@ -129,7 +129,10 @@ function save(node: Replica, context: Ctx): void {
   node.adopted = null;
 }
 
-/** Stores an uncommitted block. `hasPayload` is true if it carries transactions rather than digests. */
+/**
+ * Stores an uncommitted block. `hasPayload` is true if the block carries whole transactions rather than their
+ * digests.
+ */
 function storeBlock(node: Replica, block: Block, hasPayload: boolean, context: Ctx): void {
   if (node.blocks.has(block.ref)) return;
   node.blocks.set(block.ref, block);

@@ -115,7 +115,10 @@ export type Message =
       /** A state snapshot, or null if the receiver has already executed as many blocks. */
       readonly machine: StateMachine | null;
       readonly blocks: readonly Block[];
-      /** The highest QC and the TC, if any, which justify the sender's view. */
+      /**
+       * The sender's highest quorum certificate. Together with the timeout certificate, if there is one, it
+       * justifies the sender's view.
+       */
       readonly best: Certificate<Ref>;
       readonly proof: TimeoutCertificate | null;
     };
@@ -126,7 +129,10 @@ export interface SafetyState {
   readonly voted: number;
   readonly locked: number;
   readonly best: Certificate<Ref>;
-  /** The TC that started the current view, if any. Lagging nodes need it to catch up. */
+  /**
+   * The timeout certificate that started the current view, if any. Lagging nodes need the certificate to
+   * catch up.
+   */
   readonly proof: TimeoutCertificate | null;
   readonly done: Ref;
 }
@@ -159,7 +165,7 @@ export interface Replica {
   /** The last committed block. */
   done: Ref;
   /**
-   * The last view in which this node proposed a block. The field below holds the last view in which it
+   * The last view in which this node proposed a block. `asked` holds the last view in which this node
    * requested missing data from a peer.
    */
   proposed: number;
@@ -181,8 +187,8 @@ export interface HotStuffRules {
   /** Returns whether a node may vote for a block. */
   mayVote(node: Pick<Replica, "voted" | "locked">, block: Block, chain: number): boolean;
   /**
-   * Returns whether certifying block `last` commits block `first`, which is the oldest block in the chain of
-   * certified blocks that ends at `last`.
+   * Returns whether certifying block `last` commits block `first`. `first` and `last` are the oldest and
+   * newest blocks of a chain of certified blocks.
    */
   commits(first: Ref, last: Ref, chain: number): boolean;
   /** Returns the identity under which a vote is counted. Only one vote per identity counts. */

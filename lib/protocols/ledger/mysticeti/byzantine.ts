@@ -15,8 +15,8 @@ import { type Ctx, newBlock } from "./state.ts";
 const PLAN_ROUNDS = 6;
 
 /**
- * Creates a block with just a quorum of parents. They are taken from the latest complete round, preferring
- * the blocks with the lowest `rank`.
+ * Creates a block with exactly a quorum of parents. The parents are taken from the latest complete round, and
+ * blocks with a lower `rank` are preferred.
  */
 function blockBy(
   graph: Graph,

@@ -64,7 +64,10 @@ export interface Committee {
 type Decision = Ref | null | undefined;
 
 interface Slot {
-  /** The nodes that certify each of the leader's blocks. The key null holds the nodes that did not vote. */
+  /**
+   * For each block that the slot's leader proposed, the nodes that certify that block. The entry with the key
+   * null holds the nodes that did not vote for the leader.
+   */
   readonly tally: Map<Ref | null, Set<unknown>>;
   decision: Decision;
 }
@@ -147,9 +150,9 @@ export class Graph {
   }
 
   /**
-   * Returns the parents for a new block, at most one per node. A node's parent block is its block in the
-   * highest round that has a quorum. If it has none there, its latest older block is used, unless that block
-   * is already ordered.
+   * Returns the parents for a new block, at most one per author. For each author, the parent is its block in
+   * the highest round that has a quorum. If the author has no block in that round, its latest earlier block
+   * is used, unless that block is already ordered.
    */
   parents(): Ref[] {
     const parents: Ref[] = [];
@@ -227,7 +230,7 @@ export class Graph {
   /**
    * Applies the indirect decision rule to a slot. The slot's anchor is the first leader that is at least
    * `anchorDistance` rounds later and is not skipped. The slot commits if the anchor's causal history
-   * contains a certificate for it, and is skipped otherwise.
+   * contains a certificate for the slot's block. Otherwise, the slot is skipped.
    */
   private decide(number: number): Decision {
     const { leaders, rules } = this.group;
@@ -249,8 +252,8 @@ export class Graph {
   }
 
   /**
-   * Orders the blocks in the leader's causal history that are not ordered yet. First discards the rounds that
-   * are `depth` or more below the leader's.
+   * Orders all blocks in the causal history of the leader's block that have not been ordered yet. First
+   * discards the rounds that are `depth` or more below the leader's round.
    */
   private order(leader: Ref): Block[] {
     const floor = Math.max(this.floor, leader.round - this.group.depth);

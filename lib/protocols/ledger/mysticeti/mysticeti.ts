@@ -141,8 +141,8 @@ const mayBeInTransit = (context: Ctx): boolean =>
   (context.transferDelay?.(context.settings.resendDelay) ?? 0) > ONE_WAY * context.settings.resendDelay;
 
 /**
- * Adds blocks to the DAG, along with any that were waiting for them. Buffers a block with missing parents,
- * and requests the parents from the sender.
+ * Adds blocks to the DAG, along with any buffered blocks that were waiting for them. If a block's parents are
+ * missing, buffers the block and requests the parents from the sender.
  */
 function accept(node: Replica, blocks: Block[], from: NodeId, context: Ctx): void {
   const { graph, waiting, asked } = node;

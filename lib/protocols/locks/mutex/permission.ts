@@ -141,7 +141,8 @@ function grantFirst(node: MutexNode, ctx: Ctx): void {
 }
 
 /**
- * Sends `failed` once to a queued requester, so that it can give up its grants (Sanders, TOCS 5(3), 1987).
+ * Tells a requester that its request is queued, by sending `failed` at most once. The requester may then give
+ * up the grants that it holds (Sanders, TOCS 5(3), 1987).
  */
 function sendFailed(node: MutexNode, request: Request, ctx: Ctx): void {
   if (node.told.has(request.node)) return;
@@ -150,7 +151,8 @@ function sendFailed(node: MutexNode, request: Request, ctx: Ctx): void {
 }
 
 /**
- * Gives back the grant of each quorum member that has recalled it with `inquire`, if the rules allow that.
+ * Returns grants to the quorum members that have recalled them with `inquire`. Does nothing unless
+ * `mayRelinquish` allows it.
  */
 function relinquish(node: MutexNode, ctx: Ctx): void {
   if (!ctx.rules.mayRelinquish(node)) return;

@@ -86,7 +86,10 @@ export interface MutexNode {
   stamp: number;
   /** Nodes that have granted the current request. */
   readonly grants: Set<NodeId>;
-  /** Requests queued at this node. In Lamport's and Raymond's algorithms, this includes its own. */
+  /**
+   * Requests queued at this node. In Lamport's and Raymond's algorithms, the queue includes the node's own
+   * request.
+   */
   requests: Request[];
   /** The request that holds this node's grant, for a central coordinator or a Maekawa quorum member. */
   granted: Request | null;
@@ -110,7 +113,10 @@ export interface MutexNode {
   // number of retransmission requests (alarms) that this node has flooded.
   checks: number;
   alarms: number;
-  /** For each node, the latest retransmission request (alarm) that it originated and this node has seen. */
+  /**
+   * For each node, the ID of the latest retransmission request (alarm) from that node that this node has
+   * seen.
+   */
   readonly heard: Map<NodeId, number>;
   /** Incremented on every entry and exit, so that the invariant is rechecked. */
   revision: number;

@@ -2,7 +2,8 @@
  * Redlock mutants, each of which breaks one rule.
  *
  * With fencing, the resource rejects conflicting writes, so fuzzing catches only the mutant that disables
- * fencing. `redlock.test.ts` measures how often the others admit two holders when there is no fencing.
+ * fencing. For the other mutants, `redlock.test.ts` turns fencing off and measures how often two clients hold
+ * the lock at once.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";

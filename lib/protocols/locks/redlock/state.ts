@@ -84,8 +84,8 @@ export interface Visit {
   readonly grants: Set<NodeId>;
   readonly refusals: Set<NodeId>;
   /**
-   * Identifies the write that this client operation read at the resource. It is the lock value under which
-   * that write was made.
+   * Identifies the write that this client operation read at the resource. A write is identified by the random
+   * lock value of the client that made it.
    */
   last: number;
 }
@@ -134,8 +134,8 @@ export interface RedlockRules {
   /** Returns the remaining validity, in seconds, of a lock that took `elapsed` seconds to acquire. */
   validity(elapsed: number, settings: Settings): number;
   /**
-   * Returns how long a restarted master ignores requests, in seconds. The delay lets the locks that it forgot
-   * in the crash expire.
+   * Returns how long a restarted master ignores requests, in seconds. The master forgot its locks in the
+   * crash, so it must wait until they have expired.
    */
   restartDelay(settings: Settings): number;
   /** Reads the clock that masters use to expire locks. */

@@ -302,7 +302,7 @@ function derive(given: Settings, { nodes, longestRtt, write: writing }: SystemFa
 
 /**
  * A Dynamo-style key-value store with sloppy quorums and hinted handoff. It stays available as long as enough
- * nodes of any kind are reachable, and repairs divergent replicas later.
+ * nodes are reachable, even if they are not the key's replicas. Divergent replicas are repaired later.
  *
  * @example dynamoStore({ network: network.lan({ nodes: 5, rtt: ms(1) }), conflicts: "last writer wins" }).settings.replicas; // => 3
  */

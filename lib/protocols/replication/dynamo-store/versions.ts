@@ -73,8 +73,9 @@ const VECTOR_ENTRY_BYTES = 16;
 /**
  * Builds a key's state from its sibling versions, which must be sorted by number.
  *
- * The `version` field of the result is the sum of the siblings' numbers, so it changes whenever they do.
- * Under last-writer-wins, there is only one sibling, so a later write has a higher `version`.
+ * The `version` field of the result is the sum of the siblings' numbers, so the field changes whenever the
+ * siblings change. Under last-writer-wins, there is only one sibling, so a later write has a higher
+ * `version`.
  */
 export function siblings(
   key: number,

@@ -74,8 +74,8 @@ const setPrimary = (node: PrimaryBackupNode, primary: NodeId, ctx: Ctx): void =>
 };
 
 /**
- * Accepts the sender as primary and returns true. If the sender's epoch is stale, tells it the newer epoch
- * and returns false instead.
+ * Accepts the sender as primary and returns true. If the sender's epoch is stale, instead sends the newer
+ * epoch to the sender and returns false.
  */
 const follow = (node: PrimaryBackupNode, epoch: number, from: NodeId, ctx: Ctx): boolean => {
   if (epoch < node.promised) {
@@ -240,7 +240,8 @@ function derive(settings: Settings, facts: SystemFacts): Settings {
   const common = deriveCommon(settings, facts);
   const { mode } = settings;
   const acks = mode === "synchronous" ? facts.nodes - 1 : mode === "asynchronous" ? 0 : settings.acks;
-  // With an adaptive failure detector, this timeout only has to cover the lease, so it can be shorter.
+  // With an adaptive failure detector, the failover timeout only has to outlast the primary's lease, so the
+  // default timeout can be shorter.
   const beats = settings.detector === "fixed-timeout" ? 5 : 2;
   const failoverTimeout = settings.failoverTimeout || beats * common.heartbeatInterval;
   const { detectionTimeout: _, ...filled } = deriveDetector({

@@ -42,7 +42,8 @@ export const becomePrimary = (node: PrimaryBackupNode, since: Position, contact:
 
 export const sendHeartbeat = (node: PrimaryBackupNode, { since, held }: PrimaryState, ctx: Ctx): void => {
   const { epoch } = node;
-  // Advertise only durable writes. The heartbeat would overtake those that are still waiting for the disk.
+  // Advertise only durable writes. Other writes are not sent until they are on disk, so the heartbeat would
+  // arrive before them.
   const end = held[node.id];
   const least = Math.min(...held);
   trimLog(node, least);

@@ -270,7 +270,7 @@ export interface PrimaryBackupRules {
   hasAll(candidate: Position, voter: Position): boolean;
   /** Whether the primary has been silent for so long that its lease must have expired. */
   isSilent(node: PrimaryBackupNode, now: number, settings: Settings): boolean;
-  /** Whether a node's history is a prefix of the primary's history at the time of its promotion. */
+  /** Whether a node's history is a prefix of the history that the primary had when it was promoted. */
   isPrefix(held: Position, since: Position): boolean;
   savePromise(node: PrimaryBackupNode, ctx: Ctx): void;
 }

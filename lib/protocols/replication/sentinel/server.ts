@@ -118,7 +118,8 @@ export function copy(node: ServerNode, message: MessageOf<"copy">, from: NodeId,
 }
 
 /**
- * Handles a replica's offset report. Starts a full resynchronization if it has diverged or missed a write.
+ * Handles a replica's offset report. Starts a full resynchronization if the replica has diverged or missed a
+ * write.
  */
 export function handleOffsetReport(
   node: ServerNode,

@@ -40,8 +40,8 @@ export class Ring implements Placement {
   private readonly positions: Uint32Array;
   private readonly holders: Int32Array;
   /**
-   * A lookup index. The ring is divided into 2^k equal arcs, and this holds the first point at or after the
-   * start of each arc. With it, a lookup takes only one or two steps.
+   * An index that speeds up lookups. The ring is divided into 2^k equal arcs. For each arc, this array holds
+   * the first point at or after the arc's start, so a lookup takes only one or two steps.
    */
   private readonly starts: Uint32Array;
   private readonly shift: number;

@@ -83,7 +83,8 @@ export function planMove(
   if (totals.length < 2 || hot.load <= (1 + imbalance) * mean) return null;
   const gap = hot.load - cold.load;
   let best: PlannedMove | null = null;
-  // A move is worthwhile only if it lowers the higher of the two loads by at least a tenth of the gap.
+  // A move is worthwhile only if it lowers the higher of the two servers' loads by at least a tenth of the
+  // difference between those loads.
   let miss = 0.4 * gap;
   const consider = (first: number, end: number, load: number): void => {
     const off = Math.abs(load - gap / 2);

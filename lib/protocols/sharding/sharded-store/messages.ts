@@ -14,8 +14,8 @@ export interface Cell {
 }
 
 /**
- * A request from a router to the server that the router believes owns the shard. `epoch` is the ownership
- * epoch in the router's map.
+ * A request that a router sends to a shard's owner, as listed in the router's map. `epoch` is the shard's
+ * ownership epoch in that map.
  */
 export interface ShardRequest {
   readonly kind: "ask";

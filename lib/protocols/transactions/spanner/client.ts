@@ -206,8 +206,8 @@ export const restartNext = (node: SpannerNode, ctx: Ctx): void =>
   restartFirst(node.resting, (next) => begin(node, next, ctx), ctx);
 
 /**
- * Handles an abort request caused by an older transaction that needs this one's locks (wound-wait). If this
- * transaction is already committing, it aborts only if it is still waiting for a lock in some group.
+ * Handles a request to abort a transaction because an older transaction needs its locks (wound-wait). A
+ * transaction that is already committing aborts only if it is still waiting for a lock in some group.
  */
 export function abort(node: SpannerNode, { attempt }: MessageOf<"abort">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(attempt);
@@ -224,8 +224,8 @@ export function inquire(node: SpannerNode, m: MessageOf<"inquire">, from: NodeId
 }
 
 /**
- * Handles transactions that have timed out. If one is already committing, its client gets no reply, because
- * the outcome is unknown.
+ * Handles transactions that have timed out. If such a transaction is already committing, its client gets no
+ * reply, because the outcome is unknown.
  */
 export function checkTransactions(node: SpannerNode, ctx: Ctx): void {
   const now = ctx.localTime();

@@ -15,7 +15,10 @@ import { armTimeoutCheck, timeAt } from "./state.ts";
 export interface LeaderCallbacks {
   take(node: SpannerNode, tenure: LeaderState, asked: ReceivedRequest, ctx: Ctx): void;
   recover(node: SpannerNode, tenure: LeaderState, ctx: Ctx): void;
-  /** Called once an entry is committed. Returns false if it had no effect, and the leader then steps down. */
+  /**
+   * Called once a log entry is committed. Returns false if the entry had no effect, in which case the leader
+   * steps down.
+   */
   logged(node: SpannerNode, tenure: LeaderState, command: Command, ctx: Ctx): boolean;
 }
 
@@ -80,7 +83,8 @@ export function stepDown(node: SpannerNode, tenure: LeaderState): void {
 }
 
 /**
- * Starts a takeover by reading the log. If this replica is not the leader, the rejection names the leader.
+ * Starts taking over as leader by reading the group's log. If this replica does not lead the log, the read is
+ * rejected, and the rejection names the current leader.
  */
 function startTakeover(node: SpannerNode, tenure: LeaderState, ctx: Ctx): void {
   tenure.phase = "reading";

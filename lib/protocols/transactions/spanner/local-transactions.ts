@@ -44,8 +44,8 @@ const DECIDED: readonly LocalTransaction["status"][] = ["committing", "settling"
 /**
  * Requests the abort of ("wounds") the younger, undecided transactions that block `attempt`.
  *
- * This includes prepared transactions, because one may be waiting in another group for a lock that `attempt`
- * holds. The group in which it is waiting then aborts it (see `withdraw`).
+ * Prepared transactions are wounded too, because such a transaction may be waiting in another group for a
+ * lock that `attempt` holds. That other group then aborts the waiting transaction (see `withdraw`).
  */
 export function wound(tenure: LeaderState, attempt: number, before: readonly number[], ctx: Ctx): void {
   for (const other of before) {

@@ -96,9 +96,9 @@ export const EMPTY: GroupState = {
 const MAX_VERSIONS = 1 << 5;
 
 /**
- * Looks up an attempt's commit timestamp in the versions of a key that it writes. `since` is a lower bound on
- * that timestamp.
- * @returns the timestamp, null if the attempt did not commit, or NaN if the versions since then were
+ * Looks up a transaction attempt's commit timestamp in the stored versions of a key that the attempt writes.
+ * `since` is a lower bound on that timestamp.
+ * @returns the timestamp, null if the attempt did not commit, or NaN if versions newer than `since` have been
  *   discarded
  */
 export function committedAt(
@@ -112,7 +112,9 @@ export function committedAt(
   return own?.at ?? (kept[0].at > since ? Number.NaN : null);
 }
 
-/** Returns the version of a key visible at a timestamp, or null if it has been discarded. */
+/**
+ * Returns the version of a key that is visible at a timestamp, or null if that version has been discarded.
+ */
 export function versionAt({ versions }: GroupState, key: number, at: number): Version | null {
   const kept = versions.get(key);
   for (let index = kept.length - 1; index >= 0; index--) if (kept[index].at <= at) return kept[index];

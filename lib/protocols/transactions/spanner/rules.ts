@@ -3,17 +3,23 @@ import type { TimeInterval } from "../../../simulation/protocol.ts";
 
 export interface SpannerRules {
   /**
-   * Returns a new timestamp that is no earlier than the true time. It must also exceed `floor`, the highest
-   * timestamp that this leader has assigned or used for a read (§4.1.2 and §4.2.1).
+   * Returns a new timestamp that is no earlier than the true time. The timestamp must also exceed `floor`,
+   * the highest timestamp that this leader has assigned or used for a read (§4.1.2 and §4.2.1).
    */
   stamp(now: TimeInterval, floor: number): number;
   /** Returns whether a timestamp is definitely in the past (`TT.after`). */
   hasPassed(stamp: number, now: TimeInterval): boolean;
-  /** Returns the timestamp of a read-only transaction. It must cover every completed commit (§4.2.2). */
+  /**
+   * Returns the timestamp of a read-only transaction. The timestamp must be at least that of every commit
+   * that has already completed (§4.2.2).
+   */
   readAt(now: TimeInterval): number;
   /** Returns whether a read at `at` must wait for a writer that will commit at `low` or later (§4.1.3). */
   mustWait(low: number, at: number): boolean;
-  /** Returns whether a group may prepare, which requires that it has held the locks without interruption. */
+  /**
+   * Returns whether a group may prepare a transaction. The transaction must have held its locks in that group
+   * without interruption.
+   */
   mayPromise(locked: number | undefined, ticket: number): boolean;
   /** Returns the commit timestamp, which is at least every participant's prepare timestamp (§4.2.1). */
   commitAt(low: number, promised: readonly number[]): number;

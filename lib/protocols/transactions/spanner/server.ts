@@ -24,8 +24,8 @@ import {
 } from "./state.ts";
 
 /**
- * Acquires a lock or queues for it. Older transactions go first, and abort the younger ones that block them
- * (wound-wait, §4.2.1).
+ * Acquires a lock for a transaction, or queues the transaction for it. Older transactions have priority and
+ * abort any younger transactions that block them (wound-wait, §4.2.1).
  */
 function lock(
   node: SpannerNode,
@@ -65,7 +65,10 @@ function granted(node: SpannerNode, tenure: LeaderState, attempt: number, ctx: C
   ctx.send(from, { kind: "accessed", attempt, call: m.call, value, ticket: txn.ticket });
 }
 
-/** Acquires the transaction's write locks in this group one at a time, and then prepares it (§4.2.1). */
+/**
+ * Acquires the transaction's write locks in this group one at a time, and then prepares the transaction
+ * (§4.2.1).
+ */
 function lockWrites(
   node: SpannerNode,
   tenure: LeaderState,
@@ -93,8 +96,8 @@ function lockWrites(
 }
 
 /**
- * Aborts a transaction that has requested its commit but is still waiting for a lock here. The client asks
- * for this when an older transaction needs its locks (wound-wait).
+ * Aborts a transaction that has requested its commit but is still waiting for a lock in this group. The
+ * client requests the abort when an older transaction needs this transaction's locks (wound-wait).
  */
 export function withdraw(
   node: SpannerNode,
@@ -142,7 +145,8 @@ function beginCommit(
   const [written] = touched.flatMap(({ key, writes }) => (writes ? [key] : []));
   const at = decides ? committedAt(tenure.state, attempt, written, since) : null;
   if (at !== null) {
-    // The transaction may have committed earlier. Reply only if that is certain and commit wait is over.
+    // The transaction may have committed earlier. Reply only if it has certainly committed and its commit
+    // wait is over.
     const time = timeAt(node, ctx);
     if (!Number.isNaN(at) && time !== null && hasPassed(at, time, ctx))
       ctx.send(from, { kind: "ended", attempt, commits: true });
@@ -219,7 +223,10 @@ function commitIfAllVoted(node: SpannerNode, tenure: LeaderState, txn: LocalTran
   appendEntry(node, tenure, { what: "commit", attempt, at, writes, to }, ctx, bytes);
 }
 
-/** Aborts at the coordinator. The abort is announced only once logged, so no other leader can commit. */
+/**
+ * Aborts a transaction at the coordinator. The abort is announced only after it is logged, so that no later
+ * leader can commit the transaction.
+ */
 function abortAsCoordinator(
   node: SpannerNode,
   tenure: LeaderState,
@@ -392,7 +399,10 @@ function recover(node: SpannerNode, tenure: LeaderState, ctx: Ctx): void {
     for (const participant of to) sendCommit(node, tenure, attempt, at, participant, ctx);
 }
 
-/** Drops a transaction that its client abandoned. Once it is prepared, only the coordinator can abort it. */
+/**
+ * Drops a transaction that its client abandoned. A prepared transaction is kept, because only the coordinator
+ * can abort it.
+ */
 export function forget(
   node: SpannerNode,
   { group, attempt }: MessageOf<"forget">,
@@ -403,7 +413,9 @@ export function forget(
   if (tenure?.txns.get(attempt)?.status === "running") releaseTransaction(node, tenure, attempt, ctx);
 }
 
-/** Time that a coordinator waits for votes before aborting, as a multiple of `patience`. */
+/**
+ * Time that a coordinator waits for votes before aborting, as a multiple of the request timeout (`patience`).
+ */
 const VOTE_TIMEOUT_FACTOR = 4;
 
 /** Checks on idle transactions, and aborts those whose votes are overdue. */

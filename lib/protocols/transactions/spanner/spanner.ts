@@ -125,8 +125,8 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
     "the assumptions of the log protocol hold; no clock drifts more than `maxDrift`; the time server is correct",
   leavesOut: "follower reads; reads far in the past; moving keys between groups",
   parameters,
-  // Clock uncertainty grows during each 30 s interval between clock synchronizations, and so does commit
-  // wait. A run must therefore last longer than that interval.
+  // Clock uncertainty grows during each 30 s interval between clock synchronizations, and commit wait grows
+  // with it. A run must last longer than 30 s to measure a whole interval.
   defaults: { ...TRANSACTION_LOAD, rate: "100 1/s", replications: 5, operations: 5000 },
   rules: spannerRules,
   entry: "any",
@@ -207,7 +207,10 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
   },
 };
 
-/** Placeholder facts for resolving the clock settings, which do not depend on the system. */
+/**
+ * Placeholder description of the system, for deriving the clock synchronization settings. Those settings do
+ * not depend on these values.
+ */
 const CLOCKS: SystemFacts = { nodes: 2, longestRtt: 0, regions: 1, write: 0 };
 
 type Spanner = Protocol<typeof parameters, SpannerNode, SpannerMessage, SharedDisk<object>, SpannerRules>;

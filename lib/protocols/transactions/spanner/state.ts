@@ -69,7 +69,7 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Identifies one attempt of a transaction. The attempt ID is also the value that it writes. */
+/** Identifies one attempt of a transaction. The attempt ID is also the value that the attempt writes. */
 interface OfAttempt {
   readonly attempt: number;
 }
@@ -95,10 +95,13 @@ export type SpannerMessage =
       readonly kind: "wasAt";
       readonly call: number;
       readonly keys: readonly number[];
-      /** Null if a required version has been discarded. */
+      /** The values that were read. Null if a required version has been discarded. */
       readonly values: readonly number[] | null;
     })
-  /** The client's commit request, sent to every group in `participants`. The first one is the coordinator. */
+  /**
+   * The client's commit request, sent to every group in `participants`. The first group is the two-phase
+   * commit coordinator.
+   */
   | (ToGroup & {
       readonly kind: "beginCommit";
       readonly ticket: number;
@@ -128,8 +131,8 @@ export type SpannerMessage =
    */
   | (OfAttempt & { readonly kind: "abort" })
   /**
-   * Sent by the client library if it is told to abort a transaction that is already committing. A group
-   * aborts the transaction if it is still waiting for a lock there.
+   * Sent by the client library when it is told to abort a transaction that is already committing. The
+   * receiving group aborts the transaction only if the transaction is still waiting for a lock in that group.
    */
   | (OfAttempt & { readonly kind: "withdraw"; readonly group: number })
   /** Sent by the client to release the locks of an abandoned attempt. */
@@ -148,8 +151,8 @@ export interface ReceivedRequest<Message extends LeaderRequest = LeaderRequest> 
 }
 
 /**
- * Placeholder for the ticket that identifies a transaction's locks in a group. It is used for a blind write,
- * which holds no locks before its commit.
+ * A ticket is the ID under which a group's leader records a transaction's locks. This value replaces the
+ * ticket for a blind write, which holds no locks before its commit.
  */
 export const UNLOCKED = -1;
 
@@ -225,14 +228,17 @@ export interface Running {
   attempt: number;
   saw: number[];
   /**
-   * The ticket from each group in which the transaction holds locks. At commit, the group's leader uses it to
-   * check that the locks were never lost.
+   * For each group in which the transaction holds locks, the ID (ticket) under which the group's leader
+   * recorded those locks. At commit, the leader uses the ticket to check that the locks were never lost.
    */
   tickets: Map<number, number>;
   phase: "reading" | "looking" | "committing" | "resting";
   /** IDs of the calls that await a reply. */
   calls: Set<number>;
-  /** Local time of the commit request or, while backing off, of the restart. */
+  /**
+   * Local time at which the commit was requested. While the transaction is backing off, this is instead the
+   * time of its restart.
+   */
   moved: number;
 }
 
@@ -241,7 +247,10 @@ export interface SpannerNode extends Holder {
   readonly calls: Calls<SpannerMessage>;
   readonly groups: readonly Group[];
   readonly leaderStates: ReadonlyMap<number, LeaderState>;
-  /** Counter for call IDs and tickets. It starts above any value used before a crash. */
+  /**
+   * Counter that generates call IDs and the IDs of lock records (tickets). After a crash, it starts above
+   * every value used before.
+   */
   serial: number;
   readonly running: Map<number, Running>;
   readonly resting: Running[];
