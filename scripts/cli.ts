@@ -145,7 +145,7 @@ function addCatalog(add: Add, choose: Choose): void {
     );
   add(
     "protocols [name]",
-    "list the protocols, search them by keyword, or show the settings of a protocol or protocol file",
+    "list the protocols, search them by keyword, or show the settings of one protocol, given by name or as a file",
     "protocols raft",
   )
     .option(...JSON_OPTION)
@@ -154,7 +154,7 @@ function addCatalog(add: Add, choose: Choose): void {
     );
   add(
     "products [name]",
-    "list the products, such as etcd, that can be simulated with their native settings, or show one",
+    "list the real products, such as etcd, that can be simulated with their native settings, or describe one product",
     "products haproxy",
   )
     .option(...JSON_OPTION)
@@ -174,7 +174,12 @@ function addCatalog(add: Add, choose: Choose): void {
   const model = "model mm1 --set arrivalRate=800/s --set serviceTime=1ms";
   add("model <name> [settings...]", "evaluate an analytical model", model)
     .option("--set <key=value>", "an input and its value, with a unit; repeatable", collect, [])
-    .option("--over <key=values>", "an input to sweep and its values, as for sweep; repeatable", collect, [])
+    .option(
+      "--over <key=values>",
+      "an input to sweep and its values, written as for the sweep command; repeatable",
+      collect,
+      [],
+    )
     .option(
       "--grid <key=from:to:count[log]>",
       "like --over, but with the given number of values, spaced linearly or logarithmically",
@@ -182,7 +187,7 @@ function addCatalog(add: Add, choose: Choose): void {
       [],
     )
     .option("--out <file>", "with --over: write a chart to this file (.svg, .png, .pdf, or .html)")
-    .option("--plot <output>", "with --out: the output to plot (default: the first)")
+    .option("--plot <output>", "with --out: the model output to plot (default: the model's first output)")
     .option(...JSON_OPTION)
     .action((name: string, more: readonly string[], options: ModelQuery) =>
       choose(async (t) =>
@@ -273,12 +278,12 @@ function addFuzzing(add: Add, choose: Choose): void {
     .option("--mutant <id>", "fuzz one mutant")
     .option(
       "--seed <number>",
-      "replay the walk with this seed, and print a minimized script with the same failure",
+      "replay the random walk with this seed, and print a minimized script that causes the same failure",
     )
     .option("--schedule <seed>", "replay the fault schedule with this seed, and print its faults and clients")
     .option(
       "--diagram <file>",
-      "with --seed: write a space-time diagram of the script to this file (.svg or .html)",
+      "with --seed: write a space-time diagram of the minimized script to this file (.svg or .html)",
     )
     .option("--out <file>", "write the mutants' detection counts to this CSV file")
     .option("--against <file>", "fail if a mutant is detected less than half as often as in this CSV file")
@@ -343,11 +348,14 @@ function addChecks(add: Add, choose: Choose): void {
     .option("--list", "list the reference tables and the numbers compared in each")
     .option(
       "--effort <factor>",
-      "multiplier for the number of operations; raise it to resolve undecided verdicts",
+      'multiplier for the number of simulated operations; raise it if some verdicts are "undecided"',
       "1",
     )
     .option("--out <file>", "write every case to this CSV file")
-    .option("--update <file>", "replace only the selected tables' cases in a CSV file written by --out")
+    .option(
+      "--update <file>",
+      "update this CSV file, written earlier with --out, by replacing only the cases of the selected tables",
+    )
     .option(...ON_OPTION)
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
@@ -357,7 +365,7 @@ function addChecks(add: Add, choose: Choose): void {
     );
   add(
     "policies [policies...]",
-    "compare load-balancing policies with their models and with each other",
+    "compare simulated load-balancing policies with their analytical models and with each other",
     "policies random d-choices --servers 10 --loads 0.5,0.9",
   )
     .option("--servers <list>", "server counts to simulate", "2,10,100")

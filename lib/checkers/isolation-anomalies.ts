@@ -31,15 +31,15 @@ export const ISOLATION_ANOMALIES = {
   "non-repeatable read": "G-single: a transaction read a key twice and got different versions",
   "fractured read": "G-single: a transaction saw some, but not all, of another transaction's writes",
   "read skew":
-    "G-single: a transaction saw another transaction's writes but missed an earlier write that they depend on",
+    "G-single: a transaction saw another transaction's writes but missed an earlier write on which those writes depend",
   "long fork": "G-nonadjacent: transactions saw independent writes in different orders",
   "write skew":
     "G2-item: concurrent transactions each made a write based on data that another was overwriting",
-  "stale read": "a transaction missed a write that had committed before it began",
+  "stale read": "a transaction missed a write that had committed before the transaction began",
   "immortal write":
     "a transaction's write was ordered before a write that had committed before the transaction began",
-  "read from the future": "a transaction read a value from a transaction that began after it had ended",
-  "causal reverse": "a transaction was ordered before another one that had ended before it began",
+  "read from the future": "a transaction read a value whose writer began only after the reader had ended",
+  "causal reverse": "transaction B was ordered before transaction A, although A had ended before B began",
   "no order": "no order of the transactions explains their reads, under any order of their writes",
 } as const;
 

@@ -208,7 +208,7 @@ test("describeIsolation lists the transactions and their dependencies", () => {
   });
   assert.ok(witness);
   assert.deepEqual(describeIsolation(witness).split("\n"), [
-    "stale read: a transaction missed a write that had committed before it began",
+    "stale read: a transaction missed a write that had committed before the transaction began",
     "  T2, client 2: read key 0 → nothing, read key 1 → nothing; 0.002 s to 0.003 s",
     "  T1, client 1: write key 0 = 1; 0 s to 0.001 s",
     "  T2 → T1 (rw): T2 read the initial value of key 0, and T1 wrote a later one",

@@ -117,12 +117,14 @@ const MEANINGS: Readonly<Record<keyof CountedCoverage, string>> = {
   measure: "metric: a fraction, or a rate per operation or per second",
   level: "approximate frequency of the event",
   truth: "true value of the metric",
-  isExact: "1 if the true value comes from a formula, 0 if it is the mean over all studies",
+  isExact:
+    "1 if the true value comes from a formula, 0 if the mean over all studies is used as the true value",
   intervals: "number of studies, each with a 95% confidence interval",
-  covered: "intervals that contain the true value",
-  tooLow: "intervals entirely below the true value",
-  noneSeen: "studies that observed no events",
-  operations: "operations per study of 20 runs, or seconds if there are no clients",
+  covered: "number of confidence intervals that contain the true value",
+  tooLow: "number of confidence intervals that lie entirely below the true value",
+  noneSeen: "number of studies that observed no events",
+  operations:
+    "total number of operations in the 20 runs of one study; for a system without clients, the number of simulated seconds instead",
 };
 
 /** Formats the results as CSV. */

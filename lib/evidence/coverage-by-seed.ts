@@ -94,12 +94,12 @@ export function coverageCsv<Row extends { readonly covered: number; readonly int
     ),
     column(
       "shareLow",
-      "95% confidence bound of that fraction",
+      "lower 95% confidence bound for the fraction of intervals that contain the true value",
       shares.map(({ low }) => low),
     ),
     column(
       "shareHigh",
-      "95% confidence bound of that fraction",
+      "upper 95% confidence bound for the fraction of intervals that contain the true value",
       shares.map(({ high }) => high),
     ),
   ]);

@@ -104,11 +104,11 @@ const MEANINGS: Readonly<Record<keyof Coverage, string>> = {
   load: "utilization of the M/M/1 queue",
   statistic: "statistic of the response time",
   truth: "true value, in mean service times",
-  intervals: "studies with default settings that produced a 95% confidence interval",
-  without: "studies that found no steady state",
-  covered: "intervals that contain the true value",
-  tooLow: "intervals entirely below the true value",
-  halfWidth: "mean half-width, relative to the true value",
+  intervals: "number of studies, run with default settings, that produced a 95% confidence interval",
+  without: "number of studies that found no steady state",
+  covered: "number of confidence intervals that contain the true value",
+  tooLow: "number of confidence intervals that lie entirely below the true value",
+  halfWidth: "mean half-width of the confidence intervals, relative to the true value",
 };
 
 /** Formats the results as CSV. */

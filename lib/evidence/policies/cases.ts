@@ -109,7 +109,7 @@ function hashAffinityTheory(servers: number, rho: number): Theory {
 }
 
 const MANY_DISPATCHERS =
-  "the formula assumes many dispatchers; with only one, a request is routed at random only when no server is idle, so such a request always finds a busy server";
+  "the formula assumes many dispatchers. A single dispatcher routes a request at random only when no server is idle, so a randomly routed request always finds a busy server";
 
 const twoChoicesTheory = (servers: number, rho: number): Theory =>
   servers === 2
@@ -184,7 +184,7 @@ export interface Order {
 
 const WINSTON = "Winston 1977, Weber 1978: optimal among policies that use only queue lengths";
 const NO_THEOREM =
-  "not a theorem: with many servers, the latency of two choices tends to the sum over i of ρ^(2^i − 2), and that of round robin tends to a D/M/1 queue's. At ρ = 0.5, round robin is then faster (1.2550 vs. 1.2657)";
+  "this ordering is not a theorem. With many servers, the latency with two choices tends to the sum over i of ρ^(2^i − 2), and the latency with round robin tends to that of a D/M/1 queue. At ρ = 0.5, round robin is then faster (1.2550 vs. 1.2657 mean service times)";
 
 /** The orderings to check. With two servers, `d-choices` equals `shortest-queue`, so that pair is skipped. */
 export const ORDERS: readonly Order[] = [

@@ -43,7 +43,7 @@ function secondsAbove(rise: number, scaleDelay: number, seed: number): number {
 export const autoscalerDelays: Reproduction = {
   table: "autoscaler_delays",
   tried:
-    "the total delay from a load increase to new servers, derived from the other rows by model and by simulation",
+    "the total delay from a load increase until new servers are ready, both computed with the model and simulated; the table's other rows supply the delays of the individual stages",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("30% on the total");

@@ -43,7 +43,8 @@ async function runThrows(d: number, { seed, effort, signal }: ReproduceContext):
 
 export const ballsBinsFluid: Reproduction = {
   table: "balls_bins_fluid",
-  tried: "all 4 rows, by the fluid limit and by 40 runs that throw a million balls into a million bins",
+  tried:
+    "all 4 rows, computed from the fluid limit and also simulated in 40 runs, each of which throws a million balls into a million bins",
   async run(context) {
     const cases = new Cases(this.table);
     const [fluid, simulation] = [cases.tolerance("1e-4 fluid"), cases.tolerance("sim n=1e6 +-5e-4")];

@@ -99,7 +99,7 @@ const MEASURE = "stale blocks, simulated [%]";
 export const bitcoinStaleInterval: Reproduction = {
   table: "bitcoin_stale_interval",
   tried:
-    "three relay schemes at intervals up to 10 s, and the standard scheme at 60 s and 600 s with miners also serving other nodes",
+    "the stale block rate of three relay schemes at block intervals up to 10 s; also the standard scheme at intervals of 60 s and 600 s, where miners upload blocks to non-mining nodes too",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% on the stale rate above 1%");
@@ -138,7 +138,7 @@ function meanDelay(parts: number, checkTime: number): number {
 export const bitcoinStaleMiners: Reproduction = {
   table: "bitcoin_stale_miners",
   tried:
-    "all rows above 1% by model, from the delays between miners and the block validation time; the rows with 16 miners also by simulation",
+    "all rows with a stale block rate above 1%, computed with the model from the delays between miners and the block validation time; the rows with 16 miners are also simulated",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% on the stale rate above 1%");

@@ -71,7 +71,7 @@ async function sort(
 export const mapreducePhases: Reproduction = {
   table: "mapreduce_phases",
   tried:
-    "the sort benchmark: two rows are fitted, and one is predicted. That row is the time until all but the five slowest tasks finish in the run without backup tasks",
+    "three times from the sort benchmark. The simulation is fitted to two of them and predicts the third, which is the time until all but the five slowest tasks finish in the run without backup tasks",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("15%");
@@ -93,7 +93,7 @@ export const mapreducePhases: Reproduction = {
 
 export const mapreduceBackup: Reproduction = {
   table: "mapreduce_backup",
-  tried: "all rows: the first two are fitted, and the one with killed workers is predicted",
+  tried: "all rows: the simulation is fitted to the first two rows and predicts the row with killed workers",
   async run(context) {
     const cases = new Cases(this.table);
     const without = cases.tolerance("10 points on the increase without backup tasks");

@@ -48,7 +48,7 @@ const ALL_SLOTS_NOTE = "the paper assumes that the job acquires all of its slots
 export const mesosRampup: Reproduction = {
   table: "mesos_rampup",
   tried:
-    "the exact ramp-up time with exponential tasks, by model and by simulation for up to 100 slots; elastic jobs on 10 slots",
+    "the exact ramp-up time with exponential task durations, computed with the model and also simulated for up to 100 slots; the completion time of elastic jobs, simulated on 10 slots",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("2% simulation against the exact column");

@@ -65,16 +65,17 @@ const FORMULAS: Readonly<Record<string, number>> = {
 
 const NOTES: Readonly<Record<string, string>> = {
   "maekawa messages, heavy":
-    "5(K-1) is the worst case, in which every grant is revoked. When nodes take turns, each member only tells the requester to wait (4 messages per member), and no grant is revoked",
+    "5(K-1) messages is the worst case, in which every grant is revoked. When nodes take turns, each quorum member only tells the requester to wait (4 messages per member), and no grant is revoked",
   "maekawa delay":
-    "when nodes take turns, the member that two consecutive quorums share is itself the node that exits or enters the critical section, so one message suffices. If nodes enter in random order, the delay is longer; see below",
+    "when nodes take turns, the member that two consecutive quorums share is itself the node that exits or enters the critical section, so one message suffices. If nodes enter in random order, the delay is longer, as the separate case for random order shows",
   "maekawa messages, random":
-    "5(K-1) is the worst case: a grant is revoked only when an earlier request arrives after a later one",
+    "5(K-1) messages is the worst case; a grant is revoked only when a request with an earlier timestamp arrives after a request with a later timestamp",
   "maekawa delay, random":
-    "the delay is 2T, except when the member that two quorums share is one of the two requesters",
-  "raymond messages, heavy": "4(N-1)/N: the token crosses each link of the tree twice while N nodes enter",
+    "the delay is two message delays (2T), except when the node that belongs to both quorums is itself one of the two requesters",
+  "raymond messages, heavy":
+    "the exact count is 4(N-1)/N messages per entry, because the token crosses each link of the tree twice while all N nodes enter the critical section",
   "raymond delay":
-    "the token moves to a neighbor, crossing 2(N-1)/N links per entry; the published value assumes that it comes from an arbitrary node",
+    "the token moves to a neighbor, crossing 2(N-1)/N links per entry; the published value assumes that the token comes from an arbitrary node",
   "raymond response":
     "the request travels to the token and the token travels back, which is twice the mean distance in a binary tree (4.8 links)",
 };
@@ -111,7 +112,7 @@ const inMessageDelays = ({ own }: RunResult, measure: string): number => own[mea
 
 export const mutexCosts: Reproduction = {
   table: "mutex_costs",
-  tried: `messages and delays of all 7 algorithms on ${NODES} nodes; cells with ranges or "1..inf" are skipped`,
+  tried: `message counts and delays of all 7 algorithms, simulated on ${NODES} nodes; table cells that give a range, such as "1..inf", are skipped`,
   async run(context) {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");

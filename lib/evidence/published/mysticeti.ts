@@ -50,7 +50,7 @@ const UNEXPLAINED = "not explained: measured latency rises with load, while simu
 export const bftWanMysticeti: Reproduction = {
   table: "bft_wan_mysticeti",
   tried:
-    "mean and percentile latency, including with two crashed nodes, simulated with the RTTs of wan_rtt_aws14",
+    "the mean and percentiles of the latency, with all nodes up and with two nodes crashed; the simulation uses the round-trip times in the table wan_rtt_aws14",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20%");

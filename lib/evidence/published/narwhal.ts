@@ -85,7 +85,7 @@ async function compareTusk(
 export const bftWanNarwhal: Reproduction = {
   table: "bft_wan_narwhal",
   tried:
-    "Tusk's batch ordering time and client latency below saturation, simulated with the RTTs of wan_rtt_aws14; Narwhal with HotStuff is a different protocol, and predicting saturation would need the cost of storing batches",
+    "Tusk's batch ordering time and client latency below saturation, simulated with the round-trip times in the table wan_rtt_aws14. The rows for Narwhal with HotStuff are skipped because that is a different protocol. Saturation is not predicted, because that would require knowing the cost of storing batches",
   run: async (context) => (await compareTusk("bft_wan_narwhal", "15% latency below the knee", context)).list,
 };
 

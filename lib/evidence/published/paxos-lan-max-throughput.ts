@@ -20,7 +20,7 @@ const PRINTED_TIME =
  */
 const ROUNDING = { absolute: 0.5 };
 const SIMULATION_NOTE =
-  "the data file asks for an exact match but prints whole rounds per second, so a simulated value agrees if its confidence interval is within half a round per second. The simulator charges CPU time for every copy of a message, so the cost of the paper's two serializations is spread over all sends of a round";
+  "the data file asks for an exact match but prints whole rounds per second, so a simulated value agrees if its confidence interval is within half a round per second of the published value. The paper charges CPU time for two serializations per round. The simulator charges for every copy of a message, so that cost is spread over all sends of a round";
 
 const build = systemBuilder(multiPaxos);
 
@@ -47,7 +47,8 @@ function parameters(): Readonly<Record<string, number>> {
 
 export const paxosLanMaxThroughput: Reproduction = {
   table: "paxos_lan_max_throughput",
-  tried: "maximum throughput by model and by saturating Multi-Paxos; the quorum round trip by quadrature",
+  tried:
+    "the maximum throughput, computed with the model and also measured on a saturated Multi-Paxos simulation; the mean quorum round-trip time, computed by numerical integration",
   async run(context) {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");

@@ -31,7 +31,7 @@ function meanLatency(handling: number, payload: number, seed: number): number {
 export const pbftMicrobenchmark: Reproduction = {
   table: "pbft_microbenchmark",
   tried:
-    "the latency of a 4 kB request, with the cost per message fitted to the empty request; 4 kB results and read-only requests are not simulated",
+    "the latency of a 4 kB request, after fitting the CPU cost per message to the published latency of an empty request; 4 kB results and read-only requests are not simulated",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");

@@ -20,7 +20,7 @@ const DRAWS = 40 * BATCH_SIZE;
 const Z = 1.96;
 
 const SAMPLING_NOTE =
-  "the authors' numbers are also Monte Carlo estimates: for this one distribution, they report 55.12, 56.36, and 55.19 ms";
+  "the authors' numbers are also Monte Carlo estimates: for the same quantile of one distribution, they report 55.12, 56.36, and 55.19 ms";
 
 /** Collects samples and computes their quantiles. */
 class Samples {

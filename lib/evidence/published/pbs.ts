@@ -27,9 +27,9 @@ export const TRACES: Readonly<Record<string, readonly [send: typeof SSD, other: 
   YMMR: [fitted(0.061, 0.0028, 3, 3.5), fitted(0.018, 0.0217, 1.5, 3.8)],
 };
 const SAMPLING_NOTE =
-  "the authors' numbers are Monte Carlo quantiles: for one distribution (YMMR reads with R 2), they report both 32.6 and 33.18 ms";
+  "the authors' numbers are Monte Carlo estimates: for the same quantile (Yammer's read latency with R = 2), they report both 32.6 and 33.18 ms";
 const EARLY_CROSSING_NOTE =
-  "the authors report the first time at which a noisy estimate from 50,000 samples reached 99.9%, and that underestimates the true time";
+  "the authors report the first time at which a noisy estimate of the fraction of fresh reads, from 50,000 samples, reached 99.9%. That method underestimates the true time";
 
 export const pbsTVisibility: Reproduction = {
   table: "pbs_t_visibility",
@@ -71,7 +71,7 @@ export const pbsTVisibility: Reproduction = {
 
 export const pbsKStaleness: Reproduction = {
   table: "pbs_k_staleness",
-  tried: "all 8 rows, in closed form",
+  tried: "all 8 rows, computed with the closed-form formula",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-3");

@@ -14,7 +14,7 @@ export const postgresMeasured: Reproduction = {
   table: "postgres_measured",
   onlySimulated: true,
   tried:
-    "all rows: median and p99 commit latency; waiting for only the distant standby is simulated as waiting for both",
+    "the median and p99 commit latency of all rows; a commit that waits only for the distant standby is simulated as a commit that waits for both standbys",
   async run(context) {
     const cases = new Cases(this.table);
     const [ofMedian, ofP99] = [cases.tolerance("10% of the median"), cases.tolerance("10% of p99")];

@@ -39,7 +39,8 @@ async function meanOf(
 
 export const prometheusAlertDelay: Reproduction = {
   table: "prometheus_alert_delay",
-  tried: "all rows: the mean, minimum, and maximum delay by model; the mean also by simulation",
+  tried:
+    "all rows: the mean, minimum, and maximum alert delay are computed with the model, and the mean is also simulated",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1%");
@@ -67,7 +68,7 @@ export const prometheusAlertDelay: Reproduction = {
 };
 
 const SHARED_TARGET_NOTE =
-  "all 80 rules read the same target, so their correlated phases cause more sampling noise than this tolerance allows. With the measured phases, 159 of the 160 resolutions arrive in the same notification as in the simulation";
+  "all 80 alerting rules read the same target, so their timing is correlated and the sampling noise exceeds this tolerance. When the simulation uses the measured timer phases, 159 of the 160 resolved alerts arrive in the same notification as on the real servers";
 
 export const prometheusMeasured: Reproduction = {
   table: "prometheus_measured",

@@ -45,7 +45,7 @@ export function lostShare(
 export const queueErlangBCapacity: Reproduction = {
   table: "queue_erlang_b_capacity",
   tried:
-    "all 28 loads by inverting Erlang B; the 5% blocking probability also by simulation with three service time distributions",
+    "all 28 offered loads, computed by inverting the Erlang B formula; the cases with 5% blocking are also simulated, with three service time distributions",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-3");

@@ -66,7 +66,7 @@ export const ballsInBins = defineModel({
       arguments: ["one", "one"],
       result: "one",
       meaning:
-        "expected maximum load: exact for up to 256 balls, and a Poisson approximation for more. With m balls, the error is below 1/(2m) of the difference between the maximum and the mean load",
+        "expected maximum load, which is exact for up to 256 balls and uses a Poisson approximation for more. With m balls, the approximation's error is less than (maximum load − mean load)/(2m)",
       compute: fullestBin,
     },
   },

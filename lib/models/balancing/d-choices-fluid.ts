@@ -137,7 +137,7 @@ export const dChoicesFluid = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "fraction of bins with at least k balls: Poisson for d = 1, otherwise the fluid limit integrated to 1e-10",
+        "fraction of bins with at least k balls; uses the Poisson distribution for d = 1, and otherwise integrates the fluid limit with an error below 1e-10",
       compute: shareAtLeast,
     },
     maximum: {

@@ -79,7 +79,7 @@ export const fanOutLatency = defineModel({
       tex: "p_1",
       dimension: "one",
       meaning:
-        "probability level p^(1/n) at which one server's quantile equals the p-quantile of the whole request",
+        "quantile level p^(1/n); one server's response time at this level equals the p-quantile of the whole request's latency",
     },
   },
   functions: {
@@ -87,14 +87,15 @@ export const fanOutLatency = defineModel({
       tex: "\\mathrm{E}\\max",
       arguments: ["distribution", "one"],
       result: "time",
-      meaning: "mean of the maximum of n samples, by adaptive quadrature to 1e-10",
+      meaning: "mean of the maximum of n samples, computed by numerical integration to an accuracy of 1e-10",
       compute: (delay: Distribution, n: number) => kthMean(copiesOf(delay, n), n),
     },
     quantile: {
       tex: "Q_{\\max}",
       arguments: ["distribution", "one", "one"],
       result: "time",
-      meaning: "quantile of the maximum of n samples, by bisection on its exact distribution",
+      meaning:
+        "quantile of the maximum of n samples, found by bisection on the exact distribution of the maximum",
       compute: (delay: Distribution, n: number, p: number) => kthQuantile(copiesOf(delay, n), n, p),
     },
   },

@@ -63,14 +63,16 @@ export const hedgedLatency = defineModel({
       tex: "\\mathrm{E}\\min",
       arguments: ["distribution", "time"],
       result: "time",
-      meaning: "mean of min(X, d + Y), by adaptive quadrature to 1e-10",
+      meaning:
+        "mean of min(X, d + Y), where X and Y are the two servers' response times; computed by numerical integration to an accuracy of 1e-10",
       compute: (response: Distribution, delay: number) => kthMean(originalAndHedge(response, delay), 1),
     },
     quantile: {
       tex: "Q_{\\min}",
       arguments: ["distribution", "time", "one"],
       result: "time",
-      meaning: "quantile of min(X, d + Y), by bisection on its exact distribution",
+      meaning:
+        "quantile of min(X, d + Y), where X and Y are the two servers' response times; found by bisection on the exact distribution",
       compute: (response: Distribution, delay: number, p: number) =>
         kthQuantile(originalAndHedge(response, delay), 1, p),
     },
@@ -78,7 +80,7 @@ export const hedgedLatency = defineModel({
       tex: "Q",
       arguments: ["distribution", "one"],
       result: "time",
-      meaning: "quantile of X",
+      meaning: "quantile of one server's response time",
       compute: (response: Distribution, p: number) => response.quantile(p),
     },
     later: {

@@ -39,7 +39,7 @@ export const joinIdleQueue = defineModel({
     "a server that becomes idle immediately registers with one random dispatcher",
     "there are many servers and dispatchers, in a fixed ratio; the model ignores that a server stays registered as idle after it receives a randomly dispatched job",
     "servers are identical and first come, first served, and the system is in steady state",
-    "on average, at least 5 servers are idle in total and at least 0.15 per dispatcher, which keeps the error of the mean within 10%",
+    "on average, at least 5 servers are idle, and there are at least 0.15 idle servers per dispatcher; these conditions keep the error of the mean response time within 10%",
   ],
   inputs: {
     arrivalRate: { ...ARRIVAL_RATE, meaning: "total arrival rate over all servers" },

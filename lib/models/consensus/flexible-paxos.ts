@@ -81,7 +81,7 @@ export const flexiblePaxos = defineModel({
       tex: "E_{(q-1)}",
       arguments: ["distribution", "one", "one"],
       result: "time",
-      meaning: "mean of the (q − 1)-th fastest of n − 1 round trips, by quadrature",
+      meaning: "mean of the (q − 1)-th fastest of n − 1 round trips, computed by numerical integration",
       compute: (trip: Distribution, n: number, q: number) =>
         q === 1 ? 0 : kthMean(new Array<Distribution>(n - 1).fill(trip), q - 1),
     },

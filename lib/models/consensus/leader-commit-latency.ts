@@ -35,7 +35,7 @@ export const leaderCommitLatency = defineModel({
   ],
   assumes: [
     "one stable leader, no faults, steady state, open-loop arrivals",
-    "the wait at each resource is taken at its mean and is independent of the other waits",
+    "the wait at each resource is replaced by its mean and is independent of the other waits",
     "when the same operations pass through several queues in series, only the slowest adds delay",
     "votes are independent given the load, except that disks with a constant write time write in lockstep",
     "arrivals at links and at followers' disks are Poisson; votes leave a disk in bursts, and different followers' bursts do not coincide",

@@ -57,7 +57,7 @@ export const certifiedRounds = defineModel({
       min: 0,
       default: 0,
       meaning:
-        "interval at which a node proposes headers that are not full; 0 means that headers fill immediately, in which case Bullshark also waits for the leader's certificate",
+        "interval after which a node proposes a header even if the header is not full; 0 means that headers fill immediately, in which case Bullshark also waits for the leader's certificate",
     },
   },
   outputs: {
@@ -76,7 +76,7 @@ export const certifiedRounds = defineModel({
     ),
     timeToOrder: timeOf(
       "T",
-      "mean time from proposing a header until a leader that references it is committed",
+      "mean time from proposing a header until the commit of a leader's block that references the header",
       orderTime,
     ),
   },

@@ -25,7 +25,7 @@ const raceFunction = (
 
 const ASSUMES = [
   "blocks propagate instantly, and the attacker never gives up",
-  "the exact result assumes that the attacker has pre-mined one block when it pays; Nakamoto's approximation assumes no pre-mined block, and lets the attacker win by merely matching the length of the public chain",
+  "the exact result assumes that the attacker has already mined one block at the time of the payment; Nakamoto's approximation assumes no such block, and lets the attacker win by merely matching the length of the public chain",
 ];
 
 const IGNORES = ["egress bandwidth", "ingress bandwidth", "jitter", "unequal links"] as const;
@@ -52,7 +52,7 @@ export const doubleSpend = defineModel({
       min: 0,
       max: 1e5,
       default: 6,
-      meaning: "number of blocks that the recipient waits for, including the one with the payment",
+      meaning: "number of blocks that the recipient waits for, including the block that contains the payment",
     },
   },
   outputs: {
@@ -71,12 +71,12 @@ export const doubleSpend = defineModel({
   functions: {
     exact: raceFunction(
       "r",
-      "double-spend probability from the negative binomial distribution and the gambler's ruin",
+      "exact double-spend probability; the attacker's block count is negative binomial, and catching up is a gambler's ruin problem",
       exactRisk,
     ),
     poisson: raceFunction(
       "P",
-      "double-spend probability from the Poisson distribution and the gambler's ruin",
+      "approximate double-spend probability; the attacker's block count is Poisson, and catching up is a gambler's ruin problem",
       poissonRisk,
     ),
   },
@@ -135,12 +135,14 @@ export const confirmationsNeeded = defineModel({
     },
   },
   functions: {
-    exact: raceFunction("z", "fewest confirmations whose exact risk is below the limit", (q, risk) =>
-      blocksFor(exactRisk, q, risk),
+    exact: raceFunction(
+      "z",
+      "smallest number of confirmations at which the exact double-spend probability is below the acceptable risk",
+      (q, risk) => blocksFor(exactRisk, q, risk),
     ),
     poisson: raceFunction(
       "z_P",
-      "fewest confirmations whose risk by Nakamoto's approximation is below the limit",
+      "smallest number of confirmations at which Nakamoto's approximation of the double-spend probability is below the acceptable risk",
       (q, risk) => blocksFor(poissonRisk, q, risk),
     ),
   },

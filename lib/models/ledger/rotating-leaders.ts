@@ -75,7 +75,7 @@ export const rotatingLeaders = defineModel({
       result: "time",
       compute: viewTime,
       meaning:
-        "(n − f)-th shortest delay from the leader through a voter to the next leader, averaged over leaders",
+        "time until the next leader has n − f votes, averaged over leaders; each vote takes the delay from the leader to the voter plus the delay from the voter to the next leader",
     },
   },
   equations: ["viewTime = timeOfView(oneWay)", "blockTime = chain * viewTime"],

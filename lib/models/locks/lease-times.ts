@@ -28,7 +28,7 @@ export const leaseTimes = defineModel({
     "Sanfilippo, Distributed Locks with Redis",
   ],
   assumes: [
-    "the holder starts its lease timer when it sends the request, and the grantor starts its own when it grants the lease",
+    "the holder starts its lease timer when it sends the request, and the lock server starts its own timer when it grants the lease",
     "a crash is equally likely at any time between two renewals, and renewals take negligible time",
   ],
   inputs: {

@@ -136,7 +136,7 @@ export const mutualExclusion = defineModel({
     "all messages have the same delay, and processing them takes no time",
     "the lock is held for a constant time, requests arrive as a Poisson process at random nodes, and a node rarely has two requests pending",
     "Maekawa's quorums form a projective plane, and under heavy load every request waits for an earlier holder to exit",
-    "in Raymond's algorithm and the token ring, the token serves no other node on its way, so their latency is accurate only at light load",
+    "in Raymond's algorithm and the token ring, the token serves no other node on its way to the requester, so the predicted latency of these two algorithms is accurate only at light load",
   ],
   inputs: {
     algorithm: {

@@ -166,7 +166,7 @@ export const failureDetectorQuality = defineModel({
       tex: "\\delta",
       dimension: "time",
       meaning:
-        "time until suspicion, measured from when the next heartbeat is sent (`nfd-s`, `nfd-e`) or from when the last one arrived (other detectors)",
+        "time until a node is suspected; `nfd-s` and `nfd-e` measure it from the sending of the next heartbeat, and the other detectors from the arrival of the last heartbeat",
     },
   },
   outputs: {
@@ -218,7 +218,7 @@ export const failureDetectorQuality = defineModel({
       arguments: ["choice", "one"],
       result: "one",
       meaning:
-        "number of standard deviations above the mean at which φ reaches Φ: the normal quantile for a tail probability of 10^−Φ",
+        "number of standard deviations by which a heartbeat must be late for the suspicion level φ to reach the threshold Φ; this is the normal quantile for a tail probability of 10^−Φ",
       compute: deviationsOf,
     },
     trust: {
@@ -226,14 +226,14 @@ export const failureDetectorQuality = defineModel({
       arguments: ["choice", "time", "time", "time", "time"],
       result: "time",
       meaning:
-        "selects the argument for the chosen detector, in the order `fixed-timeout`, `nfd-s`, `nfd-e`, `phi-accrual`",
+        "picks one of four values according to the detector; the values are in the order `fixed-timeout`, `nfd-s`, `nfd-e`, `phi-accrual`",
       compute: (detector: (typeof DETECTORS)[number], ...each: number[]) => each[DETECTORS.indexOf(detector)],
     },
     detection: qualityFunction(
       "\\mathrm{E}_{T_D}",
       "time",
       "detectionTime",
-      "detection time averaged over a random crash time, by quadrature",
+      "detection time, averaged over a random crash time by numerical integration",
     ),
     mistakes: qualityFunction(
       "\\mathrm{rate}",

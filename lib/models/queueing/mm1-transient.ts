@@ -133,7 +133,7 @@ export const mm1Transient = defineModel({
       tex: "\\tau",
       dimension: "time",
       meaning:
-        "time constant of convergence: the distance to steady state eventually shrinks by a factor of e in this time",
+        "time constant of convergence; in the long run, the distance to steady state shrinks by a factor of e per time constant",
     },
   },
   functions: {
@@ -142,7 +142,7 @@ export const mm1Transient = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "mean number in the system after a given number of service times, by uniformization, with an error below 1e-11",
+        "mean number of requests in the system after a given number of service times, computed by uniformization with an error below 1e-11",
       compute: mm1MeanAt,
     },
   },

@@ -66,7 +66,8 @@ const FUNCTIONS = {
     tex: "\\mathrm{B}",
     arguments: ["one", "one", "one"],
     result: "bounded queue",
-    meaning: "steady state of the queue, by recursion over its capacity, with a relative error below 1e-11",
+    meaning:
+      "steady state of the queue, computed by adding one queue slot at a time, with a relative error below 1e-11",
     compute: boundedQueue,
   },
   full: {

@@ -77,14 +77,15 @@ export const keyShares = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "expected maximum load relative to the mean, from gamma distributions (infinitely many keys) or negative binomial distributions",
+        "expected maximum load relative to the mean load; node loads are modeled as gamma variables for infinitely many keys, and otherwise as negative binomial variables",
       compute: largestLoad,
     },
     quantile: {
       tex: "Q",
       arguments: ["one", "one", "one", "one"],
       result: "one",
-      meaning: "load quantile relative to the mean, from the beta or beta-binomial distribution",
+      meaning:
+        "quantile of a node's load relative to the mean load, computed from the beta or beta-binomial distribution",
       compute: loadQuantile,
     },
   },

@@ -52,7 +52,7 @@ export const keysMoved = defineModel({
       tex: "f",
       dimension: "one",
       meaning:
-        "mean fraction of keys moved by ring, rendezvous, or jump hashing, which is the minimum that keeps the load balanced",
+        "mean fraction of keys moved by ring, rendezvous, or jump hashing; no scheme can keep the load balanced by moving fewer keys",
     },
     moduloShare: { tex: "f_{\\bmod}", dimension: "one", meaning: "fraction of keys moved by modulo hashing" },
   },

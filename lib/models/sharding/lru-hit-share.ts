@@ -64,7 +64,7 @@ export const lruHitShare = defineModel({
   cites: ["Che, Tung, Wang 2002, §III", "Fricker, Robert, Roberts 2012, §2"],
   assumes: [
     "each operation picks its key independently, so there is no temporal locality",
-    "all keys stay cached equally long after their last use; this is accurate for large caches, and still a good approximation for small ones",
+    "all keys stay cached equally long after their last use; this is accurate for large caches, and still a good approximation for small caches",
     "after a miss, the key is cached before it is requested again",
   ],
   inputs: {

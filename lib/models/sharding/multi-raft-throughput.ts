@@ -56,7 +56,7 @@ export const multiRaftThroughput = defineModel({
   outputs: {
     messages: ratio(
       "k",
-      "mean number of messages that the busiest node sends per operation; it receives as many",
+      "mean number of messages that the busiest node sends per operation, which is also the number that it receives",
     ),
     maxThroughput: { tex: "X_{max}", dimension: "rate", meaning: "maximum operations per second" },
     cpuUtilisation: ratio("\\rho", "utilization of the busiest node's CPU"),

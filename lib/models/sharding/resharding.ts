@@ -24,7 +24,7 @@ export const resharding = defineModel({
   cites: ["DeCandia et al. 2007, §6.2", "Clark et al. 2005, §3"],
   assumes: [
     "all nodes have identical full-duplex links, which are the bottleneck for both the copy and foreground requests",
-    "the copy always gets its allowed fraction of the bandwidth, and it is spread evenly over the sources and the targets",
+    "the copy always gets its allowed fraction of the bandwidth, and the copy traffic is spread evenly over the sources and the targets",
     "keys written during the move are copied again at the rate they are written",
   ],
   inputs: {

@@ -86,7 +86,8 @@ export const smallCache = defineModel({
     root: {
       tex: "z",
       dimension: "one",
-      meaning: "square root of the number of uncached keys that maximizes the asymptotic bound",
+      meaning:
+        "square root of y, where y is the number of uncached keys that maximizes the asymptotic bound on the imbalance",
     },
     bound: {
       tex: "G_b",
@@ -121,7 +122,7 @@ export const smallCache = defineModel({
     cacheScale: {
       tex: "n \\ln n",
       dimension: "one",
-      meaning: "n ln n, the order of the cache size that the theorem requires",
+      meaning: "n ln n, the order of magnitude of the cache size that guarantees a balanced load",
     },
     worstKeys: {
       tex: "x^*",

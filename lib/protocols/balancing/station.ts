@@ -164,9 +164,9 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
   title: "Service stations (M/G/c, M/M/c/K, priorities, processor sharing, networks)",
   source: "Kleinrock, Queueing Systems vol. 1, 1975, and vol. 2, 1976",
   promises: "every admitted request is served once, according to the discipline; all others are rejected",
-  assumes: "no failures",
+  assumes: "nodes do not fail",
   leavesOut:
-    "class-based routing, more than two priority classes, size-based scheduling, the effect of slow-node faults on serviceTime",
+    "class-based routing, more than two priority classes, size-based scheduling, the effect of slow-node faults on the serviceTime setting",
   parameters,
   // Remove every delay except the service time. The default is an M/M/1 queue at 80% load.
   defaults: ({ serviceTime }) => ({

@@ -197,7 +197,7 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
   name: "causal-messages",
   title: "Logical clocks: Lamport, vector, and hybrid timestamps on random messages",
   source: "Lamport, CACM 21(7), 1978; Mattern, 1989; Kulkarni et al., OPODIS 2014",
-  promises: "if one event happened before another, it has the smaller timestamp on all three clocks",
+  promises: "if event A happened before event B, then A has the smaller timestamp on all three clocks",
   assumes: "nodes do not crash",
   leavesOut: "message contents, and nodes that join or leave",
   parameters,

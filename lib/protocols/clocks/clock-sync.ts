@@ -30,9 +30,13 @@ const parameters = {
     choices: ["cristian", "ntp", "truetime"],
     default: "cristian",
     meaning:
-      "how a node estimates the time: from its server's last reply (cristian), from the best of the last eight replies (ntp), or from the interval that most servers agree on (truetime)",
+      "how a node estimates the time: from its server's last reply (cristian), from the most precise of the last eight replies (ntp), or from the interval that most servers agree on (truetime)",
   },
-  servers: countSetting("number of time servers, counted from node 0, which report the true time", 1, 1),
+  servers: countSetting(
+    "number of time servers; they are the first nodes, starting at node 0, and they report the true time",
+    1,
+    1,
+  ),
   pollInterval: {
     dimension: "time",
     above: 0,
@@ -121,7 +125,7 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
   source: "Cristian, Distributed Computing 3, 1989; RFC 5905, 2010; Corbett et al., OSDI 2012, §3",
   promises: "a node's uncertainty interval always contains the true time, regardless of message delays",
   assumes:
-    "no clock drifts by more than `maxDrift`; servers report the true time, except that TrueTime outvotes a minority that is far off",
+    "no clock drifts by more than `maxDrift`; servers report the true time, although TrueTime tolerates a minority of servers whose clocks are far off",
   leavesOut: "clock frequency discipline (slewing), server selection, and authentication",
   parameters,
   rules: clockRules,

@@ -53,7 +53,7 @@ const parameters = {
     kind: "boolean",
     default: true,
     meaning:
-      "whether the reply to a commit waits until its timestamp has passed; if false, it is sent as soon as the log entry commits",
+      "whether the reply to a commit waits until the commit's timestamp has passed; if false, the reply is sent as soon as the log entry commits",
   },
   pollInterval: clockSync.parameters.pollInterval,
   maxDrift: clockSync.parameters.maxDrift,

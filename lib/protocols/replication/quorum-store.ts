@@ -42,7 +42,7 @@ export type { QuorumStoreMessage, QuorumStoreRules } from "./quorum-store-repair
 
 const parameters = {
   replicas: countSetting(
-    "number of nodes that store data, starting from node 0; the rest only coordinate requests; 0 means all nodes",
+    "number of nodes that store data, starting from node 0; 0 means all nodes. The remaining nodes only coordinate requests",
     0,
   ),
   read: countSetting("read quorum R: number of replicas that must reply to a read; 0 means a majority", 0),
@@ -54,7 +54,7 @@ const parameters = {
     kind: "boolean",
     default: false,
     meaning:
-      "whether the coordinator of a read sends the newest version to replicas that returned a stale one",
+      "whether the coordinator of a read sends the newest version to replicas that returned a stale version",
     source: "DeCandia et al., Dynamo, SOSP 2007, §5",
   },
   antiEntropy: {

@@ -161,7 +161,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
     promises: "all servers execute the same operations in the same order; operations are linearizable",
     assumes: "messages are never forged; persisted records survive crashes",
     leavesOut:
-      "out-of-order execution of commutable operations, the bound α on unannounced skips, and snapshot transfer",
+      "out-of-order execution of commutable operations, the paper's limit α on the number of skipped slots that a server has not yet announced, and snapshot transfer",
     parameters,
     rules: menciusRules,
     entry: "any",

@@ -43,14 +43,14 @@ export const parameters = {
     default: 128,
     tex: "\\beta",
     meaning:
-      "number of log slots, counted from a server's own next slot, over which it keeps a suspected server's slots revoked in advance; each revocation covers twice this distance",
+      "how many log slots ahead a suspected server's slots are kept revoked, counted from the revoking server's own next slot; each revocation covers twice this distance",
     source: "Mao et al., OSDI 2008, §4.4, Optimization 3 (their β is 100,000)",
   },
   writeFirst: {
     kind: "boolean",
     default: false,
     meaning:
-      "whether a server persists its suggestion before sending it; if false, it writes to disk in parallel with replication, like a Raft leader",
+      "whether a server persists a proposal (a suggestion) before sending it; if false, the server writes to disk in parallel with replication, like a Raft leader",
     source:
       "Protolab's choice; the EPaxos authors' Mencius implementation persists first (efficient/epaxos, src/mencius/mencius.go, handlePropose)",
   },

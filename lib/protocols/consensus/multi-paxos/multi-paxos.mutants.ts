@@ -92,7 +92,7 @@ export const multiPaxosMutants: readonly Mutant[] = [
       kind: "scripted",
       scenario: "multi-paxos-stale-vote",
       reason:
-        "the bug shows only if the same node leads twice and proposes two values in one slot, which requires it to crash before its own write is durable",
+        "the bug shows only if the same node becomes leader twice and proposes two values in one slot; for that, the node must crash before its own disk write is durable",
     },
   ),
   mutant("P16", "count-duplicate-votes", { addVote: addMessage }, FIVE_NODES),

@@ -49,7 +49,7 @@ export const parameters = {
     choices: ["leader", "everyone"],
     default: "leader",
     meaning:
-      "how transactions are disseminated: in the leader's blocks (leader), or by the node that received them, with only digests in blocks (everyone)",
+      "how transactions are disseminated: the leader includes them in its blocks (leader), or each node broadcasts its own clients' transactions and blocks contain only digests (everyone)",
   },
   batchDelay: {
     dimension: "time",

@@ -27,7 +27,7 @@ export const parameters = {
   hold: timeSetting("time that a client spends in the critical section", 0.01),
   branches: countSetting("number of children per node in Raymond's tree; 1 gives a chain", 2, 1),
   patience: rpcTimeoutSetting(
-    "time that a node waits to enter before it requests retransmission of lost messages; 0 means twice the time for every node to take one turn",
+    "how long a node waits to enter the critical section before it requests retransmission of lost messages; 0 means twice the time that all nodes need to enter once each",
     0,
   ),
   headerBytes: headerBytesSetting,

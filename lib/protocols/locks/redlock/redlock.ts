@@ -116,7 +116,8 @@ export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, W
   name: "redlock",
   title: "Redlock: a lock granted by a majority of independent masters",
   source: "Sanfilippo, Distributed Locks with Redis, 2015; Kleppmann 2016",
-  promises: "with fencing, a holder never overwrites a write made since its own read",
+  promises:
+    "with fencing, a lock holder never overwrites a write that another client made after the holder read the resource",
   assumes: "messages are never forged; a master loses its locks in a crash",
   leavesOut: "lock extension; replicated masters; contacting the masters sequentially",
   parameters,

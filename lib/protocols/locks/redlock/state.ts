@@ -12,10 +12,10 @@ export const parameters = {
     choices: ["on", "off", "count"],
     default: "on",
     meaning:
-      "how the resource handles a write if another holder has written since the writer's read: rejects it by compare-and-set (on), accepts it and fails the run with a mutual exclusion violation (off), or accepts and counts it (count)",
+      "how the resource handles a client's write if another client has written since the first client read the resource: rejects the write by compare-and-set (on), accepts it and fails the run with a mutual exclusion violation (off), or accepts and counts it (count)",
   },
   masters: countSetting(
-    "number of independent masters, starting at node 0; 0 means 5, or the largest odd number that fits",
+    "number of independent masters, starting at node 0; 0 means 5, or the largest odd number that the cluster has room for",
     0,
   ),
   ttl: {

@@ -56,7 +56,7 @@ const parameters = {
     kind: "boolean",
     default: true,
     meaning:
-      "whether to use a sloppy quorum, in which fallback nodes for unreachable replicas count toward R and W; otherwise, they only store hints",
+      "whether to use a sloppy quorum, in which fallback nodes for unreachable replicas count toward the read and write quorums (R and W); otherwise, fallback nodes only store hints",
     source: `${DYNAMO}, §4.6`,
   },
   conflicts: {
@@ -72,7 +72,7 @@ const parameters = {
     choices: ["home", "home for writes", "any"],
     default: "home",
     meaning:
-      'which node coordinates a request: with "home", a node that is not a replica of the key forwards it to the first healthy replica; with "home for writes", it forwards only writes; with "any", it never forwards',
+      'which node coordinates a request: with "home", a node that is not a replica of the key forwards the request to the first healthy replica; with "home for writes", such a node forwards only writes; with "any", requests are never forwarded',
     source: `${DYNAMO}, §4.5, §6.4`,
   },
   patience: rpcTimeoutSetting(
@@ -311,7 +311,7 @@ export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage,
   title: "Dynamo: sloppy quorums and hinted handoff",
   source: DYNAMO,
   promises:
-    "an acknowledged write is on W disks, at the key's replicas or as hints for them; no sibling is dropped before a writer has seen it",
+    "an acknowledged write is on W disks, either at the key's replicas or as hints at fallback nodes; a version is dropped only after the writer of a later version has seen it",
   assumes: "persisted records are durable; clients do not retry a write",
   leavesOut: "deletes, virtual nodes, Merkle trees, membership changes",
   parameters,

@@ -41,11 +41,11 @@ export const parameters = {
   quorum: {
     ...quorumSetting,
     meaning:
-      "number of votes needed to promote a backup, including its own (a write stored on this many nodes before it is acknowledged is never lost); 0 means a majority",
+      "number of votes needed to promote a backup, including the backup's own vote; 0 means a majority. A write is never lost if this many nodes store it before it is acknowledged",
     source: "Redis, High availability with Sentinel, which also requires a majority",
   },
   failoverTimeout: timeSetting(
-    "time without contact from the primary after which a backup starts a failover; 0 means five heartbeat intervals, as in MongoDB, or two with an adaptive detector",
+    "time without contact from the primary after which a backup starts a failover; 0 means five heartbeat intervals, as in MongoDB, or two intervals with an adaptive failure detector",
     0,
   ),
   ...detectorSettings,

@@ -18,7 +18,7 @@ import type { SpannerRules } from "./rules.ts";
 export const parameters = {
   groups: countSetting("number of replica groups (shards) that the keys are spread over", 2, 1),
   servers: countSetting(
-    "number of nodes that host replicas, starting at node 0; the next node is the time server; 0 means all but the last node",
+    "number of nodes that host replicas, starting at node 0; 0 means all but the last node. The node after them is the time server",
     0,
   ),
   replicas: countSetting("replicas per group; 0 means 3, or all servers if there are fewer", 0),
@@ -28,7 +28,7 @@ export const parameters = {
     above: 0,
     default: 10,
     meaning:
-      "leader lease duration: how far into the future a leader may assign timestamps; the next leader assigns only later ones",
+      "leader lease duration, which limits how far into the future a leader may assign timestamps; the next leader assigns only timestamps after the end of that lease",
     source: "Corbett et al., OSDI 2012, §4.1.1",
   },
   wait: {
@@ -43,7 +43,7 @@ export const parameters = {
     choices: ["commit", "read"],
     default: "commit",
     meaning:
-      "when a key that is read and then written gets its exclusive lock: at commit, upgrading a shared lock (commit), or at the read (read)",
+      "when a transaction takes the exclusive lock on a key that it reads and then writes: at commit, by upgrading its shared lock (commit), or already at the read (read)",
     source: "Corbett et al., OSDI 2012, §4.2.1",
   },
   pollInterval: clockSync.parameters.pollInterval,
