@@ -40,7 +40,10 @@ export const protocolCodes: typeof protocolCode.protocolCodes = async () => ({
   portable: true,
 });
 
-/** A page bundles only the models that its study names, so there are none to look up by protocol. */
+/**
+ * Returns no models. A page bundles only the models that its study names, so models cannot be looked up by
+ * protocol.
+ */
 export const formulasReading: typeof protocolFormulas.formulasReading = () => [];
 
 export const bibtex: typeof references.bibtex = needsNode("bibtex");
@@ -58,8 +61,8 @@ export const spaceTimeFragment: typeof spaceTimePages.spaceTimeFragment = needsN
 export const spaceTimePage: typeof spaceTimePages.spaceTimePage = needsNode("spaceTime");
 
 /**
- * Reports that no file exists, because a browser has no file system. Scenarios still work there unless a
- * setting names a file.
+ * Reports that no file exists, because a browser has no file system. Scenarios still work in a browser unless
+ * a setting names a file.
  */
 export const fileExists: typeof scenarioFiles.fileExists = () => false;
 export const fileText: typeof scenarioFiles.fileText = needsNode("reading a file");

@@ -46,7 +46,8 @@ const keyOf = (name: string): string =>
   name.slice(2).replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
 
 /**
- * Returns whether an unknown option is a setting. A likely typo of a real option, such as `--josn`, is not.
+ * Returns whether an unknown option should be treated as a setting. Returns false for a likely typo of a real
+ * option, such as `--josn`.
  */
 function isSetting(name: string, options: readonly string[]): boolean {
   if (name === "--help") return false;

@@ -16,8 +16,8 @@ export interface Styling {
   readonly colours: ReadonlyMap<string, SeriesStyle>;
   readonly fills: ReadonlyMap<string, string>;
   /**
-   * Dash pattern of each metric that has a model but no simulated points. Used if other metrics in the chart
-   * are simulated.
+   * Dash pattern of each metric that has a model but no simulated points. These patterns apply only if other
+   * metrics in the chart are simulated.
    */
   readonly extraDashes: ReadonlyMap<string, string>;
   readonly bySeries: boolean;
@@ -317,8 +317,8 @@ interface Region {
 }
 
 /**
- * Returns the x ranges in which a model is unstable. Each extends halfway to the neighboring stable point, or
- * to the edge of the plot.
+ * Returns the x ranges in which a model is unstable. Each range extends halfway to the neighboring stable
+ * point, or to the edge of the plot.
  */
 function unstableRegions(line: SeriesLine, axes: PanelAxes, styling: Styling): Region[] {
   const { style } = styleOf(styling, line);

@@ -207,7 +207,8 @@ function gridOf(
 /** Builds the axes of all panels. Only the left column and bottom row get titles and tick labels. */
 function panelAxes(x: Axis, y: Axis, grid: Grid, count: number): Partial<Layout> {
   const axes: Record<string, Partial<LayoutAxis>> = {};
-  // If the y-axis title is longer than a panel is tall, show it only on the middle row to avoid overlap.
+  // If the y-axis title is longer than a panel's height, show the title only on the middle row to avoid
+  // overlap.
   const titled =
     textWidth(y.title, 13) > grid.panelHeight ? Math.floor((Math.ceil(count / grid.columns) - 1) / 2) : null;
   for (let i = 0; i < count; i++) {

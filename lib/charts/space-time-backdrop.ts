@@ -274,7 +274,7 @@ function labelMarks(marks: readonly TraceMark[], layout: SpaceTimeLayout, placer
         box.top >= layout.top &&
         box.bottom <= layout.bottom,
     );
-    // Skip very frequent kinds, because that many labels would be unreadable.
+    // Do not label marks of a very frequent kind, because so many labels would be unreadable.
     const box = (counts.get(mark.kind) ?? 0) > MAX_LABELS ? undefined : placer.best(inside);
     if (box !== undefined) texts.push(tag(label, box, INK.text, INK.paper));
   }

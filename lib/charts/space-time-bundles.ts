@@ -30,13 +30,15 @@ export interface Arrows {
   readonly arrows: readonly Arrow[];
   /** Slot width in seconds, or 0 if messages are not bundled. */
   readonly slot: number;
-  /** True if there are too many arrows even with the whole window as one slot. */
+  /**
+   * True if the number of arrows exceeds the limit even when messages are bundled over the whole time window.
+   */
   readonly tooMany: boolean;
 }
 
 /**
- * Returns at most `most` arrows: one per message if possible, and otherwise bundles with the narrowest slot
- * that fits.
+ * Returns at most `most` arrows, one per message if possible. Otherwise, bundles the messages by time slot,
+ * using the narrowest slot that keeps the number of arrows within `most`.
  */
 export function arrowsOf(messages: readonly ViewMessage[], most: number, span: number): Arrows {
   if (messages.length <= most)

@@ -12,7 +12,10 @@ import { tickText } from "./ticks.ts";
 
 /** Options for `spaceTime` that override the trace's time window and text. */
 export interface SpaceTimeOptions extends Omit<FigureText, "xLabel" | "yLabel"> {
-  /** `from` and `to` select a narrower time window, in seconds. It must lie within the trace's window. */
+  /**
+   * `from` and `to` select a narrower time window, in seconds. The selected window must lie within the
+   * trace's window.
+   */
   readonly from?: number;
   readonly to?: number;
   /** Message kinds to show. Defaults to all. */
@@ -31,7 +34,10 @@ export interface ViewMessage extends TraceMessage {
 
 /** A validated trace, filtered to the items that overlap the time window. */
 export interface SpaceTimeView {
-  /** `kinds` and `leaders` come from the whole trace, so that all its windows use the same styles. */
+  /**
+   * Styles of the message kinds. `kinds` and `leaders` are computed from the whole trace, so that every time
+   * window of the trace uses the same styles.
+   */
   readonly kinds: KindStyles;
   readonly leaders: readonly string[];
   readonly text: FrameText;

@@ -180,7 +180,8 @@ export class LabelPlacer {
   }
 
   /**
-   * Reserves and returns the free candidate that covers the fewest arrows. Ties go to the earliest candidate.
+   * Picks a label position from `candidates` and reserves it. The position is the unoccupied rectangle that
+   * covers the fewest arrows. Ties go to the earliest candidate.
    */
   best(candidates: readonly Rect[]): Rect | undefined {
     let found: Rect | undefined;

@@ -12,7 +12,7 @@ export interface Shape {
   readonly outline: string;
   readonly fill: string;
   readonly stroke: string;
-  /** Path data for the detail. */
+  /** SVG path data for the detail that is drawn on top of the shape. */
   readonly inner?: string;
   readonly innerColor?: string;
   readonly innerWidth?: number;

@@ -11,7 +11,10 @@ import { checkHistory } from "./check-history.ts";
 import type { Linearizability, LinearizableOptions } from "./linearizable.ts";
 import { inOrder } from "./witness.ts";
 
-/** Total step budget for minimizing a witness. */
+/**
+ * Maximum total number of search steps spent on minimizing a witness (the calls that demonstrate a
+ * violation).
+ */
 const SHRINK_STEPS = 200_000;
 
 /**
@@ -67,7 +70,8 @@ export function linearizableCalls(
  */
 function witnessOf(counting: readonly CalledOperation[], by: number): readonly CalledOperation[] {
   let kept = counting.filter(({ outcome, invoked }) => outcome === "ok" && invoked <= by);
-  // A call that begins after all the kept calls have ended is ordered after them, so it can be ignored.
+  // A call that begins after every call in `kept` has ended is ordered after all of them, so that call can be
+  // ignored.
   const end = kept.reduce((last, { completed }) => Math.max(last, completed), by);
   const begun = counting.filter(({ invoked }) => invoked <= end);
   let left = SHRINK_STEPS;

@@ -1,8 +1,8 @@
 /**
  * Mutants of `REGISTER_RULES`, each of which misinterprets a history. The tests must detect all of them.
  *
- * Letting every unknown write take effect at the very end is not included. That is equivalent to its never
- * taking effect, so it changes no verdict.
+ * There is no mutant that makes writes with an unknown outcome take effect at the very end of the history.
+ * Such a write is equivalent to one that never takes effect, so that mutant would change no verdict.
  */
 import { REGISTER_RULES, type RegisterRules } from "./register-rules.ts";
 

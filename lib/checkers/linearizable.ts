@@ -44,7 +44,10 @@ export interface Linearizability {
   readonly keys: number;
   /** Number of search steps taken. It is 0 if the zone test decided every key. */
   readonly steps: number;
-  /** Present on a violation. Covers the first violating key, in order of appearance in the history. */
+  /**
+   * The operations that demonstrate the violation, if there is one. If several keys have violations, the
+   * witness is for the key that appears first in the history.
+   */
   readonly witness?: Witness;
 }
 
@@ -148,7 +151,10 @@ function shrinkConflict(
   );
 }
 
-/** Returns a zone's write and the operations that determine its bounds. */
+/**
+ * Returns the operations that define a zone (a write and the reads of its value): the write, the first
+ * operation to complete, and the last to be invoked.
+ */
 function boundingOperations({ write, first, last }: Zone): CheckedOperation[] {
   return [...new Set([write, first, last])].filter(
     (operation): operation is CheckedOperation => operation !== null,

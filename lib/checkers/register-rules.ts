@@ -8,7 +8,8 @@ import { type CheckedOperation, NO_VALUE } from "../core/history-types.ts";
 
 export interface RegisterRules {
   /**
-   * Returns the register that an operation accesses. Each is checked separately (Herlihy & Wing 1990, §3.1).
+   * Returns the register that an operation accesses. Each register is checked separately (Herlihy & Wing
+   * 1990, §3.1).
    */
   register(operation: CheckedOperation): number;
   /**

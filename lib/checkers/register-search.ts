@@ -91,7 +91,10 @@ export function searchOrder(
   return { verdict: "linearizable", steps: taken };
 }
 
-/** Returns all configurations that are possible once `ending` completes, or null if the step limit is hit. */
+/**
+ * Returns every search state (register value and linearized operations) that is possible once the operation
+ * `ending` completes. Returns null if the step limit is hit.
+ */
 function expandConfigurations(
   from: readonly Configuration[],
   ending: Open,
@@ -125,7 +128,10 @@ function expandConfigurations(
   return { configurations: [...after.values()], steps };
 }
 
-/** Linearizes every open read that matches the current value. Doing so never rules out a later choice. */
+/**
+ * Linearizes every in-progress read that returned the register's current value. Reads do not change the
+ * value, so this never rules out a valid order.
+ */
 function linearizeReads(
   { state, linearized }: Configuration,
   open: readonly Open[],

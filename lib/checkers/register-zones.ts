@@ -83,7 +83,8 @@ export function zoneConflict(
     if (ends < zone.since) [zone.since, zone.first] = [ends, read];
     if (begins > zone.until) [zone.until, zone.last] = [begins, read];
   }
-  // An unread write with an unknown outcome has `since` = ∞, so it conflicts with nothing.
+  // If a write has an unknown outcome and was never read, its zone has `since` = ∞ and conflicts with no
+  // other zone.
   return cycleOfTwo([...zones.values()]);
 }
 

@@ -42,7 +42,10 @@ export interface SessionMonitorResult {
   readonly verdict: "hold" | "violation" | "unknown";
   /** Number of operations processed. Processing stops at the first violation. */
   readonly operations: number;
-  /** Number of reads that were skipped because their writes were no longer retained. */
+  /**
+   * Number of reads that were not checked because the monitor had already discarded the write whose value
+   * they returned.
+   */
   readonly unjudged: number;
   readonly violation?: SessionViolation;
 }
@@ -54,10 +57,13 @@ export interface SessionMonitorResult {
 interface Floor {
   readonly since: number;
   readonly began: number;
-  /** ID of the operation that set this floor. */
+  /** ID of the operation that established this staleness bound. */
   readonly by: number;
   readonly wrote: boolean;
-  /** The previous floor. Kept while reads that were invoked before `since` may still be checked. */
+  /**
+   * The staleness bound that this bound replaced. The older bound is kept as long as reads invoked before
+   * `since` may still need checking.
+   */
   before: Floor | null;
 }
 
@@ -78,7 +84,10 @@ export class SessionMonitor {
   private waiting: Row[] = [];
   /** The latest staleness bound (`Floor`) for each session and key. */
   private readonly floors = new Map<number, Floor>();
-  /** Entries of `floors` that have been raised since they were last pruned. */
+  /**
+   * Keys of the `floors` map whose staleness bound has been raised since their superseded bounds were last
+   * dropped.
+   */
   private readonly raised = new Set<number>();
   // Ring buffer of writes, indexed by ID modulo its length: ID, key, invocation time, and completion time.
   private ids = new Float64Array(INITIAL_CAPACITY).fill(-1);
@@ -147,8 +156,8 @@ export class SessionMonitor {
   }
 
   /**
-   * Checks the operations that completed before `openSince`. Every write that they could have read has been
-   * reported by then.
+   * Checks the operations that completed before `openSince`. Every write that those operations could have
+   * read has already been reported to the monitor.
    */
   private checkCompleted(openSince: number): void {
     const later: Row[] = [];

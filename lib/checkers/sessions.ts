@@ -181,9 +181,9 @@ function constraintsByKey(
 }
 
 /**
- * Picks the operation that later operations of the session are compared with. If the version order is known,
- * this is the one with the newer value. Otherwise, it is `operation`, because monotonic reads or monotonic
- * writes already orders it after `before`.
+ * Picks which of `before` and `operation` the session's later operations are compared with. If the version
+ * order is known, picks the operation with the newer value. Otherwise, picks `operation`, because the
+ * monotonic reads or monotonic writes guarantee already orders `operation` after `before`.
  */
 function newest(
   before: CheckedOperation | null,

@@ -25,8 +25,8 @@ export interface Staleness {
   /** Total number of newer versions that the reads missed. */
   readonly versionsMissed: number;
   /**
-   * Total age of the stale reads, in seconds. A read's age is the time from the completion of the first write
-   * that it missed to its own invocation.
+   * Total age of the stale reads, in seconds. A read's age runs from the completion of the first write that
+   * the read missed to the invocation of the read.
    */
   readonly secondsStale: number;
 }
@@ -76,7 +76,8 @@ export class StalenessMonitor {
     const source = this.slotOf(value);
     const isKnown = value >= 0 && this.ids[source] === value;
     if (version > 0 && value >= 0) {
-      // If a replica missed writes, the version that it reports can be newer than its value for this key.
+      // A replica that missed writes can report a version newer than that of the value it returned. Use the
+      // version of the write that produced the value, if that is known and lower.
       const own = isKnown && this.version[source] > 0 ? Math.min(version, this.version[source]) : version;
       this.count(
         key,
@@ -86,7 +87,8 @@ export class StalenessMonitor {
       );
       return;
     }
-    // The write is still in progress or no longer retained, so no write is known to be newer.
+    // The write whose value was read is still in progress or no longer retained, so no other write is known
+    // to be newer.
     if (!isKnown && value >= 0) return;
     const since = value < 0 ? Number.NEGATIVE_INFINITY : this.ended[source];
     this.count(

@@ -13,8 +13,8 @@ const OK = 0;
 export interface TimeOrder {
   readonly stamped: number;
   /**
-   * Number of operations with an out-of-order timestamp. A timestamp is out of order if an operation that
-   * ended before this one began has an equal or greater timestamp.
+   * Number of operations with an out-of-order timestamp. Operation B is out of order if some operation A
+   * ended before B began, and A's timestamp is greater than or equal to B's.
    */
   readonly outOfOrder: number;
 }
@@ -22,7 +22,10 @@ export interface TimeOrder {
 /** Checks timestamps incrementally. Operations must be added in order of completion. */
 export class TimeOrderMonitor {
   private readonly from: number;
-  /** Completion times, and the greatest timestamp up to each of them. */
+  /**
+   * Completion times of the retained operations. A parallel array holds the greatest timestamp seen up to
+   * each of those times.
+   */
   private ended: number[] = [];
   private greatest: number[] = [];
   private readonly counts = { stamped: 0, outOfOrder: 0 };

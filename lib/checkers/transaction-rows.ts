@@ -23,8 +23,8 @@ export function transactionsOf(history: readonly CalledOperation[]): CheckedTran
     if (kind === "read") seen.set(value, (seen.get(value) ?? new Set()).add(key));
     last.set(Math.floor(value), Math.max(value, last.get(Math.floor(value)) ?? value));
   }
-  // Stores that retry report the values that they wrote. Log-based stores write the values given in the
-  // steps.
+  // A store that retries transactions reports the values that it actually wrote. A log-based store writes
+  // exactly the values given in the transaction's steps.
   const attempts = history.some(
     ({ answer }) => (answer as TransactionAnswer | undefined)?.wrote !== undefined,
   );
@@ -84,8 +84,8 @@ export class TransactionMonitor {
   }
 
   /**
-   * Counts the transactions that violate serializability. Skips the check and reports 0 at serializable
-   * levels.
+   * Counts all transactions and those that violate serializability. If the isolation level is serializable or
+   * stronger, skips the check and reports 0 violations.
    */
   counts(): Readonly<Record<"transactions" | "anomalous", number>> {
     if (this.history.length === 0) return { transactions: 0, anomalous: 0 };

@@ -14,7 +14,7 @@ export class Placeholder {
   source: CalledOperation | null = null;
   /** The pending calls that could have supplied the value. */
   readonly candidates: readonly CalledOperation[];
-  /** The call must have been invoked by this time, in seconds. */
+  /** Latest time, in seconds, at which the call that supplied the value can have been invoked. */
   readonly by: number;
 
   private readonly all: { readonly met: Placeholder[] };
@@ -26,7 +26,8 @@ export class Placeholder {
   }
 
   /**
-   * Serializes as the value if resolved, and as "?" otherwise. `UnseenValues.key` reports `by` separately.
+   * Serializes the placeholder as its value if resolved, and as "?" otherwise. The time bound `by` is left
+   * out, because `UnseenValues.key` reports it separately.
    */
   toJSON(): unknown {
     if (this.source !== null) return this.source.call.given[0];
@@ -36,7 +37,8 @@ export class Placeholder {
 }
 
 /**
- * The placeholders of a partial linearization, kept in order of creation and of resolution for backtracking.
+ * Tracks the placeholders for unobserved values in a partial linearization. Records the order in which they
+ * were created and resolved, so that the search can backtrack.
  */
 export class UnseenValues {
   private readonly placeholders: Placeholder[] = [];
@@ -61,8 +63,8 @@ export class UnseenValues {
   }
 
   /**
-   * Resolves a placeholder to an observed value. Returns false if that is inconsistent with the pending
-   * calls.
+   * Resolves a placeholder to an observed value. Returns false if the pending calls could not have supplied
+   * that value.
    */
   resolve(placeholder: Placeholder, value: unknown): boolean {
     if (placeholder.source !== null) return placeholder.source.call.given[0] === value;
@@ -82,8 +84,9 @@ export class UnseenValues {
   }
 
   /**
-   * Returns a memoization key: the serialized state and the time bound of each unresolved placeholder. If two
-   * keys have the same text, the one with later bounds subsumes the other.
+   * Returns a memoization key, which consists of the serialized state (`text`) and the time bound of each
+   * unresolved placeholder (`bounds`). If two keys have the same `text`, the key with later bounds subsumes
+   * the other.
    */
   key(state: unknown): { readonly text: string; readonly bounds: readonly number[] } {
     this.met.length = 0;

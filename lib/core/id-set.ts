@@ -13,7 +13,7 @@ export class IdSet {
   private words: number[] = [];
   private highest = -1;
 
-  /** Returns true if `id` was added and has not been forgotten. */
+  /** Returns true if `id` was added and is recent enough for the set to still track it. */
   has(id: number): boolean {
     if (id > this.highest || id <= this.highest - WINDOW) return false;
     return ((this.words[(id & (WINDOW - 1)) >>> 5] >>> (id & 31)) & 1) === 1;
@@ -24,13 +24,13 @@ export class IdSet {
     return id <= this.highest - WINDOW;
   }
 
-  /** Returns true if `id` was added or has been forgotten. */
+  /** Returns true if `id` was added, or if `id` is too old for the set to know. */
   mayHave(id: number): boolean {
     if (id > this.highest) return false; // Fast path.
     return this.forgets(id) || this.has(id);
   }
 
-  /** Adds an ID. Has no effect if the ID has been forgotten. */
+  /** Adds an ID. Has no effect if the ID is older than the window of IDs that the set tracks. */
   add(id: number): void {
     const word = (id & (WINDOW - 1)) >>> 5;
     // Fast path for consecutive IDs. The ID's own bit is about to be set, so nothing needs to be cleared.
@@ -55,7 +55,7 @@ export class IdSet {
     return copy;
   }
 
-  /** Adds the IDs in `other`, except for those that it has forgotten. */
+  /** Adds the IDs in `other`, except for IDs that are too old for `other` to track. */
   merge(other: IdSet): void {
     if (other.highest < WINDOW && this.highest < WINDOW) {
       if (other.highest > this.highest) this.advance(other.highest);

@@ -19,7 +19,10 @@ export type PopularitySpec =
   | { readonly kind: "zipf"; readonly keys: number; readonly exponent: number }
   /** The first `hotKeys` keys get the fraction `share` of operations. Access is uniform within each group. */
   | { readonly kind: "hot"; readonly keys: number; readonly hotKeys: number; readonly share: number }
-  /** The distribution `of`, rotated by `step` keys after each period of `every` operations or seconds. */
+  /**
+   * A moving hot spot. The keys of the distribution `of` rotate by `step` positions once per period. The
+   * period is `every`, in operations or seconds.
+   */
   | {
       readonly kind: "shifting";
       readonly of: PopularitySpec;
@@ -56,7 +59,8 @@ const members = {
   },
 
   /**
-   * Moves the hot spot by `step` keys every `every` operations (the default) or seconds, deterministically.
+   * Moves the hot spot deterministically by `step` keys once per period. The period is `every`, counted in
+   * operations (the default) or seconds.
    */
   shifting: (
     of: PopularitySpec,
@@ -202,7 +206,8 @@ function uniformSampler(spec: Of<"uniform">): KeySampler {
 }
 
 /**
- * Caches the last Zipf table, because a study's runs usually share one. A million keys take 0.2 s to build.
+ * Caches the most recent Zipf alias table, because a study's runs usually use the same distribution. A table
+ * for a million keys takes 0.2 s to build.
  */
 let lastZipf: { readonly keys: number; readonly exponent: number; readonly table: AliasTable } | null = null;
 
@@ -264,7 +269,7 @@ function scanSampler(spec: Of<"scan">): KeySampler {
     spec,
     key: (stream, operation, time) => base.key(stream, operation, time),
     length: (stream, first) => Math.min(1 + stream.integer(longest), keys - first),
-    // A scan that starts j keys earlier covers this key if its length exceeds j.
+    // A scan that starts j keys before this key covers it if the scan's length exceeds j.
     probability: (key, operation = 0, time = 0) => {
       if (!isKey(key, keys)) return 0;
       let sum = 0;

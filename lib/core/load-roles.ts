@@ -27,7 +27,10 @@ export function roleLoad(given: Readonly<Record<string, WorkloadSpec>>): Workloa
   return { ...aggregate(roles), roles };
 }
 
-/** Applies `change` to a workload. If it has roles, applies it to each role and recomputes the aggregate. */
+/**
+ * Applies `change` to a workload. If the workload has client roles, applies `change` to each role and
+ * recomputes the combined workload.
+ */
 export const inEveryRole = (
   load: WorkloadSpec,
   change: (load: WorkloadSpec) => WorkloadSpec,
@@ -79,7 +82,7 @@ function aggregate(roles: readonly RoleSpec[]): WorkloadSpec {
     keys: Math.max(...loads.map(({ keys }) => keys)),
     ...(popularity === undefined ? {} : { popularity }),
     clients,
-    // The aggregate has a timeout only if every role has one.
+    // The combined workload has a timeout only if every role has a timeout.
     timeout: loads.some(({ timeout }) => timeout === null)
       ? null
       : Math.max(...loads.map(({ timeout }) => timeout ?? 0)),

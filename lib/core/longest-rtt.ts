@@ -1,6 +1,6 @@
 /**
- * Finds the longest round-trip time in a network. Default settings, run lengths, and model limits are scaled
- * by it.
+ * Finds the longest round-trip time in a network. Default settings, run lengths, and model limits scale with
+ * this time.
  */
 import { meanOf } from "./distributions.ts";
 import type { NetworkSpec } from "./system.ts";

@@ -31,7 +31,7 @@ export interface CpuOptions {
   /**
    * Extra latency of each message between nodes, from thread handoffs, the kernel, or the RPC stack.
    *
-   * It uses no CPU time, so the delays of different messages can overlap. Defaults to 0.
+   * This latency uses no CPU time, so the delays of different messages can overlap. Defaults to 0.
    */
   readonly delay?: DurationInput;
   /** Like `delay`, but for a client request and its reply combined. Defaults to 0. */

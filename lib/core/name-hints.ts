@@ -1,6 +1,7 @@
 /**
- * Hints for unknown-name errors: common synonyms of Protolab's names, and the call that each option belongs
- * to. All such errors use these tables, so a given mistake gets the same hint everywhere.
+ * Lookup tables for the hints in unknown-name errors. One table lists common synonyms of Protolab's names,
+ * and the other lists the function that accepts each option. All such errors use these tables, so a given
+ * mistake gets the same hint everywhere.
  */
 
 /** Maps common terms, in lowercase, to the Protolab names that they may mean, most likely first. */

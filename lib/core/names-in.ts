@@ -3,8 +3,8 @@
 /**
  * Splits a list at commas outside double quotes, and strips the quotes.
  *
- * If an item is not a valid name by itself, it is joined with the following items where that forms one. For
- * example, `Washington` and `D.C.` become `Washington, D.C.`.
+ * An item that is not a valid name by itself is joined with the following items if together they form a valid
+ * name. For example, `Washington` and `D.C.` become `Washington, D.C.`.
  *
  * @param complete the valid names, or a pattern that matches a complete item
  */

@@ -10,14 +10,17 @@ export interface NumberInput extends NumberParameter {
   readonly tex: string;
 }
 
-/** A model input that takes one of a fixed list of strings. Only the model's functions can use it. */
+/**
+ * A model input whose value is one of a fixed list of strings. Equations can use this input only as an
+ * argument to one of the model's functions.
+ */
 export interface ChoiceInput extends ChoiceParameter {
   readonly tex?: string;
 }
 
 /**
- * A non-numeric model input, such as a distribution or a list of links. Only the model's functions can use
- * it.
+ * A non-numeric model input, such as a distribution or a list of links. Equations can use this input only as
+ * an argument to one of the model's functions.
  */
 export interface StructuredInput<Value, Given = unknown> {
   readonly kind: "structured";
@@ -122,8 +125,8 @@ export type ModelAnswer<O> =
 export interface ModelTable<O extends string> {
   readonly length: number;
   /**
-   * Indexes of the input rows that were kept because they are stable. Null unless the `unstable` option is
-   * "skip".
+   * Indexes of the input rows for which the system is stable, which are the rows that the result contains.
+   * Null unless the `unstable` option is "skip".
    */
   readonly rows: Uint32Array | null;
   readonly columns: { readonly [K in O]: Float64Array };
@@ -154,12 +157,15 @@ export interface Derivative<I extends InputTable> {
 
 /** The definition of an analytical model, as passed to `defineModel`. */
 export interface ModelDefinition<I extends InputTable, O extends Readonly<Record<string, Quantity>>> {
-  /** The model's key in the index, and the prefix of its error messages. */
+  /** The model's key in the index of all models, and the prefix of the model's error messages. */
   readonly id: string;
   readonly title: string;
   readonly cites: readonly string[];
   readonly assumes: readonly string[];
-  /** System features that the model omits. A study reports those that the simulated system uses. */
+  /**
+   * System features that the model omits. A study reports any of these features that the simulated system
+   * uses.
+   */
   readonly ignores?: readonly Feature[];
   readonly inputs: I;
   readonly outputs: O;
@@ -209,7 +215,10 @@ export interface Model<I extends InputTable, O extends Readonly<Record<string, Q
   readonly source: string;
 }
 
-/** A model without its specific input and output types, as held by the index and by studies. */
+/**
+ * A model without its specific input and output types. Studies and the index of all models store models as
+ * this type.
+ */
 export interface AnyModel
   extends Omit<ModelDefinition<InputTable, Readonly<Record<string, Quantity>>>, "fromSystem"> {
   (inputs: Readonly<Record<string, unknown>>): Readonly<Record<string, number>>;

@@ -16,7 +16,10 @@ export interface PreparedSlope {
 
 /** A model that was validated and compiled ahead of time. */
 export interface PreparedModel {
-  /** The `definitionText` that this entry was built from. It must match exactly for the entry to be used. */
+  /**
+   * The `definitionText` of the model that this entry was compiled from. The entry is used only for a model
+   * whose text matches exactly.
+   */
   readonly text: string;
   /** LaTeX of each equation's right-hand side, keyed by the symbol that it defines. */
   readonly latex: Readonly<Record<string, string>>;

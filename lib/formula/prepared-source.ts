@@ -1,8 +1,9 @@
 /**
  * Precompiles models to plain JavaScript, so that they run without mathjs or runtime code generation.
  *
- * The generated module replaces `prepared-formulas.ts`. Its entries are matched by their source text, so a
- * model that has changed since is compiled like a new one.
+ * The generated module replaces `prepared-formulas.ts`. Each precompiled entry is matched to a model by the
+ * text of the model's definition. A model that has changed since the build therefore has no match and is
+ * compiled at run time.
  */
 import { differentiate, latexOf, simplified } from "./equation.ts";
 import type { Expression } from "./expression.ts";

@@ -64,7 +64,7 @@ export function recordedArrivals(
   if (times.length < 2)
     throw new DataError(`${file}: file must contain at least 2 arrival times, got ${times.length}`);
   const sorted = new Float64Array(times);
-  // Most files are already sorted, and sorting a long one takes seconds.
+  // Sort only if necessary. Most files are already sorted, and sorting a long file takes seconds.
   if (!sorted.every((time, i) => i === 0 || time >= sorted[i - 1])) sorted.sort((a, b) => a - b);
   const [first] = sorted;
   for (let i = 0; i < sorted.length; i++) sorted[i] -= first;
@@ -186,8 +186,8 @@ const ARRIVAL_WORDS =
 const END_WORDS = /^(?:end|ended|stop|stopped|finish|finished|done|completed|updated|closed|expires)$/;
 
 /**
- * Picks the column of arrival times. This is the column that the caller requested or the table's only column.
- * Failing that, it is the only column whose name or content suggests arrival times.
+ * Picks the column of arrival times. Uses the column that the caller requested, or the table's only column.
+ * Failing that, uses the column whose name or content suggests arrival times, provided that exactly one does.
  */
 function instantColumn(
   table: NumberTable,

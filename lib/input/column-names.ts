@@ -118,7 +118,8 @@ const LATENCY_WORDS: readonly (readonly string[])[] = [
 ];
 
 /**
- * Returns the columns most likely to hold a latency. There can be several if their names are equally likely.
+ * Returns the columns most likely to hold a latency. Returns several columns if their names suggest a latency
+ * equally strongly.
  */
 export function timeColumns(names: readonly string[]): number[] {
   const words = names.map(wordsOf);

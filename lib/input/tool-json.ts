@@ -22,7 +22,7 @@ interface Tool {
   /** The tool's time unit, as units per second. */
   readonly unit: number;
   readonly kind: string;
-  /** Picks the default measurement. */
+  /** Picks the measurement to use by default when the tool's output contains several. */
   readonly usual?: (names: readonly string[]) => string | undefined;
   /** The option that makes the tool output quantiles. */
   readonly help: string;
@@ -88,7 +88,10 @@ interface Found {
 const LISTS = /percentile|quantile|distribution/i;
 const isPart = (key: string): boolean => LISTS.test(key) || key === "values";
 
-/** Standard names for Gatling's statistics. Each has values for all, successful, and failed requests. */
+/**
+ * Maps Gatling's names for its statistics to standard names. Gatling reports each statistic separately for
+ * all, successful, and failed requests.
+ */
 const GATLING_NAMES: Readonly<Record<string, string>> = {
   percentiles1: "50%",
   percentiles2: "75%",

@@ -39,8 +39,8 @@ const linesOf = (text: string): string[] => text.split(/\r\n|\r|\n/);
 const perSecond = (unit: string): number => unitIn([unit.toLowerCase()]) ?? Number.NaN;
 
 /**
- * Groups statistics by measurement name. A repeated statistic starts a new group, because it comes from
- * another run.
+ * Groups statistics by measurement name. If a statistic appears again under the same name, it must come from
+ * another benchmark run, so it starts a new group.
  */
 class Runs {
   readonly found: Found[] = [];

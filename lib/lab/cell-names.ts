@@ -125,11 +125,11 @@ function namesOf(statement: Node, source: string): CellNames {
 }
 
 /**
- * Splits a cell into statements and analyzes each one. This way, editing `let rate = 5` does not invalidate
- * cells that read only the other variables of that cell.
+ * Splits a cell into statements and analyzes each statement separately. This way, editing `let rate = 5` does
+ * not invalidate other cells that read only the edited cell's other variables.
  *
- * If the cell uses a name before declaring it, its statements cannot be analyzed in order, and the whole cell
- * becomes a single part.
+ * If the cell uses a name before declaring it, the statements cannot be analyzed in order, and the whole cell
+ * is analyzed as a single part.
  */
 export function cellParts(source: string): CellPart[] {
   const parts = children(typescript.parse(source).topNode)

@@ -77,7 +77,7 @@ function isGone({ pid, direct }: { readonly pid: number; readonly direct: boolea
 
 /**
  * Returns a PowerShell script that prints `parent` when the parent exits and `interrupt` on each interrupt.
- * It exits with the kernel.
+ * The script exits when the kernel does.
  */
 export function waitScript({ handle, interruptEvent, kernel }: ParentHandles): string {
   const handles = [handle, ...(interruptEvent === undefined ? [] : [interruptEvent])];

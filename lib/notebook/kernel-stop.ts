@@ -43,8 +43,8 @@ export function interruptHelpers(owningCell: AsyncLocalStorage<OwningCell>, stop
   const wait = (value: unknown): unknown => {
     const signal = owningCell.getStore()?.signal;
     if (signal === undefined) return value;
-    // If the cell caught the interrupt and awaits again, never resume it. This also stops catch-all retry
-    // loops.
+    // If the cell caught the interrupt and awaits again, never resume the cell. This also stops retry loops
+    // that catch every error.
     if (signal.aborted) return new Promise(() => {});
     return new Promise((resolve, reject) => {
       const stop = (): void => reject(signal.reason);
@@ -112,8 +112,8 @@ export function insertInterruptChecks(compiler: typeof ts): ts.TransformerFactor
     const call = (name: string, ...values: readonly ts.Expression[]): ts.Expression =>
       factory.createCallExpression(own(name), undefined, values);
     const declared = declaredNames(compiler, source);
-    // Put the check in the loop's incrementor where possible. In the body, it makes the loop five times
-    // slower.
+    // Put the interrupt check in the loop's increment expression where possible. A check in the loop body
+    // makes the loop five times slower.
     const interruptCheck = (): ts.Expression => {
       const flag = factory.createElementAccessExpression(factory.createIdentifier(STOPPED), 0);
       const runs = factory.createStrictEquality(flag, factory.createNumericLiteral(0));

@@ -55,8 +55,8 @@ export function prepareKernelTypeScript(folder: string): void {
 }
 
 /**
- * Replaces tslab's compiler module with a proxy that loads and patches it on first use. Cached cells never
- * need it.
+ * Replaces tslab's compiler module with a proxy that loads and patches the compiler on first use. Cells whose
+ * compiled code is cached never need the compiler.
  */
 function installLazyCompiler(change: (original: PatchedApi) => PatchedApi): void {
   const require = tslabRequire();
@@ -149,7 +149,10 @@ function withoutWatching(system: ts.System): ts.System {
 /** For each of the compiler's lookups among the user's files, a test of whether its result has changed. */
 const inputs = new Map<string, () => boolean>();
 
-/** Records the compiler's lookups in `inputs`. This includes failed ones, because a file may appear later. */
+/**
+ * Records the compiler's file lookups in `inputs`. Failed lookups are recorded too, because a missing file
+ * may appear later.
+ */
 function recordingInputs(system: ts.System): ts.System {
   const recorded =
     <Result>(kind: string, lookUp: (path: string) => Result) =>
@@ -168,7 +171,7 @@ function recordingInputs(system: ts.System): ts.System {
 
 /**
  * Returns true if one of the user's files was edited, created, or deleted since the compiler looked for it.
- * The record then starts over, and the caller must replace the compiler.
+ * In that case, the recorded lookups are cleared, and the caller must replace the compiler.
  */
 export function forgetChangedInputs(): boolean {
   const hasChanged = [...inputs.values()].some((isChanged) => isChanged());

@@ -48,8 +48,8 @@ export function sharingVariables(compiler: typeof ts, javascript: string, compil
   const kept = compiled.replace(/^(?:exports\.[\p{ID_Continue}$]+ = )+void 0;$/gmu, "");
   const names = variables(compiler, javascript);
   if (names.length === 0) return kept;
-  // Each setter references the constant that holds them, which keeps them alive as long as any closure of the
-  // cell.
+  // Each setter references the constant that holds all of the cell's setters. This keeps the setters from
+  // being garbage-collected while any closure from the cell is alive.
   const setters = names.map((name) => `${name}: ($) => { ${OWN_SETTERS}; ${name} = $; }`);
   return `const ${OWN_SETTERS} = __tslab__.share?.({ ${setters.join(", ")} }); ${kept}`;
 }
@@ -65,7 +65,8 @@ export function shareVariables(): void {
       known.set(name, [...(known.get(name) ?? []).filter((other) => other.deref() !== undefined), own]);
     return setters;
   };
-  // tslab reads exports from its own object, which is slow to write. Store values in its prototype instead.
+  // tslab reads a cell's exports from an object that is slow to write to. Store the values in that object's
+  // prototype instead.
   const values: Record<PropertyKey, unknown> = {};
   Object.setPrototypeOf(scope.exports, values);
   scope.exports = new Proxy(values, {
@@ -74,7 +75,7 @@ export function shareVariables(): void {
         try {
           setters.deref()?.[name as string]?.(value);
         } catch {
-          // That cell has not reached the declaration yet.
+          // The cell that owns this setter has not yet executed the variable's declaration.
         }
       }
       values[name] = value;

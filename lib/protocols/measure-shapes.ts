@@ -45,7 +45,8 @@ export const timeToCommit: OwnMeasure = {
 };
 
 /**
- * Metrics for locks and the resource that they protect. Nodes must count `late`, `refused`, and `abandoned`.
+ * Metrics for locks and the resource that they protect. Each node must keep the counters `late`, `refused`,
+ * and `abandoned`.
  */
 export const lockMeasures: Readonly<Record<"lateWrites" | "refusedWrites" | "abandonedVisits", OwnMeasure>> =
   {
@@ -80,8 +81,8 @@ export const refusedShare = (refused: string, requested: string): OwnMeasure => 
 });
 
 /**
- * Builds a metric for the fraction of all requests that the busiest server handled. `served` names the
- * counter of requests that each server keeps.
+ * Builds a metric for the fraction of all requests that the busiest server handled. `served` is the name of
+ * the counter in which each server counts the requests that it handles.
  */
 export const busiestShare = (served: string): OwnMeasure => ({
   dimension: "one",
@@ -115,8 +116,9 @@ export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" 
 };
 
 /**
- * The false-suspicion rate of a failure detector. Each node must keep two counters: `mistakes`, its number of
- * false suspicions, and `watched`, the seconds that it has spent monitoring, summed over its peers.
+ * The false-suspicion rate of a failure detector. Each node must keep two counters. `mistakes` is the node's
+ * number of false suspicions. `watched` is the number of seconds that the node has spent monitoring, summed
+ * over its peers.
  */
 export const mistakeRateMeasure: OwnMeasure = {
   dimension: "rate",
@@ -125,7 +127,7 @@ export const mistakeRateMeasure: OwnMeasure = {
   of: perOther("mistakes", "watched"),
 };
 
-/** A metric for message load. Nodes must count `sent`. */
+/** A metric for message load. Each node must count the messages that it sends in the counter `sent`. */
 export const messageRateMeasure: OwnMeasure = {
   dimension: "rate",
   title: "messages per node per second",
@@ -161,8 +163,12 @@ export const restartsMeasure: OwnMeasure = {
 };
 
 /**
- * Metrics for lock contention. Nodes must count lock requests (`lockings`), those that had to wait (`waits`),
- * the waits that ended with the lock (`waited`), and their total duration (`secondsWaited`).
+ * Metrics for lock contention. Each node must keep four counters:
+ *
+ * - `lockings`: lock requests
+ * - `waits`: lock requests that had to wait
+ * - `waited`: waits that ended with the lock being granted
+ * - `secondsWaited`: total duration of the waits counted in `waited`
  */
 export const lockWaitMeasures: Readonly<Record<"lockWaitShare" | "lockWait", OwnMeasure>> = {
   lockWaitShare: {

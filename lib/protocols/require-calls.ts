@@ -1,5 +1,6 @@
 /**
- * Rejects a workload with calls that the protocol does not support. The error lists the protocols that do.
+ * Rejects a workload with calls that the protocol does not support. The error lists the protocols that
+ * support those calls.
  */
 import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";

@@ -11,8 +11,8 @@ import { buildSystem } from "./system.ts";
 type Settings = ReturnType<typeof buildSystem>["settings"];
 
 /**
- * Parses and runs a scenario. If it names a mutant, the mutant's settings apply unless the scenario overrides
- * them.
+ * Parses and runs a scenario. If the scenario names a mutant, the mutant's settings apply unless the scenario
+ * overrides them.
  *
  * @throws DataError with the file and line if the text cannot be parsed
  * @throws UsageError if a name is unknown

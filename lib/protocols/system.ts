@@ -24,7 +24,7 @@ export interface Machines {
   readonly network: NetworkSpec;
   /** CPU costs of every node. By default, processing takes no time. */
   readonly cpu?: CpuSpec;
-  /** Disk of every node. By default, there is none and writes are durable immediately. */
+  /** Disk of every node. By default, nodes have no disk and writes are durable immediately. */
   readonly disk?: DiskSpec | null;
   /** Overrides by node or role: `{ "node 3": { cpu: cpu({ receive: "40 us" }) }, server: { disk } }`. */
   readonly machines?: MachinesGiven;
@@ -117,7 +117,10 @@ const BUILDER_OUTPUT: Readonly<Record<string, readonly [fields: readonly string[
   disk: [["fsync", "bandwidth"], 'disk.fsync("1 ms")'],
 };
 
-/** Rejects hardware that was not created by its builder, which would otherwise fail obscurely much later. */
+/**
+ * Rejects a hardware spec that was not created by its builder function. Such a spec would otherwise cause an
+ * obscure failure much later.
+ */
 function requireBuilt(where: string, machine: string, given: unknown): void {
   if (given === undefined || (given === null && machine !== "network")) return;
   const [fields, example] = BUILDER_OUTPUT[machine];

@@ -181,8 +181,8 @@ function readRun(reader: SettingReader, decision: number | null, withClients: bo
   if (decision !== null) reader.rejectIfSet(["measure", "horizon"], "for a protocol that decides only once");
   const length = { dimension: "one", integer: true, min: 1, max: MAX_OPERATIONS } as const;
   // A run with clients ends after a number of operations, and a run without clients ends at a time limit
-  // (`horizon`). Ignore a protocol's default for the kind of run that this is not. If the user set such a
-  // value explicitly, pass it on so that the study rejects it.
+  // (`horizon`). Only one of these limits applies, so ignore the protocol's default for the other limit. If
+  // the user explicitly set the limit that does not apply, pass it on so that the study rejects it.
   const applies = (key: SharedKey): boolean => reader.has(key) || withClients === (key !== "horizon");
   const defaultOperations = decision === null ? undefined : String(decision);
   return {

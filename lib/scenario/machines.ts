@@ -148,8 +148,8 @@ const DISK_OVERRIDES = ["fsync", "diskBandwidth"] as const;
 const OVERRIDE_SEPARATOR = new RegExp(`,(?=\\s*(?:${[...CPU_OVERRIDES, ...DISK_OVERRIDES].join("|")})\\s*=)`);
 
 /**
- * Parses per-machine overrides, such as `node 3: cpuReceive=40 us; server: fsync=5 ms`. Other settings are
- * inherited.
+ * Parses per-machine overrides, such as `node 3: cpuReceive=40 us; server: fsync=5 ms`. Settings that are not
+ * overridden keep the values that apply to all machines.
  */
 export function readMachineOverrides(reader: SettingReader, settings: Settings): MachinesGiven {
   const { where } = reader;

@@ -18,7 +18,8 @@ const dimensionOf = (quantity: object): Dimension =>
     : "one";
 
 /**
- * Puts the input with the most values on the x axis, and draws a line for each combination of the others.
+ * Puts the input with the most values on the x axis, and draws a line for each combination of values of the
+ * other inputs.
  *
  * @param output defaults to the model's first output
  */

@@ -26,8 +26,8 @@ const COUNT_SETTINGS = [
 ];
 
 /**
- * Returns the error that the protocol reports for these settings and this node count, or null if it accepts
- * them.
+ * Returns the error that the protocol reports for these settings and this node count, or null if the protocol
+ * accepts them.
  */
 function validationError(protocol: AnyProtocol, own: Settings, nodes: number): string | null {
   try {
@@ -40,11 +40,11 @@ function validationError(protocol: AnyProtocol, own: Settings, nodes: number): s
 }
 
 /**
- * Returns the default node count if the protocol accepts it, and otherwise the next count that it accepts.
- * For example, 12 servers and a dispatcher need 13 nodes.
+ * Returns the default node count if the protocol accepts that count, and otherwise the next count that the
+ * protocol accepts. For example, 12 servers and a dispatcher need 13 nodes.
  *
- * The candidates are sums and products of the counts in the settings. The protocol's own validation picks
- * among them. Counts below the default are tried last.
+ * The candidates are sums and products of the counts in the settings. Each candidate is checked with the
+ * protocol's own validation. Counts below the default are tried last.
  */
 export function nodesFor(protocol: AnyProtocol, own: Settings, defaultCount: number): number {
   const given = COUNT_SETTINGS.filter((name) => Object.hasOwn(own, name)).map((name) => Number(own[name]));
@@ -63,7 +63,8 @@ export function nodesFor(protocol: AnyProtocol, own: Settings, defaultCount: num
   const tried = counts
     .sort((a, b) => distance(a) - distance(b))
     .map((nodes) => ({ nodes, refused: validationError(protocol, own, nodes) }));
-  // If no count is valid, prefer one whose error is not about nodes, so that the user sees the real problem.
+  // If no node count is valid, prefer a count whose validation error is not about the number of nodes, so
+  // that the user sees the real problem.
   const found =
     tried.find(({ refused }) => refused === null) ??
     tried.find(({ refused }) => !/nodes/.test(refused ?? ""));

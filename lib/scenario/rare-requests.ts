@@ -9,7 +9,7 @@ import { formatQuantity } from "../core/units.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import type { SimulateInput } from "./input.ts";
 
-/** Event budget for all runs together, which takes about ten seconds to simulate. */
+/** Maximum number of events for all runs together. This many events take about ten seconds to simulate. */
 const MAX_EVENTS = 5e7;
 /** Number of runs that a study starts with. */
 const INITIAL_RUNS = 5;

@@ -27,7 +27,9 @@ export type ScenarioSystem = string | OwnSystemBuilder;
 
 /** Number of sweep points per system that are sampled to choose its default model. */
 const SAMPLE_SIZE = 5;
-/** Maximum number of cached points. The cache avoids rereading input files. */
+/**
+ * Maximum number of sweep points whose parsed settings are cached. The cache avoids rereading input files.
+ */
 const CACHE_SIZE = 64;
 
 /**
@@ -49,7 +51,8 @@ export function scenario(
   checkArguments(names, settings, faults);
   const described = { systems: names, settings, faults };
   const inputAt = readerOf(described);
-  // Register the protocols again before each use, in case another with the same name has been defined since.
+  // Register the protocols again before each use, in case another protocol with the same name has been
+  // defined in the meantime.
   const register = (): unknown => [systems].flat().map(nameOf);
   return {
     name: names.join("-"),
@@ -144,7 +147,7 @@ const settingOf = (key: string, value: PointValue, dimension: Dimension = "one")
     ? `${key}=${value} ${SI_UNIT[dimension]}`
     : `${key}=${value}`;
 
-/** Returns a few evenly spaced points of each system. */
+/** Returns a few evenly spaced sweep points for each system. */
 function sampleOf(points: readonly PointShape[]): PointShape[] {
   return [...new Set(points.map((point) => point[SYSTEM]))].flatMap((name) => {
     const own = points.filter((point) => point[SYSTEM] === name);

@@ -55,7 +55,8 @@ export class SettingReader {
   }
 
   /**
-   * Returns a setting's value or default, and records it as used. Returns undefined if it is unset or `none`.
+   * Returns a setting's value or default, and records the setting as used. Returns undefined if the setting
+   * is unset or `none`.
    */
   text(key: SharedKey, fallback = defaultOf(key, this.defaults)): string | undefined {
     const given = this.has(key) ? this.given[key] : undefined;

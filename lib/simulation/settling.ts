@@ -45,7 +45,7 @@ export interface Settling<Settings> {
     to(settings: Settings, rate: number): Readonly<Record<string, number>>;
     /**
      * Like `to`, but returns the settings that match the system's state after the given history of load.
-     * Define it if that state depends on more than the current rate.
+     * Define this member if the system's state depends on more than the current rate.
      */
     after?(settings: Settings, history: LoadHistory): Readonly<Record<string, number>>;
   };

@@ -189,8 +189,8 @@ function requireEndCondition(
 }
 
 /**
- * Rejects run-length options that do not apply: `horizon` with a workload, or `operations` and `warmUp`
- * without one.
+ * Rejects run-length options that do not apply: `horizon` if there is a workload, or `operations` and
+ * `warmUp` if there is no workload.
  */
 function rejectUnusedLengthOptions(
   { operations, warmUp, horizon }: RunSettings,
@@ -316,8 +316,8 @@ export function startUpOf(
  * events.
  *
  * The limit is twice the time that the operations take to arrive, plus five times the longest round trip and
- * service time. An operation that is unfinished by then is stuck in a growing queue. Without the limit, an
- * overloaded run would keep generating arrivals until the last measured operation was served.
+ * service time. An operation that is unfinished at the time limit is stuck in a growing queue. Without the
+ * limit, an overloaded run would keep generating arrivals until the last measured operation was served.
  */
 export function runTimeLimit(
   { system, workload, operations }: Pick<PointPlan, "system" | "workload" | "operations">,
@@ -382,8 +382,8 @@ function rejectUnusedPayload({ network, cpu, disk, prices }: SystemSpec, { paylo
 }
 
 /**
- * A study checks on a sample that each swept parameter has an effect. This is the maximum number of points in
- * that sample, and also the maximum number of values tried per parameter.
+ * Maximum number of sweep points that a study samples to check that each swept parameter has an effect. This
+ * is also the maximum number of values tried per parameter.
  */
 const MAX_SAMPLES = 24;
 

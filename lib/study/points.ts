@@ -187,7 +187,7 @@ export function withQuantities(
 
 /**
  * Replaces or adds axes of a sweep. A parameter that is zipped with others cannot be replaced on its own.
- * Instead, the zipped combinations are filtered to those in which it has one of the new values.
+ * Instead, only the zipped combinations in which that parameter has one of the new values are kept.
  */
 export function replaceAxes(factors: readonly GridFactor[], axes: readonly GridFactor[]): GridFactor[] {
   const result = [...factors];

@@ -33,7 +33,10 @@ export interface StudyPresets {
   ): {
     readonly run: Partial<RunOptions>;
     readonly compared: readonly CompareSpec[];
-    /** Hardware settings that are scenario defaults. They are not rejected if they have no effect. */
+    /**
+     * Hardware settings whose values are the scenario's defaults. The study accepts these settings even if
+     * they have no effect.
+     */
     readonly machines: readonly IdlePart[];
   };
   /**

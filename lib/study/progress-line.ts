@@ -22,8 +22,8 @@ export function useProgressLines(make: () => ProgressLine): void {
 export const progressLine = (): ProgressLine => makeLine();
 
 /**
- * Creates a throttled progress line that renders through `show`. Its `last` argument is true for the final
- * text.
+ * Creates a throttled progress line that renders through `show`. The `last` argument of `show` is true for
+ * the final text.
  */
 export function throttledLine(show: (text: string, last: boolean) => void): ProgressLine {
   let shown = Number.NEGATIVE_INFINITY;

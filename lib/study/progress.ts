@@ -91,8 +91,9 @@ export class ProgressMeter {
   }
 
   /**
-   * Returns the current progress. To estimate the remaining time, it assumes that each point whose precision
-   * has not been checked yet needs the average number of runs of the checked points.
+   * Returns the current progress. Sweep points whose precision has not been checked yet need an unknown
+   * number of runs. The estimate of the remaining time assumes that they need as many runs, on average, as
+   * the checked points.
    */
   report(): ProgressReport {
     const count = this.expected.size;

@@ -22,7 +22,7 @@ export function protocolOf({ code, system }: Pick<SystemTask, "code" | "system">
 
 /**
  * Calls `run` and returns its outcome. An unexpected exception from a user-defined protocol becomes an error
- * outcome. From a built-in protocol, it indicates a bug in Protolab and is rethrown.
+ * outcome. An unexpected exception from a built-in protocol indicates a bug in Protolab and is rethrown.
  */
 export function outcomeOfTask<Value>(task: SystemTask, run: () => Value): Outcome<Value> {
   try {

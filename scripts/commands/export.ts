@@ -59,7 +59,7 @@ export async function exportResult(
   return 0;
 }
 
-/** Calls `write`. If it is interrupted, returns the files written so far. */
+/** Calls `write`. If the call is interrupted, returns the files written so far. */
 export async function untilStopped(
   signal: AbortSignal,
   write: (onFile: (path: string) => void) => Promise<Written>,

@@ -16,8 +16,8 @@ const KINDS: readonly (readonly [string, readonly string[]])[] = [
 const MAX_LISTED = 4;
 
 /**
- * Returns one line per file, such as `report  report/x/x.html`, or per folder if it has many. Shallower paths
- * come first.
+ * Returns one line per file, such as `report  report/x/x.html`. A folder with many files gets a single line
+ * instead. Shallower paths come first.
  */
 export function fileLines(files: readonly string[]): string[] {
   const depth = (file: string): number => file.split(/[\\/]/).length;
@@ -48,8 +48,8 @@ function commonFolder(folders: readonly string[]): string {
 }
 
 /**
- * Formats a folder for display. If it is the file system root, the files have no folder in common, and the
- * text says so.
+ * Formats the common parent folder of some files for display. If that folder is the file system root, returns
+ * "in several folders" instead.
  */
 function folderText(folder: string): string {
   return dirname(folder) === folder ? "in several folders" : `${displayPath(folder)}/`;

@@ -10,7 +10,10 @@
  * - `{…}`: an object that echoes the input, whose fields are not listed
  */
 
-/** The condition under which a command prints a shape (empty for the default), and the shape. */
+/**
+ * One JSON output format of a command. The pair holds the condition under which the format applies (empty for
+ * the default), and the list of fields.
+ */
 export type JsonShape = readonly [when: string, shape: string];
 
 const INTERVAL = "mean, low, high, halfWidth, level, n";
@@ -60,7 +63,7 @@ const RANGE_END = `{ at, value: { ${INTERVAL} }, change: { ${INTERVAL} }, reason
 
 const TALLY = "tried, violations, first, violation: { kind, name, detail }, undecided, sometimes: { EVENT }";
 
-/** Output shapes by command. Commands not listed here have no documented `--json` output. */
+/** The fields of each command's JSON output. Commands not listed here have no documented `--json` output. */
 export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
   models: [
     ["", `[${MODEL}]`],
@@ -158,7 +161,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
   ],
 };
 
-/** Notes on units and fields that the shapes do not explain. */
+/** Notes on the JSON output that the lists of fields cannot express, such as units. */
 const NOTES: Readonly<Record<string, string>> = {
   sweep: 'The field "units" gives the unit of each swept parameter and metric.',
   collect: 'The field "units" gives the unit of each swept parameter and metric.',
@@ -172,7 +175,10 @@ const NOTES: Readonly<Record<string, string>> = {
 const WIDTH = 96;
 const INDENT = "  ";
 
-/** Returns the JSON section of a command's help, or an empty string if the command has no shapes. */
+/**
+ * Returns the JSON section of a command's help, or an empty string if the command has no documented JSON
+ * output.
+ */
 export function jsonHelp(command: string): string {
   if (!Object.hasOwn(JSON_SHAPES, command)) return "";
   const lines = JSON_SHAPES[command].flatMap(([when, shape]) => [

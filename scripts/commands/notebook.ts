@@ -159,8 +159,8 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
   try {
     const source = readNotebook(file);
     const run = await execute(terminal, file, source, flags, progress);
-    // A failed run is saved under a separate name. It never overwrites the notebook or a successful run's
-    // files.
+    // A failed run is saved under a separate name, so that it never overwrites the notebook or a successful
+    // run's files.
     if (flags.inPlace && run.ok) writeNotebook(file, withoutInjected(run.notebook));
     const files = [
       ...(flags.out === undefined ? [] : [run.ok ? flags.out : failedFile(flags.out)]),

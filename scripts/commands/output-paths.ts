@@ -42,7 +42,10 @@ function exists(path: string): boolean {
   }
 }
 
-/** Checks that `folder`, or its nearest existing ancestor, is a writable folder. Errors name `path`. */
+/**
+ * Checks that `folder`, or its nearest existing ancestor, is a writable folder. Error messages refer to
+ * `path`.
+ */
 function checkWritable(path: string, folder: string): void {
   if (path === "") throw new DomainError('--out: must be a path, got ""');
   try {

@@ -61,7 +61,8 @@ function admitValue(where: string, { kind }: Argument, value: unknown, files: Al
     case "texts":
       return words(where, value);
     case "values":
-      // A value may be negative. It follows its key and "=", so it cannot become a flag.
+      // Check only the keys for a leading "-". A value may be negative, but it is passed as `key=value`, so
+      // it cannot be mistaken for a flag.
       words(where, Object.keys(value as object));
       return value;
     case "system":

@@ -19,7 +19,7 @@ const SCHEMAS = {
   values: { ...OBJECT, additionalProperties: { ...LONG_STRING, type: ["string", "number", "boolean"] } },
   /** The name of a protocol or product. */
   system: STRING,
-  /** One or more such names, separated by commas. */
+  /** One or more names of protocols or products, separated by commas. */
   systems: STRING,
   /** Search words, or the name of a system. */
   topic: STRING,
@@ -62,7 +62,10 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
   "string,number,boolean": "a string, number, or boolean",
 };
 
-/** Rewrites an Ajv error so that it names the argument. Ajv must run with `verbose`, which adds the value. */
+/**
+ * Rewrites an Ajv error so that the message names the argument. Ajv must run with its `verbose` option, which
+ * includes the invalid value in the error.
+ */
 export function explain(error: ErrorObject, { properties }: Signature): string {
   const { keyword, params, data } = error;
   const path = error.instancePath.slice(1).replace(/\/(\d+)$/, "[$1]") || "arguments";

@@ -86,7 +86,7 @@ const SAVE_AS: Argument = {
 const withSaving = (tool: Tool, folder: string | undefined): Tool =>
   folder === undefined ? tool : { ...tool, properties: { ...tool.properties, save_as: SAVE_AS } };
 
-/** Validates the name of a saved result. It must not contain a path. */
+/** Validates the name of a saved result. The name must not contain a path. */
 function fileName(tool: string, name: unknown): string {
   if (typeof name === "string" && /^\w[\w-]{0,99}$/.test(name)) return name;
   throw new DataError(`${tool}: save_as must contain only letters, digits, - and _, got ${show(name)}`);
@@ -105,7 +105,7 @@ function save(folder: string, name: string, text: string): string {
   }
 }
 
-/** Runs a command until it finishes, the client cancels it, or it reaches the time limit. */
+/** Runs a command until the command finishes, the client cancels the call, or the time limit is reached. */
 async function runCommand(
   threads: CommandThreads,
   words: readonly string[],
@@ -195,7 +195,10 @@ function inputSchema(
   });
 }
 
-/** Creates a server with all tools. The caller connects it to a transport. Closing it stops all calls. */
+/**
+ * Creates an MCP server with all tools. The caller connects the server to a transport. Closing the server
+ * stops all running calls.
+ */
 export function mcpServer(permissions: Permissions = {}, sdk: Sdk = loadSdk()): McpServer {
   const { folder, files = new Map(), timeLimit } = permissions;
   const about = { name: "protolab", version: protolabVersion() };

@@ -34,7 +34,7 @@ export async function serveCommands(paths: readonly string[]): Promise<number> {
     const recording = recordingTerminal();
     const err = (text: string): void => {
       if (!text.startsWith(CLEAR_LINE)) recording.err(text);
-      // `size` does not know its total and always reports 0%.
+      // The `size` command does not know its total amount of work and always reports 0% progress.
       else if (text !== CLEAR_LINE)
         port.postMessage(text.slice(CLEAR_LINE.length).replace(/^ *0%/, "").trim());
     };

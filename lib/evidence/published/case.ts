@@ -16,7 +16,8 @@ import { type Tolerance, type Verdict, verdict } from "../../statistics/verdict.
 export type CaseVerdict = Verdict | "calibration";
 
 /**
- * A published value, Protolab's value, and the verdict. For a model's value, `low` and `high` equal `ours`.
+ * A published value, Protolab's value, and the verdict. If Protolab's value comes from a model, it has no
+ * confidence interval, so `low` and `high` both equal `ours`.
  */
 export interface ReproducedCase {
   readonly table: string;
@@ -38,13 +39,13 @@ export interface ReproducedCase {
 export interface ReproduceContext {
   /** Base seed for all simulations. */
   readonly seed: number;
-  /** Multiplier for the number of operations. */
+  /** Multiplier for the number of simulated operations. Larger values give narrower confidence intervals. */
   readonly effort: number;
   readonly workers: number;
   /** The backend, as in `study.run`: `threads` (the default) or Redis workers. */
   readonly on?: string | undefined;
   readonly signal: AbortSignal;
-  /** Reports the completed fraction of this table. */
+  /** Reports progress, as the fraction of this table's reproduction that is complete. */
   progress(fraction: number): void;
 }
 
@@ -53,7 +54,10 @@ export interface Reproduction {
   readonly table: string;
   /** A one-line description of the rows that are compared, and the method. */
   readonly tried: string;
-  /** True if every case is simulated. Otherwise, a case counts as simulated only if its `measure` says so. */
+  /**
+   * True if every case is simulated. Otherwise, a case counts as simulated only if its `measure` text
+   * mentions simulation.
+   */
   readonly onlySimulated?: true;
   run(context: ReproduceContext): Promise<ReproducedCase[]>;
 }
@@ -124,7 +128,8 @@ const TOLERANCE_PHRASES: Readonly<Record<string, Tolerance>> = {
   "(1.5% at 0.99)": { relative: 0.015 },
   "exact for the binomial": { absolute: 0 },
   "calibrate-then-predict 15%": { relative: 0.15 },
-  // This tolerance was chosen after seeing a first fit, so its verdicts are descriptive rather than a test.
+  // This tolerance was chosen after seeing a first fit, so verdicts that use it describe the fit rather than
+  // test it.
   "shape (calibrate; the 15% were chosen after a first fit)": { relative: 0.15 },
   "+-15% on quantiles": { relative: 0.15 },
   "+-15%": { relative: 0.15 },
@@ -137,7 +142,8 @@ const TOLERANCE_PHRASES: Readonly<Record<string, Tolerance>> = {
   // Allows for floating-point error in the linear program.
   "exact (LP)": { absolute: 1e-9 },
   "1% of value": { relative: 0.01 },
-  // The data file states this tolerance for the column of maxima. It is applied to the other columns too.
+  // The data file states this tolerance only for the column of maximum values. Protolab applies the same
+  // tolerance to the other columns.
   "20% on max": { relative: 0.2 },
   "20% on the stale rate above 1%": { relative: 0.2 },
 };
@@ -154,7 +160,10 @@ export async function yieldOrAbort(signal: AbortSignal): Promise<void> {
 
 type Seeded = Pick<ReproduceContext, "seed" | "signal">;
 
-/** Calls `run` with five seeds and returns the mean and confidence interval of each value that it returns. */
+/**
+ * Calls `run` with five different seeds. For each value that `run` returns, computes the mean and confidence
+ * interval across the seeds.
+ */
 export async function eachOverRuns(
   { seed, signal }: Seeded,
   run: (seed: number) => readonly number[],
@@ -220,7 +229,10 @@ export class Cases {
     this.record(name, measure, published, interval, tolerance, note);
   }
 
-  /** Records a value that was fitted to the published one. It is shown but does not count as agreement. */
+  /**
+   * Records a value that was fitted to the published value. The case appears in the report but does not count
+   * as agreement.
+   */
   calibrated(
     name: string,
     measure: string,
@@ -262,7 +274,10 @@ function bandOf(published: number, tolerance: Tolerance): number {
   return Math.max(relative * Math.abs(published), absolute);
 }
 
-/** Rounds to the table's printed precision, for tolerances that are tighter than that rounding. */
+/**
+ * Rounds a value to the number of decimals that the published table prints. Use it when the tolerance is
+ * smaller than the table's rounding error.
+ */
 export function asPrinted(value: number, decimals: number): number {
   return Number(value.toFixed(decimals));
 }

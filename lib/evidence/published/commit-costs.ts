@@ -37,7 +37,7 @@ const EXPRESSIONS: Readonly<Record<string, number>> = {
   "(N-1)(2F+3)": (N - 1) * (2 * F + 3),
 };
 
-/** Seconds between transactions. It is long enough that only the first one is recorded. */
+/** Seconds between transactions. The gap is long enough that only the first transaction is recorded. */
 const TRANSACTION_GAP = 100;
 
 /**

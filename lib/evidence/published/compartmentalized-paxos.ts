@@ -44,8 +44,8 @@ export const compartmentalizedPaxos: Reproduction = {
       proxyTime: (unit * at(2, 2).proxyRate) / measured(SETTINGS.twoProxies),
       replicaTime: (unit * at(7, 2).replicaRate) / measured(SETTINGS.sevenProxies),
       leaderTime: (unit * at(10, 3).leaderRate) / measured(SETTINGS.leaderBound),
-      // Four acceptors in two columns are never the bottleneck, so assume that they are as fast as a proxy
-      // leader.
+      // The four acceptors, which form a grid with two columns, are never the bottleneck. Assume that each is
+      // as fast as a proxy leader.
       acceptorTime: (unit * at(2, 2).proxyRate) / measured(SETTINGS.twoProxies),
     };
     const throughput = "throughput, times per role [1/s]";

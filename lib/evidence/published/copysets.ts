@@ -50,8 +50,9 @@ export const copysetsProbability: Reproduction = {
 };
 
 /**
- * Returns statistics on how evenly recovery work is spread. For each failed node and each node that helps to
- * recover it, the sample is the percentage of the recovery that the helper handles.
+ * Returns statistics on how evenly recovery work is spread. There is one sample for each pair of a failed
+ * node and a node that helps to recover it. The sample is the percentage of the recovery work that the
+ * helping node does.
  */
 function recoveryShares(nodes: number, scatterWidth: number, stream: RandomStream): Record<string, number> {
   const shared = sharedSets(nodes, copysetsOf(nodes, 3, scatterWidth, stream));
@@ -63,8 +64,9 @@ function recoveryShares(nodes: number, scatterWidth: number, stream: RandomStrea
 }
 
 /**
- * Returns the number of random placements to sample for a scatter width. The number keeps the work about
- * equal across widths, and is large enough to estimate the maximum.
+ * Returns the number of random placements to sample for a scatter width. The number is chosen so that every
+ * width takes about the same computation, and is large enough to estimate the maximum recovery load on one
+ * node.
  */
 const draws = (scatterWidth: number): number => Math.min(60, Math.ceil(4000 / scatterWidth));
 const EDGE_NOTE =
@@ -105,8 +107,9 @@ export const copysetsLoad: Reproduction = {
 };
 
 /**
- * Adds random permutations until every node shares a copyset with at least `least` others. Returns the number
- * of copysets and the effective number of recovery helpers, 1/Σ share².
+ * Generates copysets from random permutations of the nodes, until every node shares a copyset with at least
+ * `least` other nodes. Returns the number of copysets and the effective number of nodes that help in a
+ * recovery. That number is 1/Σ share², where each share is one helper's fraction of the work.
  */
 export function drawnCopysets(
   nodes: number,

@@ -14,8 +14,8 @@ import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 const RUNS = 100;
 const FITTING_RUNS = 20;
 /**
- * Evenly spaced fractions of the sites. Averaging the times to reach them approximates the mean delivery
- * time.
+ * Evenly spaced fractions of the sites. The simulation records when the update has reached each fraction, and
+ * the average of those times approximates the mean delivery time.
  */
 const SHARES = Array.from({ length: 25 }, (_, i) => (i + 0.5) / 25);
 

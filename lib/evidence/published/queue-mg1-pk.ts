@@ -23,7 +23,7 @@ interface Service {
   /**
    * Kingman's variability factor, (Ca² + Cs²)/2, where Ca and Cs are the coefficients of variation of the
    * interarrival and service times. The run length needed for a given relative precision is proportional to
-   * it.
+   * this factor.
    */
   readonly variability: number;
 }
@@ -40,7 +40,7 @@ const SERVICES: readonly Service[] = [
   },
 ];
 
-/** The highest utilization for which the file specifies a simulation tolerance. */
+/** The highest utilization for which the data file specifies a tolerance for simulated values. */
 const HIGHEST_SIMULATED = 0.9;
 
 function formulas(rho: number): readonly (readonly [column: string, measure: string, ours: number])[] {

@@ -14,8 +14,8 @@ const SYSTEMS: Readonly<Record<string, (nodes: number) => QuorumSystem>> = {
 };
 
 /**
- * Parses an integer, fraction, or decimal. `half` is its rounding error, which is 0 unless it has three or
- * more decimals.
+ * Parses an integer, fraction, or decimal. `half` is the rounding error of the printed number. Numbers with
+ * fewer than three decimals are treated as exact, so their `half` is 0.
  */
 function printed(cell: string | number): { readonly value: number; readonly half: number } {
   const [above, below = "1"] = String(cell).split("/");

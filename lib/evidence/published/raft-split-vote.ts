@@ -58,7 +58,7 @@ export const raftSplitVote: Reproduction = {
   },
 };
 
-/** Counts each row's split votes on the workers. */
+/** Simulates each row's elections on the workers and counts the split votes. */
 async function elections(
   rows: readonly { readonly servers: number; readonly available: number; readonly latency: number }[],
   context: ReproduceContext,

@@ -56,7 +56,8 @@ export const redisFailoverMeasured: Reproduction = {
         `primary ${row.failure === "cut" ? "cut off" : "killed"}, down-after-milliseconds ${row.down_after_ms}`,
         "time without writes [s]",
         Number(row.outage_mean_s),
-        // The client sees the recovery after half a write interval plus a one-way delay, on average.
+        // On average, the client observes the recovery late, by half a write interval plus a one-way network
+        // delay.
         shifted(replicationInterval(times), (rtt + WRITE_INTERVAL) / 2),
         tolerance,
       );

@@ -55,8 +55,8 @@ export const hasStub = (module: string, name: string): boolean => name in (STUBS
 /** Returns the browser stub for a Node module, or for a package that requires Node. */
 export function nodeModule(name: string): object {
   const module: object = new Proxy(STUBS[name] ?? {}, {
-    // Bundlers copy a module's own properties to a new object with the same prototype. Making the proxy its
-    // own prototype lets it still handle properties that were not copied.
+    // Bundlers copy a module's own properties to a new object with the same prototype. The proxy reports
+    // itself as its prototype, so lookups of properties that were not copied still reach the proxy.
     getPrototypeOf: () => module,
     get(own, key) {
       if (key in own) return Reflect.get(own, key);

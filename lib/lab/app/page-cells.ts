@@ -1,6 +1,7 @@
 /**
- * Compiles notebook cells to functions for the browser. As in the kernel, all cells share one variable per
- * name. Types are stripped without checking, because the kernel has already checked them.
+ * Compiles notebook cells to functions for the browser. As in the kernel, a top-level name refers to the same
+ * variable in every cell. Types are stripped without checking, because the kernel has already type-checked
+ * the cells.
  */
 import type ts from "typescript";
 import { prepareCell } from "../../notebook/cell-source.ts";

@@ -63,8 +63,8 @@ const storm = new StormView((values) => {
 });
 
 /**
- * The id of the latest request for the message animation. It is counted separately from the ids of curve
- * requests, so that redrawing the curve does not cancel the animation.
+ * The id of the latest request for the message animation. Animation requests are numbered separately from
+ * requests for the model's curve, so that redrawing the curve does not cancel the animation.
  */
 let animationId = 0;
 const animation = new MotionView((faults) =>
@@ -129,8 +129,8 @@ const draw = startWorker((answer) => {
 });
 
 /**
- * The worker that searches for the smallest system that meets a target. It is separate, so that the search
- * does not block the sliders or the simulated points.
+ * The web worker that searches for the smallest system that meets a target. The search has its own worker so
+ * that it does not block the sliders or the simulation of the chart's points.
  */
 let sizer: ReturnType<typeof startWorker> | undefined;
 let sizing = 0;
@@ -163,7 +163,7 @@ function handleSimulatorReply(answer: Answer): void {
 }
 
 function addPoint(point: ExploredPoint): void {
-  // A second result for the same rate replaces the preview.
+  // A second result for the same request rate replaces the first result, which was only a preview.
   points = [...points.filter(({ rate }) => rate < point.rate), point];
   drawPoints();
   updateResults();
@@ -184,12 +184,13 @@ const save = actions({
 });
 
 /**
- * Applies a new state: updates the URL and sketches the curve. The simulation starts once the sliders are
- * still.
+ * Applies a new state: updates the URL and draws a quick approximation of the model's curve. The simulation
+ * starts once the sliders stop moving.
  */
 function change(next: ExploreState): void {
   const isNewSystem = next.system !== state.system;
-  // Clear the sizing result, which does not apply to the new values.
+  // Clear the result of the search for the smallest sufficient system, because that result does not apply to
+  // the new values.
   state = { ...next, need: null };
   sizing++;
   sizingView.show(state);
@@ -246,7 +247,8 @@ function showMessages(rate: number): void {
 const chartLabel = (): string => `Chart of ${measureOf(state)} against request rate. ${status.textContent}`;
 
 function updateResults(): void {
-  // The table grows with each point. Keep the section under the pointer from moving.
+  // The table gains a row with each simulated point, which pushes later sections down. Keep the section under
+  // the mouse pointer from moving.
   withScrollAnchor(document.querySelector(".points ~ :hover"), () => {
     status.textContent = verdictLine(points, rates.length);
     table.replaceChildren(pointTable(state, points, hasNodes() ? showMessages : undefined));
@@ -286,7 +288,8 @@ const more = element(
   animation.box,
   note,
 );
-// If the page shows a guided example (a story), move the section that it discusses to the top.
+// If the page shows a guided example (`story`) with a crash, move the section with the crash timeline to the
+// top.
 if (story !== undefined && state.crash !== null) more.prepend(timeLine.box);
 else if (story !== undefined && state.storm !== null) more.prepend(storm.box);
 else if (story !== undefined && state.need !== null) more.prepend(sizingView.box);

@@ -78,7 +78,10 @@ function list(): void {
   questions.replaceChildren(...(groups.length === 0 ? [none] : groups));
 }
 
-/** The state of the interactive chart. The link to Explore carries it over. */
+/**
+ * The state of the interactive chart. The link to the Explore page includes this state, so that Explore opens
+ * with the same values.
+ */
 let state = readState("");
 const first = state.system;
 const explore = element("a", { class: "button main" }, "Compare with a simulation");

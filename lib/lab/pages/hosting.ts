@@ -1,9 +1,9 @@
 /**
  * Hides the differences between the workbench, which has a server, and a published site, which does not.
  *
- * A published page is a single file with its worker code inlined. It must work from a `file:` URL, where
- * browsers do not let it load scripts, start workers from files, or change any part of its URL but the
- * fragment.
+ * A published page is a single file with its worker code inlined, because the page must work from a `file:`
+ * URL. Browsers do not let such a page load scripts, start workers from files, or change any part of its URL
+ * except the fragment.
  */
 import { element } from "./dom.ts";
 

@@ -10,9 +10,11 @@ const [NODE_RADIUS, DOT_RADIUS] = [24, 5];
 const CROSS_DURATION = 0.5;
 /** Above this number of processes, links are not drawn, because they would merge into a gray area. */
 const MAX_DETAILED_PROCESSES = 16;
-/** Above this number of visible messages, they are drawn as squares, which is faster. */
+/**
+ * If more messages than this are visible, they are drawn as squares, which are faster to draw than circles.
+ */
 const MAX_ROUND_DOTS = 200;
-/** The maximum distance from a link at which a click selects it, in pixels. */
+/** The maximum distance between a click and a link for the click to select the link, in pixels. */
 const CLICK_TOLERANCE = 8;
 
 export interface Point {
@@ -212,8 +214,8 @@ interface CachedImage {
 const imageCache = new WeakMap<Scene, CachedImage>();
 
 /**
- * Returns a cached image of all processes, for large systems. It is redrawn only when a state, the size, or
- * the colors change.
+ * Returns a cached image of all processes, for large systems. The image is redrawn only when a process's
+ * state, the canvas size, or the colors change.
  */
 function cachedProcesses(
   scene: Scene,

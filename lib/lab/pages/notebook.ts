@@ -81,7 +81,7 @@ function handleKernelEvent(event: Extract<NotebookEvent, { readonly kernel: stri
   markOutOfDate();
 }
 
-/** Handles an event from the server. It may have been caused by another tab. */
+/** Handles an event from the server. Another browser tab may have caused the event. */
 function handleEvent(event: NotebookEvent): void {
   if ("kernel" in event) handleKernelEvent(event);
   else if ("files" in event) {
@@ -198,8 +198,8 @@ async function save(): Promise<boolean> {
 }
 
 /**
- * Saves the notebook and opens a related page in a new tab. The tab is opened first, because popup blockers
- * allow that only immediately after a click.
+ * Saves the notebook and opens a related page in a new tab. The tab is opened before saving, because popup
+ * blockers allow a new tab only immediately after a click.
  *
  * @param page returns the URL to open
  */
@@ -243,9 +243,9 @@ async function restart(): Promise<void> {
 }
 
 /**
- * Loads the notebook and applies any unsaved draft from this browser.
+ * Loads the notebook and applies any unsaved draft that is stored in this browser.
  *
- * @param discardDraft whether to discard the draft instead
+ * @param discardDraft whether to discard the draft instead of applying it
  */
 async function load(discardDraft = false): Promise<void> {
   const draft = discardDraft ? undefined : readDraft(path);

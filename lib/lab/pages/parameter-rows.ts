@@ -4,7 +4,10 @@ import { labelOf, parameterKnob } from "../parameter-knobs.ts";
 import { element } from "./dom.ts";
 import { knobRow } from "./knob.ts";
 
-/** Parameters that get no control. Readers should not change where a notebook writes files. */
+/**
+ * Notebook parameters that get no input control, because readers should not change where a notebook writes
+ * files.
+ */
 const HIDDEN = new Set(["reportFolder"]);
 
 /**

@@ -45,7 +45,7 @@ function drainTime(stop: number, rho: number, timeout: number, retries: number, 
   for (; k <= retries && k * timeout <= stop; k++) attempts += retryWeight(k, retries, budget);
   for (let now = stop; ; k++) {
     const drainRate = 1 - rho * attempts;
-    // The retry load only grows, so a backlog that is not shrinking at this point never will.
+    // The load from retries only grows, so if the backlog is not shrinking now, it will never shrink.
     if (drainRate <= 0) return -1;
     const next = k <= retries ? k * timeout : Number.POSITIVE_INFINITY;
     if (work - drainRate * (next - now) <= maxBacklog) return now - stop + (work - maxBacklog) / drainRate;

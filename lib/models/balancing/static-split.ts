@@ -31,7 +31,8 @@ export function optimalSplit(rates: Numbers, arrivalRate: number): number[] {
   const fastest = rates.map((_, i) => i).sort((a, b) => rates[b] - rates[a] || a - b);
   let [spare, roots, used] = [-arrivalRate, 0, 0];
   for (const i of fastest) {
-    // Add servers from fastest to slowest. Stop at the first one whose optimal rate would not be positive.
+    // Add servers from fastest to slowest. Stop at the first server whose optimal arrival rate would not be
+    // positive.
     if (spare > 0 && spare / roots >= Math.sqrt(rates[i])) break;
     spare += rates[i];
     roots += Math.sqrt(rates[i]);

@@ -18,7 +18,7 @@
 import { incompleteGammaP } from "../../core/special.ts";
 import { solveLinear } from "../queueing/linear-system.ts";
 
-/** Fractions s_i below this value are treated as zero. */
+/** Threshold below which s_i, the fraction of servers with at least i requests, is treated as zero. */
 const NEGLIGIBLE = 1e-18;
 
 /**
@@ -86,8 +86,8 @@ function jacobian(lambda: number, d: number, s: readonly number[]): (readonly [n
 }
 
 /**
- * Solves AW + WAᵀ + Q = 0 for the symmetric matrix W and returns its diagonal, or null if the system is
- * singular.
+ * Solves AW + WAᵀ + Q = 0 for the symmetric matrix W and returns the diagonal of W. Returns null if the
+ * equations are singular.
  */
 function variances(A: readonly (readonly [number, number, number])[], q: readonly number[]): number[] | null {
   const K = A.length;
@@ -112,8 +112,8 @@ function variances(A: readonly (readonly [number, number, number])[], q: readonl
 }
 
 /**
- * Returns the first-order correction for a finite number n of servers. The mean number of requests per server
- * is its mean-field limit, Σ s_i, plus this value divided by n.
+ * Returns the first-order correction V for a finite number n of servers. The mean number of requests per
+ * server is approximately Σ s_i + V/n, where Σ s_i is the mean-field limit.
  *
  * @param distinct whether the d servers are sampled without replacement
  */

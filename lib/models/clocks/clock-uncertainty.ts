@@ -16,8 +16,8 @@ const mean = (values: readonly number[]): number =>
 /**
  * Extracts the drift of each client clock and the extra delay of each link from a list of faults.
  *
- * @throws DomainError for any other fault, or one that does not last the whole run, since the model describes
- *   a steady state
+ * @throws DomainError for any other kind of fault, and for a fault that does not last the whole run, because
+ *   the model describes a steady state
  */
 function permanentFaults(faults: readonly FaultSpec[], servers: number) {
   const drifts = new Map<number, number>();

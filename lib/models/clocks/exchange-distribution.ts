@@ -27,8 +27,9 @@ export function meanShortest(delay: Distribution, draws: number): number {
 }
 
 /**
- * Returns the mean round-trip time of the best of the last `samples` polls, as chosen by NTP's clock filter.
- * To account for drift, a sample is penalized by `aging` seconds for each poll since it was taken.
+ * Returns the mean round-trip time of the poll that NTP's clock filter selects as the best of the last
+ * `samples` polls. To account for drift, the filter penalizes an older poll by `aging` seconds for each later
+ * poll.
  */
 export function meanBestRoundTrip(
   there: Distribution,

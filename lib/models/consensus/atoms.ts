@@ -67,13 +67,16 @@ export function partsOf<T>(share: T): { readonly [P in DelayPart]: T } {
   return { propagation: share, disk: share, diskWait: share, slotWait: share };
 }
 
-/** Builds a delay distribution that is attributed entirely to one component, such as propagation. */
+/**
+ * Builds a discrete delay distribution whose delay is attributed entirely to one component, such as
+ * propagation.
+ */
 export function atomsOf(values: Float64Array, weights: Float64Array, part: DelayPart): Atoms {
   const zero = new Float64Array(values.length);
   return { values, weights, parts: { ...partsOf(zero), [part]: values } };
 }
 
-/** Returns a constant delay as a single atom. */
+/** Returns a constant delay as a distribution with a single point mass (atom). */
 export function constantDelay(value: number, part: DelayPart): Atoms {
   return atomsOf(Float64Array.of(value), Float64Array.of(1), part);
 }
@@ -102,15 +105,15 @@ export function cutQuantile(quantile: (p: number) => number, mean: number, part:
   return atomsOf(values, weights, part);
 }
 
-/** Discretizes a distribution into atoms. */
+/** Approximates a distribution by a list of point masses (atoms). */
 export function cutDelay(distribution: Distribution, part: DelayPart): Atoms {
   if (distribution.variance === 0) return constantDelay(distribution.mean, part);
   return cutQuantile((p) => distribution.quantile(p), distribution.mean, part);
 }
 
 /**
- * Returns the residual time of a renewal interval S, seen at a random instant (the inspection paradox). Its
- * density is P(S > x)/E[S].
+ * Returns the distribution of the time that remains of a renewal interval S, seen at a random instant (the
+ * inspection paradox). The remaining time has density P(S > x)/E[S].
  *
  * @param interval the distribution of S
  * @param mean the exact mean residual time, E[S²]/(2 E[S])
@@ -138,8 +141,9 @@ export function residualDelay(interval: Atoms, mean: number, part: DelayPart): A
 }
 
 /**
- * Returns the distribution of the sum of two independent delays. For each atom a_i, the sums a_i + b_1, a_i +
- * b_2, … form a sorted row. A k-way merge of these rows lists all sums in ascending order.
+ * Returns the distribution of the sum of two independent delays. For each value a_i of `a`, the sums a_i +
+ * b_1, a_i + b_2, … with the values of `b` form a sorted row. A k-way merge of these rows lists all sums in
+ * ascending order.
  */
 export function addDelays(a: Atoms, b: Atoms): Atoms {
   const [n, m] = [a.values.length, b.values.length];
@@ -147,8 +151,8 @@ export function addDelays(a: Atoms, b: Atoms): Atoms {
   const builder = new AtomsBuilder(n > 1 && m > 1);
   const next = new Int32Array(n);
   const sums = Float64Array.from(a.values, (value) => value + b.values[0]);
-  // The heap orders the rows by their next sum. Their first sums, a_i + b_1, are ascending, so the initial
-  // order is already a min-heap.
+  // Row i is the sorted list of sums a_i + b_1, a_i + b_2, …, and the heap orders the rows by their next
+  // unused sum. The first sums, a_i + b_1, ascend with i, so the initial order is already a min-heap.
   const heap = Int32Array.from({ length: n }, (_, i) => i);
   for (let size = n; size > 0; ) {
     const i = heap[0];
@@ -179,7 +183,7 @@ function siftDown(heap: Int32Array, sums: Float64Array, size: number, row: numbe
   heap[at] = row;
 }
 
-/** Rebins a delay so that it has at most one atom per bin. */
+/** Shrinks a discrete delay distribution by merging the point masses that fall in the same quantile bin. */
 export function condense(delay: Atoms): Atoms {
   const builder = new AtomsBuilder(true);
   for (let i = 0; i < delay.values.length; i++) builder.take(delay, i, delay.weights[i]);
@@ -200,7 +204,10 @@ export function mixDelays(a: Atoms, b: Atoms, p: number): Atoms {
   return builder.done();
 }
 
-/** Builds a distribution from atoms added in ascending order. Merging atoms preserves all means. */
+/**
+ * Builds a distribution from point masses (atoms) that are added in ascending order. Merging atoms preserves
+ * the mean of the delay and the mean of each of its components.
+ */
 class AtomsBuilder {
   private readonly values: number[] = [];
   private readonly weights: number[] = [];
@@ -222,7 +229,7 @@ class AtomsBuilder {
     this.merge = merge;
   }
 
-  /** Adds the i-th atom of a delay with the given weight. */
+  /** Adds the i-th point mass of a delay distribution, with probability `weight`. */
   take({ values, parts }: Atoms, i: number, weight: number): void {
     const { sums } = this;
     sums.propagation += weight * parts.propagation[i];
@@ -280,12 +287,15 @@ class AtomsBuilder {
 }
 
 /**
- * Resolution of `withoutGaps`. It adds atoms until adjacent values are at most (max − min)/GAP_FILL_STEPS
- * apart.
+ * Resolution of `withoutGaps`. That function adds point masses until adjacent values are at most (max −
+ * min)/GAP_FILL_STEPS apart.
  */
 const GAP_FILL_STEPS = 256;
 
-/** Pads the gaps in a distribution with zero-weight atoms, so that later steps can move probability there. */
+/**
+ * Fills the gaps between a distribution's values with point masses of zero probability, so that later steps
+ * can move probability into the gaps.
+ */
 export function withoutGaps(delay: Atoms): Atoms {
   const { values, weights, parts } = delay;
   const last = values.length - 1;
@@ -317,7 +327,8 @@ export function withoutGaps(delay: Atoms): Atoms {
 }
 
 /**
- * Returns the quantile function of a delay. Each call resumes the scan, so probabilities must not decrease.
+ * Returns the quantile function of a delay. The returned function continues scanning from where its previous
+ * call stopped, so it must be called with nondecreasing probabilities.
  */
 function quantileCursor({ values, weights }: Atoms): (level: number) => number {
   let [at, below] = [0, 0];

@@ -20,8 +20,8 @@ import { MenciusWan } from "./mencius-wan-distribution.ts";
 import { lawOverAll, sharesOf, TO_CLIENTS } from "./wan-places.ts";
 
 /**
- * Minimum for the default `skipDelay`, in seconds. The default is the longest round trip or this value,
- * whichever is larger.
+ * Lower bound on the default `skipDelay`, in seconds. The default is the longest round-trip time or this
+ * bound, whichever is larger.
  */
 const MIN_SKIP_DELAY = 0.05;
 

@@ -25,8 +25,9 @@ import { SlotClocks } from "./slot-clocks.ts";
  */
 const CLOCK_SAMPLES = 60;
 /**
- * Grid sizes for `knownPastSlot`. One is the number of time steps. The other is the number of sampled ages of
- * the last message that reported a peer's position in the slot sequence.
+ * Grid sizes for the numerical integration in `knownPastSlot`. The first is the number of time steps. The
+ * second is the number of values sampled for the time since a peer last reported its position in the slot
+ * sequence.
  */
 const REPORT_STEPS = 25;
 const AGES = 20;
@@ -47,7 +48,8 @@ interface ClockComparison {
 type Matrix = readonly (readonly number[])[];
 
 /**
- * Returns how many turns `to` precedes `from` in the rotation, from 1 to n. A server precedes itself by n.
+ * Returns the number of turns, from 1 to n, by which server `to` precedes server `from` in the rotation of
+ * slot owners. The result is n if the two servers are the same.
  */
 const turnsBefore = (from: number, to: number, servers: number): number =>
   ((from - to + servers - 1) % servers) + 1;
@@ -92,7 +94,10 @@ export class MenciusWan {
     return this.delays[a][b] + this.delays[b][a];
   }
 
-  /** Returns a server's longest round trip, which is its latency if no other server proposes. */
+  /**
+   * Returns a server's longest round-trip time to a peer. This is the server's commit latency if no other
+   * server proposes.
+   */
   farthest(server: number): number {
     return Math.max(...this.rates.map((_, other) => this.roundTrip(server, other)));
   }
@@ -143,9 +148,9 @@ export class MenciusWan {
   }
 
   /**
-   * Compares `other`'s position in the slot sequence with `server`'s position at time 0, when `server`
-   * proposes. The comparison covers an interval of time at `other`. It starts with the last state of `other`
-   * that `server` has seen, and ends when `server`'s proposal reaches `other`.
+   * Suppose that `server` proposes at time 0. Compares `server`'s position in the slot sequence at that time
+   * with `other`'s position over an interval of time. The interval starts at the last state of `other` that
+   * `server` has seen, and ends when `server`'s proposal reaches `other`.
    */
   private compareClocks(server: number, other: number): ClockComparison {
     const from = -this.delays[other][server];
@@ -189,13 +194,13 @@ export class MenciusWan {
   }
 
   /**
-   * Suppose that `server` proposes in some slot at time 0. It need not wait for `other`'s reply if it learns
-   * earlier that `other` has moved past that slot. Returns the probability that it has learned this, as a
-   * function of time.
+   * Suppose that `server` proposes in some slot at time 0. Returns the probability, as a function of time,
+   * that `server` has learned that `other` has moved past that slot. Once `server` knows this, it need not
+   * wait for `other`'s reply.
    *
-   * `server` proposes in its first own slot after the last slot that it knows of. Slots rotate, so `other` is
-   * already past that slot, unless the proposals made since `other` last reported its position have used up
-   * `other`'s turn.
+   * `server` proposes in the first slot that it owns after the last slot that it knows of. Slot ownership
+   * rotates, so `other` is already past the proposed slot, unless the proposals made since `other` last
+   * reported its position have used up `other`'s turn.
    *
    * @param by the owner of the last slot that `server` knows of
    */
@@ -209,7 +214,8 @@ export class MenciusWan {
     const servers = rates.length;
     const room = turnsBefore(server, other, servers) - turnsBefore(server, by, servers);
     if (by === other) return () => 1;
-    // The servers that can have proposed before `by` without moving the sequence past `other`'s turn.
+    // Select the servers that could have proposed before server `by` without advancing the slot sequence past
+    // `other`'s next slot.
     const shares = rates.flatMap((rate, one) => {
       const way = turnsBefore(by, one, servers);
       return way < room || (way === room && one === other) ? [rate / total] : [];
@@ -221,7 +227,8 @@ export class MenciusWan {
       let chance = 0;
       for (const age of ages) {
         const then = (at / REPORT_STEPS) * longest - delays[other][server] - age;
-        // Probability that `other` is already ahead because of proposals that `server` has not seen.
+        // Probability that `other` is already further along in the slot sequence, because of proposals that
+        // `server` has not seen.
         const sample = Math.floor((then - from) / step);
         const higher = sample >= 0 && sample < samples.length ? samples[sample].higher : 0;
         // Expected number of proposals that `server` had seen but `other` had not.

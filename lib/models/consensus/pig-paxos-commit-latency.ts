@@ -60,9 +60,9 @@ function groupsOf(
 }
 
 /**
- * Returns the flow actions and quorums for replicating to one group through the node `relay`. The relay sends
- * the leader a first reply once all but the `slack` slowest members have voted. It sends a second reply once
- * the rest have voted.
+ * Returns the message-flow steps and quorums for replicating to one group of followers through the node
+ * `relay`. The relay sends the leader a first reply once all but the `slack` slowest members have voted. The
+ * relay sends a second reply once the remaining members have voted.
  */
 function byRelay(
   leader: number,

@@ -1,10 +1,10 @@
 /**
  * Order statistics of independent delays, computed by quadrature on the exact distributions.
  *
- * The k-th of m delays exceeds t if fewer than k have ended by t. Its mean is the integral of that
- * probability from 0. The integration is adaptive (Gauss–Kronrod 7/15, as in QUADPACK) between quantiles of
- * the delays. Past the last quantile, the step doubles until the remainder is negligible, which also handles
- * power-law tails.
+ * The k-th smallest of m delays exceeds t if fewer than k delays have ended by time t. Integrating that
+ * probability over t from 0 gives the mean of the k-th smallest delay. The integration is adaptive
+ * (Gauss–Kronrod 7/15, as in QUADPACK) between quantiles of the delays. Past the last quantile, the step
+ * doubles until the remainder is negligible, which also handles power-law tails.
  */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import { incompleteBeta } from "../../core/special.ts";
@@ -53,7 +53,10 @@ function panel(f: (t: number) => number, low: number, high: number): readonly [n
   return [fine * half, Math.abs(fine - coarse) * half];
 }
 
-/** Integrates `f` over [low, high] to an absolute tolerance. Discontinuities only cost extra bisections. */
+/**
+ * Integrates `f` over [low, high] to an absolute tolerance. `f` may be discontinuous, at the cost of extra
+ * bisections.
+ */
 function integrate(
   f: (t: number) => number,
   low: number,
@@ -93,9 +96,9 @@ export function laterThan(delays: readonly Distribution[], k: number, t: number)
 }
 
 /**
- * Returns the points where a CDF may jump or bend: its bounds and quantiles, and those of each mixture
- * component. Quadrature would miss a jump or kink that lies between an interval's outermost node and its
- * edge.
+ * Returns the points at which a delay's CDF may jump or bend. These are the bounds and quantiles of the delay
+ * and of each of its mixture components. Integrals are split at these points, because quadrature would miss a
+ * jump or kink between the edge of an interval and the nearest sample point.
  */
 function breakpoints(delay: Distribution): number[] {
   const { spec } = delay;

@@ -34,8 +34,8 @@ export interface Link {
 export type Links = readonly Link[];
 
 /**
- * The time that an append waits for a pipeline slot. With probability `chance`, it is uniform between 0 and
- * `longest`. Otherwise, it is 0.
+ * The time that an append waits because the leader's pipeline to a follower is full. With probability
+ * `chance`, the wait is uniform between 0 and `longest`. Otherwise, the wait is 0.
  */
 export interface SlotWait {
   readonly chance: number;
@@ -50,7 +50,7 @@ export interface RoundCosts {
   readonly arrivalPeak: number;
   readonly arrivalScv: number;
   readonly quorum: number;
-  /** One entry per link, or empty if pipelines are unlimited. */
+  /** The wait for a free pipeline slot on each link. Empty if pipelines are unlimited. */
   readonly slotWaits: readonly SlotWait[];
   /** Size of one record on disk, in bytes. */
   readonly recordBytes: number;
@@ -69,17 +69,21 @@ export interface Round {
   /** Distribution of the time at which the leader can reply. `weights` holds the probabilities. */
   readonly times: Float64Array;
   readonly weights: Float64Array;
-  /** Mean time from completing the quorum until all earlier operations have completed theirs. */
+  /**
+   * Mean time from when an operation completes its quorum until all earlier operations have also completed
+   * their quorums.
+   */
   readonly orderWait: number;
   /** Probability that a follower's vote completes the quorum. */
   readonly byFollower: number;
   /**
    * Mean position, in the leader's send order, of the follower whose vote completes the quorum. The position
-   * is 0 if the leader's own vote completes it.
+   * counts as 0 if the leader's own vote completes the quorum.
    */
   readonly copies: number;
   /**
-   * 1 if completing the quorum is a separate job on the leader's CPU, or 0 if the request handler does it.
+   * 1 if the leader handles the completion of the quorum as a separate CPU job, or 0 if the quorum completes
+   * within the request handler.
    */
   readonly decisions: number;
   /**
@@ -95,7 +99,10 @@ export interface Round {
   readonly slotWait: number;
   /** Fraction of time that a disk is writing. */
   readonly diskBusy: number;
-  /** Mean number of other votes released by the same disk write. */
+  /**
+   * Mean number of other votes that are sent at the same time as a given vote, because the same disk write
+   * made them durable.
+   */
   readonly companions: number;
   /** Mean arrival time of the k-th follower vote, for every k. */
   readonly votes: readonly number[];
@@ -150,7 +157,7 @@ function voteDelays(
   });
 }
 
-/** Returns the distribution of a vote's arrival time, without zero-probability atoms. */
+/** Returns the distribution of a vote's arrival time, omitting times that have zero probability. */
 function lawOf({ times, weights }: KthVote): Atoms {
   const kept = [...times.keys()].filter((i) => weights[i] > 0);
   const values = Float64Array.from(kept, (i) => times[i]);
@@ -209,7 +216,10 @@ function votesOf(
   return { all, followers: kthVotes(followers), decided: lawOf(all[quorum - 1]) };
 }
 
-/** `votesOf` for disks that write in lockstep, averaged over the disk states that an operation can find. */
+/**
+ * Like `votesOf`, but for the case in which all disks write in lockstep. The result is averaged over the
+ * states in which an arriving operation can find the disks.
+ */
 function votesInStep(links: Links, ordered: boolean, costs: RoundCosts, commit: GroupCommit): Votes {
   const { busy, write } = commit;
   const [length] = write.values;
@@ -265,8 +275,9 @@ function rateBefore({ messageRate, arrivalPeak, arrivalScv }: RoundCosts, horizo
   if (arrivalPeak === 1) return messageRate;
   const paused = 1 - 1 / arrivalPeak;
   // Derive the correlation time of the arrival rate from the squared coefficient of variation of interarrival
-  // times. By Kuczura (1973), that coefficient is 1 + 2·r·on·paused², where r is the peak rate and `on` is
-  // the mean length of a burst. The correlation time is on·paused.
+  // times. By Kuczura (1973), that coefficient is 1 + 2·r·on·paused². Here, r is the peak rate, `on` is the
+  // mean length of a burst, and `paused` is the fraction of time between bursts. The correlation time is
+  // on·paused.
   const memory = Math.max(0, arrivalScv - 1) / (2 * messageRate * arrivalPeak * paused);
   const kept = horizon > 0 ? (memory / horizon) * (1 - Math.exp(-horizon / memory)) : 1;
   return messageRate * (1 + (arrivalPeak - 1) * (memory > 0 ? kept : 0));

@@ -52,8 +52,8 @@ const missing = ({ loss, delay }: Heartbeats, age: number): number =>
   age < 0 ? 1 : loss + (1 - loss) * delay.survival(age);
 
 /**
- * Averages f over one heartbeat interval. The function may have a kink at each quantile of the delay, shifted
- * by any of `offsets`, so the integral is split at those points.
+ * Averages f over one heartbeat interval. `f` may have a kink wherever its argument equals a quantile of the
+ * delay shifted by one of `offsets`, so the integral is split at those points.
  */
 function meanOverInterval(
   beats: Heartbeats,
@@ -72,8 +72,8 @@ function meanOverInterval(
 }
 
 /**
- * Cache of delay quantiles at the quadrature points. One evaluation computes thousands of means at the same
- * points.
+ * Caches the delay's quantiles at the quadrature points, because one evaluation of a model computes thousands
+ * of integrals over the same points.
  */
 const quantiles = new WeakMap<Distribution, Map<number, number>>();
 
@@ -117,8 +117,8 @@ function noneArrived(beats: Heartbeats, age: number, first: number): number {
 }
 
 /**
- * Statistics of the heartbeats that arrive in order. A detector discards any heartbeat that a later one has
- * overtaken, so such heartbeats do not affect its estimates either.
+ * Statistics of the heartbeats that arrive in order. A detector discards any heartbeat that a later heartbeat
+ * has overtaken, so overtaken heartbeats do not affect the detector's estimates.
  */
 export interface ArrivalStatistics {
   /** Mean and standard deviation of the time between arrivals. */
@@ -128,7 +128,7 @@ export interface ArrivalStatistics {
   readonly delay: number;
 }
 
-/** Reordering that is less likely than this is ignored. */
+/** Heartbeat reordering is ignored if its probability is below this value. */
 const NEGLIGIBLE_REORDERING = 1e-12;
 
 /** Returns the arrival statistics of the heartbeats that are neither lost nor overtaken. */
@@ -167,13 +167,14 @@ export function arrivalStatistics(beats: Heartbeats): ArrivalStatistics {
 
 /**
  * Returns the quality of service of a detector that sets a deadline (freshness point) for each heartbeat,
- * `shift` seconds after the heartbeat is sent. This covers NFD-S, and also NFD-E if `shift` includes the mean
- * delay.
+ * `shift` seconds after the heartbeat is sent. This covers the NFD-S detector of Chen et al., and also their
+ * NFD-E detector if `shift` includes the mean delay.
  */
 export function freshnessQuality(beats: Heartbeats, shift: number): DetectorQuality {
   const { interval, loss, delay } = beats;
   const inTime = (1 - loss) * delay.cdf(shift + interval);
-  // The paper's u(x): the probability that no fresh heartbeat has arrived x seconds after a freshness point.
+  // The probability that no sufficiently recent heartbeat has arrived x seconds after a deadline (freshness
+  // point). Chen et al. call this u(x).
   const none = (since: number): number => noneArrived(beats, shift + since, 0);
   return {
     mistakeRate: (inTime * none(0)) / interval,

@@ -9,9 +9,9 @@ import { defineModel } from "../../formula/model.ts";
 type Feedback = "yes" | "no";
 
 /**
- * Returns the mean number of messages that an informed node sends before it stops gossiping. Without
- * feedback, this is k. With feedback, messages to uninformed nodes never make the sender stop, so it sends
- * one more on average.
+ * Returns the mean number of messages that an informed node sends before it stops gossiping. Without feedback
+ * from the recipients, the mean is k. With feedback, a message to an uninformed node never makes the sender
+ * stop, so the mean is k + 1.
  */
 const contacts = (k: number, feedback: Feedback): number => k + (feedback === "yes" ? 1 : 0);
 
@@ -47,10 +47,11 @@ function fromSystem({ protocol, settings }: SystemSpec): { interest: number; fee
 }
 
 /**
- * Predicts the residue and the traffic of rumor mongering.
+ * Predicts the residue (the fraction of nodes that never receive the update) and the traffic of rumor
+ * mongering.
  *
  * With feedback, a node stops gossiping with probability 1/k each time it contacts a node that is already
- * informed. Without feedback, it does so after every contact.
+ * informed. Without feedback, a node stops with probability 1/k after every contact.
  *
  * @example
  * models.rumourResidue({ interest: 1 }).residue.toFixed(2); // => "0.20"

@@ -12,8 +12,8 @@
 export type RumourMode = "push" | "pull" | "push-pull";
 
 /**
- * The Markov chain's transitions are computed exactly up to this many informed nodes, and approximated above
- * it. The mean number of rounds is then within 0.1% of the exact value.
+ * The Markov chain's transitions are computed exactly up to this many informed nodes, and approximated for
+ * larger numbers. The resulting mean number of rounds is within 0.1% of the exact value.
  */
 const MAX_EXACT = 256;
 const NEGLIGIBLE = 1e-15;

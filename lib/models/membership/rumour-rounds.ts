@@ -12,8 +12,8 @@ const roundsOf = (mode: RumourMode, tex: string, meaning: string) =>
   }) as const;
 
 /**
- * Predicts the mean number of synchronous gossip rounds until all nodes are informed. A node starts to spread
- * the rumor in the round after it receives it.
+ * Predicts the mean number of synchronous gossip rounds until all nodes are informed. A node that receives
+ * the rumor in one round starts to spread it in the next round.
  *
  * @example
  * models.rumourRounds({ nodes: 10_000 }).pushPullRounds.toFixed(1); // => "11.6"

@@ -8,7 +8,10 @@
  */
 import { integratePieces } from "../consensus/gauss-legendre.ts";
 
-/** The Markov chain is solved directly up to this many nodes. Above it, the large-n limit is within 1.5%. */
+/**
+ * The Markov chain is solved directly for up to this many nodes. Larger clusters use the large-n limit, which
+ * is accurate to 1.5%.
+ */
 const MAX_EXACT_NODES = 300;
 /** Number of rounds after which the uninformed fraction is zero to machine precision. */
 const MAX_ROUNDS = 60;

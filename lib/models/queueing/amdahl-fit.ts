@@ -1,9 +1,11 @@
 /**
- * Fits Amdahl's law, X(N) = λN/(1 + α(N − 1)), to measurements. This is the universal scalability law with β
- * = 0.
+ * Fits Amdahl's law, X(N) = λN/(1 + α(N − 1)), to measurements. Amdahl's law is the universal scalability law
+ * (USL) with β = 0.
  *
- * To decide whether the data need β, check its confidence interval from `fitUsl`. That interval excludes 0
- * exactly when this fit's residual sum of squares exceeds the USL fit's by more than the fraction t²/(n − 3).
+ * To decide whether the data need a nonzero β, check the confidence interval for β that `fitUsl` returns.
+ * That interval excludes 0 exactly when the Amdahl fit's residual sum of squares exceeds the USL fit's by
+ * more than the fraction t²/(n − 3). Here, t is the Student's t critical value and n is the number of
+ * measurements.
  *
  * Source: Amdahl (AFIPS 1967); Gunther, Guerrilla Capacity Planning (2007), §4.3.
  */

@@ -101,7 +101,7 @@ const FIXED: Readonly<Record<"contention" | "coherency" | "peakNodes", (value: n
     ],
   };
 
-/** Finds a sign change of `excess` by bisection. It must be ≤ 0 at `inside` and > 0 at `outside`. */
+/** Finds a sign change of `excess` by bisection. `excess` must be ≤ 0 at `inside` and > 0 at `outside`. */
 function crossing(excess: (value: number) => number, inside: number, outside: number): number {
   let [near, far] = [inside, outside];
   for (let i = 0; i < 40; i++) {
@@ -114,7 +114,7 @@ function crossing(excess: (value: number) => number, inside: number, outside: nu
 
 /**
  * Returns the interval around `best` on which `excess` is ≤ 0. The interval does not extend below `bound`.
- * `unit` is the first step size in the search for its upper end.
+ * `unit` is the first step size in the search for the interval's upper end.
  */
 function profile(excess: (value: number) => number, best: number, bound: number, unit: number): UslInterval {
   const low = excess(bound) <= 0 ? bound : crossing(excess, best, bound);
@@ -177,8 +177,8 @@ export function fitUsl(points: readonly UslPoint[], level = 0.95): UslFit {
 }
 
 /**
- * Returns the confidence interval for the number of nodes at which throughput peaks. It has no upper bound if
- * the data are consistent with β = 0.
+ * Returns the confidence interval for the number of nodes at which throughput peaks. The interval has no
+ * upper bound if the data are consistent with β = 0.
  */
 function peakInterval(
   peak: number | null,

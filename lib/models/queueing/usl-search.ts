@@ -41,7 +41,10 @@ export const ALL_FACES: readonly Face[] = [
 
 const shape = (n: number, a: number, b: number): number => n / (1 + a * (n - 1) + b * n * (n - 1));
 
-/** Evaluates the fit for given α and β. Uses the best λ unless `single` fixes it. */
+/**
+ * Evaluates the fit for given α and β. The single-node throughput λ is `single` if that is given, and
+ * otherwise the best-fitting value.
+ */
 function evaluateFit({ n, x, w }: UslData, a: number, b: number, single?: number): Candidate {
   const f = n.map((value) => shape(value, a, b));
   let cross = 0;
@@ -108,8 +111,8 @@ function descend(data: UslData, face: Face, guess: readonly [number, number], si
 }
 
 /**
- * Returns the best fit with α, β ≥ 0 over the given subsets (faces) of the (α, β) plane. One of them must be
- * a single feasible point, such as α = β = 0, so that a result always exists.
+ * Returns the best fit with α, β ≥ 0 over the given subsets (faces) of the (α, β) plane. One of the subsets
+ * must be a single feasible point, such as α = β = 0, so that a result always exists.
  */
 export function bestFit(
   data: UslData,

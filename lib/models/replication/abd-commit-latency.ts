@@ -11,7 +11,10 @@ import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, type Carried, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 import { readRegisterInputs } from "./register-inputs.ts";
 
-/** Returns one round: a request to every replica, which runs `before` and then replies with a vote. */
+/**
+ * Returns the message flow of one quorum round. A request goes to every replica, and each replica runs the
+ * actions in `before` and then replies.
+ */
 function round(
   coordinator: number,
   replicas: number,
@@ -30,7 +33,10 @@ function round(
   ];
 }
 
-/** Returns the flow of the reads or of the writes that node `at` coordinates. */
+/**
+ * Returns the message flow of the operations that node `at` coordinates: reads if `isRead` is true, and
+ * writes otherwise.
+ */
 function flowAt(at: number, replicas: number, share: number, isRead: boolean, secondRound: boolean): Flow {
   const needed = majority(replicas);
   const first = round(at, replicas, HEADER, isRead ? OPERATION : HEADER, [], "first");

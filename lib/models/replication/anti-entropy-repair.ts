@@ -11,7 +11,10 @@
  */
 import { defineModel } from "../../formula/model.ts";
 
-/** Limit on replicas, because the state space grows exponentially. `rumourSpread` handles any size. */
+/**
+ * Maximum number of replicas, because the Markov chain's state space grows exponentially with that number.
+ * For larger systems, use `rumourSpread`.
+ */
 const MAX_REPLICAS = 6;
 const IGNORED_TAIL = 1e-9;
 

@@ -14,7 +14,10 @@ import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, type Carried, type Flow, HEADER, OPERATION } from "../flow/message-flow.ts";
 import { readRegisterInputs } from "./register-inputs.ts";
 
-/** Runs `does` on node `to`, forwarding the request first if it arrived at a different node. */
+/**
+ * Returns a flow that runs the actions `does` on node `to`. If the request arrived at a different node
+ * (`at`), the flow first forwards the request to `to`.
+ */
 const forwardTo = (at: number, to: number, carried: Carried, does: readonly Action[]): readonly Action[] =>
   at === to ? does : [{ send: carried, to, does }];
 

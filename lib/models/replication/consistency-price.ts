@@ -10,7 +10,10 @@ import {
   readFlowInputs,
 } from "../flow/flow-inputs.ts";
 
-/** Returns the round-trip time from a node to its q-th nearest node, counting itself as the first. */
+/**
+ * Returns the round-trip time from a node to its q-th nearest node, where q is `quorum`. A node counts as its
+ * own nearest node.
+ */
 function distance(delays: Delays, from: number, quorum: number): number {
   const trips = delays.map((_, to) => (to === from ? 0 : delays[from][to].mean + delays[to][from].mean));
   return trips.sort((a, b) => a - b)[(quorum || majority(delays.length)) - 1];

@@ -32,19 +32,20 @@ export function windowSets(nodes: number, replicas: number, width: number): numb
 }
 
 /**
- * Number of factors that `logDrawnNone` computes exactly in its product of probabilities. An integral
- * approximates the rest.
+ * Maximum number of factors that `logDrawnNone` computes exactly in its product of probabilities. An integral
+ * approximates the remaining factors.
  */
 const MAX_FACTORS = 64;
 
 /**
- * Returns the log probability that no data is lost if the copysets are drawn at random. There are M possible
- * replica sets (`all`), of which m consist only of failed nodes (`lost`), and c distinct ones are drawn
- * (`sets`). The probability is C(M − m, c)/C(M, c).
+ * Returns the log probability that no data is lost if the copysets are drawn at random. Let M be the number
+ * of possible replica sets (`all`), m the number of those that consist only of failed nodes (`lost`), and c
+ * the number of distinct copysets drawn (`sets`). The probability is C(M − m, c)/C(M, c).
  */
 function logDrawnNone(all: number, lost: number, sets: number): number {
   if (lost === 0) return 0;
-  // The probability is at most e^(−c·m/M), which underflows to 0 beyond this exponent.
+  // The probability of no loss is at most e^(−sets·lost/all), which underflows to 0 once the exponent is
+  // below −750.
   if (sets > all - lost || (sets * lost) / all > 750) return -Infinity;
   const factor = (i: number): number => Math.log1p(-sets / (all - i));
   let sum = 0;
@@ -92,8 +93,8 @@ function logNone(down: number, nodes: number, replicas: number, sets: number): n
   const drawn = logDrawnNone(all, lost, sets);
   if (drawn === -Infinity) return drawn;
   /**
-   * Returns a correction to the log probability of no loss. It is needed because the copysets cut from one
-   * permutation of the nodes are disjoint, unlike sets drawn at random.
+   * Returns a correction to the log probability that no data is lost. The correction accounts for the fact
+   * that copysets formed from one permutation of the nodes are disjoint, unlike sets drawn at random.
    */
   const correction = (count: number): number =>
     logDisjointNone(down, nodes, replicas, count) - logDrawnNone(all, lost, count);

@@ -42,8 +42,8 @@ export const COPYSETS = {
 } as const satisfies NumberInput;
 
 /**
- * Counts the copysets of each placement scheme. Many copysets mean frequent small losses, and few mean rare
- * large ones.
+ * Counts the copysets of each placement scheme. With many copysets, data loss is frequent but small. With few
+ * copysets, data loss is rare but large.
  *
  * @example
  * models.copysetCount({ nodes: 9, replicas: 3, scatterWidth: 4 }).copyset; // => 6

@@ -48,8 +48,9 @@ export class FirstReplies {
   private readonly answer: Distribution;
   private readonly needed: number;
   /**
-   * Cumulative distribution, not normalized, of the time at which the request reached the replica that
-   * replies R-th. For each such time, the next field holds the cumulative distribution of the reply time.
+   * Cumulative distribution, not normalized, of the time at which the request reached the R-th replica to
+   * reply. For each such time, `byReplyTime` holds the cumulative distribution of
+   * that replica's reply time.
    */
   private readonly byRequestTime: readonly number[];
   private readonly byReplyTime: readonly {
@@ -57,8 +58,9 @@ export class FirstReplies {
     readonly chances: readonly number[];
   }[];
   /**
-   * Probability of each time at which a request can reach a replica. The field `before` is scratch space for
-   * the cumulative sums of these probabilities, given that the reply is among the first R.
+   * Probability of each possible time at which a request reaches a replica. The field `before` is scratch
+   * space. It holds the cumulative sums of these probabilities, conditioned on the replica being among the
+   * first R to reply.
    */
   private readonly weights: Float64Array;
   private readonly before: Float64Array;

@@ -31,7 +31,10 @@ interface Transaction {
 
 const FORCED_WRITE: Action = { persist: HEADER };
 
-/** Sends a message that makes `to` run `does`. If `to` is the sender, runs the actions directly. */
+/**
+ * Sends a message that makes node `to` run the actions in `does`. If `to` is the sender, runs the actions
+ * without a message.
+ */
 const send = (from: number, to: number, carried: Carried, does: readonly Action[]): readonly Action[] =>
   from === to ? does : [{ send: carried, to, does }];
 
@@ -50,8 +53,8 @@ const sendToAll = (
   );
 
 /**
- * Broadcasts the outcome to the participants. They log and acknowledge it if the chosen commit protocol
- * requires that.
+ * Broadcasts the transaction's outcome to the participants. Each participant logs and acknowledges the
+ * outcome if the chosen commit protocol requires that.
  */
 function broadcastOutcome({ variant, origin, participants, acceptors: [leader] }: Transaction): Action[] {
   const isAcknowledged = variant === "two-phase" || variant === "presumed-abort";

@@ -49,8 +49,8 @@ function messagesOf(t: Transaction): number {
   const begin = 1 - own;
   const notified = prepared(t) - own;
   if (isPaxos(variant)) {
-    // Each participant sends its vote to F + 1 acceptors. The participant that initiates the commit saves a
-    // message, because its commit request also carries its vote to the leader.
+    // Each participant sends its vote to F + 1 acceptors. The participant that initiates the commit sends one
+    // message fewer, because its commit request to the leader also carries its vote.
     const votes = n * (f + 1) - (together ? f + 1 : 1);
     const outcome = variant === "paxos" ? f + notified : (f + 1) * (prepared(t) - own);
     return begin + (n - 1) + votes + outcome;
@@ -80,14 +80,14 @@ function stableWritesOf(t: Transaction): number {
 
 /**
  * Counts the forced log writes that happen after the decision. If the protocol requires acknowledgments, each
- * prepared participant must force the outcome to its log first.
+ * prepared participant must force the outcome to its log before it acknowledges.
  */
 const forcedAfterwards = (t: Transaction): number => (isAcknowledged(t) ? prepared(t) : 0);
 
 function lazyWritesOf(t: Transaction): number {
   // If the outcome is acknowledged, the only non-forced write is the coordinator's end record. Otherwise,
-  // each participant logs the outcome without forcing it, because after a crash it can query the coordinator
-  // again.
+  // each participant logs the outcome with a non-forced write, because a participant that crashes can query
+  // the coordinator again.
   return isAcknowledged(t) ? Math.min(1, prepared(t)) : prepared(t) + t.no;
 }
 

@@ -80,16 +80,16 @@ export const DURATION = {
 } as const satisfies Quantity;
 
 /**
- * Derives a transaction's duration from its mean hold time. Suppose that its k accesses are evenly spaced,
- * and that one more such gap follows the last access. The duration is then k gaps, and a key is held for (k +
- * 1)/2 gaps on average.
+ * Derives a transaction's duration from the mean time for which it holds a key. Suppose that the
+ * transaction's k accesses are separated by equal gaps, and that one more gap follows the last access. The
+ * duration is then k gaps, and a key is held for (k + 1)/2 gaps on average.
  */
 export const DURATION_EQUATION =
   "duration = executionTime > 0 ? executionTime : 2 * transactionSize / (transactionSize + 1) * holdTime";
 
 /**
- * Bounds on a transaction's duration. It is at least the mean hold time, because no key is held for longer
- * than the whole transaction. It is at most twice the mean hold time, or else the last of the evenly spaced
- * accesses would come after the end.
+ * Bounds on a transaction's duration. The duration is at least the mean time that a key is held, because no
+ * key is held for longer than the whole transaction. The duration is at most twice that mean, or else the
+ * last of the evenly spaced accesses would come after the transaction ends.
  */
 export const DURATION_REQUIRES = ["holdTime <= duration", "duration <= 2 * holdTime"] as const;

@@ -20,8 +20,8 @@ function meanExcess(mean: number, x: number): number {
 }
 
 /**
- * Controls how the series for the backlog is summed. The first terms are added one by one. Later, at index n,
- * about n/SINGLE_TERMS terms are added at once.
+ * Controls how the series for the mean backlog is summed. The first terms are added one by one. Further
+ * along, at index n, one term represents a group of about n/SINGLE_TERMS terms.
  */
 const SINGLE_TERMS = 200;
 
@@ -36,8 +36,8 @@ function epochBacklog(arriving: number, served: number): number {
     const middle = n + (step - 1) / 2;
     const term = (step * meanExcess(middle * arriving, middle * served)) / middle;
     sum += term;
-    // Stop once the terms are negligible. They can still grow while n epochs are too short to complete one
-    // transaction, so do not stop before that point.
+    // Stop once the terms are negligible. The terms can still grow as long as n epochs together are too short
+    // to complete one transaction, so do not stop at such a small n.
     if (n * served > 1 && term <= 1e-10 * step * (sum + 1e-10)) return sum;
   }
 }

@@ -10,14 +10,16 @@
 import { harmonicNumber } from "../../core/harmonic.ts";
 
 /**
- * To speed up sums over Zipf-distributed keys, keys of similar popularity rank are grouped. A group's size is
- * this fraction of its rank. The relative error is below 1e-5.
+ * Relative size of the key groups that speed up sums over Zipf-distributed keys. Keys of similar popularity
+ * are grouped, and the group that starts at rank r has about r·GROUP_WIDTH keys. The relative error of the
+ * sum is below 1e-5.
  */
 const GROUP_WIDTH = 0.01;
 
 /**
- * A key popularity distribution. If `exponent` is positive, it is Zipf over `keys` keys. Otherwise, `keys` is
- * the effective number 1/Σp², and one key may be hotter than the rest.
+ * A key popularity distribution. If `exponent` is positive, the distribution is Zipf over `keys` keys.
+ * Otherwise, `keys` is the effective number of keys, 1/Σp², where p is each key's access probability. In that
+ * case, one key may be hotter than the rest.
  */
 export interface Popularity {
   readonly keys: number;
@@ -88,8 +90,8 @@ export function meanAttempts(
   if (hottest === 1) return atHottest;
   let [atOthers, rest] = [0, 0];
   for (const [count, share] of otherKeys(popularity)) {
-    // Probability that a transaction accesses this key. Cap it at the probability for the hottest key, which
-    // this estimate could otherwise exceed for large transactions.
+    // Estimate the probability that a transaction accesses this key. For large transactions, the estimate
+    // could exceed the probability for the hottest key, so cap the estimate at that value.
     const probability = Math.min(hottestProbability, ((size - hottestProbability) * share) / (1 - hottest));
     atOthers += count * share * tries(commits * probability);
     rest += count * share;

@@ -63,7 +63,10 @@ export class Autoscaler implements Scaler {
     if (this.measured.size === this.inUse.size) this.decide(know, context);
   }
 
-  /** Adds the new servers once they are ready, and takes a baseline reading of their usage. */
+  /**
+   * Adds the new servers to the pool once they are ready, and records their initial busy time as the baseline
+   * for measuring utilization.
+   */
   arrive(know: ServerView, context: BalancerContext): void {
     for (let server = 0; server < this.settings.servers && this.inUse.size < this.target; server++) {
       if (this.inUse.has(server)) continue;

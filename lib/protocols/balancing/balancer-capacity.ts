@@ -12,12 +12,12 @@ import { type ServerNode, speedOf } from "./server-node.ts";
 const SPEED_BLIND_POLICIES = ["random", "round-robin"];
 
 /**
- * Returns a lower bound on server utilization. Each request is served at least once at `fanOut` servers, and
- * hedges and retries only add to that.
+ * Returns a lower bound on server utilization. Each request is served at least once at each of `fanOut`
+ * servers. The bound ignores the extra work from hedged requests and retries.
  */
 function serverDemand(settings: BalancerSettings, { rate, keys, down }: OfferedLoad): Demand[] {
   const { servers, dispatchers, policy, workers, fanOut, serviceTime, checkInterval } = settings;
-  // Without health checks, a crashed server still receives its share of requests, so it adds no load to the
+  // Without health checks, requests are still routed to a crashed server, so the crash adds no load to the
   // other servers.
   const absent = new Set(checkInterval > 0 ? down : []);
   const speeds = Array.from({ length: servers }, (_, server) => server)
@@ -52,7 +52,7 @@ export const balancerCapacity: Capacity<BalancerSettings, DispatcherNode | Serve
   },
   beatsServiceTime: ({ hedgeDelay, tied, retries, fastServers }) =>
     hedgeDelay > 0 || tied || retries > 0 || fastServers > 0,
-  // Time to detect a server that is down from the start. If a server's first health check fails, it is marked
+  // Time to detect a server that is down from the start. A server that fails its first health check is marked
   // down at once, without waiting for `checkFall` failures.
   noticesCrash: ({ checkInterval }) => 2 * checkInterval,
   stay: (settings) => stayOf(serviceOf(settings)),

@@ -4,7 +4,7 @@ import type { NodeId } from "../../simulation/protocol.ts";
 /** A unit of work for a server: one attempt at a request, or at one part of a fan-out. */
 export interface Job {
   readonly kind: "job";
-  /** The dispatcher that sent the job, and its ID for the attempt. */
+  /** The dispatcher that sent the job, and the ID that the dispatcher gave this attempt. */
   readonly asker: NodeId;
   readonly ticket: number;
   /** Service time in seconds on a server of speed 1. */
@@ -12,7 +12,10 @@ export interface Job {
   /** Payload sizes of the request and its response, in bytes. */
   readonly bytes: number;
   readonly answerBytes: number;
-  /** For tied requests, the server and ticket of the other copy. Otherwise −1. */
+  /**
+   * For a tied request, the server that has the other copy, and that copy's attempt ID. Both are −1 for other
+   * requests.
+   */
   readonly twin: NodeId;
   readonly twinTicket: number;
 }
@@ -31,12 +34,12 @@ export type BalancerMessage =
   | { readonly kind: "hello" }
   /** The server's host reports that its process is dead (connection closed or refused). */
   | { readonly kind: "closed" }
-  /** A health check, which `healthy` replies to. */
+  /** A health check. The server replies with a `healthy` message. */
   | { readonly kind: "check" }
   | { readonly kind: "healthy" }
   /**
-   * The autoscaler's metrics request. `usage` returns the server's total busy seconds since it started, and
-   * its local time.
+   * The autoscaler's request for metrics. The server replies with a `usage` message, which holds the server's
+   * local time and its total busy seconds since it started.
    */
   | { readonly kind: "measure" }
   | { readonly kind: "usage"; readonly busy: number; readonly at: number };

@@ -1,8 +1,8 @@
 /**
- * Mutants of the balancer. Each one breaks a single rule.
+ * Mutants of the balancer. Each mutant breaks a single rule.
  *
- * The first two violate no invariant. They only perform badly under load, so a dedicated test detects them by
- * comparing their performance with the correct balancer's.
+ * The first two mutants violate no invariant and only perform badly under load. A dedicated test detects them
+ * by comparing their performance with the correct balancer's.
  */
 import type { Mutant } from "../../simulation/mutant.ts";
 import { erased, type Protocol } from "../../simulation/protocol.ts";

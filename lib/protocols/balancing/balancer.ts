@@ -178,9 +178,9 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
     // Clients see a rejection both when a request is not admitted and when its last attempt fails.
     const counts = { rejectedRequests: node.counts.refused + node.counts.failed, ...node.counts };
     if (node.scaler === null) return counts;
-    // The autoscaler's counters include server time up to the present, which has kept accruing since the last
+    // The autoscaler's counters need the current time, because server-seconds keep accruing after the last
     // scaling decision. At the start of measurement, `at` is undefined, so use the time of the latest request
-    // as the present.
+    // as the current time.
     return { ...counts, ...node.scaler.counts.all(at?.now ?? node.know.time) };
   },
   measures: {

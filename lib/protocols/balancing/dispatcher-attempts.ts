@@ -1,7 +1,7 @@
 /** A dispatcher's bookkeeping for requests, their fan-out parts, and the attempts at each part. */
 import type { Operation } from "../../simulation/protocol.ts";
 
-/** A client request in flight. With fan-out, it has several parts, and each needs a reply. */
+/** A client request in flight. With fan-out, the request has several parts, and each part needs a reply. */
 export interface Request {
   readonly operation: Operation;
   /** Number of parts still waiting for a reply. */
@@ -21,7 +21,7 @@ export interface Part {
   again: number | null;
   /** Number of attempts in flight, plus retries that are waiting out a backoff. */
   open: number;
-  /** The tickets of all attempts, or null if `cancel` is off. */
+  /** The IDs of all attempts, or null if the `cancel` setting is off. */
   readonly tickets: number[] | null;
 }
 

@@ -29,9 +29,9 @@ const TICKETS = 2 ** 50;
 const RECONNECT_DELAY = 1;
 
 /**
- * Derives a dispatcher's random streams from the protocol's stream. The first dispatcher boots before
- * anything else draws from the protocol's stream. Other code can therefore call this function to reproduce
- * that dispatcher's streams.
+ * Derives a dispatcher's random streams from the protocol's random stream. The first dispatcher is the first
+ * user of the protocol's stream, so other code can reproduce that dispatcher's streams by calling this
+ * function on a fresh copy of the protocol's stream.
  */
 export const streamsOf = (protocol: RandomStream): RandomStreams => randomStreams(protocol.integer(SEEDS));
 
@@ -49,8 +49,8 @@ export class DispatcherNode {
   private readonly settings: BalancerSettings;
   private readonly service: Distribution;
   /**
-   * Random stream for the service times of first attempts. Retries and hedges do not draw from it, so the nth
-   * request has the same service time under every policy.
+   * Random stream for the service times of first attempts. Retries and hedged requests do not draw from this
+   * stream, so the nth request has the same service time under every policy.
    */
   private readonly firstAttemptStream: RandomStream;
   private readonly copies: RandomStream;
@@ -68,8 +68,8 @@ export class DispatcherNode {
     const { settings } = context;
     const streams = streamsOf(context.random);
     this.settings = settings;
-    // After a restart, number the attempts from a random starting ticket. Late replies to attempts made
-    // before the restart then match no new attempt.
+    // After a restart, start the attempt IDs at a random number. Late replies to attempts made before the
+    // restart then match no new attempt.
     if (context.localTime() > 0) this.nextTicket = context.random.integer(TICKETS);
     this.firstAttemptStream = streams.stream("service");
     this.copies = streams.stream("copies");
@@ -176,7 +176,9 @@ export class DispatcherNode {
     }
   }
 
-  /** Handles a server's start or restart. Any attempts that it had are lost. */
+  /**
+   * Handles a server's start or restart. Any attempts that were queued or running at that server are lost.
+   */
   hello(server: number, context: BalancerContext): void {
     this.know.time = context.localTime();
     this.dead.delete(server);
@@ -380,8 +382,8 @@ export class DispatcherNode {
   }
 
   /**
-   * Retries a refused connection. If the `redispatch` setting is on, it tries another server immediately.
-   * Otherwise, it tries the same server after one second.
+   * Retries a refused connection. If the `redispatch` setting is on, tries another server immediately.
+   * Otherwise, tries the same server after one second.
    */
   private reconnect({ part, server }: Attempt, context: BalancerContext): void {
     const { reconnects, redispatch } = this.settings;
@@ -429,8 +431,8 @@ export class DispatcherNode {
     const { ejectAfter, ejectFor } = this.settings;
     if (ejectAfter === 0 || ++this.consecutiveTimeouts[server] < ejectAfter || !this.know.isMember(server))
       return;
-    // Never eject the last server. If all seem to fail, the dispatcher may be at fault (compare Envoy's panic
-    // threshold).
+    // Never eject the last server. If all servers seem to fail, the dispatcher itself may be at fault
+    // (compare Envoy's panic threshold).
     if (this.know.members.length === 1) return;
     this.know.leave(server);
     this.counts.ejected++;
@@ -439,7 +441,8 @@ export class DispatcherNode {
   }
 
   /**
-   * Returns a server to the rotation, unless the autoscaler has removed it or it is failing health checks.
+   * Puts a server back into the rotation, unless the server has been removed by the autoscaler or is failing
+   * health checks.
    */
   private admit(server: number): void {
     if (this.scaler?.uses(server) !== false && !this.checks?.down.has(server)) this.know.join(server);

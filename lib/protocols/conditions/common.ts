@@ -27,8 +27,8 @@ export const anyOf = <Settings>(...all: readonly Requirement<Settings>[]): Requi
 });
 
 /**
- * Makes an unmet requirement an error instead of a warning. Use it for every setting added since the last
- * release.
+ * Makes an unmet requirement an error instead of a warning. Use this function for every setting added since
+ * the last release.
  */
 export const rejecting = <Settings>(requirement: Requirement<Settings>): Requirement<Settings> => ({
   ...requirement,
@@ -60,7 +60,8 @@ export const disk: Requirement<unknown> = {
 
 /**
  * Returns whether the workload of any client role passes `test`. Always returns true for a workload with
- * custom semantics, because its calls, and not its settings, determine the mix of reads and writes.
+ * custom semantics. In such a workload, the mix of reads and writes depends on the calls that clients make
+ * and cannot be seen in the settings.
  */
 const someLoad = (workload: WorkloadSpec, test: (load: WorkloadSpec) => boolean): boolean =>
   hasClients(workload) &&
@@ -100,8 +101,8 @@ export const bytesCost: Requirement<unknown> = {
 };
 
 /**
- * Warns that extra cores give no speedup if messages cost no CPU time. It does not claim that they have no
- * effect at all, because extra cores can still reorder simultaneous events.
+ * Warns that extra cores give no speedup if messages cost no CPU time. The warning does not claim that extra
+ * cores have no effect at all, because they can still reorder simultaneous events.
  */
 export const freeCpu: Shortfall<unknown> = {
   shortfall(setup) {
@@ -168,7 +169,8 @@ function longestDelay({ system: { network, cpu, disk: drive }, workload }: Setup
 }
 
 /**
- * Builds the requirement for a setting that matters only after a node is suspected or declared dead.
+ * Builds the condition under which a setting has an effect, for a setting that matters only after a node is
+ * suspected or declared dead.
  *
  * @param slack how late a message must be, in seconds, to cause a suspicion
  */
@@ -206,8 +208,8 @@ export function tooFewKeys(workload: WorkloadSpec, count: number, noun: string):
 }
 
 /**
- * Builds a warning for a setting that spreads keys over partitions, groups, or servers. It applies if the
- * workload has too few keys to reach all of them.
+ * Builds a warning for a setting that spreads keys over partitions, groups, or servers. The warning applies
+ * if the workload has too few keys to reach every partition, group, or server.
  */
 export const keysFor = <Settings>(
   noun: string,

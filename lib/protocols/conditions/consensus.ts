@@ -26,8 +26,8 @@ import {
 const batching = given<{ readonly batchMax: number }>("batchMax > 1", (s) => s.batchMax > 1);
 const peersOrFaults = anyOf(peers, faults);
 /**
- * The condition under which election settings have an effect. They can matter even for a single node, which
- * waits for an election timeout after a restart or if there is no initial leader.
+ * The condition under which election settings have an effect. These settings can matter even for a single
+ * node, which waits for an election timeout after a restart or if there is no initial leader.
  */
 const elections: Requirement<{ readonly initialLeader: number }> = {
   unless: peersOrFaults.unless,
@@ -50,8 +50,8 @@ const raftNeedsUnsafe: Requirement<SettingsOf<typeof raft>> = {
 };
 
 /**
- * Warns that the chosen read mode serves no requests if the workload has no reads. It does not claim that the
- * setting has no effect at all, because leases are still renewed, which changes runs slightly.
+ * Warns that the chosen read mode serves no requests if the workload has no reads. The warning does not claim
+ * that the read mode has no effect at all, because leases are still renewed, which changes runs slightly.
  */
 const unusedReadPath: Shortfall<{ readonly reads: string }> = {
   shortfall: (setup) =>
@@ -72,7 +72,7 @@ const raftConditions: ConditionsOf<typeof raft> = {
   sessions: [
     {
       unless: "clients retry requests (retry)",
-      // Client sessions can matter even without retries, because they add to the size of snapshots.
+      // Client sessions can matter even without retries, because the session table makes snapshots larger.
       holds: (setup) =>
         setup.workload.retry !== undefined || setup.settings.snapshotAfter > 0 || faults.holds(setup),
     },

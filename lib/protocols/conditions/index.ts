@@ -1,6 +1,7 @@
 /**
- * Looks up the conditions under which a protocol's settings take effect. Those of the built-in protocols live
- * in this folder instead of in the protocols, so that workers do not load them.
+ * Looks up the conditions under which a protocol's settings take effect. The conditions for the built-in
+ * protocols are defined in this folder rather than with each protocol, so that simulation workers do not load
+ * them.
  */
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import type { Conditions } from "../../simulation/conditions.ts";

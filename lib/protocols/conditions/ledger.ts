@@ -10,8 +10,8 @@ import { anyOf, bytesCost, type ConditionsOf, faults, given, peers, rejecting } 
 /** Signatures and block validation use the CPU even if messages are free, so `cores` always has an effect. */
 const COMPUTING = { cores: [] };
 /**
- * The condition under which a node verifies signatures: it has peers, or a fault is injected. A single node
- * can qualify, because it verifies its own messages again after a restart.
+ * The condition under which a node verifies signatures: the node has peers, or a fault is injected. Faults
+ * count because even a single node verifies its own messages again after a restart.
  */
 const others = anyOf(peers, faults);
 const SIGNING = { ...COMPUTING, verifyTime: [others] };

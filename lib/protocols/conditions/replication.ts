@@ -24,8 +24,8 @@ import {
 import { DETECTOR } from "./membership.ts";
 
 /**
- * `headerBytes` always has an effect here, because a traffic metric counts header bytes even if they are
- * free.
+ * In these protocols, `headerBytes` always has an effect, because a traffic metric counts header bytes even
+ * if sending them takes no time.
  */
 const COUNTS_BYTES = { headerBytes: [] };
 

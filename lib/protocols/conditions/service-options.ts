@@ -19,7 +19,10 @@ type Settings = ValuesOf<ParameterTable>;
 type Given = Readonly<Record<string, unknown>>;
 type IdleOf = (protocol: AnyProtocol, setup: Setup<Settings>, given: Given | undefined) => IdleSetting[];
 
-/** An option's name, whether it is set but has no effect, and the condition under which it would have one. */
+/**
+ * A tuple of an option's name, whether the option is set but has no effect, and the condition under which the
+ * option would have an effect.
+ */
 type Rule = readonly [option: string, isIdle: boolean, unless: string];
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -63,7 +66,10 @@ class Graph {
     return call.timeout < NEVER || (call.deadline && this.getsDeadlines(caller));
   }
 
-  /** Returns whether an attempt can fail. Without a time limit, a lost message makes it hang instead. */
+  /**
+   * Returns whether an attempt can fail. Without a time limit, a lost message makes the attempt hang rather
+   * than fail.
+   */
   canFail(call: ServiceCall, caller: Service): boolean {
     return this.expires(call, caller) || this.canReject(this.services[call.to]);
   }
@@ -145,8 +151,9 @@ function idleInStep(
 }
 
 /**
- * Explains why a hedge is ineffective, or returns null. It does not claim that the hedge has no effect at
- * all. Even a hedge that is never sent sets a timer, which can shift other events slightly.
+ * Explains why a call's hedged request is ineffective, or returns null. The explanation does not claim that
+ * hedging has no effect at all. Even a hedged request that is never sent sets a timer, which can shift other
+ * events slightly.
  */
 function hedgeShortfall(
   { hedge, timeout, pool, byKey }: ServiceCall,

@@ -39,8 +39,8 @@ const drawn = given<{ readonly requests: readonly unknown[] }>(
 
 const llmServingConditions: ConditionsOf<typeof llmServing> = {
   routing: [
-    // Random routing has an effect even with one server. It consumes random numbers, which changes the
-    // requests that are generated afterward.
+    // Random routing has an effect even with one server, because the routing consumes random numbers and so
+    // changes the requests that are generated afterward.
     given("there are several servers", (s) => s.servers > 1 || s.routing === "random"),
     {
       shortfall: ({ settings }) =>

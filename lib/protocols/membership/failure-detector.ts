@@ -67,7 +67,10 @@ interface Peer extends Watch {
   life: number;
   isSuspected: boolean;
   suspectedAt: number;
-  /** Time up to which this peer is included in the metrics, or NaN if counting has not started. */
+  /**
+   * Time up to which the monitoring of this peer has been added to the metrics, or NaN if counting has not
+   * started.
+   */
   countedTo: number;
 }
 
@@ -78,13 +81,14 @@ interface DetectorNode {
   /** Send time of heartbeat 0, which is the origin of the heartbeat schedule. */
   readonly from: number;
   readonly peers: readonly Peer[];
-  /** Time of the next check for expired peers. */
+  /** Time of the next check for peers whose heartbeat deadline has passed. */
   nextCheck: number;
   /** Number of heartbeats sent, counted once per receiver. */
   sent: number;
   mistakes: number;
   /**
-   * Total seconds spent monitoring live peers. `mistaken` is the part in which they were wrongly suspected.
+   * Total seconds spent monitoring live peers. `mistaken` is the part of that time during which the peers
+   * were wrongly suspected.
    */
   watched: number;
   mistaken: number;
@@ -176,7 +180,7 @@ function countsOf(
   };
 }
 
-/** Schedules a check for time `at`, unless an earlier one is already scheduled. */
+/** Schedules a check of the peers' deadlines for time `at`, unless an earlier check is already scheduled. */
 function scheduleCheck(node: DetectorNode, at: number, now: number, ctx: Ctx): void {
   if (at >= node.nextCheck) return;
   node.nextCheck = at;

@@ -8,8 +8,8 @@ interface Member {
 }
 
 /**
- * Returns a function that lists the nodes that are down, given those that are up. It runs after every event,
- * so it caches the result until it gets a different array.
+ * Returns a function that takes the nodes that are up and lists the nodes that are down. The function runs
+ * after every event, so it reuses its previous result as long as it is passed the same array.
  */
 export function downNodesFinder(): (up: readonly Member[]) => readonly NodeId[] {
   let cachedUp: readonly Member[] = [];

@@ -129,7 +129,7 @@ export const gossip: Protocol<typeof parameters, GossipNode, GossipMessage> = {
     return node;
   },
   ready: () => true,
-  /** A write gives the node the rumor. A read returns -1 if the node does not know it. */
+  /** A write gives the node the rumor. A read returns -1 if the node does not know the rumor. */
   request(node, operation, ctx) {
     if (operation.kind === "write") learn(node, roundOf(ctx), ctx);
     ctx.reply(operation, node.knows === 1 ? operation.id : -1);

@@ -58,8 +58,8 @@ export type DetectorSettings = ValuesOf<typeof detectorSettings> & {
 };
 
 /**
- * Resolves the defaults of the detector settings. Settings that the chosen detector ignores are reset to 0,
- * so that a sweep over one of them is recognized as having no effect and rejected.
+ * Resolves the defaults of the detector settings. Settings that the chosen detector ignores are reset to 0. A
+ * study that sweeps such a setting then sees that the setting has no effect, and rejects the sweep.
  */
 export function deriveDetector<S extends DetectorSettings>(settings: S): S {
   const { detector, heartbeatInterval: interval } = settings;
@@ -114,13 +114,14 @@ export interface Watch {
   /** Highest sequence number received, or -1 before the first heartbeat. */
   newest: number;
   heardAt: number;
-  /** The peer is trusted until this time, unless a newer heartbeat extends it. */
+  /** The peer is trusted until this deadline. A newer heartbeat extends the deadline. */
   until: number;
   readonly samples: Samples;
 }
 
 /**
- * Creates a peer's initial state. It is not trusted before its first heartbeat (Chen et al., Fig. 6, line 1).
+ * Creates a peer's initial state. The peer is not trusted before its first heartbeat (Chen et al., Fig. 6,
+ * line 1).
  */
 export const newWatch = ({ sampleWindow }: Pick<DetectorSettings, "sampleWindow">): Watch => ({
   newest: -1,
@@ -149,7 +150,8 @@ export function hear(watch: Watch, sequence: number, now: number, settings: Dete
     samples.add(now - sequence * interval);
     watch.until = samples.mean + (sequence + 1) * interval + margin;
   } else {
-    // Like Akka, seed the window with two intervals, 25% below and 25% above the configured one.
+    // Like Akka, seed the sample window with two intervals, 25% below and 25% above the configured heartbeat
+    // interval.
     for (const gap of first ? [0.75 * interval, 1.25 * interval] : [since]) samples.add(gap);
     const spread = Math.max(settings.minDeviation, samples.deviation);
     watch.until = now + samples.mean + spread * deviationsOf(settings.threshold);

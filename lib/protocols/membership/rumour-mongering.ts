@@ -63,14 +63,18 @@ type RumourNode = {
   /** 1 while the node is spreading the rumor. */
   tells: 0 | 1;
   /**
-   * Local time and round in which the node learned the rumor. It spreads the rumor from the next round on.
+   * Local time and round in which the node learned the rumor. The node spreads the rumor from the next round
+   * on.
    */
   heard: number;
   heardIn: number;
   /** Total number of rumors sent. `counted` is the number of rounds that count toward losing interest. */
   told: number;
   counted: number;
-  /** The current round. `toldNow` counts rumors sent in it, and `refused` those sent to informed nodes. */
+  /**
+   * The current round. `toldNow` counts the rumor messages sent in this round, and `refused` counts those
+   * that went to nodes that already knew the rumor.
+   */
   round: number;
   toldNow: number;
   refused: number;
@@ -101,7 +105,7 @@ function sendRumor(node: RumourNode, other: number, round: number, ctx: Ctx): vo
 
 /**
  * Starts round `round`, after checking whether the node lost interest in the previous round. An incoming pull
- * request can trigger this before the round timer fires.
+ * request can start the round before the round timer fires.
  */
 function beginRound(node: RumourNode, round: number, ctx: Ctx): void {
   if (round <= node.round) return;
@@ -173,7 +177,7 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
     return node;
   },
   ready: () => true,
-  /** A write gives the node the rumor. A read returns -1 if the node does not know it. */
+  /** A write gives the node the rumor. A read returns -1 if the node does not know the rumor. */
   request(node, operation, ctx) {
     if (operation.kind === "write") learn(node, currentRound(ctx), ctx);
     ctx.reply(operation, node.knows === 1 ? operation.id : -1);

@@ -28,7 +28,10 @@ const enqueueUpdate = (node: SwimNode, change: Change): void => {
 
 export const hasUpdates = (node: SwimNode): boolean => node.rumours.some(({ length }) => length > 0);
 
-/** Selects the updates to piggyback on the next message, least transmitted first. Drops superseded ones. */
+/**
+ * Selects the updates to piggyback on the next message, preferring those that have been sent least often.
+ * Drops superseded updates.
+ */
 export function changesToSend(node: SwimNode, ctx: Ctx): readonly Change[] {
   const { rumours } = node;
   if (rumours.length === 0) return NONE;
@@ -76,7 +79,10 @@ export function setSuspicionTimer({ suspicions }: SwimNode, ctx: Ctx): void {
   ctx.setTimer("suspicion", Math.max(0, first - ctx.localTime()));
 }
 
-/** Records an independent confirmation of a suspicion, and gossips it if it shortens the timeout. */
+/**
+ * Records an independent confirmation of a suspicion. Gossips the confirmation if it shortens the suspicion
+ * timeout.
+ */
 function confirm(node: SwimNode, change: Change, ctx: Ctx): void {
   const { suspicionMaxMultiplier, confirmations } = ctx.settings;
   const suspicion = node.suspicions.find(({ member }) => member === change.member);
@@ -120,7 +126,7 @@ function change(node: SwimNode, news: Change, ctx: Ctx): void {
 
 /**
  * Announces that this node is alive. `doubted` encodes the incarnation in which the node was suspected or
- * declared failed, and the announcement uses a higher one.
+ * declared failed, and the announcement uses a higher incarnation number.
  */
 export function refute(node: SwimNode, doubted: number, isBack: boolean, ctx: Ctx): void {
   const key = keyOf(incarnationOf(doubted) + 1, ALIVE);
@@ -147,7 +153,9 @@ export function learn(node: SwimNode, changes: readonly Change[], ctx: Ctx): voi
   }
 }
 
-/** Suspects a member after a failed probe. If suspicion is disabled, declares it failed immediately. */
+/**
+ * Suspects a member after a failed probe. If suspicion is disabled, declares the member failed immediately.
+ */
 export function suspect(node: SwimNode, member: NodeId, ctx: Ctx): void {
   const known = keyIn(node, member);
   if (stateOf(known) === FAILED) return;

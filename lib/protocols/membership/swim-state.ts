@@ -103,8 +103,9 @@ export const parameters = {
 export type Settings = ValuesOf<typeof parameters>;
 
 /**
- * A membership update. `key` encodes the incarnation and state so that the higher key wins. The order is
- * alive, suspect, failed, and then alive in the next incarnation (§4.2).
+ * A membership update. `key` encodes the member's incarnation and state, so that an update with a higher key
+ * overrides one with a lower key. From low to high, the order is alive, suspect, failed, and then alive in
+ * the next incarnation (§4.2).
  */
 export interface Change {
   readonly member: NodeId;
@@ -203,7 +204,8 @@ export interface SwimNode {
   failures: number;
   mistakes: number;
   /**
-   * Members currently marked failed, each with the local time when it was marked. Null until there is one.
+   * Members currently marked failed, each with the local time when it was marked. Null until the first member
+   * is marked failed.
    */
   failedSince: Map<NodeId, number> | null;
 }

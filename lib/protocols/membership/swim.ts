@@ -84,8 +84,8 @@ function nextTarget(node: SwimNode, ctx: Ctx): NodeId {
 }
 
 /**
- * Returns the membership updates to piggyback on a probe of `member`. With Lifeguard's buddy system, they
- * always include this node's suspicion of that member, if it has one.
+ * Returns the membership updates to piggyback on a probe of `member`. With Lifeguard's buddy system, if this
+ * node suspects `member`, the updates always include that suspicion.
  */
 function changesFor(node: SwimNode, member: NodeId, ctx: Ctx): readonly Change[] {
   const changes = changesToSend(node, ctx);
@@ -125,7 +125,8 @@ const timers: Handlers["timers"] = {
     if (isAnswered || target < 0) return;
     const others = new Set<NodeId>();
     const most = Math.min(ctx.settings.indirectProbes, ctx.nodes - 2 - node.failed);
-    // Sample relays that have not failed. The number of tries is bounded, so this may find too few.
+    // Pick random nodes that have not failed to relay the indirect probe. The number of tries is bounded, so
+    // the loop may find too few nodes.
     for (let tries = 0; others.size < most && tries < 20 * most; tries++) {
       const other = ctx.random.integer(ctx.nodes);
       if (other !== id && other !== target && stateOf(keyIn(node, other)) !== FAILED) others.add(other);
@@ -242,7 +243,8 @@ export const swim: Protocol<typeof parameters, SwimNode, SwimMessage, object, Sw
       settings.suspicionMaxMultiplier > 1 ? settings.confirmations : parameters.confirmations.default,
   }),
   check,
-  // Nothing is persisted. A restarted node derives its incarnation from its clock and relearns the rest.
+  // Nothing is persisted. A restarted node derives its incarnation number from its clock and relearns the
+  // membership from its peers.
   durable: { empty: () => ({}), store: () => {} },
   boot,
   ready: () => true,

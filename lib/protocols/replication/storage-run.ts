@@ -24,8 +24,8 @@ export interface StorageSystem {
   readonly nodes: number;
   readonly objects: number;
   /**
-   * Number of fragments per object (n), and the number needed to read it (k, which is 1 for plain
-   * replication).
+   * Number of fragments per object (n), and the number of fragments needed to read the object (k). For plain
+   * replication, k is 1.
    */
   readonly fragments: number;
   readonly needed: number;
@@ -100,7 +100,7 @@ class Storage {
   /** For each fragment, the node that is rebuilding it and the completion time (NaN while it is queued). */
   private readonly builder: Int32Array;
   private readonly due: Float64Array;
-  /** For each node, the rebuilds in progress and the FIFO queue of waiting ones. */
+  /** For each node, the rebuilds in progress and the FIFO queue of rebuilds that have yet to start. */
   private readonly active: readonly Set<number>[];
   private readonly waiting: readonly Set<number>[];
   /** For each node, the time since which it has had missing fragments, and how many are missing. */

@@ -12,8 +12,8 @@ const NEGLIGIBLE = 0.005;
 /** A cache counts as warm once its miss rate is within this factor of the steady-state rate. */
 const WARM_MISS_RATIO = 1.01;
 /**
- * Keys are grouped by popularity rank and treated as equally popular within a group. This is the ratio of a
- * group's last rank to its first.
+ * Ratio of the last popularity rank in a group of keys to the first. Keys are grouped by rank, and the keys
+ * in a group are treated as equally popular.
  */
 const GROUP_RATIO = 1.1;
 
@@ -37,7 +37,7 @@ interface KeyGroup {
 /** The requests that reach one step of a service. */
 interface Traffic {
   readonly groups: readonly KeyGroup[];
-  /** Warm-up needed by the caches in front of this step. */
+  /** Number of client requests needed to warm up the caches that requests pass through before this step. */
   readonly warmUp: number;
   /** Whether all of these requests were routed by key. */
   readonly byKey: boolean;
@@ -76,8 +76,8 @@ function firstTime(holds: (time: number) => boolean): number {
 }
 
 /**
- * Analyzes one cache step across all servers of a service. Returns its warm-up and the traffic that misses
- * it.
+ * Analyzes one cache lookup step of a service, across all of the service's servers. Returns the warm-up that
+ * the cache needs and the traffic that misses the cache.
  */
 function throughCache(
   traffic: Traffic,
@@ -88,7 +88,8 @@ function throughCache(
   const { groups, byKey } = traffic;
   const lookups = sumOver(groups, (rate) => rate);
   if (lookups < NEGLIGIBLE) return { fill: NO_FILL, misses: traffic };
-  // Sharded caches act as one large cache. Otherwise, each server must load every key for itself.
+  // Sharded caches act as one large cache. If the caches are not sharded, each server must load every key for
+  // itself.
   const [capacity, copies] = byKey ? [entries * servers, 1] : [entries, servers];
   const unseen = (rate: number, time: number): number => Math.exp((-rate * time) / copies);
   const missRate = (perKey: (rate: number) => number): number =>

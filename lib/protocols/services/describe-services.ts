@@ -1,4 +1,7 @@
-/** Builds a microservice system from a description of its services, deriving the number of nodes from it. */
+/**
+ * Builds a microservice system from a description of its services. The description also determines the number
+ * of nodes.
+ */
 import { UsageError, unknownName } from "../../core/errors.ts";
 import { networks } from "../../core/networks.ts";
 import {
@@ -22,14 +25,15 @@ export interface ServicesOptions extends Partial<Machines> {
   /** How a caller picks one of a service's servers. Defaults to round robin. */
   readonly balancing?: "round-robin" | "random" | "nearest";
   /**
-   * The clients' region, when services specify theirs with `at`. Defaults to the region of the first service.
+   * The clients' region, for graphs in which each service specifies its region with `at`. Defaults to the
+   * region of the first service.
    */
   readonly clientsAt?: string;
 }
 
 /**
- * A service graph by name. Each entry is a service, a store, or a built-in system such as `raft({ … })`,
- * which keeps its node count, settings, CPUs, and disks.
+ * A service graph, keyed by service name. Each entry is a service, a store, or a built-in system such as
+ * `raft({ … })`. A built-in system keeps its own node count, settings, CPUs, and disks.
  */
 export type ServicesGiven = Readonly<Record<string, ServiceInput | StoreInput | SystemSpec>>;
 

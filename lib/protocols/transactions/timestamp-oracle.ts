@@ -30,7 +30,10 @@ function nextTimestamp(node: PercolatorNode, ctx: Ctx): number {
   return node.clock;
 }
 
-/** Marks a range as durable, so that its timestamps are issued without waiting for the disk. */
+/**
+ * Marks a reserved range of timestamps as durable, so that the oracle can issue them without waiting for the
+ * disk.
+ */
 export function reserved(node: PercolatorNode, { upTo }: MessageOf<"reserved">): void {
   node.reserved = upTo;
 }
@@ -41,8 +44,8 @@ export function begin(node: PercolatorNode, { attempt }: MessageOf<"begin">, fro
 }
 
 /**
- * Registers an attempt, and returns the start timestamp of the oldest one that may still be running. An
- * attempt counts as finished once it is retried or is older than `WINDOW`.
+ * Registers a transaction attempt, and returns the start timestamp of the oldest attempt that may still be
+ * running. An attempt counts as finished once it is retried or is older than `WINDOW`.
  */
 function oldestActiveStart({ active, clock }: PercolatorNode, attempt: number, start: number): number {
   active.delete(previousAttempt(attempt));
@@ -98,8 +101,9 @@ export function order(node: PercolatorNode, m: MessageOf<"order">, from: NodeId,
 }
 
 /**
- * Returns whether the transaction's conflict information is complete. It is not if the transaction is older
- * than `WINDOW`, or if the oracle or a server that it used has restarted since it began.
+ * Returns whether the oracle's record of the transaction's conflicts is complete. The record is incomplete if
+ * the transaction is older than `WINDOW`. The record is also incomplete if the oracle, or a server that the
+ * transaction used, has restarted since the transaction began.
  */
 function hasCompleteConflicts(node: PercolatorNode, { start, lives }: MessageOf<"order">): boolean {
   let remembered = start > node.floor && start > node.clock - WINDOW;
@@ -113,7 +117,10 @@ function hasCompleteConflicts(node: PercolatorNode, { start, lives }: MessageOf<
   return remembered;
 }
 
-/** Discards the conflict flags of transactions too old to overlap with any that can still commit. */
+/**
+ * Discards the conflict flags of transactions that are too old to overlap with any transaction that can still
+ * commit.
+ */
 function pruneFlags({ known, clock }: PercolatorNode): void {
   for (const [attempt, { at }] of known) {
     if (known.size <= 2 * WINDOW || (at > 0 && at > clock - 2 * WINDOW)) return;

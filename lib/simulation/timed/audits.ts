@@ -1,4 +1,7 @@
-/** Exact checks at the end of every run. A run that fails one is rejected, because its numbers would be wrong. */
+/**
+ * Exact checks at the end of every run. A run that fails any check is rejected, because its results would be
+ * wrong.
+ */
 import type { SystemSpec } from "../../core/system.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import type { Clients } from "./clients.ts";
@@ -65,7 +68,8 @@ export function auditsOf(
 /** Checks that no link, disk, or protocol resource was busy for longer than the run lasted. */
 function capacityAudit(engine: TimedEngine, protocol: AnyProtocol, { faults = [] }: SystemSpec): Audit {
   const { end } = engine;
-  // Protocols time their own resources by the node's clock, which a fault can make run fast.
+  // A protocol measures the busy time of its own resources with the node's clock. A clock fault can make that
+  // clock run fast, so skip those resources if the run has a clock fault.
   const readings = faults.some(({ fault }) => fault === "clock") ? [] : readingsOf(engine, protocol, end);
   const busiest = readings.reduce((most, { busy }) => Math.max(most, busy), 0);
   return { law: "work done <= capacity", left: busiest, right: end, holds: busiest <= end * (1 + 1e-9) };

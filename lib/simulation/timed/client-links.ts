@@ -1,6 +1,6 @@
 /**
- * Decides whether clients can reach a node during a partition. Clients colocated with a node share its links.
- * Other clients are cut off if a majority of the nodes at their site are.
+ * Decides whether clients can reach a node during a partition. Clients colocated with a node share that
+ * node's links. Other clients are cut off if a majority of the nodes at their site are cut off.
  */
 
 import type { NodeId } from "../protocol.ts";

@@ -57,7 +57,7 @@ export class Clients {
   readonly answers = new CallAnswers();
   /**
    * Arrival times of attempts, by operation handle. `reaches` holds the time at which the latest attempt
-   * reaches a node, or Infinity before the first attempt. The next array holds that time for an earlier
+   * reaches a node, or Infinity before the first attempt. `reachedBefore` holds that time for an earlier
    * attempt.
    */
   private reaches = new Float64Array(FIRST_CAPACITY);
@@ -74,8 +74,8 @@ export class Clients {
   /** Number of operations that succeeded at or after `measuredFrom`. */
   endedInWindow = 0;
   /**
-   * End times of the operations that ended during the warm-up. Handlers can run ahead of the event clock, so
-   * some of these times may turn out to be after `measuredFrom`.
+   * End times of the operations that ended during the warm-up. A handler's local time can be ahead of the
+   * event queue's time, so some of these times may turn out to be after `measuredFrom`.
    */
   private earlyEnds: number[] = [];
   /** Latency breakdown of the operation that is ending, if tracing is on. */
@@ -150,7 +150,8 @@ export class Clients {
   }
 
   /**
-   * Redirects the operation's client location to another node. Clients that follow the leader move with it.
+   * Makes the clients at the operation's location send their requests to `leader`. Clients that are
+   * configured to stay with the leader also move to that node.
    */
   redirect(operation: Operation, leader: NodeId): void {
     const place = this.places[this.placeOf(operation)];
@@ -215,8 +216,8 @@ export class Clients {
 
   /**
    * Returns the last time, no later than `moment`, at which an attempt of the operation reached a node.
-   * Commit latency is measured from there. A retry that is still in flight does not count. If several
-   * attempts are in flight, the first one counts.
+   * Commit latency is measured from that time. A retry that has not arrived yet is ignored. If several
+   * attempts were in flight at once, the first attempt's arrival is used.
    */
   reachedBy({ handle }: Operation, moment: number): number {
     const last = this.reaches[handle];
@@ -246,7 +247,8 @@ export class Clients {
     }
     const answer = operation.call === undefined ? undefined : this.answers.take(operation, value);
     if (this.history !== null) {
-      // An unacknowledged write still has a known value, its ID, although it may not have been applied.
+      // Simulated writes use their ID as their value. The value of an unacknowledged write is therefore
+      // known, although the write may not have been applied.
       const recordedValue = outcome === OK || isRead ? value : operation.id;
       this.history.record(
         operation.id,
@@ -289,8 +291,8 @@ export class Clients {
   }
 
   /**
-   * Ends the warm-up or takes a load sample. The two share this method so that `issue`, which is on the hot
-   * path, needs only one comparison to detect either.
+   * Ends the warm-up or takes a load sample. Both tasks share this method so that `issue`, which is on the
+   * hot path, needs only one comparison to detect that either task is due.
    */
   private onMilestone(id: number, time: number): void {
     if (time < this.warmUpUntil) {

@@ -68,7 +68,10 @@ export class Cores {
     if (previous !== NONE) this.after[previous] = slot;
   }
 
-  /** Called when a message's receive processing ends. Returns whether it must wait for its predecessor. */
+  /**
+   * Called when a message's receive processing ends. Returns whether the message must wait for the previous
+   * message on the same link.
+   */
   isEarly(slot: number): boolean {
     if (this.before[slot] === NONE) return false;
     this.early[slot] = 1;
@@ -147,8 +150,8 @@ export class Cores {
   }
 
   /**
-   * Returns whether an event slot holds a message that a core is currently receiving. A job that is still
-   * waiting for a core does not match, because its slot still has the original event type.
+   * Returns whether an event slot holds a message that a core is currently receiving. Returns false for a job
+   * that is still waiting for a core, because that job's slot still has the original event type.
    */
   isMessage(type: number, slot: number): boolean {
     return type === TAKEN_IN && (this.type[slot] === MESSAGE || this.type[slot] === PASSED);

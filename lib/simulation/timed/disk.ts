@@ -1,9 +1,9 @@
 /**
  * A node's disk, which performs synchronous writes with group commit.
  *
- * Records that arrive during a write are batched into the next one. Handlers can run ahead of the event clock
- * (see `engine.ts`), so each record carries its submission time and only joins a write that starts at or
- * after that time.
+ * Records that arrive during a write are batched into the next write. A handler's local time can be ahead of
+ * the event queue's time (see `engine.ts`), so each record carries its submission time and only joins a write
+ * that starts at or after that time.
  */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import type { RandomStream } from "../../core/random.ts";
@@ -67,7 +67,10 @@ export class Disk {
     return held;
   }
 
-  /** Returns the last record that is not durable at `time`, which a barrier must wait for, or null. */
+  /**
+   * Returns the last record that is not yet durable at `time`, or null if all records are durable. A write
+   * barrier must wait for this record.
+   */
   pending(time: number): Held | null {
     const last = this.waiting[this.waiting.length - 1];
     if (last !== undefined) return last.held;
@@ -75,7 +78,10 @@ export class Disk {
     return null;
   }
 
-  /** Starts the next write if the disk is idle and records are waiting. Returns its end time, or -1. */
+  /**
+   * Starts the next write if the disk is idle and records are waiting. Returns the write's end time, or -1 if
+   * no write was started.
+   */
   startNext(now: number): number {
     if (this.end >= 0 || this.waiting.length === 0) return -1;
     const first = this.waiting[0].time;

@@ -128,8 +128,8 @@ export class Tracer {
   }
 
   /**
-   * Adds a handler step. Its input reached the NIC at `arrived`, entered the CPU queue at `passed`, and was
-   * processed from `begun` to `takenIn`.
+   * Adds a step for a handler. The handler's message reached the NIC at `arrived`, entered the CPU queue at
+   * `passed`, and was processed from `begun` to `takenIn`.
    */
   handler(
     parent: number,
@@ -183,8 +183,8 @@ export class Tracer {
   }
 
   /**
-   * Adds and returns the step for a job whose work timer fired at `fired`. That is later than the job's
-   * planned end if the node was paused. Returns `NONE` if the timer is not a work timer.
+   * Adds and returns the step for a job whose work timer fired at time `fired`. If the node was paused,
+   * `fired` is later than the job's planned end. Returns `NONE` if the timer is not a work timer.
    */
   worked(node: number, timer: number, fired: number): number {
     const work = this.works[node];
@@ -200,8 +200,8 @@ export class Tracer {
   }
 
   /**
-   * Adds a step for a send that waited for the disk. It was issued at `asked`, the write lasted from `begun`
-   * to `written`, and the send resumed at `released`.
+   * Adds a step for a send that waited for the disk. The send was issued at `asked`, the write lasted from
+   * `begun` to `written`, and the send resumed at `released`.
    */
   released(
     parent: number,
@@ -224,7 +224,8 @@ export class Tracer {
   }
 
   /**
-   * Adds a step for a message that the current handler sends. Returns the step, for the receiver to continue.
+   * Adds a step for a message that the current handler sends. Returns that step, which becomes the parent of
+   * the receiver's handler step.
    */
   message(
     sent: number,
@@ -250,7 +251,8 @@ export class Tracer {
   }
 
   /**
-   * Adds a step for a client request that is sent at `start` and arrives at `end`. A retry extends the chain.
+   * Adds a step for a client request that is sent at `start` and arrives at `end`. A retry's step is appended
+   * to the steps of the earlier attempts.
    */
   request(handle: number, start: number, end: number): number {
     const before = this.requestOf.get(handle) ?? NONE;
@@ -303,7 +305,8 @@ export class Tracer {
   }
 
   /**
-   * Returns the latency breakdown of an operation whose reply step is `answer`, or null if its path is lost.
+   * Returns the latency breakdown of an operation whose reply step is `answer`, or null if the operation's
+   * critical path can no longer be reconstructed.
    */
   attribute(handle: number, invoked: number, answer: number, end: number): Attribution | null {
     const request = this.requestOf.get(handle) ?? NONE;

@@ -16,7 +16,7 @@ const MIN_DELAY = 1e-3;
  * over a period this many times as long as the delay itself.
  */
 const MEMORY = 16;
-/** A postponed timer is checked again after this fraction of its length. */
+/** A postponed timer is checked again after this fraction of the timer's original duration. */
 const CHECK_AFTER = 0.25;
 
 export class TransferDelays {
@@ -49,7 +49,8 @@ export class TransferDelays {
     const recent = this.longest.find(({ end }) => end > now - window);
     if (recent === undefined) return 0;
     if (lengthenedTimeout(window, recent.delay) === window) return Math.min(seen, recent.delay);
-    // A slow transfer may be the second leg of a longer one, such as ingress after egress.
+    // A slow transfer may be the second stage of a longer transfer, as when a message waits at the receiver's
+    // link after waiting at the sender's link.
     const began = recent.end - recent.delay;
     return Math.min(seen, (this.longest.find(({ end }) => end > began - window) ?? recent).delay);
   }
@@ -88,7 +89,7 @@ export class TransferDelays {
     this.timers[3 * timer + 2] = now + length;
   }
 
-  /** Returns the new deadline of a timer that is due, or `now` if it fires. */
+  /** Returns the postponed deadline of a timer that is due, or `now` if the timer should fire. */
   deadlineOf(timer: number, node: number, now: number): number {
     const { timers } = this;
     if (timers === null || timers[3 * timer + 2] !== now) return now;

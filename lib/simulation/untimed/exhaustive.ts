@@ -73,7 +73,8 @@ export function explore(
     const path = pathTo(reached);
     if (reached.depth >= deepestAllowed) continue;
     world.replay(path);
-    // Depth-first search may since have found a shorter path to this state. If so, skip this one.
+    // In the meantime, depth-first search may have found a shorter path to this state. If so, skip the longer
+    // path.
     if ((seen.get(world.key()) as number) < reached.depth) continue;
     for (const action of world.enabledActions()) {
       world.replay(path);

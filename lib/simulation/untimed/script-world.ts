@@ -144,7 +144,10 @@ class LoggingWorld extends WalkWorld {
   }
 }
 
-/** Formats a claimed value. One that packs two numbers is split, such as `3:7` for term 3, operation 7. */
+/**
+ * Formats a value that a node reported to the checker. A value that packs two numbers is split, such as `3:7`
+ * for term 3, operation 7.
+ */
 function formatClaim(value: number): string {
   return value < TWO_32 ? String(value) : `${Math.floor(value / TWO_32)}:${value % TWO_32}`;
 }

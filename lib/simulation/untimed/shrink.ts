@@ -115,7 +115,7 @@ class Shrinker {
       for (const step of steps) {
         const now = causes.find(step, by);
         if (now === null) continue;
-        done.push(now); // Add it first, because performing it may throw.
+        done.push(now); // Record the action first, because performing the action may throw.
         if (!perform(world, now.action)) {
           done.pop();
           world.step--; // The final script omits this action, so it must not advance the clock.
@@ -127,14 +127,18 @@ class Shrinker {
     });
     const wanted = this.walk.violation;
     if (violation?.kind !== wanted?.kind || violation?.name !== wanted?.name) return null;
-    // Reject the candidate if the performed actions imply a different disk mode (see `hasSlowDisk`). The
-    // final script would not replay in the same way.
+    // Reject the candidate if the actions that were performed disagree with this replay about whether disk
+    // writes complete immediately (see `hasSlowDisk`). A script of those actions would not replay in the same
+    // way.
     if (slowDisk !== hasSlowDisk(actionsOf(done))) return null;
     this.violation = violation;
     return done;
   }
 
-  /** Adopts the candidate if it still fails in the same way. Returns whether it did. */
+  /**
+   * Adopts the candidate sequence if it still fails in the same way. Returns whether the candidate was
+   * adopted.
+   */
   private tryCandidate(left: readonly Step[]): boolean {
     for (const by of ["cause", "name"] as const) {
       const done = this.fails(left, by);

@@ -36,7 +36,7 @@ export type WalkAction =
   | { readonly verb: "ask"; readonly node: number; readonly id: number }
   | { readonly verb: "command"; readonly node: number; readonly name: string; readonly argument: number };
 
-/** Performs an action if it is enabled. Returns whether it was. */
+/** Performs an action if it is enabled. Returns whether the action was performed. */
 export function perform(world: WalkWorld, action: WalkAction): boolean {
   world.step++;
   switch (action.verb) {

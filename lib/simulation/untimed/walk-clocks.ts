@@ -25,8 +25,8 @@ export function drawRates({ protocol, nodes, settings }: WalkWorld, seed: number
 }
 
 /**
- * Returns the invariant name `clockRight` if a live node's interval excludes the true time, or null
- * otherwise.
+ * Checks that each live node's clock uncertainty interval contains the true time. Returns the invariant name
+ * `clockRight` on a violation, and null otherwise.
  */
 export function clockViolation(world: WalkWorld): "clockRight" | null {
   const { clocks } = world.protocol;

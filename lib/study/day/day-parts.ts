@@ -12,8 +12,9 @@ export interface DayPiece {
   /** Highest rate within the piece, in requests per second. */
   readonly peak: number;
   /**
-   * How fast the load is rising: expected requests in the 30 minutes after the piece starts, minus those in
-   * the 30 minutes before. Longer pieces use their own length as the window.
+   * How fast the load is rising. This is the expected number of requests in the 30 minutes after this time
+   * slice starts, minus the number in the 30 minutes before. If the slice is longer than 30 minutes, its
+   * length is used instead.
    */
   readonly rise: number;
 }
@@ -49,8 +50,8 @@ export const requestsOf = (pieces: readonly DayPiece[]): number =>
   pieces.reduce((sum, { requests }) => sum + requests, 0);
 
 /**
- * Load levels, busiest first. Each number is the fraction of the day's pieces (time slices) that are at that
- * level or a busier one.
+ * Load levels, busiest first. Each number is the fraction of the day's time slices whose load is at that
+ * level or higher.
  */
 const LOAD_LEVELS = [
   ["highest load", 0.06],
@@ -58,12 +59,15 @@ const LOAD_LEVELS = [
   ["medium load", 0.5],
   ["low load", 1],
 ] as const;
-/** Maximum fraction of the pieces that go into the "steepest rise" group. */
+/** Maximum fraction of the day's time slices that go into the "steepest rise" group. */
 const STEEPEST_FRACTION = 0.06;
 /** A rise of at most this many requests is treated as a rounding error. */
 const MIN_RISE = 1e-3;
 
-/** Groups the pieces into the steepest ramp-up and four load levels. Omits empty groups. */
+/**
+ * Groups the day's time slices into one group for the steepest ramp-up and four groups by load level. Omits
+ * empty groups.
+ */
 export function partsOf(pieces: readonly DayPiece[]): DayPart[] {
   const steepest = [...pieces]
     .sort((a, b) => b.rise - a.rise || a.from - b.from)

@@ -9,13 +9,13 @@ export interface DayPlan {
   /** Pieces that every run simulates. */
   readonly required: readonly number[];
   /**
-   * Indexes of the required pieces (time slices) in which a backlog may build up. After each of them, a run
-   * keeps simulating for at least one warm-up period.
+   * Indexes of the time slices in which a backlog may build up. Every run simulates these slices, and
+   * continues for at least one warm-up period after each of them.
    */
   readonly stressed: readonly number[];
   /**
-   * Groups of similar pieces (time slices), sorted by load. From each group, a run samples one piece that it
-   * has not simulated yet.
+   * Groups of similar time slices, sorted by load. From each group, a run samples one slice that the run has
+   * not already simulated.
    */
   readonly strata: readonly (readonly number[])[];
 }
@@ -43,8 +43,8 @@ export interface PlanInput extends Pick<Probed, "safeRate" | "lead"> {
 export const DEFAULT_RUNS = 6;
 const [MIN_RUNS, MAX_RUNS] = [4, 10];
 /**
- * Minimum number of requests, summed over all runs, that may be spent on the pieces (time slices) that an
- * accurate result needs. The `effort` option cannot lower it.
+ * Lower bound on the simulation budget for the time slices that an accurate result requires. The budget is a
+ * number of requests, summed over all runs. The `effort` option cannot reduce the budget below this bound.
  */
 export const MIN_BUDGET = 3e6;
 /**
@@ -62,8 +62,8 @@ const SURGE_FACTOR = 1.3;
  */
 const FULL_DAY_THRESHOLD = 0.7;
 /**
- * Target relative sampling error of one run. The groups of pieces to sample from (strata) are split until
- * this target is met, even if the plan then simulates more requests than its budget allows.
+ * Target relative sampling error of one run. The groups of time slices to sample from (strata) are split
+ * until this target is met, even if the plan then simulates more than the target number of requests.
  */
 const TARGET_ERROR = 0.1;
 const [MAX_STRATA_OVER_BUDGET, MAX_STRATA] = [24, 60];
@@ -101,8 +101,8 @@ export function planDay(input: PlanInput): DayPlan {
     runs: clamp(Math.floor(Math.max(budget, NEGLIGIBLE_REQUESTS) / cost), runsFor(cost), MAX_RUNS),
     required: indexesOf(required).sort((a, b) => a - b),
     stressed: indexesOf(stressed),
-    // Add the required pieces as a final stratum. A run samples from it only if the run stopped early and so
-    // did not simulate all of them.
+    // Add the time slices that every run must simulate as a final sampling group. A run samples from this
+    // group only if the run stopped early and so did not simulate all of those slices.
     strata: [...strata, sortDescending([...required], ({ peak }) => -peak)].map(indexesOf),
   };
 }
@@ -132,10 +132,10 @@ function stressedPieces(input: PlanInput): DayPiece[] {
 }
 
 /**
- * Returns a function that roughly estimates the total time that the requests of a piece (time slice) spend in
- * the system. It models the system as an M/M/1 queue that reaches 90% utilization in the busiest sampled
- * piece. The estimate is used only to group pieces for sampling, so an error in it widens the intervals but
- * does not bias them.
+ * Returns a function that roughly estimates the total time that the requests of a time slice spend in the
+ * system. The function models the system as an M/M/1 queue that reaches 90% utilization in the busiest
+ * sampled slice. The estimate is used only to group slices for sampling, so a poor estimate widens the
+ * confidence intervals but does not bias the results.
  */
 function difficultyOf(input: PlanInput, required: ReadonlySet<DayPiece>): (piece: DayPiece) => number {
   const { pieces, capacity, isAutoscaled } = input;
@@ -168,8 +168,8 @@ function stratify(
     const variances = strata.map((stratum) => samplingVariance(stratum.map(difficulty)));
     const error = Math.sqrt(variances.reduce((sum, variance) => sum + variance, 0));
     if (error <= TARGET_ERROR * total && strata.length >= affordable) break;
-    // Once the load is nearly uniform within each stratum, split the largest stratum in half. It then
-    // contributes the most sampling noise.
+    // Once the load is nearly uniform within each group of time slices, split the largest group in half,
+    // because that group then contributes the most sampling noise.
     const isFlat = error <= 0.1 * TARGET_ERROR * total;
     const sizes = isFlat ? strata.map((stratum) => requestsOf(stratum) * (stratum.length - 1)) : variances;
     const at = sizes.indexOf(Math.max(...sizes));

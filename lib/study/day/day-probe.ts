@@ -31,8 +31,8 @@ export interface ProbeTask extends DaySystemTask {
   /** Arrival rate that saturates the bottleneck, in requests per second. Null if unknown. */
   readonly capacity: number | null;
   /**
-   * Number of requests that one run can afford to simulate continuously. If the day needs more, the probe
-   * tries a longer warm-up. Null if the user fixed the warm-up.
+   * Number of requests that one run can afford to simulate continuously. If the day needs more requests than
+   * this, the probe tries a longer warm-up. Null if the user fixed the warm-up.
    */
   readonly affordable: number | null;
 }
@@ -52,8 +52,8 @@ const MIN_RELAXATION_TIMES = 6;
 const POLLS_PER_LEAD = 30;
 const [MIN_POLLS, MAX_POLLS] = [120, 600];
 /**
- * A probe polls the backlog a minimum number of times. It takes additional polls only if it then still
- * simulates no more than this many requests.
+ * Maximum number of requests up to which a probe is extended. A probe always polls the backlog a minimum
+ * number of times, and polls more often only while it stays within this many requests.
  */
 const CHEAP_REQUESTS = 20_000;
 /** A probe shortens its polling interval if it would otherwise simulate more than this many requests. */
@@ -103,9 +103,9 @@ class Prober {
    * Probes the system at a constant `rate` and returns the largest backlog that is normal at that rate.
    * Returns null if the system does not reach a steady state within `factor` warm-up periods.
    *
-   * A bounded queue settles quickly under heavy overload, because it is always full. It settles most slowly
-   * when the load equals its capacity. A rate above capacity therefore passes only if a probe at capacity
-   * also passes.
+   * A bounded queue settles quickly under heavy overload, because the queue is always full. The queue settles
+   * most slowly when the load equals the system's capacity. A rate above capacity therefore passes only if a
+   * probe at capacity also passes.
    */
   probe(rate: number, factor: number): number | null {
     const { overloadRate, capacity } = this.task;
@@ -169,7 +169,10 @@ function normalBacklogOf(backlogs: readonly number[]): number | null {
   return mean + 2 * Math.sqrt(variance) + 2;
 }
 
-/** Finds the highest rate that passes a probe, by binary search over the sorted peak rates of the pieces. */
+/**
+ * Finds the highest arrival rate at which the system reaches a steady state in time, by binary search over
+ * the sorted peak rates of the day's time slices.
+ */
 function searchSafeRate(
   prober: Prober,
   rates: readonly number[],

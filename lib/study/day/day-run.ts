@@ -46,11 +46,14 @@ export interface Cut {
 }
 
 export interface DayRun {
-  /** Tallies of the continuously simulated pieces, one per `DayPart`. */
+  /**
+   * Measurements from the time slices that were simulated continuously, with one tally for each load level
+   * (`DayPart`).
+   */
   readonly followed: readonly Tally[];
   /**
-   * The tally of the piece sampled from each stratum. `weight` is the number of pieces that it represents, or
-   * 0 if the stratum had no pieces left to sample.
+   * Measurements from the time slice that was sampled from each group of similar slices. `weight` is the
+   * number of slices that the sample represents, or 0 if the group had no slices left to sample.
    */
   readonly sampled: readonly (Tally & { readonly weight: number })[];
   readonly backlogs: readonly BacklogPeriod[];
@@ -93,7 +96,10 @@ class DayRunner {
     }
   }
 
-  /** Simulates one of the stratum's remaining pieces, selected by its relative `position` from 0 to 1. */
+  /**
+   * Simulates one time slice from a group of similar slices. `position`, from 0 to 1, selects the slice among
+   * those not yet simulated.
+   */
   sample(stratum: readonly number[], position: number): Tally & { readonly weight: number } {
     const { pieces, lead } = this.task;
     const left = stratum.filter((index) => !this.done.has(index));
@@ -147,7 +153,8 @@ class DayRunner {
     }
     if (this.spent <= limit || isBacklogged || this.done.size === pieces.length) return false;
     this.cuts.push({ reason: isCold ? "cold caches" : "limit", at: stretch.time });
-    // Reset the count, so that filling the caches does not use up the limit for the other required pieces.
+    // Reset the count of simulated requests, so that the requests spent on filling the caches do not count
+    // against `task.limit` for the remaining time slices.
     this.spent = 0;
     return true;
   }

@@ -92,7 +92,10 @@ const KEYS = [
 ] as const;
 const DEFAULT_BUDGET = 6e6;
 const DEFAULT_LIMIT = 1e7;
-/** Approximate number of warm-ups per run, used to divide the request limit among them. */
+/**
+ * Approximate number of warm-up periods per run. A run's maximum number of simulated requests is divided by
+ * this number to find how long one warm-up may be.
+ */
 const WARM_UPS_PER_RUN = 10;
 
 export function setupOf(options: DayOptions): DaySetup {
@@ -175,8 +178,9 @@ function timeScalesOf(
       `${WHERE}: piece must be at most a quarter of the day (${day.length / 4} s), got ${length} s`,
     );
   const expiry = Math.max(0, ...(cacheExpiries?.(settings) ?? []).filter((time) => time < day.length));
-  // If the request limit allows, extend the warm-up by two cache TTLs. During the first TTL, entries left by
-  // earlier pieces expire. The second leaves time to randomize when the new entries expire.
+  // If the run can afford the extra requests, extend the warm-up by two cache TTLs. During the first TTL,
+  // cache entries left by earlier time slices expire. The second TTL leaves time to randomize when the new
+  // entries expire.
   const affordable = day.whole <= limit ? day.length : ((limit / day.whole) * day.length) / WARM_UPS_PER_RUN;
   return { settle, lead: given ?? adapt + Math.min(2 * expiry, affordable), expiry, length };
 }

@@ -18,7 +18,10 @@ export interface PieceTally {
   seconds: number;
 }
 
-/** One run's measurements for a `DayPart` or a stratum. */
+/**
+ * One run's measurements for a group of time slices, which is either a load level (`DayPart`) or a sampling
+ * stratum.
+ */
 export interface Tally<Latencies = HistogramData> {
   readonly pieces: PieceTally[];
   readonly latencies: Latencies;

@@ -21,7 +21,8 @@ const PIECE_SUMS = {
 export class Layout {
   readonly slots = new Map<string, number>();
   /**
-   * Bounds of the non-empty latency buckets, ascending. In the vector, their counts come after the counters.
+   * Bounds of the non-empty latency histogram buckets, in ascending order. In the `Totals` vector, the bucket
+   * counts come after the other counters.
    */
   readonly buckets: readonly { readonly low: number; readonly high: number }[];
   readonly nodes: number;

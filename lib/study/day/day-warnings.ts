@@ -78,8 +78,8 @@ export function capacityWarnings(
 }
 
 /**
- * Returns a warning about backlogs. The warning describes one typical run: among the runs that had a backlog,
- * the one whose backlog duration is the median.
+ * Returns a warning about backlogs. The warning describes one typical run, which is the run with the median
+ * backlog duration among the runs that had a backlog.
  */
 export function backlogWarnings(runs: readonly DayRun[], dayLength: number): Warning[] {
   const affected = runs

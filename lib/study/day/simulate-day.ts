@@ -72,7 +72,7 @@ export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
 }
 
 /**
- * Returns whether the first result is worse than the second. It is worse if it loses significantly more
+ * Returns whether the first result is worse than the second. A result is worse if it loses significantly more
  * requests, or if it loses about as many and has a higher p99 latency.
  */
 function isWorse({ measures: one }: DayAnswer, { measures: other }: DayAnswer): boolean {

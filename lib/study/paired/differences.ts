@@ -83,8 +83,8 @@ export function differenceOf(
 }
 
 /**
- * Applies control variates to a paired difference if they remove enough variance. The adjusted interval is
- * widened if the batch means imply a wider one.
+ * Applies control variates to a paired difference if they remove enough variance. If the method of batch
+ * means gives a wider confidence interval, the adjusted interval is widened to match.
  */
 function withControlVariates(
   a: PairedPoint,

@@ -46,14 +46,14 @@ export type PrecisionTargets = (points: readonly PairedPoint[]) => readonly Prec
  */
 const DRIFT = 0.05;
 /**
- * A difference near zero can never be estimated to a relative precision. Its target half-width is therefore
- * never less than this factor times the requested precision times the metric's own value.
+ * Sets a lower bound on the target half-width of a difference, because a difference near zero can never be
+ * estimated to a relative precision. The bound is this factor × the requested precision × the metric's value.
  */
 const METRIC_FLOOR_FACTOR = 0.1;
 
 /**
- * Returns the half-width to which a difference must be estimated. It is about `precision` times the
- * difference, but never less than `precision / 10` times the metric's own value.
+ * Returns the confidence interval half-width to which a difference must be estimated. The half-width is about
+ * `precision` times the difference, but never less than `precision / 10` times the metric's value.
  */
 export const targetHalfWidthOf = (precision: number, difference: number, measure: number): number =>
   precision * Math.max(Math.abs(difference) / (1 + precision), METRIC_FLOOR_FACTOR * Math.abs(measure)) ||
@@ -79,8 +79,8 @@ export async function runPaired(
 }
 
 /**
- * Simulates the points at a fixed run length. Returns null if the runs are too short for some point and may
- * be lengthened.
+ * Simulates the sweep points at a fixed run length. Returns null if the runs are too short for some point and
+ * the caller is allowed to retry with longer runs.
  */
 async function runAtLength(
   plans: readonly PointPlan[],
@@ -90,7 +90,9 @@ async function runAtLength(
 ): Promise<readonly PairedPoint[] | null> {
   const { level, minReplications, maxReplications } = context.settings;
   const stop = precisionPlan({
-    precision: 0.5, // This value is unused in effect, because the intervals below are centered on 0.
+    // This relative precision has no effect, because the intervals that are checked against it are centered
+    // on 0.
+    precision: 0.5,
     absolute: 1,
     level,
     minReplications,

@@ -40,8 +40,8 @@ export interface DifferenceOptions extends JobOptions {
   /** Simultaneous confidence level of all the intervals. Defaults to 0.95. */
   readonly level?: number;
   /**
-   * Number of operations measured per run. Defaults to the usual length for a study, and is then increased if
-   * it proves too short.
+   * Number of operations measured per run. Defaults to the same number as in a study. The default is
+   * increased if the runs prove too short.
    */
   readonly operations?: number;
 }
@@ -56,8 +56,8 @@ export interface PairedSystems {
 }
 
 /**
- * Minimum number of runs before the first precision check. With fewer, differences that agree by chance could
- * stop the sampling too early.
+ * Minimum number of runs before the first precision check. With fewer runs, the per-run differences could
+ * agree by chance and stop the sampling too early.
  */
 const MIN_RUNS = 10;
 
@@ -94,7 +94,8 @@ export function readDifference(
   };
   const plain = readRunOptions({ ...stated, minReplications: MIN_RUNS, commonRandomNumbers: true });
   const references = plain.measures ?? [];
-  // Record histories only if a metric may need them, because checking them takes as long as the simulation.
+  // Record operation histories only if a metric may need them, because checking a history takes as long as
+  // the simulation itself.
   const histories = references.some(({ measure: name }) => !/Latency$|throughput/.test(name));
   const settings = {
     ...plain,

@@ -16,7 +16,9 @@ export interface RangeEnd {
   readonly at: number;
   /** The metric's value, or null if there is no steady state. */
   readonly value: Interval | null;
-  /** The metric's value minus its value at the base point. */
+  /**
+   * The metric's value at this end of the range, minus its value when all parameters have their base values.
+   */
   readonly change: Interval | null;
   /** Why `value` is null, or null if there is a value. */
   readonly reason: string | null;
@@ -79,9 +81,9 @@ export function effectsOf(
 }
 
 /**
- * Returns the absolute change in a metric between the two ends of a parameter's range. The metric may instead
- * be significantly higher, or lower, at the base point than at both ends. In that case, returns the change
- * from the base point to the end that differs most.
+ * Returns the absolute change in a metric between the two ends of a parameter's range. If the metric is
+ * significantly higher or lower at the parameter's base value than at both ends, instead returns the change
+ * from the base value to the end that differs most.
  */
 export function swingOf(outcomes: Outcomes, [from, to]: readonly [number, number]): Interval | null {
   const whole = outcomes.change(from, to);

@@ -10,7 +10,7 @@ export interface Outcomes {
   value(point: number): Interval | null;
   /** Returns the metric at `to` minus the metric at `from`. */
   change(from: number, to: number): Interval | null;
-  /** Returns the reason why a point has no value, or null if it has one. */
+  /** Returns the reason why a point has no value, or null if the point has a value. */
   reason(point: number): string | null;
   /** Returns the warnings of a simulated point. Absent for a model. */
   warnings?(point: number): readonly Warning[];

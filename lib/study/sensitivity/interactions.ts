@@ -65,8 +65,8 @@ export async function cornersOf(
 /** Target half-width of a Sobol' index. */
 const TARGET_HALF_WIDTH = 0.02;
 /**
- * Looser target half-width of a Sobol' index. It applies if the parameters do not interact and one of them
- * clearly dominates.
+ * Looser target for the confidence interval half-width of a Sobol' index. This target applies if the
+ * parameters do not interact and one parameter clearly dominates.
  */
 const ADDITIVE_HALF_WIDTH = 0.1;
 

@@ -33,8 +33,9 @@ const PERCENT = /^(\d+(?:\.\d+)?|\.\d+)\s*%$/;
 
 /**
  * Parses the ranges and determines the base point.
- * @param at base values. Relative ranges such as `"±20%"` refer to them, and parameters without a range keep
- *   them.
+ *
+ * @param at base values of the parameters. Relative ranges such as `"±20%"` refer to these values, and a
+ *   parameter without a range stays at its base value.
  * @param unitOf returns the dimension that a parameter's name implies
  */
 export function readRanges(

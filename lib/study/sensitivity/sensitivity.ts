@@ -55,7 +55,10 @@ export interface SensitivitySource extends PairedSystems {
 
 const WHERE = "study: sensitivity";
 const KEYS = ["at", "simulate", "interactions"];
-/** Maximum number of parameters for simulated Sobol' indices. More would take hours. */
+/**
+ * Maximum number of parameters for which Sobol' indices are estimated by simulation. More parameters would
+ * take hours.
+ */
 const MAX_SIMULATED_PARAMETERS = 6;
 
 /** Varies each parameter over its range and reports the effects on the requested metrics. */
@@ -170,8 +173,9 @@ function refuseIdle(from: SensitivitySource, uncertain: UncertainPoint): void {
 }
 
 /**
- * Variant of `refuseIdle` for models, which may ignore a system's settings or take inputs of their own.
- * Rejects a parameter only if it affects neither the model's result, the system, nor the workload.
+ * Rejects parameters that have no effect, in an analysis that uses a model instead of a simulation. A model
+ * may ignore a system's settings or take inputs of its own. A parameter is therefore rejected only if it
+ * leaves the model's result, the system, and the workload all unchanged.
  */
 async function refuseUnused(
   from: SensitivitySource,

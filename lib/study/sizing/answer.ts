@@ -69,7 +69,8 @@ export interface SizingScenario {
   /** Timeouts, retries, and health checks that Protolab added so that the system can handle the failure. */
   readonly added: readonly string[];
   /**
-   * Metrics of the chosen candidate in this scenario, in words. Describes the last candidate if none passes.
+   * A text summary of the chosen candidate's metrics in this scenario. If no candidate meets the targets, the
+   * summary describes the last candidate.
    */
   readonly measured: string;
 }

@@ -17,13 +17,14 @@ interface NodeClass {
 }
 
 /**
- * If the protocol does not declare which nodes are interchangeable, the crash of each node is tested
- * separately. This is the largest group of nodes for which that is done.
+ * Maximum size of a group in which the crash of each node is tested separately. Separate tests are needed if
+ * the protocol does not declare which nodes are interchangeable.
  */
 const MAX_NODES_TRIED_SINGLY = 7;
 /**
- * If a failure can be spread over the classes of interchangeable nodes in more than this many ways, not all
- * are tested. Only those that concentrate the crashes in one class are.
+ * Maximum number of crash combinations to test. A combination specifies how many nodes crash in each class of
+ * interchangeable nodes. If there are more combinations, only those that concentrate the crashes in one class
+ * are tested.
  */
 const MAX_COMBINATIONS = 35;
 

@@ -36,8 +36,8 @@ const complement = (one: Interval): Interval => ({
  * Simulates a day for one candidate in one scenario, and checks the targets.
  *
  * An overload at the peak fails the candidate only if it causes enough latency or loss to miss a target. If
- * there are targets on percentiles of the client latency, the first of them counts lost requests as late. If
- * there is no such target, at most 0.5% of requests may be lost.
+ * there are targets on percentiles of the client latency, lost requests count as late for the first such
+ * target. If there is no such target, at most 0.5% of requests may be lost.
  */
 export async function runDayTrial(
   from: TrialSystem,

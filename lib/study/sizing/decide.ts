@@ -25,7 +25,8 @@ export interface SizingProblem {
   /** The parameter to size, such as `servers`. */
   readonly name: string;
   /**
-   * Candidates in order of preference. If they are numeric, those that pass must form one contiguous range.
+   * Candidates in order of preference. If the candidates are numeric, those that meet the targets must form
+   * one contiguous range.
    */
   readonly points: readonly PointShape[];
   /** False for non-numeric candidates, such as region names, which are tried one by one. */
@@ -54,8 +55,8 @@ export class Search {
   private impossible: string | null = null;
   private formula: SearchFindings["formula"] = null;
   /**
-   * Index of the first candidate that passes when nothing fails. The next field holds the index of the first
-   * candidate that passes every scenario.
+   * Index of the first candidate that meets the targets when nothing fails. `index` holds the index of
+   * the first candidate that meets the targets in every scenario.
    */
   private undisturbed: number | null = null;
   private index: number | null = null;
@@ -136,8 +137,9 @@ export class Search {
       const trial = await this.trial(at, scenario);
       const meets = async (i: number): Promise<boolean> => {
         const ofFailure = this.scenariosAt(i).filter(({ asked }) => asked === scenario.asked);
-        // A smaller candidate may not have this exact scenario, for example if it has no spare servers. In
-        // that case, it must pass every scenario that the same failure, such as "1 server", expands into.
+        // A smaller candidate may not have this exact failure scenario, for example if it has no spare
+        // servers. In that case, the candidate must meet the targets in all of its scenarios for the same
+        // requested failure, such as "1 server".
         const same = ofFailure.filter(({ text }) => text === scenario.text);
         for (const one of same.length > 0 ? same : ofFailure) if (!(await this.meets(i, one))) return false;
         return true;

@@ -29,8 +29,8 @@ const KEYS = 1000;
 const cpuSeconds = (): number => process.cpuUsage().user / 1e6;
 
 /**
- * Runs a variant. Returns the measured CPU seconds and the fraction of operations that succeeded, or a
- * fraction of 0 if the history is not linearizable.
+ * Runs one variant of the benchmark. Returns the measured CPU seconds and the fraction of operations that
+ * succeeded. The fraction is reported as 0 if the history is not linearizable.
  */
 export function runChecks({ variant, size, operations, seed }: ChildArguments): {
   seconds: number;

@@ -1,8 +1,8 @@
 /**
  * Measures the overhead of correctness checks. See `checks-run.ts` for the variants.
  *
- * The code is bundled and run with the same JIT settings as a study. It measures CPU time, so other load on
- * the machine has little effect.
+ * The code is bundled and run with the same JIT settings as a study. The benchmark measures CPU time, so
+ * other load on the machine has little effect.
  */
 import { fileURLToPath } from "node:url";
 import { raiseUsualBudget } from "../../../lib/runs/long-runs.ts";

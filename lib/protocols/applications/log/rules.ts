@@ -6,8 +6,8 @@ export const logRules: LogRules = {
   // (KIP-101).
   cutFirst: () => Number.POSITIVE_INFINITY,
   mayLead: (node, { inSync }) => inSync.includes(node),
-  // A new leader does not yet know how much of the log that it inherited is committed. A follower must
-  // therefore have all of that log before it can join the in-sync replica set.
+  // A new leader does not yet know how much of its inherited log is committed. A follower must therefore have
+  // the whole inherited log before joining the in-sync replica set.
   hasEnough: (offset, { high }, { since }) => offset >= Math.max(high, since),
   committable: ({ done }) => done,
 };

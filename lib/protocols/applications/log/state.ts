@@ -10,7 +10,7 @@ import type { Settings } from "./settings.ts";
 
 /** Records that a producer sends together. */
 export interface Batch {
-  /** ID of the batch's first operation. It stays the same across retries. */
+  /** ID of the batch's first operation. The ID stays the same when the batch is retried. */
   readonly id: number;
   readonly operations: readonly Operation[];
   readonly bytes: number;
@@ -24,7 +24,7 @@ export interface Entry {
 
 /** A partition's leader and in-sync replica set (ISR), as decided by the controller. */
 export interface Leadership {
-  /** −1 if no eligible replica is up. */
+  /** The partition's leader, or −1 if no eligible replica is up. */
   readonly leader: NodeId;
   readonly epoch: number;
   /** Increases with every change to the leader or the ISR. */
@@ -61,8 +61,8 @@ export type LogMessage =
   | Of<"alter", { epoch: number; version: number; inSync: readonly NodeId[] }>
   | Of<"poll", { readonly offset: number; readonly keep: number; request: number; again: boolean }>
   /**
-   * The response to a consumer's fetch. A repeated fetch gets an empty response, in which `request` is the
-   * sequence number of that fetch.
+   * The response to a consumer's fetch. If the consumer repeats a fetch, the response is empty and `request`
+   * holds the sequence number of the repeated fetch.
    */
   | Of<"polled", { readonly from: number; readonly entries: readonly Entry[]; request: number }>
   | Of<"commit", { readonly offset: number; readonly done: number; readonly grant: number; isLast: boolean }>
@@ -72,7 +72,7 @@ export type LogMessage =
   | {
       readonly kind: "shares";
       readonly start: number;
-      /** Increases with every assignment message, so that a consumer can ignore stale ones. */
+      /** Sequence number of this assignment message, which lets a consumer ignore stale assignments. */
       readonly serial: number;
       /** The generation that the consumer must join, or null if it need not rejoin. */
       readonly rejoin: number | null;
@@ -83,7 +83,7 @@ export type Message<Kind extends LogMessage["kind"]> = Extract<LogMessage, { kin
 /** A broker's log for one partition, in memory or on disk. */
 export class StoredLog {
   log = new SlidingLog<Entry>(0);
-  /** The IDs of deleted batches, kept for deduplication, and the epoch of the last one. */
+  /** The IDs of deleted batches, kept for deduplication, and the leader epoch of the last deleted batch. */
   past = new IdSet();
   pastEpoch = -1;
   private ids = new Map<number, number>();
@@ -109,7 +109,10 @@ export class StoredLog {
     this.log.dropBefore(to);
   }
 
-  /** Empties the log and restarts it at offset `first`. `epoch` belongs to the batch before that offset. */
+  /**
+   * Empties the log and restarts it at offset `first`. `epoch` is the leader epoch of the batch just before
+   * that offset.
+   */
   reset(first: number, epoch: number): void {
     this.log = new SlidingLog<Entry>(first);
     this.ids = new Map();
@@ -175,7 +178,10 @@ export interface LeaderState {
   /** The consumer with a pending fetch (−1 if none), and the offset that it requested. */
   consumer: NodeId;
   wanted: number;
-  /** The group's committed offset. Batches from here on are retained because they may be read again. */
+  /**
+   * The consumer group's committed offset. Batches from this offset on are retained, because they may be read
+   * again.
+   */
   keep: number;
 }
 export interface Replica {
@@ -192,7 +198,7 @@ export interface Replica {
 
 export interface Unacknowledged {
   readonly batch: Batch;
-  /** The time at which the batch, or a probe for it, was last sent. */
+  /** The time at which the producer last sent this batch or checked whether the batch had been lost. */
   at: number;
   to: NodeId;
   /** Number of times that the batch was resent. */
@@ -226,7 +232,7 @@ export interface Reader {
 /** The coordinator's view of the consumer group. The arrays are indexed by partition, and -1 means no consumer. */
 export interface Group {
   readonly owners: NodeId[];
-  /** The owners once the current rebalance is complete. */
+  /** The consumer that will own each partition once the current rebalance is complete. */
   targets: readonly NodeId[];
   readonly offsets: { offset: number; done: number; grant: number }[];
   /** Number of rebalances so far. */
@@ -263,7 +269,10 @@ export interface LogNode {
   readonly replicas: Map<number, Replica>;
   readonly outboxes: Outbox[];
   readonly readers: Map<number, Reader>;
-  /** Buffered polls, each with the offset at which it ends. The first is being processed. */
+  /**
+   * Fetched records that await processing, grouped into consumer polls. Each poll has the offset at which it
+   * ends. The first poll in the queue is being processed.
+   */
   readonly queue: {
     readonly reader: Reader;
     readonly end: number;
@@ -277,13 +286,13 @@ export interface LogNode {
   // All nodes share these two objects.
   readonly controller: Controller;
   readonly audit: RecordAudit;
-  /** The audit's count of lost records when this process started. */
+  /** The number of lost records that the run's checker had counted when this process started. */
   readonly lostAtStart: number;
   readonly counts: {
     records: number;
     batches: number;
     acknowledged: number;
-    /** Acknowledged records whose clients had not yet timed out. */
+    /** Number of records that were acknowledged before their clients timed out. */
     confirmed: number;
     consumed: number;
     repeated: number;
@@ -298,8 +307,8 @@ export type LogRecord =
 /** The rules that safety depends on. Mutants override them. */
 export interface LogRules {
   /**
-   * Returns the offset to which a follower truncates before fetching from a new leader. With Infinity, it
-   * truncates only after the leader reports where their logs diverge.
+   * Returns the offset to which a follower truncates its log before fetching from a new leader. If the result
+   * is Infinity, the follower truncates only after the leader reports where their logs diverge.
    */
   cutFirst(replica: Replica): number;
   /** Whether a live replica may be elected leader. */
@@ -326,8 +335,8 @@ export function oracleOf({ oracle }: Ctx): Oracle {
 }
 
 /**
- * Returns the broker that carries the controller's messages: the running broker that can reach the most
- * nodes, with ties going to the highest ID.
+ * Returns the broker that sends and receives messages on behalf of the controller. This is the running broker
+ * that can reach the most nodes, with ties going to the highest ID.
  */
 export function controllerOf(ctx: Ctx): NodeId {
   const oracle = oracleOf(ctx);

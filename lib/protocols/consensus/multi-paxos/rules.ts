@@ -21,8 +21,8 @@ export interface MultiPaxosRules {
   /** Returns a ballot that is unique to this node and higher than any it has seen. */
   nextBallot(node: MultiPaxosNode, ctx: Ctx): number;
   /**
-   * An acceptor never promises or accepts a ballot below its promise (§2.2, P1a). Both actions raise the
-   * promise to that ballot.
+   * An acceptor never promises or accepts a ballot lower than the highest ballot that it has promised (§2.2,
+   * P1a). Promising or accepting a ballot makes that ballot the highest promised.
    */
   mayPromise(node: MultiPaxosNode, ballot: number): boolean;
   notePromise(node: MultiPaxosNode, ballot: number): void;
@@ -31,9 +31,14 @@ export interface MultiPaxosRules {
   /** `savePromise` and `saveAccept` make the acceptor's state durable before it replies. */
   savePromise(node: MultiPaxosNode, ctx: Ctx): void;
   saveAccept(accept: Accept, ctx: Ctx): void;
-  /** Returns whether a value reported in a promise supersedes the one known for its slot (P2c). */
+  /**
+   * Returns whether an accepted value reported in a promise supersedes the value already known for the same
+   * slot (P2c).
+   */
   adopts(known: Accept | undefined, told: Accept): boolean;
-  /** A reply counts only toward the ballot that requested it, and only once per node. */
+  /**
+   * A reply counts only toward the ballot in which it was requested, and each node's reply counts only once.
+   */
   isOfBallot(node: MultiPaxosNode, ballot: number): boolean;
   isVoteFor(node: MultiPaxosNode, ballot: number): boolean;
   addPromise(promises: NodeSet, from: number): NodeSet;
@@ -51,8 +56,8 @@ export interface MultiPaxosRules {
   ): Pick<Configuration, "prepareQuorum" | "quorum">;
   hasPromises(config: Configuration, promises: NodeSet): boolean;
   /**
-   * Returns whether a promise covers all open slots. An acceptor cannot report its votes in slots that it has
-   * dropped.
+   * Returns whether an acceptor's promise can report on every undecided slot. An acceptor cannot report its
+   * votes in slots that it has dropped from its log.
    */
   canTell(firstKept: number, firstOpen: number): boolean;
   /** Whether a new leader fills gaps in the log with no-ops (§3). */
@@ -116,8 +121,9 @@ export const multiPaxosRules: MultiPaxosRules = {
   canTell: (firstKept, firstOpen) => firstKept <= firstOpen,
   fillsGaps: true,
   /**
-   * The value is the chosen one if this leader proposed it, if it was learned as chosen, or if every node has
-   * the slot. Any other value was accepted in a different ballot and may have been superseded.
+   * The locally accepted value is the chosen value in three cases: the current leader proposed the value,
+   * this node learned that the value was chosen, or every node has the slot. Any other value was accepted in
+   * a different ballot and may have been superseded.
    */
   isChosen: (accept, ballot, held) =>
     accept.ballot === ballot || accept.ballot === CHOSEN || accept.slot < held,
@@ -135,7 +141,10 @@ export function configuration(
   return { from, members, ...rules.quorums(settings, countVotes(members), settings.members) };
 }
 
-/** Adds the configuration chosen in `slot`, and removes those that no open slot can still need. */
+/**
+ * Adds the configuration chosen in `slot`, and removes older configurations that no undecided slot can still
+ * need.
+ */
 export function withNewConfiguration(
   configs: readonly Configuration[],
   { slot, members }: Accept,

@@ -102,7 +102,7 @@ export interface Accept {
   readonly kind: "accept";
   readonly ballot: number;
   readonly slot: number;
-  /** A batch of operations. If it is empty and `members` is 0, the slot is a no-op. */
+  /** A batch of operations. If the batch is empty and `members` is 0, the slot is a no-op. */
   readonly operations: readonly Operation[];
   /** The voters of a new configuration, or 0 if this slot does not change the configuration. */
   readonly members: NodeSet;
@@ -132,16 +132,16 @@ export interface Prepare {
   readonly from: number;
 }
 /**
- * The phase 1b message, with the sender's accepted values. A leader also uses it to learn a follower's
- * progress.
+ * The phase 1b message, with the sender's accepted values. A leader also uses this message to learn a
+ * follower's progress.
  */
 export interface PromiseMessage {
   readonly kind: "promise";
   readonly ballot: number;
   readonly accepted: readonly Accept[];
   /**
-   * The sender has applied the slots below `chosen` and dropped those below `first`. Every node has those
-   * below `held`.
+   * The sender has applied all slots below `chosen` and has dropped all slots below `first`. Every node has
+   * all slots below `held`.
    */
   readonly chosen: number;
   readonly held: number;
@@ -183,7 +183,7 @@ export interface Configuration {
 
 /**
  * Bit flags for `MultiPaxosNode.happened`, which records notable events. The protocol's coverage conditions
- * (`sometimes`) read them.
+ * (`sometimes`) read these flags to confirm that tests reach each event.
  */
 export const [TOOK_OVER, FILLED_GAP, ADOPTED, CAUGHT_UP, REPEATED, RESENT, SNAPSHOT_INSTALLED, RECONFIGURED] =
   [1, 2, 4, 8, 16, 32, 64, 128];
@@ -214,11 +214,14 @@ export interface MultiPaxosNode {
   next: number;
   /** Slots below this one get a previously accepted value or a no-op, never a new operation. */
   fill: number;
-  /** For each node, the slot below which it is known to have every value. */
+  /** For each node, a slot number. The node is known to have the values of all slots below that number. */
   readonly holds: number[];
   /** For each node, the number of heartbeat intervals without progress. */
   readonly stalled: number[];
-  /** Nodes that have voted since the last follower check. `heardBefore` is the previous such set. */
+  /**
+   * Nodes that have voted since the leader last checked its followers' progress. `heardBefore` holds the
+   * nodes that voted in the interval before that check.
+   */
   heard: NodeSet;
   heardBefore: NodeSet;
   /**
@@ -227,8 +230,8 @@ export interface MultiPaxosNode {
    */
   silent: NodeSet;
   /**
-   * Nodes that the leader has heard from since local time `answeredAt`. That is when CheckQuorum last found
-   * that a full quorum had responded.
+   * Nodes that the leader has heard from since `answeredAt`. `answeredAt` is the local time at which
+   * CheckQuorum last found that a full quorum had responded.
    */
   answered: NodeSet;
   answeredAt: number;
@@ -249,7 +252,7 @@ export interface MultiPaxosNode {
   readonly window: number;
   /** Local time of this leader's last broadcast. */
   lastBroadcastAt: number;
-  /** Local time of this leader's last follower check. */
+  /** Local time at which this leader last checked its followers' progress. */
   lastCheckAt: number;
   /** The result of applying all slots below `chosen`. */
   machine: StateMachine;
@@ -290,7 +293,7 @@ export function fingerprint({ operations, members }: Accept): number {
   return value;
 }
 
-/** Returns the size of a message on the wire, in bytes. */
+/** Returns the size of a message on the network, in bytes. */
 export function messageBytes(m: MultiPaxosMessage, settings: Settings): number {
   const header = settings.headerBytes;
   if (m.kind === "accept") return header + bytesOf(m.operations);

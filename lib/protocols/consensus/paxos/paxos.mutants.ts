@@ -36,8 +36,8 @@ const nonUniqueBallot: PaxosRules["nextBallot"] = (node, ctx) =>
 const promisesEqualBallot: PaxosRules["mayPromise"] = (node, ballot) => ballot >= node.promised;
 
 /**
- * Counting a vote twice has an effect only with five or more nodes. With three, the proposer and any one peer
- * are already a quorum.
+ * Counting a vote twice has an effect only with five or more nodes. With three nodes, the proposer and any
+ * one peer are already a quorum.
  */
 const FIVE_NODES = { nodes: 5 } as const;
 

@@ -119,7 +119,7 @@ export interface PaxosRules {
   saveAccept(node: PaxosNode, ctx: Ctx): void;
   /** Returns whether a value reported in a promise replaces the proposer's current value (P2c). */
   adopts(node: PaxosNode, value: Value, acceptedBallot: number): boolean;
-  /** A reply counts only toward the ballot that requested it. */
+  /** A reply counts only toward the ballot in which it was requested. */
   isPromiseTo(node: PaxosNode, ballot: number): boolean;
   isAcceptanceOf(node: PaxosNode, ballot: number): boolean;
   /** Replies form a set, so a duplicate counts once. */
@@ -224,12 +224,12 @@ function checkQuorums(settings: Settings, nodes: number): void {
 
 /**
  * Checks that a quorum of acceptors holds the learned value. Once a value is chosen, later ballots must
- * propose the same one.
+ * propose that same value.
  */
 function learnedHasQuorum(nodes: readonly PaxosNode[]): boolean {
   for (const { learned, group, quorum } of nodes) {
     if (learned === null) continue;
-    let mayHold = group - nodes.length; // Nodes that are down are assumed to hold it.
+    let mayHold = group - nodes.length; // Nodes that are down are assumed to hold the learned value.
     for (const { accepted } of nodes) if (accepted !== null && accepted.id === learned.id) mayHold++;
     return mayHold >= quorum;
   }
@@ -312,7 +312,7 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
     },
     /**
      * Phase 2a: once a quorum has promised, proposes the reported value with the highest ballot. If no
-     * acceptor reported a value, the proposer uses its own.
+     * acceptor reported a value, the proposer uses its own value.
      */
     promise(node, m, from, ctx) {
       if (node.phase !== "prepare" || !ctx.rules.isPromiseTo(node, m.ballot)) return;

@@ -102,8 +102,8 @@ export interface PigPaxosRules extends MultiPaxosRules {
   /** Returns the voters that the leader counts for a relay's reply. */
   votersOf(m: Votes, from: NodeId, ctx: PigCtx): NodeSet;
   /**
-   * Called when a relay starts collecting votes for a slot. It must not add the relay's own vote, which
-   * counts only once it is durable.
+   * Called when a relay starts collecting votes for a slot. This rule must not add the relay's own vote,
+   * because that vote counts only once it is durable.
    */
   countsOwn(aggregate: Aggregate, relay: NodeId): void;
   /** Returns whether a follower's reply to an Accept is a vote, as opposed to a rejection. */
@@ -122,15 +122,18 @@ export const pigPaxosRules: PigPaxosRules = {
 
 /**
  * Wraps a node's context so that the Multi-Paxos handlers run unchanged. When the leader broadcasts an
- * Accept, the wrapper sends it through the relays. When a follower replies to a relayed Accept, the wrapper
- * sends the vote to the relay.
+ * Accept, the wrapper sends the Accept through the relays. When a follower replies to a relayed Accept, the
+ * wrapper sends the vote to the relay.
  *
  * All other calls go to the wrapped context, so sends still wait for earlier `persist` calls.
  */
 class RelayingContext implements Ctx {
   private inner: PigCtx | null = null;
   private node: PigPaxosNode | null = null;
-  /** The relayed Accept being handled and the relay that expects the vote, or null. */
+  /**
+   * The relayed Accept that this node is currently handling, and the relay that expects the vote. Null at all
+   * other times.
+   */
   private relayedAccept: { readonly m: Forward; readonly relay: NodeId } | null = null;
   /** Cache of relay groups, indexed by leader. */
   private groups: (readonly NodeSet[] | undefined)[] = [];
@@ -368,8 +371,8 @@ export const pigPaxos: Protocol<
   request(node, operation, ctx) {
     if (node.askedIn !== node.promised) node.asked.clear();
     node.askedIn = node.promised;
-    // Ignore client retries. A slot is slow if its relay fails, and each retry would otherwise take another
-    // slot.
+    // Ignore client retries. If a relay fails, the operation commits late and its client may retry. Each
+    // retry would otherwise occupy another log slot.
     if (node.asked.has(operation.id)) return;
     node.asked.add(operation.id);
     multiPaxos.request(node, operation, relayingContext.wrap(node, ctx));

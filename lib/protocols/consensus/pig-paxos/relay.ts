@@ -64,7 +64,7 @@ export interface PigPaxosNode extends MultiPaxosNode {
 
 /**
  * Bit flags for `PigPaxosNode.relayHappened`, which records notable events. The protocol's coverage
- * conditions (`sometimes`) read them.
+ * conditions (`sometimes`) read these flags to confirm that tests reach each event.
  */
 export const [WHOLE_GROUP, TIMED_OUT, LATE_VOTE] = [1, 2, 4];
 

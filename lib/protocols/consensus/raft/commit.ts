@@ -23,8 +23,8 @@ import {
 import { follow, observeTerm, save } from "./term.ts";
 
 /**
- * Exclusive upper bound on operation IDs. It is used to pack an entry's term and operation ID into one
- * number, which the checker compares across nodes.
+ * Exclusive upper bound on operation IDs. The bound allows an entry's term and operation ID to be packed into
+ * one number, which the checker compares across nodes.
  */
 const OPERATION_ID_LIMIT = 2 ** 32;
 
@@ -180,6 +180,9 @@ function appendReply(
   return { kind: "appended", term: node.term, success, match, previousIndex };
 }
 
-/** Returns the entries of `m` from index `changed` on, which is usually all of them. */
+/**
+ * Returns the entries of the AppendEntries message `m` from log index `changed` on. Usually, these are all of
+ * the message's entries.
+ */
 const newEntries = (_node: RaftNode, m: AppendEntries, changed: number): readonly Entry[] =>
   changed === m.previousIndex + 1 ? m.entries : m.entries.slice(changed - m.previousIndex - 1);

@@ -8,8 +8,9 @@ import type { Settings } from "./settings.ts";
 import { type Configuration, configUpTo, lastIndex, type RaftNode } from "./state.ts";
 
 /**
- * Returns the quorum size for the voters in `group`. This is normally a majority. If the `quorum` setting
- * differs from a majority of the initial configuration, the same difference applies to `group`.
+ * Returns the quorum size for the voters in `group`, which is normally a majority. If the `quorum` setting is
+ * k votes above or below a majority of the initial configuration, the result is likewise k votes above or
+ * below a majority of `group`.
  */
 const quorumOf = (group: NodeSet, settings: Settings): number => {
   const nodes = countVotes(group);
@@ -61,8 +62,8 @@ export function refreshConfiguration(node: RaftNode, changed: number): void {
 }
 
 /**
- * Returns whether the node may start an election. It must be a voter, or its removal must still be
- * uncommitted (thesis §4.2.2).
+ * Returns whether the node may start an election. The node must be a voter, or its removal from the cluster
+ * must still be uncommitted (thesis §4.2.2).
  */
 export const isPromotable = (node: RaftNode): boolean =>
   includes(membersOf(node.config), node.id) || node.configIndex > node.commit;

@@ -108,8 +108,8 @@ export function handleVoteRequest(node: RaftNode, m: RequestVote, from: NodeId, 
     handlePreVoteRequest(node, m, from, ctx);
     return;
   }
-  // Leader stickiness: while the leader is alive, ignore the request, including its term. Otherwise, a node
-  // that rejoins after a long partition could depose a healthy leader.
+  // Leader stickiness: while the leader is alive, ignore the vote request and do not adopt its term.
+  // Otherwise, a node that rejoins after a long partition could depose a healthy leader.
   if (node.stickyLeader && !m.transfer && hasLiveLeader(node, ctx)) return;
   observeTerm(node, m.term, ctx);
   const granted = m.term === node.term && ctx.rules.mayVote(node, from) && ctx.rules.isUpToDate(node, m);

@@ -71,8 +71,8 @@ export type Message =
   /** Announces the latest block of a node whose rounds have stalled. Nodes that lack the block fetch it. */
   | { readonly kind: "latest"; readonly ref: Ref }
   /**
-   * Requests missing blocks. `top` is the sender's highest complete round, and `next` is its first unexecuted
-   * slot. The receiver uses them to work out which other blocks the sender lacks.
+   * Requests missing blocks. `top` is the sender's highest complete round, and `next` is the sender's first
+   * unexecuted slot. The receiver uses these two fields to work out which other blocks the sender lacks.
    */
   | { readonly kind: "ask"; readonly missing: readonly Ref[]; readonly top: number; readonly next: number }
   | { readonly kind: "blocks"; readonly blocks: readonly Block[] }
@@ -81,8 +81,8 @@ export type Message =
   | { readonly kind: "closed" };
 
 /**
- * The disk record that a node writes before it sends a block. It holds that block and everything received
- * since the previous record.
+ * The disk record that a node writes before it sends a block. The record holds that block and everything
+ * received since the previous record.
  */
 export interface MysticetiRecord {
   readonly adopted: Snapshot | null;
@@ -99,13 +99,17 @@ export interface Disk {
 export interface Replica {
   readonly ledger: Ledger;
   graph: Graph;
-  /** This node's latest block. `own` has its nonempty blocks that are not garbage-collected yet. */
+  /**
+   * This node's latest block. `own` holds this node's nonempty blocks that have not been garbage-collected
+   * yet.
+   */
   last: Block | null;
   readonly own: Block[];
   readonly unsent: Operation[];
   /**
-   * Blocks that are waiting for a parent, keyed by the first parent that is missing. `asked` holds the blocks
-   * that this node has requested, and those that were missing at the last progress check.
+   * Blocks that are waiting for a parent, keyed by the first parent that is missing. The related field
+   * `asked` holds the blocks that this node has requested, and the blocks that were missing at the last
+   * progress check.
    */
   readonly waiting: Map<Ref, Set<Block>>;
   readonly asked: Set<Ref>;
@@ -114,12 +118,12 @@ export interface Replica {
   /** Whether `roundDelay` has passed since this node's latest block. */
   roundDelayElapsed: boolean;
   /**
-   * The round that the leader timer is running for. The field below holds the last round in which that timer
+   * The round that the leader timer is running for. `timedOutRound` holds the last round in which that timer
    * expired.
    */
   awaited: number;
   timedOutRound: number;
-  /** The value of `last` at the previous progress check. */
+  /** This node's latest block as of the previous progress check. */
   before: Block | null;
   adopted: Snapshot | null;
   unsaved: Block[];
@@ -152,7 +156,8 @@ export const emptyDisk = ({ leaders, depth }: Settings, nodes: number, rules: My
 });
 
 /**
- * Applies a record to the disk. The disk orders and executes blocks too, so that it can discard old rounds.
+ * Applies a record to the simulated disk. Like the node, the disk orders and executes blocks, so that old
+ * rounds can be discarded from the stored state.
  */
 export function store(disk: Disk, { adopted, blocks, own }: MysticetiRecord): void {
   if (adopted !== null) [disk.graph, disk.machine] = [adopted.graph.copy(), adopted.machine.copy()];

@@ -8,7 +8,10 @@ import { type Ctx, headerOn, leaderOf, type Replica } from "./state.ts";
 export const randomPeers = ({ self, nodes, random }: Ctx): NodeId[] =>
   Array.from({ length: nodes }, (_, node) => node).filter((node) => node !== self && random.integer(2) === 0);
 
-/** Returns `links` without the leader's certificate, unless that would leave less than a quorum. */
+/**
+ * Returns the parent references `links` without the leader's certificate, unless fewer than a quorum of
+ * references would remain.
+ */
 function withoutLeader(replica: Replica, links: Bits, context: Ctx): Bits {
   const { round } = replica;
   const leader = round > 0 && round % 2 === 0 ? leaderOf(round, replica) : -1;
@@ -22,7 +25,10 @@ function withoutLeader(replica: Replica, links: Bits, context: Ctx): Bits {
   return count >= byzantineQuorum(context.nodes) ? fewer : links;
 }
 
-/** Stays silent or proposes two headers. Each node receives a random one first, and possibly the other. */
+/**
+ * Acts as a Byzantine proposer, which either stays silent or proposes two conflicting headers. Each node
+ * first receives one of the two headers at random, and may then receive the other.
+ */
 export function equivocate(node: Replica, links: Bits, context: Ctx): void {
   const { random, nodes, self } = context;
   if (random.integer(4) === 0) return;

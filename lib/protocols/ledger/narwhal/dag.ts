@@ -2,8 +2,8 @@
  * Narwhal's DAG of certified headers. Each header references a quorum of certificates from the previous
  * round.
  *
- * Nodes vote only once per author and round, so that pair identifies a certificate. A header's references can
- * therefore be stored as a bitset of authors.
+ * A node votes for at most one header per author and round, so an author and a round identify a certificate.
+ * A header's references can therefore be stored as a bitset of authors.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate } from "../../parts/certificates.ts";
@@ -46,7 +46,10 @@ export interface Header {
   /** Unique ID, which acts as the header's digest. */
   readonly id: number;
   readonly batches: readonly Batch[];
-  /** Authors of the referenced certificates from the previous round. `parents` is their number. */
+  /**
+   * Authors of the previous round's certificates that this header references. `parents` is the number of
+   * those certificates.
+   */
   readonly links: Bits;
   readonly parents: number;
 }
@@ -54,10 +57,16 @@ export interface Header {
 /** A node's state for one round. */
 export interface RoundState {
   readonly certificates: (Certificate<Header> | undefined)[];
-  /** Authors whose certificates are present, along with all their ancestors. */
+  /**
+   * Authors whose certificate for this round is stored locally, together with all of that certificate's
+   * ancestors.
+   */
   readonly here: Bits;
   count: number;
-  /** The first quorum of authors whose certificates arrived, or null until there is one. */
+  /**
+   * The first quorum of authors whose certificates arrived, or null until a quorum of certificates has
+   * arrived.
+   */
   first: Bits | null;
   readonly ordered: Bits;
   /** The header that this node has voted for, by author. */
@@ -187,7 +196,8 @@ export class Dag {
   order(last: Header, end: number): Header[] {
     const rounds: Header[][] = [];
     this.descend(last, Math.max(end, this.floor), (level, _, reached) => {
-      // Stop at ordered headers, because their ancestors are either ordered or too old.
+      // Stop at headers that are already ordered, because their ancestors are either already ordered or too
+      // old to be ordered.
       for (let i = 0; i < reached.length; i++) {
         reached[i] &= ~level.ordered[i];
         level.ordered[i] |= reached[i];

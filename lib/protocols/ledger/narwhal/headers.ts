@@ -7,7 +7,10 @@ import { type Bits, countBits, type Header, hasBit, noBits } from "./dag.ts";
 import { addToRecord, decide, isSettled, lacks, requestBatch, save } from "./order.ts";
 import { batchTimingId, type Ctx, headerOn, leaderOf, type Replica } from "./state.ts";
 
-/** Spends the CPU time to verify another node's signature, plus a certificate's `votes` signatures. */
+/**
+ * Charges the CPU time for verifying another node's signature on a message. For a certificate, also charges
+ * for its vote signatures, whose number is `votes`.
+ */
 function verifySignatures(node: Replica, from: NodeId, context: Ctx, votes = 0): void {
   if (from === context.self) return;
   chargeSignatures(context, 0, 1);
@@ -18,8 +21,8 @@ function verifySignatures(node: Replica, from: NodeId, context: Ctx, votes = 0):
 // Proposing.
 
 /**
- * Returns whether the node may leave its round. Bullshark waits for the leader's certificate in even rounds,
- * and for enough votes for or against that leader in odd rounds.
+ * Returns whether the node may advance to the next round. In even rounds, Bullshark waits for the leader's
+ * certificate. In odd rounds, Bullshark waits for enough votes for or against the previous round's leader.
  */
 function mayAdvance(node: Replica, context: Ctx): boolean {
   const { round, dag } = node;
@@ -40,7 +43,10 @@ function parents({ dag, round }: Replica, { nodes, settings }: Ctx): Bits | null
   return settings.rule === "tusk" ? level.first : level.here.slice();
 }
 
-/** Proposes a header once it is full or `headerDelay` has elapsed, provided that the round can advance. */
+/**
+ * Proposes a header once it is full or `headerDelay` has elapsed, provided that the node may advance to the
+ * next round.
+ */
 export function propose(node: Replica, context: Ctx): void {
   const { headerSize, headerDelay } = context.settings;
   const isFull = DIGEST_BYTES * node.ready.length >= headerSize;
@@ -81,7 +87,10 @@ export function requestParents(node: Replica, { round, links }: Header, from: No
   context.send(from, { kind: "ask", round: round - 1, links: missing, top: node.dag.top });
 }
 
-/** Votes for a header if its parents and batches are present. Otherwise, buffers it and requests them. */
+/**
+ * Votes for a header if its parents and batches are present. Otherwise, buffers the header and requests the
+ * missing parents and batches.
+ */
 export function tryVote(node: Replica, header: Header, from: NodeId, context: Ctx): void {
   const { dag } = node;
   const { round, author, batches } = header;
@@ -111,7 +120,7 @@ export function onHeader(node: Replica, header: Header, from: NodeId, context: C
   tryVote(node, header, from, context);
 }
 
-/** Retries the buffered headers of a round. */
+/** Tries again to vote for the headers of a round that were buffered because of missing dependencies. */
 export function retryHeaders(node: Replica, round: number, context: Ctx): void {
   const level = node.dag.get(round);
   if (level === undefined || level.headers.length === 0) return;
@@ -165,8 +174,8 @@ function accept(node: Replica, certificate: Certificate<Header>, from: NodeId, c
 }
 
 /**
- * Handles a received certificate. It is persisted with the next vote or header, so that a durable record
- * never references a certificate that a crash could lose.
+ * Handles a received certificate. The certificate is persisted together with this node's next vote or header,
+ * so that a durable record never references a certificate that a crash could lose.
  */
 export function onCertificate(
   node: Replica,

@@ -57,7 +57,7 @@ function sealBatch(node: Replica, context: Ctx): void {
   node.batches.add(batch);
   addToRecord(node, "batches", batch);
   context.broadcast({ kind: "batch", batch });
-  // This node's copy counts toward the quorum only once it is durable.
+  // This node's copy of the batch counts toward the quorum only once the copy is durable.
   save(node, context);
   context.send(context.self, { kind: "stored", batch });
 }

@@ -14,7 +14,7 @@ import {
   type Snapshot,
 } from "./state.ts";
 
-/** Persists the pending record, if any. Later sends wait until it is durable. */
+/** Persists the pending disk record, if any. Later sends wait until the record is durable. */
 export function save(node: Replica, context: Ctx): void {
   if (node.unsaved === null) return;
   context.persist(node.unsaved);
@@ -32,7 +32,8 @@ export function addToRecord<Kind extends keyof Lists>(
   entry: Lists[Kind][number],
 ): void {
   node.unsaved ??= { ...EMPTY_RECORD };
-  // Allocate lists lazily. There is about one record per message, and most have a single entry.
+  // Allocate the record's lists lazily. A node writes about one disk record per message, and most records
+  // have a single entry.
   const list = node.unsaved[kind] as Lists[Kind][number][];
   if (list === EMPTY_RECORD[kind]) (node.unsaved as Record<Kind, unknown>)[kind] = [entry];
   else list.push(entry);
@@ -44,8 +45,8 @@ export function addSnapshotToRecord(node: Replica, adopted: Snapshot): void {
 }
 
 /**
- * Returns whether a batch was already executed. A batch can appear in two headers, because its author
- * proposes it again if the first header is discarded.
+ * Returns whether a batch was already executed. A batch can appear in two headers, because the author
+ * proposes the batch again if the first header is discarded.
  */
 const isDone = ({ ledger }: Replica, { operations }: Batch): boolean =>
   operations.every(({ id }) => ledger.machine.applied.mayHave(id));
@@ -68,7 +69,8 @@ export function requestBatch(node: Replica, batch: Batch, from: number, context:
 }
 
 /**
- * Records an executed commit. Its batches are kept for lagging nodes until its round is garbage-collected.
+ * Records an executed commit. The commit's batches are kept for lagging nodes until the commit's round is
+ * garbage-collected.
  */
 export function retainCommit(stored: Pick<Replica, "batches" | "executed">, last: Commit): void {
   const { batches, executed } = stored;
@@ -79,8 +81,8 @@ export function retainCommit(stored: Pick<Replica, "batches" | "executed">, last
 }
 
 /**
- * Returns the leaders to order when leader `last` commits, oldest first. These are the uncommitted earlier
- * leaders that must precede it, and then `last` itself.
+ * Returns the leaders to order when leader `last` commits, oldest first. The list contains the uncommitted
+ * earlier leaders that must precede `last`, followed by `last` itself.
  */
 function withEarlier(node: Replica, last: Header, context: Ctx): Header[] {
   const leaders = [last];
@@ -92,7 +94,7 @@ function withEarlier(node: Replica, last: Header, context: Ctx): Header[] {
   return leaders;
 }
 
-/** Requeues the batches of this node's headers that can no longer be ordered. */
+/** Finds this node's headers that can no longer be ordered, and queues their batches to be proposed again. */
 function requeueDropped(node: Replica, headers: readonly Header[], context: Ctx): void {
   let settled = node.dag.floor;
   for (const { author, round } of headers)
@@ -147,7 +149,7 @@ function hasAllBatches(node: Replica, { headers }: Commit, context: Ctx): boolea
   return isWhole;
 }
 
-/** Executes queued commits in order, stopping at the first with a missing batch. */
+/** Executes queued commits in order, stopping at the first commit with a missing batch. */
 export function execute(node: Replica, context: Ctx): void {
   for (
     let next = node.queue[0];

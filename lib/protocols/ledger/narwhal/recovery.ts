@@ -24,7 +24,7 @@ function sendState({ dag, queue, done, ledger }: Replica, to: NodeId, context: C
   context.send(to, { kind: "state", done, machine: ledger.machine.copy(), dag: dag.copy() });
 }
 
-/** Replies to a batch request with the batch or, if it is gone, with a snapshot. */
+/** Replies to a batch request with the batch, or with a snapshot if the batch has been garbage-collected. */
 export function onBatchRequest(
   node: Replica,
   { batch, done }: Extract<Message, { kind: "askBatch" }>,
@@ -36,7 +36,10 @@ export function onBatchRequest(
   else if (node.done.round > done) sendState(node, to, context);
 }
 
-/** Replies to a certificate request with the certificates or, if they are gone, with a snapshot. */
+/**
+ * Replies to a certificate request with the certificates, or with a snapshot if the certificates have been
+ * garbage-collected.
+ */
 export function onCertificateRequest(
   node: Replica,
   { round, links, top }: CertificateRequest,
@@ -166,7 +169,7 @@ export function store(disk: Disk, record: NarwhalRecord): void {
   }
 }
 
-/** Returns this node's unordered headers, by round. */
+/** Returns this node's headers that have not been ordered yet, keyed by round. */
 function ownHeaders(dag: Dag, self: NodeId): Map<number, Header> {
   const own = new Map<number, Header>();
   for (const round of dag.rounds()) {

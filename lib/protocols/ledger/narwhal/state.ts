@@ -91,12 +91,15 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** The headers that a leader commits. `first` is the position of the first one in the total order. */
+/**
+ * The headers that are ordered when a leader commits. `first` is the position of the first of these headers
+ * in the total order.
+ */
 export interface Commit {
   readonly leader: Header;
   readonly headers: readonly Header[];
   readonly first: number;
-  /** Rounds up to and including this one are garbage-collected after the commit. */
+  /** All rounds up to and including round `floor` are garbage-collected after the commit. */
   readonly floor: number;
 }
 
@@ -122,7 +125,7 @@ export type Message =
       readonly kind: "ask";
       /**
        * The round of the requested certificates, whose authors are listed in `links`. The sender also wants
-       * all certificates between its own highest round, `top`, and this one.
+       * all certificates of the rounds between `top`, which is the sender's highest round, and `round`.
        */
       readonly round: number;
       readonly links: Bits;
@@ -165,16 +168,21 @@ export interface Replica {
   readonly votes: Certificates<Header>;
   /** The leader rotation. */
   readonly leaders: readonly NodeId[];
-  /** The round of the next header's parents. It is at least the last round in which this node proposed. */
+  /**
+   * The round from which this node's next header takes its parents. This is never earlier than the last round
+   * in which this node proposed.
+   */
   round: number;
   /** Whether `headerDelay` has elapsed. `sawLeader` is true if the latest header referenced a leader. */
   headerDelayElapsed: boolean;
   sawLeader: boolean;
-  /** This node's unordered headers, by round. */
+  /** This node's headers that have not been ordered yet, keyed by round. */
   readonly own: Map<number, Header>;
   /** Batches that a quorum has stored and that are not in a header yet. */
   ready: Batch[];
-  /** This node's batches that lack a quorum, each with the nodes that have stored it. */
+  /**
+   * This node's batches that a quorum has not yet stored. Each batch maps to the nodes that have stored it.
+   */
   readonly spreading: Map<Batch, { readonly by: Set<NodeId>; isOld: boolean }>;
   /** Batches stored locally. `wanted` has the batches that were requested. */
   readonly batches: Set<Batch>;
@@ -227,8 +235,9 @@ export const narwhalRules: NarwhalRules = {
 export type Ctx = Context<Settings, Message, NarwhalRules>;
 
 /**
- * Returns the leader rotation. Tusk's code has no common coin, and instead rotates in the order of the public
- * keys (`consensus/src/lib.rs`). That order is random, but the same at all nodes throughout a run.
+ * Returns the order in which nodes take turns as leader. The original Tusk implementation has no common coin,
+ * and instead rotates leaders in the order of their public keys (`consensus/src/lib.rs`). That order is
+ * random, but the same at all nodes throughout a run.
  */
 export function leaderOrder(context: Ctx): readonly NodeId[] {
   const order = Array.from({ length: context.nodes }, (_, node) => node);

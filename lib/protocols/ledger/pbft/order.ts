@@ -152,7 +152,10 @@ export function checkpoint(node: Replica, last: Batch, context: Ctx): void {
   context.send(context.self, { kind: "checkpoint", vote });
 }
 
-/** Adopts a newer stable checkpoint and discards the log up to it. Requests the state if this node lags. */
+/**
+ * Adopts a newer stable checkpoint and discards the log up to that checkpoint. Requests a state transfer if
+ * this node is behind the checkpoint.
+ */
 export function adoptStableCheckpoint(
   node: Replica,
   stable: Certificate<Batch> | null,

@@ -50,8 +50,8 @@ export type Settings = ValuesOf<typeof parameters>;
 /** A server's data set and replication position. */
 export interface Data {
   /**
-   * Replication ID, which a primary regenerates when it is promoted or restarts. Offsets are comparable only
-   * within one history.
+   * Replication ID, which a primary regenerates when it is promoted or restarts. Two offsets are comparable
+   * only if they have the same replication ID.
    */
   history: number;
   /** Offset of the last write, and the epoch of the primary that accepted it. */
@@ -63,7 +63,10 @@ export interface Data {
 export type SentinelMessage =
   /** A write replicated from the primary. */
   | { readonly kind: "copy"; readonly history: number; readonly offset: number; readonly write: Operation }
-  /** `held` reports a replica's offset. `data` is a full resynchronization. */
+  /**
+   * A `held` message reports a replica's offset to the primary. A `data` message carries a full
+   * resynchronization.
+   */
   | { readonly kind: "held"; readonly history: number; readonly offset: number }
   | ({ readonly kind: "data" } & Data)
   /** Sentinels monitor servers with Redis's PING and INFO commands. */
@@ -72,7 +75,7 @@ export type SentinelMessage =
   | { readonly kind: "info" }
   | {
       readonly kind: "role";
-      /** The primary that the server follows, or its own ID if it is the primary. */
+      /** The primary that the server follows, or the server's own ID if the server is the primary. */
       readonly primary: NodeId;
       readonly epoch: number;
       readonly offset: number;
@@ -129,17 +132,18 @@ interface AcknowledgedWrite {
 export interface ServerNode extends Data {
   readonly kind: "server";
   readonly id: NodeId;
-  /** The primary that this server follows, or its own ID if it is the primary. */
+  /** The primary that this server follows, or this server's own ID if this server is the primary. */
   primary: NodeId;
   /**
-   * The epoch in which this server's primary was promoted. The field below holds the epoch of the last
+   * The epoch in which this server's primary was promoted. `order` holds the epoch of the last
    * sentinel command that this server accepted.
    */
   epoch: number;
   order: number;
   /**
-   * The primary's record of each replica: the time and offset of its last report, the offset that it must
-   * reach by the next check, and the time of the last check.
+   * The primary's record of each replica. `at` and `offset` are the time and offset of the replica's last
+   * report. `due` is the offset that the replica must reach by the next check, and `checkedAt` is the time of
+   * the last check.
    */
   readonly reports: { at: number; offset: number; due: number; checkedAt: number }[];
   /**
@@ -164,15 +168,18 @@ export interface MonitoredServer {
   openedAt: number;
   infoSentAt: number;
   /**
-   * The replication offset in the server's last INFO reply. The fields below hold the time of that reply, and
-   * the time since which the server has reported an unexpected role (NaN if its role is as expected).
+   * The replication offset in the server's last INFO reply. `infoReceivedAt` is the time of that reply.
+   * `wrongRoleSince` is when the server began to report an unexpected role (NaN if its role is as expected).
    */
   offset: number;
   infoReceivedAt: number;
   wrongRoleSince: number;
 }
 
-/** Another sentinel's latest report on the primary, with its vote and the time of arrival. */
+/**
+ * Another sentinel's latest report on whether the primary is down, with that sentinel's vote and the time at
+ * which the report arrived.
+ */
 export interface Opinion {
   isDown: boolean;
   at: number;
@@ -184,7 +191,7 @@ export interface WatcherNode {
   readonly kind: "sentinel";
   readonly id: NodeId;
   readonly servers: MonitoredServer[];
-  /** Indexed by the other sentinel's node ID. */
+  /** The other sentinels' latest reports on whether the primary is down, keyed by node ID. */
   readonly opinions: Map<NodeId, Opinion>;
   /** The current primary, and the epoch in which it was promoted. */
   primary: NodeId;

@@ -9,8 +9,8 @@ import type { NodeId } from "../../../simulation/protocol.ts";
 import type { Ctx, Durable, MonitoredServer, Opinion, SentinelMessage, WatcherNode } from "./state.ts";
 
 /**
- * Three intervals, in seconds: the maximum between pings, the one between is-master-down queries, and the one
- * between hello messages.
+ * Three intervals, in seconds. `PING` is the maximum time between pings, `DOWN_QUERY_INTERVAL` is the time
+ * between is-master-down queries, and `HELLO` is the time between hello messages.
  */
 const [PING, DOWN_QUERY_INTERVAL, HELLO] = [1, 1, 2];
 /** Seconds between INFO requests, normally and during a failover. */
@@ -126,8 +126,8 @@ function monitorServer(node: WatcherNode, server: MonitoredServer, id: NodeId, n
   }
   if (now - server.pongAt > every && now - server.pingedAt > every / 2) ping(server, id, now, ctx);
   const isUrgent = node.stage !== "none" && id !== node.primary;
-  // As in Redis, the interval runs from the last reply, so a server is queried as soon as it is reachable
-  // again.
+  // As in Redis, the INFO interval is measured from the server's last reply, so a server is queried as soon
+  // as it is reachable again.
   if (
     now - server.infoReceivedAt <= (isUrgent ? INFO_IN_FAILOVER : INFO) ||
     now - server.infoSentAt <= INFO_IN_FAILOVER
@@ -151,7 +151,9 @@ export function pong(server: MonitoredServer, now: number): void {
 const sendDownQuery = ({ stage, epoch, id }: WatcherNode, sentinel: NodeId, ctx: Ctx): void =>
   ctx.send(sentinel, { kind: "ask", epoch, candidate: stage === "none" ? -1 : id });
 
-/** Votes at most once per epoch. A vote for another sentinel postpones this one's own failover attempt. */
+/**
+ * Votes at most once per epoch. Voting for another sentinel postpones this sentinel's own failover attempt.
+ */
 function voteFor(node: WatcherNode, epoch: number, candidate: NodeId, ctx: Ctx): void {
   node.epoch = Math.max(node.epoch, epoch);
   if (!ctx.rules.mayVote(node.votedIn, epoch) || node.epoch > epoch) return;

@@ -10,9 +10,10 @@ import type { LlmSettings } from "./llm-serving.ts";
 const MAX_LENGTH_FRACTION = 0.1;
 
 /**
- * Returns a lower bound on GPU utilization that holds even with perfect batching. It counts the prefill time
- * and, for each output token, an equal fraction of the time to decode a full batch. It leaves out the cost of
- * reading the KV cache, and the prefill of prompts that may be cached.
+ * Returns a lower bound on GPU utilization that holds even with perfect batching. The bound counts the
+ * prefill time and the decode time. Each output token is charged the time to decode a full batch, divided by
+ * the batch size. The bound leaves out the cost of reading the KV cache, and the prefill of prompts that may
+ * be cached.
  */
 export function gpuDemand(settings: LlmSettings, { rate }: OfferedLoad): Demand[] {
   const { requests, servers, memory, questions, mostRunning, stepBase, stepRequest, promptToken } = settings;

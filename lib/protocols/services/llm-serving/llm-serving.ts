@@ -115,7 +115,7 @@ interface Router {
   readonly tokens: number[];
   next: number;
   received: number;
-  /** Token count of each repeated question, so that it has the same length every time. */
+  /** Token count of each repeated question, so that a question has the same length every time it is sent. */
   readonly lengths: Map<number, number>;
   /** The servers that each prefix has been routed to. */
   readonly prefixServers: Map<number, readonly number[]>;
@@ -128,8 +128,9 @@ interface RoutedRequest {
 }
 
 /**
- * Load imbalance that prefix-aware routing tolerates, in requests. If every server that has a prefix cached
- * is busier than the least busy server by more than this, the request goes to the least busy server instead.
+ * Load imbalance that prefix-aware routing tolerates, in outstanding requests. A request normally goes to a
+ * server that has its prefix cached. If all such servers exceed the least busy server's load by more than
+ * this amount, the request goes to the least busy server instead.
  */
 const MAX_IMBALANCE = 8;
 

@@ -1,9 +1,9 @@
 /**
- * The monitor role. It keeps the authoritative shard map, plans migrations, and resends each command until it
- * completes.
+ * The monitor role. The monitor keeps the authoritative shard map, plans migrations, and resends each
+ * migration command until the migration completes.
  *
- * Each migration's epoch is persisted before it is announced, so no two migrations share one. Migrations are
- * never aborted. If either side is down, the migration resumes when both are up again.
+ * Each migration's epoch is persisted before it is announced, so no two migrations share an epoch. Migrations
+ * are never aborted. If the source or the target is down, the migration resumes when both are up again.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { layoutOf, type ShardLayout } from "../shard-layout.ts";
@@ -25,8 +25,8 @@ export class MonitorNode {
   private readonly rules: ShardRules;
   private readonly layout: ShardLayout;
   /**
-   * Each server's latest load report. The field below counts each server's reports since the shard map last
-   * changed. The count matters because the first report after a change still includes load from before it.
+   * Each server's latest load report. `reports` counts each server's reports since the shard map last
+   * changed. The count matters because the first report after a change still includes earlier load.
    */
   private readonly loads = new Map<NodeId, readonly PieceLoad[]>();
   private readonly reports = new Map<NodeId, number>();
@@ -76,7 +76,7 @@ export class MonitorNode {
     context.setTimer("order", context.settings.copyRetry);
   }
 
-  /** Reshards to a new number of servers, moving every range to the owner that the placement assigns it. */
+  /** Reshards to a new number of servers, moving every range to its owner under the `placement` setting. */
   resize(servers: number, context: ShardContext): void {
     const wanted = new ShardMap(this.layout.pieces(servers));
     let first = 0;
@@ -106,7 +106,8 @@ export class MonitorNode {
     this.done++;
     this.lastDone = context.localTime();
     this.reports.clear();
-    // Start the queued migration that now fits within the `moves` limit.
+    // Start the next queued migration, which now fits within the limit on concurrent migrations (the `moves`
+    // setting).
     let left = context.settings.moves;
     for (const move of this.planned.values())
       if (left-- === 1) context.send(this.map.at(move.first).owner, move);

@@ -1,9 +1,9 @@
 /**
- * The router role. It routes client requests using its cached shard map, and updates the map when a server
- * rejects a stale route.
+ * The router role. A router routes client requests using its cached shard map, and updates the map when a
+ * server rejects a stale route.
  *
- * With a front cache, there is a single router and all requests must go through it. It serves cache hits
- * itself, one at a time.
+ * With a front cache, there is a single router and all requests must go through it. That router serves cache
+ * hits itself, one at a time.
  */
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
@@ -21,15 +21,16 @@ interface Pending extends Part {
   readonly epoch: number;
 }
 
-/** A read that hit in the front cache, with the value that was cached when it arrived. */
+/** A read that hit in the front cache, with the value that was cached when the read arrived. */
 interface Hit {
   readonly operation: Operation;
   readonly value: number;
 }
 
 /**
- * Number of possible incarnation numbers. A router picks one at random when it boots and includes it in its
- * request IDs, so that it can ignore replies to requests from before a restart.
+ * Number of possible incarnation numbers. A router picks a random incarnation number when it boots and
+ * includes that number in its request IDs. The router can then ignore replies to requests from before a
+ * restart.
  */
 const INCARNATIONS = 2 ** 20;
 

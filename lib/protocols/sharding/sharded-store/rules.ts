@@ -11,18 +11,24 @@ import type { Outgoing, ServerNode, Staged } from "./server.ts";
 
 export interface ShardRules {
   /**
-   * Whether a server may serve a request. It must own the position, and the request's epoch must not be
-   * stale.
+   * Whether a server may serve a request. The server must own the key's position (the key itself or its hash
+   * slot), and the request's epoch must not be stale.
    */
   serves(server: ServerNode, position: number, ask: ShardRequest): boolean;
-  /** Whether ownership is checked again when a request is served, in addition to when it arrives. */
+  /**
+   * Whether a server checks that it owns a key twice: when the request arrives, and again when the request is
+   * served.
+   */
   readonly rechecksOwnership: boolean;
   /**
-   * Whether a server may start a migration. It must own the whole range, and the command's epoch must be
-   * newer than the ownership epoch of every part of the range.
+   * Whether a server may start a migration. The server must own the whole range, and the command's epoch must
+   * be newer than the ownership epoch of every part of the range.
    */
   mayGive(server: ServerNode, order: Migrate): boolean;
-  /** Stops serving a shard. The source must do this, and persist it with `saveGave`, before the handover. */
+  /**
+   * Stops serving a shard. Before the handover, the source server must stop serving the shard and persist
+   * that fact with `saveGave`.
+   */
   stopServing(server: ServerNode, out: Outgoing): void;
   saveGave(server: ServerNode, out: Outgoing, context: ShardContext): void;
   /** Marks a key written during the copy as dirty, so that it is copied again. */
@@ -40,7 +46,10 @@ export interface ShardRules {
   saveTook(record: Extract<ShardRecord, { kind: "took" }>, context: ShardContext): void;
   /** Returns the deduplication state (the IDs of applied writes) that migrates with the data. */
   appliedOf(server: ServerNode): IdSet;
-  /** Whether the source may delete a key after a handover. It must not if the key has since migrated back. */
+  /**
+   * Whether the source may delete a key after a handover. The source must keep the key if the key has since
+   * migrated back.
+   */
   mayDrop(server: ServerNode, key: number, epoch: number): boolean;
   /** Whether a write is a retry that must not be applied again. */
   isRepeated(server: ServerNode, id: number): boolean;
@@ -57,8 +66,8 @@ export interface ShardRules {
   /** Invalidates a key in the front cache before its write is sent to a server. */
   dropWritten(front: FrontCache, key: number): void;
   /**
-   * Whether a reply may fill the front cache. `newest` means that no write is in flight and no reply has
-   * shown a newer version.
+   * Whether a server's reply may be stored in the front cache. `newest` is true if no write to the key is in
+   * flight and no other reply has shown a newer version.
    */
   mayFill(newest: boolean): boolean;
   /** Whether a hit in the front cache completes the request without contacting a server. */

@@ -38,7 +38,8 @@ export class ServerNode {
   readonly layout: ShardLayout;
   readonly rules: ShardRules;
   /**
-   * The shards that this server owns, and where it sent the others. Only its own migrations update this map.
+   * This server's shard map. It records the shards that this server owns, and the new owner of each shard
+   * that this server gave away. Only migrations to or from this server update the map.
    */
   readonly map: ShardMap;
   readonly cells: Map<number, Cell>;
@@ -49,7 +50,7 @@ export class ServerNode {
   readonly staged = new Map<number, Staged>();
   readonly queue = new Fifo<Waiting>();
   serving: Waiting | null = null;
-  /** Request count for each position since the last load report. */
+  /** Number of requests for each position (key or hash slot) since the last load report. */
   readonly touched = new Map<number, number>();
   readonly counts = {
     served: 0,
@@ -163,8 +164,8 @@ export class ServerNode {
   }
 
   /**
-   * Whether this server may serve all of a request's keys. If not, parks the request until the handover ends,
-   * or redirects it.
+   * Whether this server may serve all of a request's keys. If not, either holds the request until the shard's
+   * handover ends, or redirects the request.
    */
   private admits(ask: ShardRequest, from: NodeId, context: ShardContext): boolean {
     const position = this.firstUnservedPosition(ask);
@@ -180,7 +181,10 @@ export class ServerNode {
     return false;
   }
 
-  /** Returns the first position in a request that this server may not serve, or −1. */
+  /**
+   * Returns the first position (key or hash slot) in a request that this server may not serve, or −1 if there
+   * is none.
+   */
   private firstUnservedPosition(ask: ShardRequest): number {
     for (const key of ask.keys) {
       const position = this.layout.positionOf(key);
@@ -196,7 +200,7 @@ export class ServerNode {
     if (this.outgoing.some((out) => out.order.epoch === epoch)) return; // Already queued or in progress.
     if (this.rules.mayGive(this, order)) {
       this.outgoing.push(new OutgoingMove(this, order));
-      if (this.outgoing.length > 1) return; // It starts when the earlier migrations finish.
+      if (this.outgoing.length > 1) return; // The new migration starts when the earlier migrations finish.
       this.outgoing[0].advance(context);
       context.setTimer("copy", this.outgoing[0].pause);
     } else if (this.map.newest(first, end) >= epoch && !this.map.ownsAll(this.self, first, end)) {

@@ -113,7 +113,8 @@ export function checkShardedStore(s: ShardedStoreSettings, nodes: number): void 
   requireSetting(s.startServers <= s.servers, `startServers must be <= servers ${s.servers}`, s.startServers);
   const positions = s.placement === "range" ? s.keySpace : s.slots;
   const named = s.placement === "range" ? "keySpace" : "slots";
-  // Compare with `servers`, not `startServers`, because a resize may spread the positions over all of them.
+  // Compare with `servers`, not `startServers`, because resharding may later spread the keys or hash slots
+  // over all servers.
   requireSetting(positions >= s.servers, `${named} must be >= servers ${s.servers}`, positions);
   requireSetting(s.askRetry > 0 && s.copyRetry > 0, "askRetry and copyRetry must be > 0 s", 0);
   requireSetting(s.frontKeys <= s.keySpace, `frontKeys must be <= keySpace ${s.keySpace}`, s.frontKeys);

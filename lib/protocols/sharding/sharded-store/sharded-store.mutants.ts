@@ -1,8 +1,9 @@
 /**
- * Mutants of the sharded store. Each one breaks a single rule.
+ * Mutants of the sharded store. Each mutant breaks a single rule.
  *
- * A costly placement is not a bug, so it has no mutant. The resharding study instead compares modulo
- * placement, which moves n/(n + 1) of the keys, with its analytical model.
+ * A sharding scheme that moves many keys is inefficient but not incorrect, so no mutant covers that case.
+ * Instead, the resharding study compares modulo placement, which moves n/(n + 1) of the keys, with its
+ * analytical model.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";

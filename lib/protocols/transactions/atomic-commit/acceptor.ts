@@ -59,13 +59,13 @@ export function recordVote(
   }
   const { votes } = ballot;
   if (ballot.promised > 0 || votes.has(participant)) return;
-  // Mutating the map is safe, because it is not written to the log until it is complete.
+  // Mutating the map of votes is safe, because the map is not written to the log until it is complete.
   (votes as Map<NodeId, Vote>).set(participant, vote);
   if (votes.size < participants) return;
   const yes: NodeId[] = [];
   for (const [who, cast] of votes) if (cast === "yes") yes.push(who);
   const commits = yes.length === participants;
-  // Nearly all transactions commit, so they share one object to save memory.
+  // Nearly all transactions commit, so all committing transactions share one ballot object to save memory.
   if (commits) ballot = allYesOf(node, votes);
   write(node, { what: "ballot", transaction, ballot }, ctx.rules.isForced(variant, "ballot"), ctx);
   // In Faster Paxos Commit, acceptors send phase 2b directly to the participants (§5).
@@ -86,7 +86,8 @@ export function phase2b(node: CommitNode, m: MessageOf<"phase2b">, from: NodeId,
   const { transaction, ballot, commits } = m;
   let count = node.counts.get(transaction);
   if (count === undefined) {
-    // The ballot predates a crash, or the outcome is already known.
+    // Ignore the message if its ballot was started before this node crashed, or if the outcome is already
+    // known.
     if (ballot > 0 || node.outcomes.has(transaction)) return;
     count = { ballot: 0, promises: NO_PROMISES, accepted: new Set(), inquirers: NO_INQUIRERS };
     node.counts.set(transaction, count);
@@ -125,7 +126,7 @@ export function resolveInquiry(node: CommitNode, transaction: number, from: Node
   node.counts.set(transaction, count);
   node.seen.add(transaction);
   node.terminated++;
-  // Persist this node's promise before announcing the ballot, so that the number is never reused.
+  // Persist this node's promise before announcing the ballot, so that the ballot number is never reused.
   promise(node, transaction, ballot, ctx.self, ctx);
   for (const to of members) if (to !== ctx.self) ctx.send(to, { kind: "phase1a", transaction, ballot });
 }

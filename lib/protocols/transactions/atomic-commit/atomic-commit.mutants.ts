@@ -35,7 +35,7 @@ const lazy = (one: Parameters<CommitRules["isForced"]>[1]): Partial<CommitRules>
 });
 
 const [SOME_NO, SOME_READ] = [{ noVotes: 0.3 }, { readOnly: 0.5 }] as const;
-/** On five nodes, this gives two participants and three acceptors. */
+/** Settings for Paxos Commit. On five nodes, these settings give two participants and three acceptors. */
 const ACCEPTORS = { variant: "paxos", toleratedFaults: 1 } as const;
 
 export const atomicCommitMutants: readonly Mutant[] = [

@@ -98,8 +98,9 @@ export function accessed(node: StoreNode, m: MessageOf<"accessed">, from: NodeId
   const { steps, saw, servers, tickets } = running;
   const mode = ctx.rules.mode(ctx.settings, steps[saw.length][0] === "w", steps.length === 1);
   saw.push(m.value);
-  // Keep the first ticket from each server. A ticket identifies the server's record of this transaction's
-  // locks. If the server drops the transaction, it rejects that ticket at prepare.
+  // Keep the first `ticket` from each server. This number identifies the server's record of this
+  // transaction's locks. If the server later drops that record, the server rejects a prepare request that
+  // carries the number.
   if (mode !== "brief" && mode !== "dirty" && !servers.includes(from)) {
     servers.push(from);
     tickets.push(m.ticket);
@@ -125,7 +126,7 @@ function prepareAll(node: StoreNode, running: Running, ctx: Ctx): void {
 
 /**
  * Under optimistic concurrency control, validates the read set once the write set is locked. Locking first
- * ensures that at least one of two conflicting transactions sees the other.
+ * ensures that, of two conflicting transactions, at least one detects the conflict.
  */
 function validateAll(node: StoreNode, running: Running, ctx: Ctx): void {
   const { servers, steps, phase } = running;
@@ -178,7 +179,10 @@ function abortAttempt(node: StoreNode, { attempt, servers, awaiting }: Running, 
     ctx.send(server, { kind: "decide", attempt, commits: false });
 }
 
-/** Aborts the attempt and schedules a retry that keeps the transaction's age. */
+/**
+ * Aborts the attempt and schedules a retry. The retry keeps the transaction's original age, which sets its
+ * priority in lock conflicts.
+ */
 function restart(node: StoreNode, running: Running, ctx: Ctx): void {
   node.restarts++;
   abortAttempt(node, running, ctx);
@@ -231,7 +235,8 @@ export function checkTransactions(node: StoreNode, ctx: Ctx): void {
   if (isBusy(ctx.backlog(), patience)) return;
   const now = ctx.localTime();
   for (const running of [...node.running.values()]) {
-    // A one-phase commit may already have succeeded, so it cannot time out. Any other transaction can.
+    // A one-phase commit may already have succeeded at its server, so the coordinator must not abort it on a
+    // timeout. Any other transaction may be aborted.
     const canAbort = running.phase !== "preparing" || running.servers.length > 1;
     if (canAbort && now - running.began >= transactionTimeout) {
       abortAttempt(node, running, ctx);

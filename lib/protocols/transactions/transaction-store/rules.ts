@@ -2,9 +2,15 @@
 import type { AccessedKey, LocalTransaction, MessageOf, Mode, Running, Settings } from "./state.ts";
 
 export interface StoreRules {
-  /** Returns the lock mode for a step. `single` is true if it is the transaction's only step. */
+  /**
+   * Returns the lock mode for one step of a transaction. `single` is true if the transaction has no other
+   * steps.
+   */
   mode(settings: Settings, writes: boolean, single: boolean): Mode;
-  /** Returns whether a server may prepare, which requires that it has held the locks without interruption. */
+  /**
+   * Returns whether a server may prepare a transaction. The server must have held the transaction's locks
+   * without interruption.
+   */
   mayPrepare(txn: LocalTransaction, ticket: number): boolean;
   /** OCC: returns whether the value that was read is still current. */
   isUnchanged(touched: AccessedKey, value: number): boolean;

@@ -177,7 +177,7 @@ export function prepare(node: StoreNode, m: MessageOf<"prepare">, from: NodeId, 
   // The prepare record from an earlier copy of this request may not be durable yet.
   ctx.barrier();
   ctx.send(from, { kind: "vote", attempt, yes, on: "prepare" });
-  // A read-only participant can release its locks, because the transaction acquires no more.
+  // A read-only participant can release its locks, because the transaction will acquire no more locks.
   if (!yes || writes.length === 0) releaseTransaction(node, attempt, ctx);
 }
 
@@ -257,8 +257,8 @@ export function alive(node: StoreNode, { attempt }: MessageOf<"alive">, _from: N
 }
 
 /**
- * Asks the coordinator of each idle transaction for its status. If there is no reply and the transaction is
- * not prepared, drops it.
+ * Queries the coordinator of each idle transaction for the transaction's status. Drops the transaction if the
+ * coordinator does not reply and the transaction is not prepared.
  */
 export function checkLocalTransactions(node: StoreNode, ctx: Ctx): void {
   const now = ctx.localTime();

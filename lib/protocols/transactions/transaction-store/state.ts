@@ -58,7 +58,7 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Identifies one attempt of a transaction. The attempt ID is also the value that it writes. */
+/** Identifies one attempt of a transaction. The attempt also uses its ID as the value of its writes. */
 interface OfAttempt {
   readonly attempt: number;
 }
@@ -73,7 +73,10 @@ interface OfAttempt {
  */
 export type Mode = "write" | "read" | "brief" | "free" | "dirty";
 
-/** OCC: a key that a server must validate, and lock if it is written. */
+/**
+ * Under optimistic concurrency control, a key that a server must validate. The server also locks the key if
+ * the transaction writes it.
+ */
 export interface AccessedKey {
   readonly key: number;
   readonly writes: boolean;
@@ -91,7 +94,10 @@ export type StoreMessage =
     })
   /** A server's request that the coordinator abort the attempt. */
   | (OfAttempt & { readonly kind: "abort" })
-  /** `alone` means that this is the only server involved, so it commits in one phase. */
+  /**
+   * A prepare request. `alone` is true if the receiver is the transaction's only server, which then commits
+   * in one phase.
+   */
   | (OfAttempt & {
       readonly kind: "prepare";
       readonly touched: readonly AccessedKey[];
@@ -111,8 +117,8 @@ export type StoreMessage =
   /** Sent by a server to itself, and delivered once a one-phase commit is durable. */
   | (OfAttempt & { readonly kind: "stored" })
   /**
-   * Deadlock detection along the wait-for `path`. `probe` goes to the attempt's coordinator, which forwards
-   * it as `chase` to the server where the attempt is waiting.
+   * Deadlock detection along the wait-for `path`. A `probe` message goes to the attempt's coordinator. The
+   * coordinator then sends a `chase` message to the server where the attempt is waiting.
    */
   | (OfAttempt & { readonly kind: "probe"; readonly path: readonly Waiter[] })
   | (OfAttempt & { readonly kind: "chase"; readonly path: readonly Waiter[] });
@@ -190,8 +196,8 @@ export function applyRecord(log: StoreLog, record: StoreRecord): void {
 export interface LocalTransaction {
   readonly coordinator: NodeId;
   /**
-   * Identifies this record of the transaction. If the server drops the transaction and later sees it again,
-   * the new record has a different ticket, which reveals that the locks were lost.
+   * ID of this server's record of the transaction. If the server drops the transaction and later sees it
+   * again, the new record has a different ID, which reveals that the locks were lost.
    */
   readonly ticket: number;
   /** Keys locked or requested. `modes` has the mode of each. */
@@ -221,8 +227,8 @@ export interface Running {
   /** Servers that have not replied in the current phase. */
   awaiting: readonly NodeId[];
   /**
-   * Local time of the first attempt, in seconds. `moved` is the time of the latest request or, while backing
-   * off, of the restart.
+   * Local time at which the first attempt began, in seconds. `moved` is the time of the coordinator's latest
+   * request to a server. During a backoff, `moved` is instead the time of the restart.
    */
   readonly began: number;
   moved: number;
@@ -232,7 +238,10 @@ export interface StoreNode {
   readonly log: StoreLog;
   /** Records that are buffered until the next forced write. */
   tail: StoreRecord[];
-  /** Next ticket to issue. It starts above any ticket issued before a crash. */
+  /**
+   * ID for the next transaction record that this server creates. After a crash, the IDs start above all
+   * earlier IDs.
+   */
   nextTicket: number;
   readonly locks: LockTable;
   readonly txns: Map<number, LocalTransaction>;

@@ -42,8 +42,8 @@ import {
 } from "./state.ts";
 
 /**
- * Upper bound on the number of tickets (IDs of transaction records) that a server issues per second. At boot,
- * the first ticket is the local time multiplied by this rate, so tickets are not reused after a crash.
+ * Upper bound on the number of transaction record IDs that a server issues per second. At boot, the first ID
+ * is the local time multiplied by this rate, so IDs are not reused after a crash.
  */
 const MAX_TICKETS_PER_SECOND = 1e6;
 

@@ -24,15 +24,16 @@ import {
 } from "./state.ts";
 
 /**
- * Each transaction has two log operation IDs, one for its prepare record and one for its decision. A read
- * that looks up the vote before the decision is logged reuses the decision's ID.
+ * Each transaction uses two operation IDs in the replicated log, one for its prepare record and one for its
+ * decision. If a participant must read its vote from the log before logging the decision, that read also uses
+ * the decision's ID.
  */
 const [PREPARE, DECIDE, STEPS] = [0, 1, 2];
 /** Number of registers. Transaction IDs map to registers modulo this number. */
 const REGISTERS = 1 << 10;
 /**
- * The values that a participant reports to the checker for its vote. `YES` means that it voted yes, and
- * `LOST` means that its log has no record of that vote.
+ * The values that a participant reports to the checker for its vote. `YES` means that the participant voted
+ * yes, and `LOST` means that the participant's log has no record of that vote.
  */
 const [YES, LOST] = [1, 0];
 

@@ -71,7 +71,10 @@ export type TwoPhaseMessage =
   | { readonly kind: "recovered" }
   /** Acknowledges that the participant has logged the decision. */
   | (OfTransaction & { readonly kind: "done"; readonly participant: number })
-  /** A redirect from a replica that is not its participant's leader. `leader` is a hint. */
+  /**
+   * A redirect from a replica that is not the leader of its participant group. `leader` is a hint about which
+   * replica leads the group.
+   */
   | (OfTransaction & {
       readonly kind: "elsewhere";
       readonly participant: number;
@@ -158,7 +161,10 @@ export const coordinatorOf = (
   { nodes, settings }: Ctx,
 ): NodeId | null => (isBySite(settings) ? (coordinators.get(transaction) ?? null) : nodes - 1);
 
-/** Returns the ID of the coordinator's call to a participant. The decision reuses the vote request's ID. */
+/**
+ * Returns the ID of the coordinator's RPC to a participant. The RPC that sends the decision reuses the ID of
+ * the vote request.
+ */
 export const callIdOf = (transaction: number, participant: number, { nodes, settings }: Ctx): number =>
   transaction * groupsIn(nodes, settings) + participant;
 
@@ -184,7 +190,10 @@ export const twoPhaseRules: TwoPhaseRules = {
   mayVoteYes: (logged) => logged,
 };
 
-/** Returns the number of participant groups. Each takes `replicas` nodes, and the last node is in none. */
+/**
+ * Returns the number of participant groups. Each group has `replicas` nodes, and the last node belongs to no
+ * group.
+ */
 export const groupsIn = (nodes: number, { replicas }: Pick<Settings, "replicas">): number =>
   Math.floor((nodes - 1) / replicas);
 
