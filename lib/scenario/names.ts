@@ -89,12 +89,12 @@ export const LOAD_SETTINGS = {
   on: { default: "1 s", meaning: "with on-off arrivals: mean duration of a burst" },
   off: { default: "1 s", meaning: "with on-off arrivals: mean time between bursts" },
   replay: {
-    meaning: "instead of arrivals: a file of request times, one per line",
+    meaning: "instead of the arrivals setting: a file of request times, one per line",
   },
   speed: { default: "1", meaning: "factor by which a replayed trace (the replay setting) is sped up" },
   schedule: {
     meaning:
-      'instead of arrivals: a time-varying rate, such as "0 h=100/s,8 h=2000/s,20 h=100/s", or a file of requests per minute; if rate is set, the schedule is scaled to that mean',
+      'instead of the arrivals setting: a time-varying rate, such as "0 h=100/s,8 h=2000/s,20 h=100/s", or a file of requests per minute; if the rate setting is given, the schedule is scaled to have that mean rate',
   },
   every: {
     meaning:
@@ -141,7 +141,7 @@ export const RUN_SETTINGS = {
   },
   measure: {
     meaning:
-      "metrics that the precision setting applies to, such as clientLatency.p99 or the recovery time leaderElectedAfterCrash; they are shown first",
+      "metrics that the precision setting applies to, such as clientLatency.p99 or the recovery time leaderElectedAfterCrash; these metrics are listed first in the results",
   },
   horizon: {
     meaning:
@@ -150,11 +150,12 @@ export const RUN_SETTINGS = {
   runs: { meaning: "fixed number of independent runs; replaces the precision setting" },
   replications: { meaning: "alias of the runs setting" },
   operations: {
-    meaning: "measured operations per run; by default, enough to estimate p99 on the given network",
+    meaning:
+      "number of measured operations per run; by default, enough to estimate the p99 latency on the given network",
   },
   warmUp: {
     meaning:
-      "unmeasured operations at the start of each run, or mser-5 to detect the warm-up; defaults to 1000, or more for long round trips",
+      "number of unmeasured operations at the start of each run, or mser-5 to detect the warm-up automatically; defaults to 1000, or more if round trips are long",
   },
 } as const satisfies Readonly<Record<string, SettingHelp>>;
 

@@ -26,7 +26,7 @@ function recovery(servers: number, bandwidth: number, given: StoreSettings, seed
 export const gfsRecovery: Reproduction = {
   table: "gfs_recovery",
   tried:
-    "one killed server: the lower bound on recovery time by model, and the recovery time by simulation, assuming 3 s heartbeats and a 30 s failure timeout",
+    "recovery after one server is killed: a model computes the lower bound on the recovery time, and a simulation measures the recovery time, assuming 3 s heartbeats and a 30 s failure timeout",
   async run(context) {
     const cases = new Cases(this.table);
     const row = cases.table.rows[0];
@@ -58,7 +58,7 @@ export const gfsRecovery: Reproduction = {
 export const hdfsYahoo: Reproduction = {
   table: "hdfs_yahoo",
   tried:
-    "re-replication after a node failure, simulated with a tenth of the nodes and blocks; the time to schedule the copies, by model",
+    "re-replication after a node failure is simulated with a tenth of the nodes and blocks; a model computes the time needed to schedule the copies",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20%");
@@ -83,7 +83,7 @@ export const hdfsYahoo: Reproduction = {
       published("re-replication of a lost node"),
       shifted(time, -given.deadAfter),
       tolerance,
-      "not explained: the simulated cluster is otherwise idle. The source says only about 120 s, which is too rough for a 20% tolerance, but the result would miss even a tolerance of a factor of two",
+      "not explained: the simulated cluster does no other work during recovery. The source gives only a rough figure of 120 s, which is too imprecise for a 20% tolerance, but the simulated time differs from that figure by more than a factor of two",
     );
     return cases.list;
   },
@@ -92,7 +92,7 @@ export const hdfsYahoo: Reproduction = {
 export const gfsPipelineBandwidth: Reproduction = {
   table: "gfs_pipeline_bandwidth",
   tried:
-    "reads and writes: one client's rate is calibrated, and the total rate of 16 clients is predicted; appends to a single file are not modeled",
+    "read and write throughput: the simulation is calibrated to one client's throughput and then predicts the total throughput of 16 clients; appends to a single file are not modeled",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("15%");

@@ -13,7 +13,7 @@ import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 export const nakamotoDoubleSpend: Reproduction = {
   table: "nakamoto_double_spend",
-  tried: "all rows, by Nakamoto's approximation",
+  tried: "all rows are computed with Nakamoto's approximation",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-7");
@@ -35,7 +35,7 @@ export const nakamotoDoubleSpend: Reproduction = {
 
 export const nakamotoConfirmations: Reproduction = {
   table: "nakamoto_confirmations",
-  tried: "all rows, by Nakamoto's approximation",
+  tried: "all rows are computed with Nakamoto's approximation",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("exact");
@@ -57,7 +57,8 @@ const MODEL_TOO_HIGH = "not explained: the paper's own model also gives 1.78%";
 
 export const forkRateDecker: Reproduction = {
   table: "fork_rate_decker",
-  tried: "the paper's model, compared with the paper's own result and with the observed rate",
+  tried:
+    "the fork rate is computed with the paper's model and compared with both the paper's computed rate and its observed rate",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("5%");
@@ -84,7 +85,8 @@ const BLOCKS = 250_000;
 
 export const selfishMiningRevenue: Reproduction = {
   table: "selfish_mining_revenue",
-  tried: "all rows by model; attackers with a quarter of the hash power also by simulation",
+  tried:
+    "all rows are computed with the model; the rows in which the attacker has a quarter of the hash power are also simulated",
   async run({ seed, effort, signal }) {
     const cases = new Cases(this.table);
     const [formula, simulation] = [cases.tolerance("1e-4"), cases.tolerance("sim 0.3pp")];

@@ -11,7 +11,8 @@ const SINGLE_RUN_NOTE =
 
 export const chordLoad: Reproduction = {
   table: "chord_load",
-  tried: "by model, and by simulating 200 rings of 10,000 nodes with 500,000 keys",
+  tried:
+    "the number of keys per node is computed with the model, and also measured on 200 simulated rings of 10,000 nodes with 500,000 keys",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const [largest, percentile] = [cases.tolerance("max 8.1..11.3"), cases.tolerance("p99 2%")];

@@ -78,7 +78,7 @@ function simulated(protocol: Protocol, colocated: boolean): { messages: number; 
 
 export const commitCosts: Reproduction = {
   table: "commit_costs",
-  tried: `messages, message delays, and stable writes of all six variants for N = ${N} and F = ${F}, by model and by simulation`,
+  tried: `the numbers of messages, message delays, and stable writes are computed for all six protocol variants with N = ${N} resource managers and F = ${F}; messages and message delays are also counted in a simulation`,
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");

@@ -11,11 +11,11 @@ import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
 const COUNTING_NOTE =
-  "message counts alone predict a speedup of 3.5 (3f + 4 = 7 messages vs. 2) if all messages cost the same. But 150,000 commands/s at 2 messages each is 3.3 us per message, and 25,000 at 7 is 5.7 us. The MultiPaxos leader spends 1.7 times as long per message, because it also broadcasts, collects votes, executes, and replies, and 3.5 times 1.7 gives the measured 6";
+  "if all messages cost the same, message counts predict a speedup of 3.5, because the MultiPaxos leader handles 3f + 4 = 7 messages per command and the decoupled leader handles 2. But the measured throughputs imply different costs: 3.3 us per message for the decoupled leader (150,000 commands/s) and 5.7 us for the MultiPaxos leader (25,000 commands/s). The MultiPaxos leader spends 1.7 times as long per message, because it also broadcasts, collects votes, executes, and replies. Multiplying 3.5 by 1.7 gives the measured speedup of 6";
 const ROLES_NOTE =
-  "with per-role message times, a broadcast costs more than a client message, which explains part of the gap. The rest arises because the MultiPaxos leader does every kind of work and spends 5.7 us per message, while no single role spends more than 4.9 us";
+  "when each role has its own time per message, a broadcast costs more than a client message, which explains part of the difference from the published value. The rest arises because the MultiPaxos leader does every kind of work and spends 5.7 us per message, while no single role spends more than 4.9 us";
 const UNREPLICATED_NOTE =
-  "an unreplicated server handles the same two messages as the decoupled leader, one of them a reply to the client. It is faster, presumably because it does less bookkeeping, which message counts do not capture";
+  "an unreplicated server handles two messages per command, as the decoupled leader does, although one of the server's messages is the reply to the client. The server is faster, presumably because it does less bookkeeping, which message counts do not capture";
 
 const SETTINGS = {
   twoProxies: "decoupled MultiPaxos 2 proxy leaders 2 replicas",
@@ -26,7 +26,7 @@ const SETTINGS = {
 export const compartmentalizedPaxos: Reproduction = {
   table: "compartmentalized_paxos",
   tried:
-    "by message counts, and by per-role message times fitted to 3 rows of the ablation study; batched rows are omitted",
+    "throughput is predicted in two ways: from message counts alone, and from a time per message for each role, fitted to 3 rows of the paper's ablation study; rows that use batching are omitted",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");

@@ -20,7 +20,8 @@ const TRUNCATION_NOTE =
 
 export const copysetsProbability: Reproduction = {
   table: "copysets_probability",
-  tried: "the loss probability by model, from the paper's copyset counts; those counts also by model",
+  tried:
+    "the model computes the probability of data loss from the paper's numbers of copysets, and also computes those numbers of copysets",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1% of value");
@@ -70,12 +71,13 @@ function recoveryShares(nodes: number, scatterWidth: number, stream: RandomStrea
  */
 const draws = (scatterWidth: number): number => Math.min(60, Math.ceil(4000 / scatterWidth));
 const EDGE_NOTE =
-  "1.0% of the pairs that share a copyset share two, so the p99 of a single placement is either 1 or 2. The paper reports 2, and ours is a mean over placements";
+  "of the node pairs that share a copyset, 1.0% share two copysets. In any single placement, the p99 therefore corresponds to either 1 or 2 shared copysets. The paper's value corresponds to 2, whereas ours is a mean over many placements";
 const LOADS = { mean_pct: "mean", p75_pct: "75 % quantile", p99_pct: "99 % quantile", max_pct: "largest" };
 
 export const copysetsLoad: Reproduction = {
   table: "copysets_load",
-  tried: "the fraction of a node's recovery that each other node handles, from random copysets on 5000 nodes",
+  tried:
+    "the fraction of a failed node's recovery work that each other node does is measured on randomly generated copysets for 5000 nodes",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% on max");
@@ -135,12 +137,12 @@ export function drawnCopysets(
 
 const HDFS = { nodes: 39, nodeData: "100 GB" } as const;
 const UNEVEN_NOTE =
-  "the model assumes that all helpers do equal work. In random copysets, some share several sets with the failed node and read more. They are equivalent to 14.9 equal helpers here and 19.5 in the last row, which gives 162 s and 123 s";
+  "the model assumes that all nodes that help in a recovery do equal work. With random copysets, some helpers share several copysets with the failed node and read more data. The uneven work is equivalent to having 14.9 equally loaded helpers in this row and 19.5 in the table's last row, which gives recovery times of 162 s and 123 s";
 
 export const copysetsHdfsRecovery: Reproduction = {
   table: "copysets_hdfs_recovery",
   tried:
-    "recovery times by model, with the node bandwidth calibrated on the first row; copyset counts by model and by random sampling",
+    "the model computes recovery times, with the node bandwidth calibrated to the table's first recovery time; the numbers of copysets are computed with the model and also counted in random placements",
   async run({ seed, effort }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("calibrate-then-predict 15%");

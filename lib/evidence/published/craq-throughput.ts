@@ -9,7 +9,8 @@ const CHAIN_LENGTH_NOTE =
 
 export const craqThroughput: Reproduction = {
   table: "craq_throughput",
-  tried: "read throughput calibrated on a plain chain's tail, and write throughput on the shortest chain",
+  tried:
+    "the model predicts read and write throughput; reads are calibrated to the tail server's rate in plain chain replication, and writes to the rate of the shortest chain",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("calibrate-then-predict 15%");

@@ -64,7 +64,7 @@ function rounds(
 export const demersAntiEntropyCin: Reproduction = {
   table: "demers_anti_entropy_cin",
   tried:
-    "only the row with uniform peer selection and no connection limit. All other rows and all traffic figures depend on the topology, which is unpublished. The number of sites is also unpublished, so it is fitted to the time until the last site is updated",
+    "only the row with uniform peer selection and no connection limit is simulated. All other rows and all traffic figures depend on the network topology, which is unpublished. The number of sites is also unpublished, so that number is chosen to match the published time until the last site is updated",
   async run({ seed, effort, signal }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");

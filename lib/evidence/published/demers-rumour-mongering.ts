@@ -33,14 +33,14 @@ const MEASURES = [
 ] as const;
 
 const MEAN_DELAY_NOTE =
-  "where it differs: not explained. With push, the last site is informed at the published time, but the average site is informed up to three rounds earlier. With pull, both agree. Averaging over all messages, or over the messages that each site receives, comes no closer";
+  "where it differs: not explained. With push gossip, the last site is informed at the published time, but the average site is informed up to three rounds earlier than published. With pull gossip, both times match the paper. Averaging the delay over all messages, or over the messages that each site receives, does not reduce the difference";
 
 const RESIDUE_NOTE =
   "where it differs: the paper has 8 uninformed sites per 1000, and both the model and the simulation have 7";
 
 export const demersRumourMongering: Reproduction = {
   table: "demers_rumour_mongering",
-  tried: `all 13 configurations simulated with ${SITES} sites, except the last residue (four sites per million); the residues of the blind variant also by model`,
+  tried: `all 13 configurations are simulated with ${SITES} sites. One residue (fraction of sites never informed) is too small to measure, at four sites per million, and is skipped. For the paper's blind variant, which uses no feedback, the model also computes the residues`,
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");

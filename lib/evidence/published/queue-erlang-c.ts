@@ -16,7 +16,7 @@ const SIMULATED: readonly (readonly [servers: number, load: number])[] = [
 export const queueErlangC: Reproduction = {
   table: "queue_erlang_c",
   tried:
-    "all 40 rows by model; the waits of 2 rows also by simulation, where a difference of 1e-4 service times can be resolved",
+    "all 40 rows are computed with the model; the mean wait is also simulated for 2 rows, in which a simulation can resolve a difference of 1e-4 service times",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4");

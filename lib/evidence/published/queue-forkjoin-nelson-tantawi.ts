@@ -72,7 +72,8 @@ export function controlled(runs: readonly ForkJoinRun[], width: number, task: nu
 
 export const queueForkjoinNelsonTantawi: Reproduction = {
   table: "queue_forkjoin_nelson_tantawi",
-  tried: "all 15 rows by model and by simulation; two servers also by the exact formula",
+  tried:
+    "all 15 rows are computed with the model and also simulated; the rows with two servers are also computed with the exact formula",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("sim 0.3%");
@@ -125,5 +126,5 @@ function noteOf(n: number, rho: number): string | undefined {
   if (rho < 0.9) return undefined;
   return n === 2
     ? "the published simulation is 0.2% below Flatto and Hahn's exact value of 13.875; ours is close to the exact value"
-    : "the published column is a single simulation of 2e7 jobs; from the asymptotic variance of M/M/1, its standard error at this load is about 0.5%, which exceeds the 0.3% tolerance";
+    : "the published value comes from a single simulation of 2e7 jobs. The asymptotic variance of M/M/1 puts that simulation's standard error at about 0.5% at this load, which exceeds the 0.3% tolerance";
 }

@@ -71,7 +71,7 @@ function operationsFor(rho: number, variability: number): number {
 export const queueMg1Pk: Reproduction = {
   table: "queue_mg1_pk",
   tried:
-    "5 columns at all 7 utilizations by model; M/M/1, M/D/1, and cv² 4 also by simulation, up to rho 0.9",
+    "models compute 5 of the table's columns at all 7 utilizations; M/M/1, M/D/1, and M/G/1 with cv² = 4 are also simulated at utilizations up to 0.9",
   async run(context) {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("1e-9 closed form");

@@ -6,7 +6,7 @@ import { simulateQueues } from "./queues.ts";
 
 export const queueMmcPublished: Reproduction = {
   table: "queue_mmc_published",
-  tried: "both rows, by model and by simulating the station protocol with c cores",
+  tried: "both rows are computed with the M/M/c model and also simulated as a single server with c cores",
   async run(context) {
     const cases = new Cases(this.table);
     const [formula, simulation] = [cases.tolerance("1e-3 abs"), cases.tolerance("sim 1%")];

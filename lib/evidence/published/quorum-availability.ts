@@ -4,7 +4,7 @@ import { Cases, type Reproduction } from "./case.ts";
 
 export const quorumAvailability: Reproduction = {
   table: "quorum_availability",
-  tried: "all 18 rows by model",
+  tried: "all 18 rows are computed with the model",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-9");

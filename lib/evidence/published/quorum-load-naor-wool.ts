@@ -25,7 +25,7 @@ function printed(cell: string | number): { readonly value: number; readonly half
 
 export const quorumLoadNaorWool: Reproduction = {
   table: "quorum_load_naor_wool",
-  tried: "load and capacity of all nine systems, by linear programming",
+  tried: "the load and capacity of all nine quorum systems are computed by linear programming",
   async run() {
     const cases = new Cases(this.table);
     const { absolute } = cases.tolerance("exact (LP)") as { readonly absolute: number };

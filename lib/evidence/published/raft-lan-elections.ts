@@ -74,11 +74,11 @@ export function electionModel(min: number, max: number, write = WRITE) {
 }
 
 const EQUAL_WRITES_NOTE =
-  "the model assumes that every write takes 4.8 ms. When write times vary, the faster candidate gets ahead and fewer votes split; see the corresponding simulated value";
+  "the model assumes that every disk write takes 4.8 ms. When write times vary, the faster candidate gets ahead and fewer votes split, as the simulation of this case shows";
 /** The value shown for an election that never ends: one day, in ms. */
 const NEVER = 8.64e7;
 const ALL_SPLIT_NOTE =
-  "the model assumes that every write takes 4.8 ms, which exceeds the timeout range, so every vote splits and no election ends (shown as one day). Real write times vary, as in the corresponding simulated value";
+  "the model assumes that every disk write takes 4.8 ms, which is longer than the range of election timeouts is wide. Every vote therefore splits, and no election ends (shown as a duration of one day). Real write times vary, as they do in the simulation of this case";
 const NOT_EXPLAINED = "not explained";
 const TOO_FEW_NOTE =
   "with 2,000 elections, the confidence interval is wider than the tolerance; --effort 4 gives a verdict";
@@ -131,7 +131,7 @@ async function run(
 export const raftLanElectionRandomness: Reproduction = {
   table: "raft_lan_election_randomness_cdf",
   tried:
-    "5 of 6 timeout ranges with 8 quantiles each, by model and by 2000 simulated Raft elections; 150-150 is omitted because identical timers on identical machines split every vote forever, whereas real machine noise breaks the tie in LogCabin",
+    "8 quantiles of the election time are computed with the model and measured in 2000 simulated Raft elections, for 5 of the 6 timeout ranges. The range 150-150 ms is omitted, because identical timers on identical simulated machines split every vote forever, whereas timing noise on real machines breaks the tie in LogCabin",
   run(context) {
     return run(new Cases(this.table), "+-15% on quantiles", context);
   },
@@ -140,7 +140,7 @@ export const raftLanElectionRandomness: Reproduction = {
 export const raftLanElectionScale: Reproduction = {
   table: "raft_lan_election_scale_cdf",
   tried:
-    "the mean and 8 quantiles of all 5 timeout ranges by model, and of 4 by 2000 simulated Raft elections; with 12-24 ms timeouts, which are shorter than a broadcast, the simulated cluster almost never has a leader",
+    "the mean and 8 quantiles of the election time are computed with the model for all 5 timeout ranges, and measured in 2000 simulated Raft elections for 4 of the ranges. The range 12-24 ms is not simulated, because its timeouts are shorter than a broadcast and the simulated cluster almost never has a leader",
   run(context) {
     return run(new Cases(this.table), "+-15%", context);
   },

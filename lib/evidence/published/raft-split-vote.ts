@@ -10,11 +10,12 @@ const ELECTIONS = 100_000;
 /** Elections per task: enough to keep a thread busy, but few enough that an abort takes effect quickly. */
 const BATCH = 2500;
 const WIDE_INTERVAL_NOTE =
-  "with the 1e5 elections that the file specifies, the confidence interval alone is about as wide as the tolerance; --effort 4 gives a verdict";
+  "with the 1e5 elections that the data file specifies, the confidence interval alone is about as wide as the tolerance; run with --effort 4 to get a verdict";
 
 export const raftSplitVote: Reproduction = {
   table: "raft_split_vote_fixed_latency",
-  tried: "all 9 rows, by model and by 1e5 simulated Raft elections each",
+  tried:
+    "all 9 rows are computed with the model, and each row is also measured in 1e5 simulated Raft elections",
   async run(context) {
     const cases = new Cases(this.table);
     const [formula, simulation] = [

@@ -35,7 +35,7 @@ const resilientOf = ({ reads, writes, nodes }: QuorumMasks) => ({
 
 export const readWriteQuorums: Reproduction = {
   table: "read_write_quorums",
-  tried: "load and capacity in all twelve examples",
+  tried: "the load and capacity of all twelve example quorum systems are computed by linear programming",
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");

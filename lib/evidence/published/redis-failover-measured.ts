@@ -42,7 +42,8 @@ function outage(isPartition: boolean, downAfter: string, rtt: number, run: numbe
 export const redisFailoverMeasured: Reproduction = {
   table: "redis_failover_measured",
   onlySimulated: true,
-  tried: "all rows: the mean time without a primary, with nothing fitted",
+  tried:
+    "the mean time without a primary is simulated for all rows, with no parameter fitted to the measurements",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10% of the mean");

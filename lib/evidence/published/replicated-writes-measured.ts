@@ -16,7 +16,7 @@ const MULTI_PACKET_NOTE =
   "not explained: measured writes that span several packets took 1 to 2 ms longer than single-packet writes, although they fit in TCP's initial congestion window";
 
 const TAIL_NOTE =
-  "where it differs: tail latency depends on software pauses, and a single cost cannot capture how they vary with load; the pauses in ZooKeeper's writes are not simulated";
+  "where it differs: tail latency depends on software pauses, and a single calibrated cost cannot capture how those pauses vary with load; the pauses in ZooKeeper's writes are not simulated";
 
 const noteOn = (row: Readonly<Record<string, string | number>>, column: string): string | undefined =>
   Number(row.size_B) > PACKET ? MULTI_PACKET_NOTE : column === "p99_ms" ? TAIL_NOTE : undefined;
@@ -24,7 +24,8 @@ const noteOn = (row: Readonly<Record<string, string | number>>, column: string):
 export const replicatedWritesMeasured: Reproduction = {
   table: "replicated_writes_measured",
   onlySimulated: true,
-  tried: "all rows: median and p99; each product is calibrated on its first leader write and its first read",
+  tried:
+    "the median and p99 latency are simulated for all rows; each product is calibrated to two of its rows: the first that measures writes at the leader, and the first that measures reads",
   async run(context) {
     const cases = new Cases(this.table);
     const [ofMedian, ofP99] = [cases.tolerance("10% of the median"), cases.tolerance("10% of p99")];

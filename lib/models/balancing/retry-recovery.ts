@@ -87,7 +87,7 @@ export const retryRecovery = defineModel({
     stormUtilisation: {
       tex: "\\rho_\\infty",
       dimension: "one",
-      meaning: "load if every allowed retry is sent",
+      meaning: "server utilization if every allowed retry is sent",
     },
     backlog: { tex: "W_D", dimension: "time", meaning: "work queued at each server when the outage ends" },
     recoveryTime: {
@@ -102,7 +102,7 @@ export const retryRecovery = defineModel({
       arguments: FIVE_NUMBERS,
       result: "one",
       meaning:
-        "backlog when the outage ends: ρ(D + Σ w_k (D − kτ)⁺), where w_k = min(1, (b − k + 1)⁺) for k ≤ r",
+        "backlog when the outage ends: ρ(D + Σ w_k (D − kτ)⁺), where w_k = min(1, (b − k + 1)⁺) is the fraction of k-th retries that the retry budget allows, for k ≤ r",
       compute: backlogAfterOutage,
     },
     drain: {

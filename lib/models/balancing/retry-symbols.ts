@@ -25,6 +25,7 @@ export const RETRY_INPUTS = {
     dimension: "one",
     min: 0,
     default: 1e9,
-    meaning: "retry budget, as mean retries allowed per request; the default is effectively unlimited",
+    meaning:
+      "retry budget: the mean number of retries allowed per request; the default is effectively unlimited",
   },
 } as const;

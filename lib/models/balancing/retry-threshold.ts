@@ -42,7 +42,7 @@ export const retryThreshold = defineModel({
     threshold: {
       tex: "\\rho^*",
       dimension: "one",
-      meaning: "load at or above which an overload sustains itself",
+      meaning: "utilization, excluding retries, at or above which retries keep an overload going",
     },
   },
   equations: ["attempts = (1 + min(retries, budget))^layers", "threshold = 1 / attempts"],

@@ -27,7 +27,7 @@ export const supermarket = defineModel({
     "arrivals are Poisson, and service times are independent and exponential",
     "each arrival sees the current lengths of d queues and joins the shortest",
     "servers are identical and first come, first served, and the system is in steady state",
-    "with two distinct choices, the mean is within 3% at loads up to 0.95, and is up to 10% too low at a load of 0.99 with 3 to 20 servers; with other settings, it is within 5%, provided that on average at least one server is idle (d/2 servers if n < 2d)",
+    "with two distinct choices, the predicted mean is accurate to 3% at loads up to 0.95, and is up to 10% too low at a load of 0.99 with 3 to 20 servers; with other settings, the predicted mean is accurate to 5%, provided that on average at least one server is idle (or at least d/2 servers if n < 2d)",
     "the queue-length tail and the quantile are computed for infinitely many servers",
   ],
   inputs: {
@@ -103,7 +103,7 @@ export const supermarket = defineModel({
       arguments: ["one", "one", "one", "choice"],
       result: "one",
       meaning:
-        "additional correction for small clusters, in service times, scaled from the exact solution for two servers",
+        "additional correction to the mean response time for small clusters, in service times, obtained by scaling the exact solution for two servers",
       compute: (rho: number, n: number, d: number, sampling: string) =>
         smallClusterCorrection(rho, n, d, sampling === "distinct"),
     },
@@ -111,7 +111,8 @@ export const supermarket = defineModel({
       tex: "q",
       arguments: ["one", "one", "one"],
       result: "one",
-      meaning: "response-time quantile in service times, by bisection on a mixture of Erlang distributions",
+      meaning:
+        "quantile of the response time, in service times, found by bisection on a mixture of Erlang distributions",
       compute: limitQuantile,
     },
   },

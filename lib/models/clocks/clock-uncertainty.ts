@@ -105,7 +105,7 @@ export const clockUncertainty = defineModel({
   assumes: [
     "every poll gets a reply, and the time servers have the true time",
     "the clock error is computed for constant delays, so jitter adds further error",
-    "if a client polls several servers, they are all equally far away",
+    "if a client polls several time servers, all of those servers are equally far from the client",
     "clocks with different drift rates are represented by their mean absolute drift",
   ],
   ignores: allFeaturesBut("jitter", "unequal links", "in-order links"),
@@ -143,7 +143,10 @@ export const clockUncertainty = defineModel({
     uncertainty: time("\\bar\\varepsilon", "mean half-width of the interval that contains the true time"),
     uncertaintyP99: time("\\varepsilon_{99}", "99th percentile of the uncertainty over time"),
     uncertaintyMax: time("\\varepsilon_{\\max}", "maximum uncertainty, reached just before the next poll"),
-    skewBound: time("s", "maximum skew between two such clocks, which may err in opposite directions"),
+    skewBound: time(
+      "s",
+      "maximum skew between two clocks synchronized in this way, whose errors may be in opposite directions",
+    ),
     clockError: time("e", "mean absolute difference between the clock and the true time"),
   },
   between: { least: time("\\varepsilon_0", "minimum uncertainty, just after a poll") },

@@ -54,7 +54,10 @@ export const commitWait = defineModel({
   ignores: allFeaturesBut("disk", "unequal links"),
   inputs: {
     uncertainty: time("\\bar\\varepsilon", "mean uncertainty of the leader's clock"),
-    swing: { ...time("\\Delta", "growth of the uncertainty between two polls"), default: 0 },
+    swing: {
+      ...time("\\Delta", "growth of the clock uncertainty between two polls of the time server"),
+      default: 0,
+    },
     logLatency: { ...time("L", "time to replicate the commit record"), default: 0 },
     overlap: {
       ...time("o", "part of the replication time that elapses after the timestamp is chosen"),
@@ -70,7 +73,8 @@ export const commitWait = defineModel({
       tex: "\\mathrm{E}\\,(2\\varepsilon - \\cdot)^+",
       arguments: ["time", "time", "time"],
       result: "time",
-      meaning: "mean of max(0, 2ε − t), given the mean of ε, the width of its range, and t",
+      meaning:
+        "mean of max(0, 2ε − t) for a uniformly distributed uncertainty ε; the arguments are the mean of ε, the width of the range of ε, and t",
       compute: meanExcess,
     },
   },

@@ -13,8 +13,8 @@ export const hybridClock = defineModel({
   title: "Bounds of a hybrid logical clock (HLC)",
   cites: ["Kulkarni, Demirbas, Madappa, Avva, Leone 2014, Theorems 3 and 4", "Charron-Bost 1991"],
   assumes: [
-    "no two physical clocks differ by more than the skew",
-    "a node's physical clock advances by at least one tick between its events",
+    "no two physical clocks differ by more than the input named skew",
+    "a node's physical clock advances by at least one tick between any two events at that node",
   ],
   inputs: {
     nodes: { tex: "n", dimension: "one", integer: true, min: 1, max: 1e9, meaning: "number of nodes" },
@@ -44,7 +44,8 @@ export const hybridClock = defineModel({
     vectorBytes: {
       tex: "B_v",
       dimension: "size",
-      meaning: "size of a vector timestamp, the smallest that can detect concurrent events",
+      meaning:
+        "size of a vector timestamp, which is the smallest kind of timestamp that can detect concurrent events",
     },
   },
   equations: [

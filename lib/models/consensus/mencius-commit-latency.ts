@@ -47,7 +47,7 @@ export const menciusCommitLatency = defineFlowModel({
   title: "Commit latency with rotating slot ownership (Mencius)",
   cites: ["Mao, Junqueira, Marzullo 2008, §4"],
   assumes: [
-    "no other server has a proposal in flight in an earlier slot, so the proposer waits only for skips",
+    "no other server has a proposal in flight in an earlier slot, so the proposer only needs to learn that the other servers have skipped their earlier slots",
   ],
   ignores: ["concurrent proposers"],
   own: {
@@ -58,7 +58,7 @@ export const menciusCommitLatency = defineFlowModel({
       choices: ["beside", "first"],
       default: "beside",
       meaning:
-        "whether a server persists its proposal while sending it (beside) or before sending it (first)",
+        'whether a server persists its proposal while sending the proposal ("beside") or before sending it ("first")',
     },
   },
   flows: (servers, { quorum, ownWrite }) =>

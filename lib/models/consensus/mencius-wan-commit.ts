@@ -69,9 +69,9 @@ export const menciusWanCommit = defineModel({
   title: "Mencius commit latency across regions, with concurrent proposers",
   cites: ["Mao, Junqueira, Marzullo 2008, §4", "Lamport 1978 (clocks of slots)"],
   assumes: [
-    "only propagation delays count, each at its mean; there is no queueing or disk",
-    "Poisson arrivals, no faults",
-    "each proposer's position in the slot sequence is estimated without indirect updates through other proposers; for a remote server whose peers rarely propose, the real latency is up to 20% lower than predicted",
+    "latency consists only of propagation delays, each fixed at its mean; there is no queueing or disk time",
+    "arrivals are Poisson, and there are no faults",
+    "the estimate of each proposer's position in the slot sequence ignores information that reaches a server indirectly through other proposers; for a remote server whose peers rarely propose, the real latency is up to 20% lower than predicted",
   ],
   ignores: allFeaturesBut(
     "client distance",
@@ -94,7 +94,7 @@ export const menciusWanCommit = defineModel({
       min: 0,
       default: 0,
       meaning:
-        "interval at which a server broadcasts its next slot; 0 means the longest round trip, but at least 50 ms",
+        "interval at which a server broadcasts the number of its next slot; 0 selects the longest round-trip time or 50 ms, whichever is larger",
     },
   },
   between: {
@@ -110,7 +110,7 @@ export const menciusWanCommit = defineModel({
     clientLatency: time("T", "mean latency seen by the client"),
     aloneLatency: time(
       "T_1",
-      "mean latency if only one server proposed at a time (the round trip to its farthest peer)",
+      "mean latency if only one server proposed at a time, which equals the round-trip time from the proposer to its farthest peer",
     ),
   },
   functions: {
@@ -126,7 +126,7 @@ export const menciusWanCommit = defineModel({
       arguments: ["delays", "places", "rate", "one", "time"],
       result: "law",
       meaning:
-        "latency distribution: the wait for a majority, for every server's skips, and for concurrent proposals in earlier slots (mencius-wan-distribution.ts)",
+        "distribution of the commit latency; a proposer waits for a majority, for the other servers to skip their earlier slots, and for concurrent proposals in earlier slots to be decided (see mencius-wan-distribution.ts)",
       compute: lawOf,
     },
     mean: {

@@ -29,7 +29,7 @@ export const multiLeader = defineModel({
   cites: ["Mao, Junqueira, Marzullo 2008, §4", "Moraru, Andersen, Kaminsky 2013, §4.3, §7.2"],
   assumes: [
     "clients are spread evenly and send requests to their local replica",
-    "all messages cost the same, nothing is batched, and skips are piggybacked on acknowledgments",
+    "all messages cost the same, nothing is batched, and Mencius piggybacks its notices of skipped slots on acknowledgments",
     "EPaxos contacts only its quorum and sends commits to all; Mencius and Multi-Paxos piggyback commits on later messages",
     "round trips are independent and identically distributed; there is no queueing or disk",
   ],
@@ -78,7 +78,7 @@ export const multiLeader = defineModel({
       tex: "E_{(q-1)}",
       arguments: ["distribution", "one", "one"],
       result: "time",
-      meaning: "mean of the (q − 1)-th fastest of n − 1 round trips, by quadrature",
+      meaning: "mean of the (q − 1)-th smallest of n − 1 round-trip times, computed by numerical integration",
       compute: (trip: Distribution, n: number, q: number) =>
         q === 1 ? 0 : kthMean(new Array<Distribution>(n - 1).fill(trip), q - 1),
     },

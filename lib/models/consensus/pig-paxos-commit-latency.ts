@@ -31,7 +31,7 @@ const regions: StructuredInput<readonly number[] | null, readonly number[] | nul
   type: "regions",
   tex: "\\mathcal{R}",
   meaning:
-    "region index of each node, used to form one relay group per region; if null, the groups input sets the number of relay groups",
+    "region index of each node, used to form one relay group per region; if null, the number of relay groups comes from the input named groups",
   unit: "1",
   default: null,
   read(where, given) {

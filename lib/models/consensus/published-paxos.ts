@@ -58,7 +58,11 @@ export const paxosLeader = defineModel({
   },
   outputs: {
     transmission: { tex: "t_{tx}", dimension: "time", meaning: "transmission time of one message" },
-    roundTime: { tex: "t_r", dimension: "time", meaning: "leader's time per round" },
+    roundTime: {
+      tex: "t_r",
+      dimension: "time",
+      meaning: "time that the leader spends on one consensus round",
+    },
     maxThroughput: { tex: "R_{\\max}", dimension: "rate", meaning: "rounds per second at saturation" },
   },
   equations: [

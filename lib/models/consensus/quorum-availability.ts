@@ -55,7 +55,7 @@ export const quorumAvailability = defineModel({
       tex: "\\mathrm{year}",
       arguments: ["one"],
       result: "time",
-      meaning: "n years of 365.25 days",
+      meaning: "duration of n years, each of 365.25 days",
       compute: (count: number) => count * 365.25 * 86_400,
     },
   },

@@ -82,14 +82,15 @@ const mean = (result: string, compute: ModelFunction["compute"], argument: strin
   arguments: argument === "distribution" ? [argument, "one", "one"] : [argument, "one"],
   result,
   meaning:
-    "mean of the (q - 1)-th fastest round trip, by adaptive quadrature to 1e-10 (quorum-quadrature.ts)",
+    "mean of the (q - 1)-th smallest round-trip time, computed by adaptive numerical integration to a relative error of 1e-10 (see quorum-quadrature.ts)",
   compute,
 });
 const quantile = (compute: ModelFunction["compute"], argument: string): ModelFunction => ({
   tex: "Q_{(q-1)}",
   arguments: argument === "distribution" ? [argument, "one", "one", "one"] : [argument, "one", "one"],
   result: "time",
-  meaning: "quantile of the (q - 1)-th fastest round trip, by bisection on its exact CDF",
+  meaning:
+    "quantile of the (q - 1)-th smallest round-trip time, found by bisection on the exact CDF of that time",
   compute,
 });
 const assumes = [
@@ -162,7 +163,7 @@ export const quorumLatencyExponential = defineModel({
       tex: "\\mathrm{H}",
       arguments: ["one", "one"],
       result: "one",
-      meaning: "H(b) - H(a), difference of harmonic numbers",
+      meaning: "difference between two harmonic numbers, H(b) - H(a)",
       compute: harmonicBetween,
     },
   },

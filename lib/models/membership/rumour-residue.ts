@@ -63,7 +63,7 @@ export const rumourResidue = defineModel({
   cites: ["Demers et al. 1987, §1.4"],
   assumes: [
     "there are many nodes, and each pushes to one random node at a time",
-    "a node stops gossiping by a coin flip, not a counter",
+    "a node decides when to stop gossiping by flipping a coin, not by counting its messages",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
@@ -81,7 +81,7 @@ export const rumourResidue = defineModel({
       default: "yes",
       tex: "\\mathit{feedback}",
       meaning:
-        "whether only messages to already informed nodes count toward stopping (yes), or all messages do (no, the blind variant)",
+        'whether a node may stop gossiping only after a message to an already informed node ("yes"), or after any message ("no", which the paper calls blind)',
     },
     susceptible: {
       tex: "s",
@@ -105,12 +105,14 @@ export const rumourResidue = defineModel({
     infective: {
       tex: "i(s)",
       dimension: "one",
-      meaning: "fraction of nodes that are gossiping when the fraction `susceptible` is still uninformed",
+      meaning:
+        "fraction of nodes that are gossiping when the fraction of uninformed nodes equals the input `susceptible`",
     },
     residueByTraffic: {
       tex: "e^{-m}",
       dimension: "one",
-      meaning: "fraction of nodes still uninformed after `updates` messages per node, for any push variant",
+      meaning:
+        "fraction of nodes that are still uninformed once the number of messages per node equals the input `updates`; holds for any form of push gossip",
     },
   },
   functions: {

@@ -7,7 +7,7 @@ const roundsOf = (mode: RumourMode, tex: string, meaning: string) =>
     tex,
     arguments: ["one"],
     result: "one",
-    meaning: `mean rounds until all nodes are informed ${meaning}, from a Markov chain on the number of informed nodes`,
+    meaning: `mean number of rounds until all nodes are informed ${meaning} gossip, computed from a Markov chain on the number of informed nodes`,
     compute: (nodes: number) => meanRounds(nodes, mode),
   }) as const;
 

@@ -46,7 +46,7 @@ export const rumourSpread = defineModel({
   title: "Spread of push gossip (epidemic model)",
   cites: ["Bailey 1975, §5", "Demers et al. 1987, §1.3"],
   assumes: [
-    "each node pushes at Poisson times, at the same mean rate as with periodic rounds (periodic rounds finish about half a round earlier)",
+    "each node's pushes form a Poisson process with the same mean rate as periodic gossip; periodic gossip informs all nodes about half a round sooner",
     "message delays are negligible compared with a round",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
@@ -100,7 +100,7 @@ export const rumourSpread = defineModel({
       arguments: ["one", "one"],
       result: "one",
       meaning:
-        "mean fraction of informed nodes, from a birth process with rates i(n − i)/(n − 1); above 300 nodes, the large-n limit is used, which is accurate to 1.5%",
+        "mean fraction of informed nodes, computed from a birth process with rate i(n − i)/(n − 1) when i nodes are informed; for more than 300 nodes, the model uses the large-n limit, which is accurate to 1.5%",
       compute: meanInformedFraction,
     },
   },

@@ -16,7 +16,7 @@ export const swimDetection = defineModel({
   title: "SWIM failure detection time and false positives",
   cites: ["Das, Gupta, Motivala 2002, §3.1, §4.2", "Gupta, Chandra, Goldszmidt 2001"],
   assumes: [
-    "there are many members, each probes a random target, and failed members have not yet been removed",
+    "there are many members, each member probes a random target, and failed members have not yet been removed from the membership list",
     "messages are lost independently, and an ack arrives within the protocol period or not at all",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],

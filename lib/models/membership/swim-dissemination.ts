@@ -16,7 +16,7 @@ export const swimDissemination = defineModel({
   cites: ["Das, Gupta, Motivala 2002, §4.1", "Bailey 1975"],
   assumes: [
     "there are many members, and each probes a random target",
-    "no message is lost, and every message from an informed member carries the update until its retransmission limit",
+    "no message is lost, and an informed member piggybacks the update on every message until the member reaches the retransmission limit",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {

@@ -48,7 +48,7 @@ export const closedBounds = defineModel({
     knee: {
       tex: "N^*",
       dimension: "one",
-      meaning: "saturation point: the number of customers above which the bottleneck must queue",
+      meaning: "saturation point: the number of customers above which a queue must form at the bottleneck",
     },
   },
   functions: { sum: SUMS.sum, busiest: BUSIEST },

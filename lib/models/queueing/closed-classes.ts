@@ -64,14 +64,14 @@ export const closedClasses = defineModel({
       min: 1,
       max: 10_000,
       default: 1,
-      meaning: "class to report, numbered from 1",
+      meaning: "customer class whose results are reported, numbered from 1",
     },
     method: {
       kind: "choice",
       choices: ["exact", "approximate"],
       default: "exact",
       meaning:
-        "solver to use; the exact solver's cost grows with the product of the class populations, while the approximate solver's cost does not depend on them",
+        "solver to use; the exact solver's running time grows with the product of the numbers of customers in all classes, while the approximate solver's running time does not depend on those numbers",
     },
   },
   between: { solution: SOLUTION },
@@ -82,7 +82,8 @@ export const closedClasses = defineModel({
       tex: "\\mathrm{MVA}",
       arguments: ["matrix", "times", "counts", "one", "choice"],
       result: "network",
-      meaning: "solution by exact mean value analysis or by the Bard–Schweitzer fixed point",
+      meaning:
+        "solution of the queueing network, computed by exact mean value analysis or by the Bard–Schweitzer fixed-point iteration",
       compute: (
         demands: readonly Numbers[],
         thinks: Numbers,

@@ -65,7 +65,7 @@ export const abdCommitLatency = defineFlowModel({
   cites: ["Attiya, Bar-Noy, Dolev 1995, §3", "Lynch, Shvartsman 1997, §3"],
   assumes: [
     "operations on the same key rarely overlap, so replicas agree and already have the value that a read writes back",
-    "with writeBack set to `if needed`, reads never need to write back",
+    "if the writeBack setting is `if needed`, no read ever needs to write back",
   ],
   ignores: [],
   own: {

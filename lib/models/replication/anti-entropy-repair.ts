@@ -105,7 +105,8 @@ export const antiEntropyRepair = defineModel({
       min: 0,
       max: 1,
       default: 1,
-      meaning: "1 for push-pull sync (anti-entropy in the stores), or 0 for push only (CRDT gossip)",
+      meaning:
+        "1 if a sync both pushes and pulls updates, as in Protolab's replicated stores, or 0 if a sync only pushes, as in CRDT gossip",
     },
     keys: { tex: "K", dimension: "one", min: 0, default: 0, meaning: "number of keys compared per sync" },
     keyBytes: { tex: "b", dimension: "size", min: 0, default: 16, meaning: "bytes sent per key" },
@@ -129,7 +130,7 @@ export const antiEntropyRepair = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "mean number of intervals until convergence, from a Markov chain of which replicas have each side's updates",
+        "mean number of sync intervals until convergence, computed from a Markov chain that tracks which replicas have the updates from each side of the partition",
       compute: meanIntervals,
     },
   },

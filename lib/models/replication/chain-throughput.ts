@@ -19,7 +19,7 @@ export const chainThroughput = defineModel({
   cites: ["van Renesse, Schneider 2004, §5.1", "Terrace, Freedman 2009, §2.3"],
   assumes: [
     "there are enough clients to keep the busiest server saturated",
-    "all queries are for clean objects and are spread evenly over the servers that serve queries",
+    "no query is for an object with an uncommitted update, and queries are spread evenly over the servers that serve them",
   ],
   ignores: allFeaturesBut("reads", "client distance", "non-Poisson arrivals"),
   inputs: {
@@ -36,7 +36,7 @@ export const chainThroughput = defineModel({
       integer: true,
       min: 1,
       default: 1,
-      meaning: "number of servers that serve queries: 1 for the tail only, or all of them for CRAQ",
+      meaning: "number of servers that serve queries: 1 if only the tail does, or the chain length for CRAQ",
     },
     reads: {
       tex: "\\rho",

@@ -77,14 +77,16 @@ export const checkpointInterval = defineModel({
       tex: "\\tau^*",
       arguments: ["time", "time"],
       result: "time",
-      meaning: "M times the root of −x − ln(1 − x) = C/M, found by bisection",
+      meaning:
+        "optimal checkpoint interval M·x, where x is the root of −x − ln(1 − x) = C/M, found by bisection",
       compute: optimalInterval,
     },
     waste: {
       tex: "w",
       arguments: ["time", "time", "time", "time"],
       result: "one",
-      meaning: "1 − τ/T, where T = M e^(R/M) (e^((τ + C)/M) − 1) is the mean time to complete τ of work",
+      meaning:
+        "fraction of time wasted, 1 − τ/T, where T = M e^(R/M) (e^((τ + C)/M) − 1) is the mean time to complete τ seconds of work",
       compute: (work: number, checkpoint: number, mttf: number, restart: number) =>
         1 - work / (mttf * Math.exp(restart / mttf) * Math.expm1((work + checkpoint) / mttf)),
     },

@@ -53,8 +53,8 @@ export const copysetCount = defineModel({
   title: "Number of copysets by placement scheme",
   cites: ["Cidon et al. 2013, §3–§4"],
   assumes: [
-    "copyset replication splits S/(R − 1) random permutations of the nodes into sets of R, which rarely share two nodes",
-    "under random placement, there is enough data to use every permitted set",
+    "copyset replication takes S/(R − 1) random permutations of the nodes and splits each into sets of R nodes; two of those sets rarely have more than one node in common",
+    "under random placement, there is enough data to occupy every replica set that the placement rule permits",
   ],
   inputs: {
     nodes: NODES,
@@ -104,7 +104,7 @@ export const copysetCount = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "number of sets made of a node and R − 1 of the next S nodes; N·C(S, R − 1) if S is less than half of the nodes",
+        "number of sets that consist of one node and R − 1 of the next S nodes; this equals N·C(S, R − 1) if S is less than half the number of nodes",
       compute: windowSets,
     },
   },
@@ -173,7 +173,7 @@ export const copysetLoss = defineModel({
       arguments: ["one", "one", "one", "one"],
       result: "one",
       meaning:
-        "probability that the failed nodes include a whole copyset, by inclusion–exclusion over disjoint sets",
+        "probability that the failed nodes include every member of some copyset, computed by inclusion–exclusion over disjoint copysets",
       compute: lossChance,
     },
   },

@@ -13,7 +13,7 @@ export const kStaleness = defineModel({
   cites: ["Bailis, Venkataraman, Franklin, Hellerstein, Stoica 2012, §3.1"],
   assumes: [
     "each quorum is chosen independently at random",
-    "a write reaches only its W replicas; a store that sends writes to all replicas is fresher",
+    "a write reaches only the W replicas of its quorum; a store that sends writes to all replicas returns fresher data than predicted",
   ],
   inputs: {
     replicas: { tex: "N", dimension: "one", integer: true, min: 1, max: 1000, meaning: "number of replicas" },

@@ -50,7 +50,7 @@ export const drainTime = defineModel({
   cites: ["reading of d = L/(n t) with t as a node's rate"],
   assumes: [
     "all operations are present at the start, and each node has so many that rounding to whole operations does not matter",
-    "the busiest node's load is the mean load multiplied by the imbalance input",
+    "the busiest node's load is the mean load multiplied by the input named imbalance",
   ],
   ignores: allFeaturesBut("cpu"),
   inputs: {
@@ -88,7 +88,7 @@ export const randomSplit = defineModel({
   assumes: [
     "arrivals are Poisson, and each goes to a random node",
     "service times are exponential",
-    "steady state",
+    "the system is in steady state",
   ],
   ignores: allFeaturesBut("cpu"),
   inputs: steady,
@@ -111,7 +111,11 @@ export const centralQueue = defineModel({
   id: "centralQueue",
   title: "One shared queue for n nodes, M/M/n",
   cites: ["Kleinrock 1975, §3.5 (Erlang C)"],
-  assumes: ["Poisson arrivals into one queue", "service times are exponential", "steady state"],
+  assumes: [
+    "Poisson arrivals join a single shared queue",
+    "service times are exponential",
+    "the system is in steady state",
+  ],
   ignores: allFeaturesBut("cpu", "cores"),
   inputs: steady,
   outputs,

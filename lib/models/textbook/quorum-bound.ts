@@ -22,7 +22,7 @@ export const quorumBound = defineModel({
   title: "Time until a majority replies, over equal links",
   cites: ["Lamport 2001, §3", "Ongaro 2014, ch. 10"],
   assumes: [
-    "copies are sent one after another over a single link",
+    "the sender transmits a copy of the message to each follower in turn, over a single link",
     "all links have the same constant round-trip time, and replies take no time to transmit",
     "the sender counts toward the quorum",
   ],
@@ -35,13 +35,18 @@ export const quorumBound = defineModel({
       min: 2,
       meaning: "number of nodes, including the sender",
     },
-    messageSize: { tex: "s", dimension: "size", above: 0, meaning: "size of one copy" },
+    messageSize: {
+      tex: "s",
+      dimension: "size",
+      above: 0,
+      meaning: "size of the message sent to each follower",
+    },
     bandwidth: { tex: "b", dimension: "bandwidth", above: 0, meaning: "bandwidth of the sender's link" },
     roundTrip: { tex: "D", dimension: "time", min: 0, meaning: "round-trip time of every link" },
   },
   between: {
     quorum: { tex: "q", dimension: "one", meaning: "size of a majority" },
-    copyTime: { tex: "t", dimension: "time", meaning: "transmission time of one copy" },
+    copyTime: { tex: "t", dimension: "time", meaning: "time to transmit the message to one follower" },
   },
   outputs: {
     delay: { tex: "d", dimension: "time", meaning: "time until the reply that completes the quorum arrives" },

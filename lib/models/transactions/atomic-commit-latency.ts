@@ -173,13 +173,13 @@ export const atomicCommitLatency = defineFlowModel({
       default: "one",
       tex: "\\mathit{coordinator}",
       meaning:
-        "whether one dedicated node coordinates all transactions (one), or each is coordinated by the site where it began (site)",
+        'whether one dedicated node coordinates all transactions ("one"), or each transaction is coordinated by the site where it began ("site")',
     },
     participants: {
       ...count,
       tex: "N",
       meaning:
-        "number of participants, which are consecutive nodes starting at the first node or at the coordinating site; 0 means all nodes except those dedicated to the coordinator and acceptors",
+        "number of participants per transaction; the participants are consecutive nodes, starting at the first node or at the coordinating site; 0 means all nodes except those dedicated to the coordinator and acceptors",
     },
     toleratedFaults: {
       ...count,

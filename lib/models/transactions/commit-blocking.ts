@@ -118,7 +118,7 @@ export const commitBlocking = defineModel({
       tex: "T_b",
       dimension: "time",
       meaning:
-        "mean time that a blocked transaction waits; a value of about 1e250 times the time to failure means that it waits forever",
+        "mean time that a blocked transaction waits; a value of about 1e250 times the time to failure means that the transaction waits forever",
     },
     timeBlocked: one("B", "fraction of time that at least one transaction is blocked"),
   },

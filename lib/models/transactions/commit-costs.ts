@@ -151,7 +151,7 @@ export const commitCosts = defineModel({
     participants: { ...whole, tex: "N", min: 2, meaning: "number of participants (resource managers)" },
     toleratedFaults: optionalCount(
       "F",
-      "number of acceptor failures that Paxos Commit tolerates; other variants have a single coordinator",
+      "number of acceptor failures that Paxos Commit tolerates; the other commit protocols have a single coordinator",
     ),
     colocated: {
       kind: "choice",
@@ -166,7 +166,7 @@ export const commitCosts = defineModel({
       default: "one",
       tex: "\\mathit{coordinator}",
       meaning:
-        "who coordinates: a dedicated coordinator, to which a participant sends the commit request (one), or the site where the transaction began (site); ignored by Paxos Commit",
+        'which node coordinates: a dedicated coordinator, to which a participant sends the commit request ("one"), or the site where the transaction began ("site"); Paxos Commit ignores this input',
     },
     noVoters: optionalCount("n", "number of participants that vote no"),
     readers: optionalCount(
@@ -201,19 +201,19 @@ export const commitCosts = defineModel({
     messagesOf: count("M", "number of messages, summed over the protocol's phases", messagesOf),
     acknowledgementsOf: count(
       "M_a",
-      "one acknowledgment per participant that received the outcome, if the variant requires them",
+      "number of acknowledgments: one per participant that received the outcome, if the commit protocol requires acknowledgments",
       (t) => (isAcknowledged(t) ? prepared(t) - (t.together ? 1 : 0) : 0),
     ),
     delaysOf: count(
       "D",
-      "message delays for begin, prepare, vote, and outcome, plus any that the variant adds",
+      "number of message delays: one each for the begin, prepare, vote, and outcome messages, plus any extra phases of the chosen commit protocol",
       delaysOf,
     ),
     stableWritesOf: count("W", "forced writes of prepare records and of the decision", stableWritesOf),
     writeDelaysOf: count("D_w", "forced writes on the critical path", writeDelaysOf),
     forcedAfterwards: count(
       "W_p",
-      "forced writes of the outcome by participants that acknowledge it",
+      "number of forced writes with which participants log the outcome before acknowledging it",
       forcedAfterwards,
     ),
     lazyWritesOf: count("W_l", "log writes that may safely be lost in a crash", lazyWritesOf),

@@ -49,7 +49,7 @@ export const commitRounds = defineModel({
   title: "Commit latency of Percolator, two-phase commit, parallel commit, and Spanner",
   cites: ["Peng, Dabek 2010, §2.2", "Taft et al. 2020, §3", "Corbett et al. 2012, §4.2.1"],
   assumes: [
-    "all keys in a round are written in parallel, except for Percolator's sequential prewrites, and the given times are those of the slowest key",
+    "all keys in a round are written in parallel, except that Percolator may lock keys one at a time; the input times are those of the slowest key",
     "there is no contention, and the client gets a reply as soon as the outcome is decided",
     "in Spanner, the groups are as far from one another as from the client, and the commit wait ends before the outcome is decided",
   ],
@@ -100,7 +100,7 @@ export const commitRounds = defineModel({
       tex: "n_l",
       arguments: ["choice", "choice", "one"],
       result: "one",
-      meaning: "number of locks that must wait for the previous lock",
+      meaning: "number of lock requests that cannot be sent until the previous lock has been acquired",
       compute: (protocol: Protocol, prewrites: string, writes: number): number =>
         protocol === "percolator" && prewrites === "sequential" ? writes - 1 : 0,
     },
@@ -108,7 +108,11 @@ export const commitRounds = defineModel({
     rounds: count("n_r", 1, "sequential writes until the outcome is decided"),
     clocks: count("n_o", 2, "timestamp requests during commit"),
     readsOf: count("n_k", 3, "reads per key during commit"),
-    writesOf: count("n_w", 4, "writes per key: the lock or intent, and the record that replaces it"),
+    writesOf: count(
+      "n_w",
+      4,
+      "writes per key: one for the lock or write intent, and one for the record that replaces it",
+    ),
     records: count(
       "n_t",
       5,

@@ -48,7 +48,7 @@ export const ACCESSES = {
     min: 1,
     max: 1e15,
     meaning:
-      "number of equally popular keys; for skewed access, use 1/Σp², the reciprocal of the sameKey output of the keyConflict model",
+      "number of equally popular keys; for skewed access, use 1/Σp², where p is each key's access probability (Σp² is the sameKey output of the keyConflict model)",
   },
   holdTime: {
     tex: "H",
@@ -60,7 +60,7 @@ export const ACCESSES = {
     ...optionalTime,
     tex: "S",
     meaning:
-      "time from the first access until the transaction ends, excluding lock waits; 0 derives it from holdTime, assuming evenly spaced accesses",
+      "time from the first access until the transaction ends, excluding lock waits; if 0, this time is derived from holdTime, assuming evenly spaced accesses",
   },
 } as const satisfies Record<string, NumberInput>;
 

@@ -103,7 +103,7 @@ export const deterministicOrder = defineModel({
       arguments: ["one", "one"],
       result: "one",
       meaning:
-        "mean backlog on the hottest key at the end of an epoch, Σ E(Sₙ)⁺/n, with a relative error of 1e-5",
+        "mean backlog of transactions on the hottest key at the end of an epoch, Σ E(Sₙ)⁺/n, where Sₙ is the arrivals minus the capacity over n epochs; the relative error is 1e-5",
       compute: epochBacklog,
     },
   },

@@ -67,7 +67,7 @@ export const balancerParameters = {
     kind: "boolean",
     default: false,
     meaning:
-      "whether a dispatcher adds the requests that it has sent since the last report to a server's reported load",
+      "whether a dispatcher corrects a server's reported load by adding the requests that the dispatcher has sent to that server since the report",
   },
   decay: {
     ...timeSetting("decay time of the moving average in the peak-ewma policy", 10),
@@ -79,7 +79,10 @@ export const balancerParameters = {
     default: 0,
     meaning: "arrival rate that the static-split policy is optimized for",
   },
-  controlInterval: timeSetting("interval between updates of the controller policy's traffic weights", 1),
+  controlInterval: timeSetting(
+    "interval at which the policy named controller updates its traffic weights",
+    1,
+  ),
   fanOut: { ...countSetting("fan-out: number of servers that must reply to each request", 1, 1), tex: "k" },
   hedgeDelay: timeSetting(
     "time without a reply after which a hedged request is sent to a second server; 0 disables hedging",
@@ -89,7 +92,7 @@ export const balancerParameters = {
     kind: "boolean",
     default: false,
     meaning:
-      "whether to use tied requests: two copies are sent at once, and the server that starts first cancels the other",
+      "whether to use tied requests: copies are sent to two servers at once, and the server that starts its copy first cancels the other copy",
   },
   cancel: {
     kind: "boolean",
@@ -111,7 +114,7 @@ export const balancerParameters = {
   },
   backoff: {
     ...timeSetting(
-      "exponential backoff: maximum delay before the first retry, doubled for each later one; 0 retries immediately",
+      "exponential backoff: maximum delay before the first retry; the maximum doubles for each later retry; 0 retries immediately",
       0,
     ),
     source: "Brooker 2015, Exponential Backoff and Jitter",
@@ -137,11 +140,11 @@ export const balancerParameters = {
     meaning: "whether a refused connection is retried immediately on another server",
   },
   queueLimit: countSetting(
-    "maximum number of requests at a server, including those in service; more are rejected; 0 means no limit",
+    "maximum number of requests at a server, including those in service; further requests are rejected; 0 means no limit",
     0,
   ),
   inFlightLimit: countSetting(
-    "maximum number of in-flight requests per dispatcher; more are rejected (load shedding); 0 means no limit",
+    "maximum number of in-flight requests per dispatcher; further requests are rejected (load shedding); 0 means no limit",
     0,
   ),
   ejectAfter: countSetting(
@@ -181,7 +184,7 @@ export const balancerParameters = {
       'autoscaling algorithm: "immediate" acts on fresh metrics with no cooldown; "kubernetes" models the Horizontal Pod Autoscaler (HPA), with delayed metrics and a scale-down stabilization window',
   },
   scaleInterval: timeSetting(
-    "interval between autoscaler decisions; 0 means 15 s for the kubernetes autoscaler, and otherwise disables autoscaling",
+    "interval between autoscaler decisions; 0 means 15 s for the kubernetes autoscaler, and disables the immediate autoscaler",
     0,
   ),
   scaleTarget: {

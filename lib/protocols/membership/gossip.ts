@@ -30,7 +30,7 @@ const parameters = {
     kind: "boolean",
     default: false,
     meaning:
-      "whether rounds are synchronous, as in the analyses, so that a node passes on the rumor only from the round after it learns it; if false, each node has its own schedule and can pass it on immediately",
+      "whether rounds are synchronous, as in the published analyses; if true, a node that learns the rumor starts to pass it on in the next round; if false, each node has its own schedule and can pass the rumor on immediately",
   },
   headerBytes: headerBytesSetting,
 } as const;

@@ -29,7 +29,7 @@ export const detectorSettings = {
     0,
   ),
   sampleWindow: countSetting(
-    "number of recent heartbeats that `nfd-e` and `phi-accrual` base their estimates on; 0 means 32 and 1000 respectively, as in their papers",
+    "number of recent heartbeats that `nfd-e` and `phi-accrual` base their estimates on; 0 means 32 for `nfd-e` and 1000 for `phi-accrual`, as in the original papers",
     0,
   ),
   threshold: {

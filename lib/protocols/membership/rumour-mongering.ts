@@ -28,10 +28,10 @@ const parameters = {
     choices: ["push", "pull"],
     default: "push",
     meaning:
-      "direction of gossip: each spreading node sends the rumor to a random peer every round (push), or every node requests it from one (pull)",
+      "direction of gossip: in every round, each spreading node sends the rumor to a random peer (push), or every node requests the rumor from a random peer (pull)",
   },
   interest: countSetting(
-    "k: number of rounds of spreading after which a node loses interest; the feedback setting determines which rounds count",
+    "number of rounds of spreading after which a node loses interest, called k in the paper; the feedback setting determines which rounds count",
     1,
     1,
   ),
@@ -40,13 +40,13 @@ const parameters = {
     choices: ["counter", "coin"],
     default: "counter",
     meaning:
-      "how a node loses interest: after k counted rounds (counter), or with probability 1/k after each counted round (coin)",
+      "how a node loses interest: after k rounds (counter), or with probability 1/k after each round (coin); k is the interest setting, and the feedback setting determines which rounds count",
   },
   feedback: {
     kind: "boolean",
     default: true,
     meaning:
-      "whether a round counts toward losing interest only if all recipients already knew the rumor; with the counter rule, k such rounds must then occur in a row; if false, every round counts (blind)",
+      "whether a round counts toward losing interest only if all recipients already knew the rumor; if true and the removal setting is counter, the counted rounds must be consecutive; if false, every round counts (the paper calls this blind)",
   },
   round: { dimension: "time", above: 0, default: 1, meaning: "interval between a node's gossip rounds" },
   headerBytes: headerBytesSetting,

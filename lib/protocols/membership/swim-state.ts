@@ -40,7 +40,7 @@ export const parameters = {
     default: 4,
     tex: "\\alpha",
     meaning:
-      "suspicion timeout in protocol periods, before it is scaled by max(1, log₁₀ of the number of nodes) (SWIM §4.2); 0 declares a node failed after one failed probe",
+      "multiplier for the suspicion timeout, which lasts this many protocol periods times max(1, log₁₀ of the number of nodes) (SWIM §4.2); 0 declares a node failed after one failed probe",
     source: "memberlist, SuspicionMult",
   },
   suspicionMaxMultiplier: {
@@ -67,7 +67,7 @@ export const parameters = {
     max: 1000,
     default: 1,
     meaning:
-      "maximum factor by which a node lengthens its period and ping timeout when its probes fail or it is suspected (Lifeguard's local health multiplier); 1 disables this",
+      "maximum factor by which a node lengthens its protocol period and ping timeout when its probes fail or other nodes suspect it (Lifeguard's local health multiplier); 1 disables the lengthening",
     source: `${LIFEGUARD}, §IV-A`,
   },
   buddySystem: {
@@ -82,13 +82,13 @@ export const parameters = {
     source: "Das, Gupta, Motivala 2002, §4.1; memberlist, RetransmitMult",
   },
   piggyback: countSetting(
-    "maximum number of updates piggybacked on a message, least transmitted first",
+    "maximum number of updates piggybacked on a message; updates that have been sent least often go first",
     6,
     1,
   ),
   gossipInterval: {
     ...timeSetting(
-      "interval between dedicated gossip messages; 0 only piggybacks updates on probes and acks, as in SWIM",
+      "interval between dedicated gossip messages; 0 sends no such messages, so that updates are only piggybacked on probes and acks, as in SWIM",
       0,
     ),
     source: "memberlist, GossipInterval",

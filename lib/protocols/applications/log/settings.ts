@@ -36,7 +36,8 @@ export const parameters = {
   lagLimit: {
     ...timeSetting("time that a follower may lag before it is removed from the in-sync replicas (ISR)", 30),
     above: 0,
-    source: "Kafka, ReplicationConfigs: replica.lag.time.max.ms; checked twice per period",
+    source:
+      "Kafka, ReplicationConfigs: replica.lag.time.max.ms; follower lag is checked twice within this time",
   },
   batchSize: {
     dimension: "size",
@@ -97,7 +98,8 @@ export const parameters = {
   brokerSession: {
     ...timeSetting("session timeout: time without a heartbeat after which a broker is considered dead", 9),
     above: 0,
-    source: "Kafka, KRaftConfigs: broker.session.timeout.ms; checked eight times per session",
+    source:
+      "Kafka, KRaftConfigs: broker.session.timeout.ms; sessions are checked eight times within this timeout",
   },
   consumerSession: {
     ...timeSetting(
@@ -114,7 +116,7 @@ export const parameters = {
     ),
     above: 0,
     source:
-      "Kafka, ReplicationConfigs: replica.fetch.wait.max.ms; for producers, it replaces TCP retransmission",
+      "Kafka, ReplicationConfigs: replica.fetch.wait.max.ms; for producers, this timeout models TCP's retransmission timeout",
   },
   headerBytes: headerBytesSetting,
 } as const;

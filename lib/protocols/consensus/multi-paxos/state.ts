@@ -52,7 +52,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "maximum election timeout; each node picks a random timeout between the minimum and this; 0 means twice the minimum",
+      "maximum election timeout; each node picks a random timeout between the minimum and the maximum; 0 means twice the minimum",
     source: ELECTION_TIMEOUT_SOURCE,
   },
   checkQuorum: {
@@ -78,7 +78,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "number of applied slots retained for lagging nodes, which get a snapshot if they need older ones; 0 retains each slot until every node has it",
+      "number of applied slots retained for lagging nodes; a node that needs older slots gets a snapshot; 0 retains each slot until every node has that slot",
     source: "Chandra, Griesemer & Redstone, Paxos Made Live, PODC 2007, §5.5",
   },
   answerWhen: {
@@ -86,7 +86,7 @@ export const parameters = {
     choices: ["applied", "chosen"],
     default: "applied",
     meaning:
-      "when a write is acknowledged: after it and all earlier slots are applied, or as soon as its own slot is chosen",
+      "when a write is acknowledged: after its slot and all earlier slots are applied, or as soon as its slot is chosen",
   },
 } as const satisfies ParameterTable;
 

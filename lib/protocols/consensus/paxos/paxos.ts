@@ -30,7 +30,7 @@ const parameters = {
     default: 0,
     tex: "q_1",
     meaning:
-      "phase 1 quorum size: number of promises that a proposer needs; 0 means a majority, or more if that is needed to intersect every phase 2 quorum",
+      "phase 1 quorum size: number of promises that a proposer needs; 0 means the smallest size that is at least a majority and intersects every phase 2 quorum",
     source: "Howard, Malkhi & Spiegelman, Flexible Paxos: quorum intersection revisited, OPODIS 2016",
   },
   headerBytes: headerBytesSetting,
@@ -248,7 +248,7 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
   name: "paxos",
   title: "Single-decree Paxos with contending proposers",
   source: "Lamport, Paxos Made Simple, 2001, §2",
-  promises: "at most one value is chosen, and it is one that was proposed",
+  promises: "at most one value is chosen, and the chosen value was proposed by some node",
   assumes: "messages are never forged; persisted records survive crashes",
   leavesOut: "a distinguished proposer",
   parameters,

@@ -72,7 +72,7 @@ const parameters = {
     default: 0,
     tex: "g",
     meaning:
-      "number of a group's slowest members that its relay does not wait for before replying; it always waits for at least one vote",
+      "number of a group's slowest members that the relay does not wait for before replying; the relay always waits for at least one vote",
     source:
       "partial response collection, the -rgslack option in the authors' code (pigpaxos/pigpaxos, pigpaxos/replica.go)",
   },

@@ -52,7 +52,7 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "time without a new round after which a node announces its latest block again; 0 derives it from the longest round trip and roundDelay",
+      "time without a new round after which a node announces its latest block again; 0 selects a default based on the longest round-trip time and the roundDelay setting",
     source: "chosen for Protolab: 10 round trips, at least 2 × roundDelay and 100 ms",
   },
   ...signatureSettings,

@@ -86,7 +86,8 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
   promises:
     "with at most f Byzantine nodes out of 3f + 1, correct nodes order the same headers; operations are linearizable",
   assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
-  leavesOut: "the common coin; membership changes; clients that compare replies; the size of state snapshots",
+  leavesOut:
+    "Tusk's common coin for choosing leaders; membership changes; clients that compare replies from several nodes; the size of state snapshots",
   parameters,
   ...bftDefaults,
   walkLength: 1000,

@@ -15,7 +15,7 @@ export const parameters = {
     choices: ["tusk", "bullshark"],
     default: "bullshark",
     meaning:
-      "commit rule: tusk commits a leader three rounds later; bullshark waits for the leader and commits it one round later",
+      "commit rule: tusk commits a leader three rounds after the leader's round; bullshark waits for the leader's certificate and commits the leader one round later",
     source: "Danezis et al., EuroSys 2022, §5; Spiegelman et al., CCS 2022, §5",
   },
   batchSize: {
@@ -45,7 +45,7 @@ export const parameters = {
     above: 0,
     default: 0.2,
     meaning:
-      "maximum interval between a node's headers, provided that it has a quorum of certificates; also Bullshark's leader timeout",
+      "maximum interval between a node's headers, provided that the node has a quorum of certificates; also used as Bullshark's leader timeout",
     source: `${MEASURED}; the Bullshark runs used 5 s`,
   },
   proposesAgain: {
@@ -53,7 +53,7 @@ export const parameters = {
     default: true,
     meaning:
       "whether a node proposes its batches again if their header is never ordered; if not, those transactions are lost",
-    source: "facebookresearch/narwhal drops them, but its successor in Sui does not",
+    source: "facebookresearch/narwhal drops such batches, but its successor in Sui does not",
   },
   depth: {
     dimension: "one",
@@ -69,14 +69,14 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "time without a new round after which a node resends its latest certificates; 0 derives it from the longest round trip and headerDelay",
+      "time without a new round after which a node resends its latest certificates; 0 selects a default based on the longest round-trip time and the headerDelay setting",
     source: "chosen for Protolab: 10 round trips, at least 2 × headerDelay",
   },
   noDelay: {
     kind: "boolean",
     default: false,
     meaning:
-      "whether headers, votes, and certificates are sent with TCP_NODELAY; if not, Nagle's algorithm holds a small message until the previous one to that node is acknowledged",
+      "whether headers, votes, and certificates are sent with TCP_NODELAY; if not, Nagle's algorithm holds back a small message until the previous message to the same node is acknowledged",
     source: "facebookresearch/narwhal, network/src/reliable_sender.rs, sets no option",
   },
   ...signatureSettings,

@@ -107,7 +107,7 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
     "with at most f Byzantine nodes out of 3f + 1, correct nodes execute the same batches; operations are linearizable",
   assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
-    "the read-only optimization; tentative execution; clients that compare replies; the size of state snapshots",
+    "the read-only optimization; tentative execution; clients that compare replies from several nodes; the size of state snapshots",
   parameters,
   ...bftDefaults,
   rules: pbftRules,

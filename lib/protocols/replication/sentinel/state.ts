@@ -22,7 +22,7 @@ export const parameters = {
     0,
   ),
   failoverTimeout: timeSetting(
-    "time after which a failover attempt is abandoned; the next attempt starts no sooner than twice this long after the previous one began",
+    "time after which a failover attempt is abandoned; consecutive attempts start at least twice this time apart",
     180,
     `${SOURCE}, sentinel_default_failover_timeout`,
   ),
@@ -31,7 +31,7 @@ export const parameters = {
     0,
   ),
   maxLag: timeSetting(
-    "maximum age of a replica's last report for it to count toward `minReplicas`",
+    "maximum time since a replica's last report for the replica to count toward `minReplicas`",
     10,
     "Redis 7.0, redis.conf: min-replicas-max-lag",
   ),

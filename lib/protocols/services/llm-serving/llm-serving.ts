@@ -42,7 +42,7 @@ const parameters = {
     choices: ["round-robin", "random", "least-requests", "least-tokens", "prefix"],
     default: "least-requests",
     meaning:
-      "routing policy: round robin, random, fewest outstanding requests, fewest outstanding tokens, or prefix-aware, which prefers a server that has the prefix cached unless it is much busier",
+      "routing policy: round robin, random, fewest outstanding requests, fewest outstanding tokens, or prefix-aware; prefix-aware routing prefers a server that has the prefix cached, unless that server is much busier than the least busy server",
   },
   prompt: {
     ...({ kind: "distribution", dimension: "one" } as const),
@@ -62,7 +62,7 @@ const parameters = {
     },
     default: [],
     meaning:
-      "trace of request lengths, which is replayed in a loop; if given, it replaces the distributions in the `prompt` and `answer` settings",
+      "trace of request lengths, which is replayed in a loop; if given, the trace replaces the distributions in the `prompt` and `answer` settings",
   },
   prefixes: countSetting(
     "number of distinct shared prefixes, such as system prompts, for prefix caching; 0 means no sharing",

@@ -43,13 +43,13 @@ export const parameters = {
     source: "Rosenkrantz, Stearns & Lewis, TODS 3(2), 1978; Chandy, Misra & Haas, TOCS 1(2), 1983",
   },
   lockTimeout: timeSetting(
-    "maximum wait for a lock, if the deadlocks setting is lock-timeout; 0 derives it from the longest round trip and the disk write time",
+    "maximum wait for a lock, if the deadlocks setting is lock-timeout; 0 selects a default based on the longest round-trip time and the disk write time",
     0,
   ),
   servers: serversSetting,
   restartDelay: restartDelaySetting,
   transactionTimeout: timeSetting(
-    "time after which an uncommitted transaction fails, including its restarts; 0 means 10 × rpcTimeout",
+    "time limit for a transaction, including its restarts; a transaction that has not committed by then fails; 0 means 10 × rpcTimeout",
     0,
   ),
   patience: patienceSetting,

@@ -17,11 +17,11 @@ export const parameters = {
     choices: ["site", "one"],
     default: "site",
     meaning:
-      "node that coordinates a transaction: the node that received it (site) or always the last node (one); the last node stores no data in either case",
+      'node that coordinates a transaction: the node that received the transaction ("site"), or always the last node ("one"); the last node stores no data in either case',
     source: "Mohan, Lindsay & Obermarck, TODS 11(4), 1986, §1",
   },
   participants: countSetting(
-    "number of groups that a transaction writes to: its key's group plus others chosen uniformly at random; 0 means all groups",
+    "number of replica groups that a transaction writes to: the group that owns the transaction's key, plus other groups chosen uniformly at random; 0 means all groups",
     0,
   ),
   replicas: countSetting("replicas per participant; 1 means no replication", 1, 1),
@@ -34,7 +34,7 @@ export const parameters = {
     meaning: "probability that a participant votes no",
   },
   patience: rpcTimeoutSetting(
-    "timeout after which a request is resent and a waiting participant counts as blocked; 0 derives it from the longest round trip and the disk write time",
+    "timeout after which a request is resent and a waiting participant counts as blocked; 0 selects a default based on the longest round-trip time and the disk write time",
     0,
   ),
   heartbeatInterval: heartbeatIntervalSetting,
