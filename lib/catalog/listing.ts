@@ -19,7 +19,7 @@ export interface Listing<T> {
   line(one: T): readonly [string, string, string];
   /** Returns additional text to search, besides the one-line summary. */
   about(one: T): readonly string[];
-  /** Returns the names of the entries that are relevant to a common question, best first. */
+  /** Returns the names of the entries for a frequently asked question (see `questions.ts`), best first. */
   answers(question: Question): readonly string[];
   json(one: T): object;
   text(one: T, width: number): readonly string[];

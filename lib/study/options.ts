@@ -41,7 +41,7 @@ export interface RunOptions {
   readonly minRuns?: number;
   /**
    * Maximum number of runs per point, even if the precision is not reached. Defaults to 200. If a point's
-   * runs are lengthened, this maximum is divided by the same factor.
+   * runs prove too short and are made k times longer, this maximum is divided by k.
    */
   readonly maxRuns?: number;
   /** Alias of `minRuns`. */

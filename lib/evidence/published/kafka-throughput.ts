@@ -15,7 +15,7 @@ import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(log);
-/** Overhead per record in bytes, from the table's header comment. */
+/** Overhead per record in bytes, as stated in the header of the published CSV file. */
 const OVERHEAD = 22;
 /** Batch size in bytes, in both benchmarks. */
 const BATCH = 8196;

@@ -118,7 +118,7 @@ export const dChoicesFluid = defineModel({
       min: 1,
       max: 1e4,
       default: 1,
-      meaning: "load level to evaluate, in balls",
+      meaning: "number of balls in a bin for which the fraction of bins is reported",
     },
   },
   outputs: {

@@ -49,7 +49,7 @@ class GroupDisk {
   constructor(time: number) {
     this.time = time;
   }
-  /** Returns when a record submitted at `at` becomes durable. Calls must be in time order. */
+  /** Returns the time at which a record submitted at `at` becomes durable. Calls must be in time order. */
   write(at: number): number {
     if (at >= this.end && this.next > this.end) this.end = this.next;
     if (at >= this.end) {

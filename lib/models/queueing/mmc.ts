@@ -71,7 +71,7 @@ export const mmc = defineModel({
       arguments: ["one", "one", "one"],
       result: "one",
       meaning:
-        "response-time quantile in service times: an exponential service, preceded by an exponential wait with probability P_w",
+        "quantile of the response time, in units of the mean service time; a request waits an exponential time with probability P_w and is then served",
       compute: sharedQueueQuantile,
     },
   },

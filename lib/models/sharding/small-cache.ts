@@ -132,7 +132,7 @@ export const smallCache = defineModel({
     worstImbalance: {
       tex: "G",
       dimension: "one",
-      meaning: "worst-case load on the busiest node, relative to the total load divided by n",
+      meaning: "worst-case load on the busiest node, as a multiple of the mean load per node",
     },
   },
   equations: [

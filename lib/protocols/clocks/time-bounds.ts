@@ -37,7 +37,7 @@ export interface Sample {
   readonly interval: TimeInterval;
 }
 
-/** The decisions that the bounds' correctness depends on. A mutant replaces one of them. */
+/** The rules that the bounds' correctness depends on. A mutant replaces one of them. */
 export interface ClockRules {
   /**
    * Returns bounds on the true time at the instant when a server's reply arrives. The reply was in flight for

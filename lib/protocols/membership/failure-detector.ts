@@ -54,7 +54,7 @@ export type FailureDetectorMessage = {
   readonly sequence: number;
 };
 
-/** The decisions that detection quality depends on. */
+/** The rules that detection quality depends on. */
 export interface FailureDetectorRules {
   /** Returns whether a heartbeat is newer than all received so far (Chen et al. 2002, Fig. 6, line 8). */
   isNewer(sequence: number, newest: number): boolean;

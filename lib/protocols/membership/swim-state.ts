@@ -142,7 +142,7 @@ export type SwimMessage =
   | { readonly kind: "nack"; readonly probe: number; readonly changes: Changes }
   | { readonly kind: "gossip"; readonly changes: Changes };
 
-/** The decisions that detection quality depends on. */
+/** The rules that detection quality depends on. */
 export interface SwimRules {
   /** Returns whether an update overrides the member's known state (§4.2). */
   isNews(key: number, known: number): boolean;

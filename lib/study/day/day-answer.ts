@@ -58,7 +58,7 @@ export interface DayPoint {
 export interface DayData {
   readonly requests: number;
   readonly length: number;
-  /** Total number of requests simulated, across all runs and steady-state probes. */
+  /** Total number of requests simulated, including the pilot simulations at a constant rate. */
   readonly simulated: number;
   readonly pieceLength: number;
   /** Number of independent runs. */

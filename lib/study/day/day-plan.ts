@@ -3,7 +3,7 @@ import type { LoadSchedule } from "../../core/load-schedule.ts";
 import { type DayPart, type DayPiece, requestsOf } from "./day-parts.ts";
 import type { Probed } from "./day-probe.ts";
 
-/** The sampling plan that all runs follow. Pieces are identified by index. */
+/** The sampling plan that all runs follow. A piece is a time slice of the day, identified by its index. */
 export interface DayPlan {
   readonly runs: number;
   /** Pieces that every run simulates. */

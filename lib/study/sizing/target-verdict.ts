@@ -172,7 +172,7 @@ function checkLosses(
   if (hasGoodput || latencies.some(({ reference }) => reference.statistic !== "mean")) return [];
   const counts = countRequests(replications);
   // Aborts and similar rejections are normal replies. If there is a target on the mean latency, count them as
-  // losses anyway, because leaving them out would make the mean look better than it is.
+  // failed requests, because leaving them out would make the mean look better than it is.
   const isFailure = latencies.length > 0 || unservedShare({ ...counts, unanswered: 0 }, system) > 0;
   const countsRejected = isFailure && !allowsRejections(requirements);
   const countsTimeouts = !hasUpperLimit(requirements, ["unansweredShare"]);

@@ -32,7 +32,7 @@ export type StakeMessage =
   | { readonly kind: "block"; readonly block: SlotBlock }
   | { readonly kind: "vote"; readonly vote: Vote };
 
-/** The decisions that finality depends on (Casper FFG). Mutants override them one at a time. */
+/** The rules that finality depends on (Casper FFG). Mutants override them one at a time. */
 export const stakeRules = {
   isEnough: (votes: number, validators: number): boolean => 3 * votes >= 2 * validators,
   /** A validator votes at most once per epoch. */

@@ -224,7 +224,7 @@ export interface LockNode extends Holder {
   abandoned: number;
 }
 
-/** The decisions that mutual exclusion depends on. Mutants override them one at a time. */
+/** The rules that mutual exclusion depends on. Mutants override them one at a time. */
 export interface LockRules {
   readonly locks: Semantics;
   /** Returns whether the resource accepts a write. */

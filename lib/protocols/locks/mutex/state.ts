@@ -130,7 +130,7 @@ export interface MutexNode {
 
 export type Ctx = Context<Settings, MutexMessage, MutexRules>;
 
-/** The decisions that mutual exclusion depends on. Mutants override them one at a time. */
+/** The rules that mutual exclusion depends on. Mutants override them one at a time. */
 export interface MutexRules {
   /** Returns whether `request` has priority over `other`. This must be a total order. */
   comesBefore(request: Request, other: Request): boolean;

@@ -127,7 +127,7 @@ export interface RedlockNode {
   visits: number;
 }
 
-/** The decisions that mutual exclusion depends on. Mutants override them one at a time. */
+/** The rules that mutual exclusion depends on. Mutants override them one at a time. */
 export interface RedlockRules {
   /** Returns the number of masters that must grant a lock. */
   quorum(masters: number): number;

@@ -95,7 +95,7 @@ const parameters = {
     kind: "distribution",
     dimension: "time",
     default: exponential(3600),
-    meaning: "time from the end of one problem (incident) at a target until the next",
+    meaning: "time between incidents at a target, from the end of one to the start of the next",
   },
   problemLength: {
     kind: "distribution",

@@ -16,7 +16,7 @@ export const shardedStoreParameters = {
   },
   servers: countSetting("number of servers; 0 means all nodes except the routers", 0),
   routers: countSetting(
-    "number of routers, starting from node 0, which is also the monitor that rebalances shards",
+    "number of routers; they are the first nodes, and node 0 also rebalances the shards",
     1,
     1,
   ),

@@ -1,4 +1,4 @@
-/** The decisions that atomicity depends on. Mutants override them one at a time. */
+/** The rules that atomicity depends on. Mutants override them one at a time. */
 import type { Ballot, LogRecord, ParticipantState, Settings, Variant, Vote } from "./state.ts";
 
 export interface CommitRules {

@@ -1,4 +1,4 @@
-/** The decisions that keep execution deterministic across servers. Mutants override them one at a time. */
+/** The rules that keep execution deterministic across servers. Mutants override them one at a time. */
 
 export interface CalvinRules {
   /**

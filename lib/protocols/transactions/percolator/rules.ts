@@ -1,4 +1,4 @@
-/** The decisions that isolation depends on. Mutants override them one at a time. */
+/** The rules that isolation depends on. Mutants override them one at a time. */
 import type { ConflictFlags, Prewrite } from "./state.ts";
 
 export interface PercolatorRules {

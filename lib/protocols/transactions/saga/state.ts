@@ -29,7 +29,7 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** The decisions that keep a saga from staying partially applied. Mutants override them one at a time. */
+/** The rules that keep a saga from staying partially applied. Mutants override them one at a time. */
 export interface SagaRules {
   /** Returns the step at which compensation starts when step `failed` fails. */
   lastToUndo(failed: number): number;

@@ -1,4 +1,4 @@
-/** The decisions that external consistency and atomicity depend on. Mutants override them one at a time. */
+/** The rules that external consistency and atomicity depend on. Mutants override them one at a time. */
 import type { TimeInterval } from "../../../simulation/protocol.ts";
 
 export interface SpannerRules {

@@ -1,4 +1,4 @@
-/** The decisions that isolation and atomicity depend on. Mutants override them one at a time. */
+/** The rules that isolation and atomicity depend on. Mutants override them one at a time. */
 import type { AccessedKey, LocalTransaction, MessageOf, Mode, Running, Settings } from "./state.ts";
 
 export interface StoreRules {

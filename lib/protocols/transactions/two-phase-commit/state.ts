@@ -174,7 +174,7 @@ export const callIdOf = (transaction: number, participant: number, { nodes, sett
  */
 export const voteCallId = (transaction: number): number => -1 - transaction;
 
-/** The decisions that atomicity depends on. Mutants override them one at a time. */
+/** The rules that atomicity depends on. Mutants override them one at a time. */
 export interface TwoPhaseRules {
   /** Returns true if all participants voted yes, false if any voted no, or null to keep waiting. */
   decide(yes: number, no: number, participants: number): boolean | null;

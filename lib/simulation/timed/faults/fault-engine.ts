@@ -315,7 +315,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
 
   // ---- Clients
 
-  /** Returns when the operation's latest attempt was sent. Used by the recorder. */
+  /** Returns the time at which the operation's latest attempt was sent. Used by the recorder. */
   lastSentAt = (operation: Operation): number => this.retries.lastSentAt(operation);
 
   protected override sendRequest(operation: Operation, time: number): void {
