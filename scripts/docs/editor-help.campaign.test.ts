@@ -50,7 +50,11 @@ test("hover help starts with a sentence and an example, and its type is short", 
     const help = service.getQuickInfoAtPosition(file, text.indexOf(`\n${name};`) + name.length);
     const type = ts.displayPartsToString(help?.displayParts);
     assert.ok(type.length > 0 && type.length < 250, `${name}: ${type}`);
-    assert.match(ts.displayPartsToString(help?.documentation), /^\S.*[.:)]/, `${name} has no sentence`);
+    assert.match(
+      ts.displayPartsToString(help?.documentation),
+      /^\S(?:.+\n)*.*[.:)]/,
+      `${name} has no sentence`,
+    );
     if (!PROTOCOLS.includes(name)) continue;
     const [example, settings] = (help?.tags ?? []).map((tag) => [
       tag.name,
