@@ -111,6 +111,7 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
   addComparisons(add, choose);
   addDay(add, choose);
   addCatalog(add, choose);
+  addModelCommands(add, choose);
   addLab(add, choose);
   addMcp(add, choose);
   addNotebooks(add, choose);
@@ -171,6 +172,9 @@ function addCatalog(add: Add, choose: Choose): void {
       return 0;
     }),
   );
+}
+
+function addModelCommands(add: Add, choose: Choose): void {
   const model = "model mm1 --set arrivalRate=800/s --set serviceTime=1ms";
   add("model <name> [settings...]", "evaluate an analytical model", model)
     .option("--set <key=value>", "an input and its value, with a unit; repeatable", collect, [])
