@@ -148,7 +148,7 @@ test("an interrupted export reports the files written and leaves no browser runn
   assert.equal(await endOf(child), 130);
   const files = readdirSync(drawn);
   assert.ok(files.length < 600 && !files.some((name) => name.endsWith(".tmp")), `${files.length} files`);
-  assert.match(out, new RegExp(`stopped: ${files.length} files are written`));
+  assert.match(out, new RegExp(`stopped: ${files.length} files were written`));
   if (process.platform !== "win32") assert.ok(started.length > 0);
   assert.deepEqual(await leftOf(started), []);
 });
