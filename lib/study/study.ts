@@ -197,7 +197,7 @@ export class Study<P extends PointShape = NumericPoint> {
 
   /** Adds an analytical model to compare with the simulation. Call it once per model. */
   compareWith(model: ComparableModel, options: CompareOptions<P>): Study<P> {
-    const spec = readCompare(model, options);
+    const spec = readCompare(model, options, (name) => this.unitOf(name));
     if (this.parts.compared.some((other) => other.model.id === model.id))
       throw new UsageError(`study: compareWith must be called only once per model, got ${model.id} twice`);
     return this.with({ compared: [...this.parts.compared, spec] });

@@ -7,12 +7,14 @@
 import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../../core/errors.ts";
 import { type Feature, unrepresented } from "../../core/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { Dimension } from "../../core/units.ts";
 import type { Quantity } from "../../formula/model-types.ts";
 import { relativeError, type Tolerance, type Verdict, verdict } from "../../statistics/verdict.ts";
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import type { PointPlan } from "../plan.ts";
 import { errorAtPoint } from "../point-function.ts";
-import type { PointShape } from "../points.ts";
+import { type PointSelector, readSelector } from "../point-selector.ts";
+import { type PointShape, pointKey } from "../points.ts";
 import { isIncomplete } from "../requests.ts";
 import { type Estimates, pickEstimate } from "./estimates.ts";
 import { ignoredSettings } from "./ignored-settings.ts";
@@ -63,6 +65,11 @@ export interface CompareOptions<P> {
    * the system. If the model can, the returned inputs override the derived inputs.
    */
   readonly inputs?: (point: P, system: SystemSpec, workload: WorkloadSpec) => object;
+  /**
+   * Limits the model to some points, such as `{ protocol: "Hermes" }`, `{ nodes: [3, 5] }`, or `(p) => p.rate
+   * < 1000`. Other points get no prediction from it. Defaults to all points.
+   */
+  readonly where?: PointSelector<P>;
 }
 
 /** A validated `compareWith` call: the model and its comparison options. */
@@ -73,6 +80,8 @@ export interface CompareSpec {
   readonly inputs: ((point: PointShape, system: SystemSpec, workload: WorkloadSpec) => object) | null;
   /** The only protocols with which the model is compared. Absent if there is no such limit. */
   readonly protocols?: readonly string[];
+  /** Whether the model is compared at a point. Absent if it is compared at all points. */
+  readonly where?: (point: PointShape) => boolean;
 }
 
 /** A model's prediction for one point. */
@@ -117,13 +126,22 @@ export interface Comparison {
 }
 
 /** Validates the arguments of a `compareWith` call. */
-export function readCompare<P>(model: ComparableModel, options: CompareOptions<P>): CompareSpec {
+export function readCompare<P>(
+  model: ComparableModel,
+  options: CompareOptions<P>,
+  unitOf: (parameter: string) => Dimension = () => "one",
+): CompareSpec {
   if (typeof model?.evaluate !== "function" || typeof model.id !== "string")
     throw new UsageError(`study: compareWith needs a model, got ${show(model)}`);
   const where = `study: compareWith ${model.id}`;
   if (options === undefined || options === null || typeof options !== "object" || !("tolerance" in options))
     throw new UsageError(`${where}: tolerance is required, for example { tolerance: 0.05 }`);
-  refuseUnknown(where, "option", Object.getOwnPropertyNames(options), ["tolerance", "map", "inputs"]);
+  refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [
+    "tolerance",
+    "map",
+    "inputs",
+    "where",
+  ]);
   checkTolerance(options.tolerance);
   if (options.inputs === undefined && model.fromSystem === undefined)
     throw new UsageError(
@@ -134,6 +152,7 @@ export function readCompare<P>(model: ComparableModel, options: CompareOptions<P
     tolerance: options.tolerance,
     map: readMap(where, model, options.tolerance, options.map),
     inputs: (options.inputs as CompareSpec["inputs"]) ?? null,
+    ...(options.where === undefined ? {} : { where: readSelector(`${where}: where`, options.where, unitOf) }),
   };
 }
 
@@ -167,16 +186,20 @@ function readMap(
   });
 }
 
+const excludedText = ({ id }: ComparableModel, point: PointShape): string =>
+  `the where option of ${id} excludes ${pointKey(point)}`;
+
 /**
  * Returns a model's inputs at a point. Inputs given by the user take precedence over those derived from the
  * system.
- * @throws DomainError if the inputs must be derived from a workload whose roles have different arrival
- *   processes
+ * @throws DomainError if `where` excludes the point, or if the inputs must be derived from a workload whose
+ *   roles have different arrival processes
  */
 export function inputsOf(
-  { inputs, model }: CompareSpec,
+  { inputs, model, where }: CompareSpec,
   { point, system, workload }: Pick<PointPlan, "point" | "system" | "workload">,
 ): object | undefined {
+  if (where?.(point) === false) throw new DomainError(excludedText(model, point));
   const given = inputs?.(point, system, workload);
   if (given !== undefined && given !== null) return given;
   if (workload.arrivals.process === "mixed")
@@ -199,6 +222,8 @@ export function predict(
   const { point, system, workload } = plan;
   const notRepresented = unrepresented(model, system, workload);
   const empty = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };
+  if (spec.where?.(point) === false)
+    return { ...empty, notRepresented: [], inapplicable: excludedText(model, point) };
   if (spec.protocols?.includes(system.protocol) === false)
     return {
       ...empty,
