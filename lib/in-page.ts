@@ -10,6 +10,7 @@ import type * as plotlyFiles from "./charts/plotly-file.ts";
 import type * as saving from "./charts/save-figure.ts";
 import type * as spaceTimePages from "./charts/space-time-html.ts";
 import { UsageError } from "./core/errors.ts";
+import type * as textTables from "./input/text-table.ts";
 import type * as protocolCode from "./runs/code/protocol-code.ts";
 import { inThisThread } from "./runs/executor.ts";
 import { THREADS } from "./runs/place-name.ts";
@@ -47,6 +48,7 @@ export const protocolCodes: typeof protocolCode.protocolCodes = async () => ({
 export const formulasReading: typeof protocolFormulas.formulasReading = () => [];
 
 export const bibtex: typeof references.bibtex = needsNode("bibtex");
+export const readHeadedTable: typeof textTables.readHeadedTable = needsNode("reading a file");
 export const withPrices: typeof prices.withPrices = needsNode("prices");
 export const rentedMachine: typeof prices.rentedMachine = needsNode("prices");
 export const rentedMachines: typeof prices.rentedMachines = needsNode("prices");

@@ -62,6 +62,7 @@ export type {
 } from "../study/results/comparison-figures.ts";
 export { faultText } from "../study/results/fault-text.ts";
 export type { KneeRequest, KneeRow, ModelledKnee } from "../study/results/knee.ts";
+export type { Measurement, MeasurementOptions } from "../study/results/measurements.ts";
 export { bibtex } from "../study/results/references.ts";
 export { PointResult, Replay, type ReplayOptions } from "../study/results/replay.ts";
 export { type RunFacts, StudyResult } from "../study/results/result.ts";

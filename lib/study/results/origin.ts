@@ -51,6 +51,10 @@ export function withSource<R extends object>(result: R, source: Source | undefin
   return result;
 }
 
+/** Records that a copy is reproduced in the same way as its original, and returns the copy. */
+export const withSourceOf = <R extends object>(copy: R, original: object): R =>
+  withSource(copy, sources.get(original));
+
 /** Returns the metadata of a job that ends now. */
 export const factsSince = (
   started: Date,

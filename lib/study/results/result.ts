@@ -23,7 +23,13 @@ import {
   errorMap,
 } from "./comparison-figures.ts";
 import { type KneeRequest, type KneeRow, kneesOf } from "./knee.ts";
-import { sourceOf } from "./origin.ts";
+import {
+  addMeasurements,
+  type Measurement,
+  type MeasurementOptions,
+  type MeasurementSource,
+} from "./measurements.ts";
+import { sourceOf, withSourceOf } from "./origin.ts";
 import { PointResult } from "./replay.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "./result-export.ts";
 import { mainFigure } from "./result-figure-set.ts";
@@ -69,8 +75,16 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
   readonly study: Study<P>;
   readonly rows: readonly StudyRow<P>[];
   readonly facts: RunFacts;
+  /** Measurements of a real system. Empty unless `withMeasurements` added them. */
+  readonly measurements: readonly Measurement[];
 
-  constructor(study: Study<P>, rows: readonly StudyRow<P>[], facts: RunFacts) {
+  constructor(
+    study: Study<P>,
+    rows: readonly StudyRow<P>[],
+    facts: RunFacts,
+    measurements: readonly Measurement[] = [],
+  ) {
+    this.measurements = measurements;
     this.study = study;
     this.rows = rows;
     this.facts = facts;
@@ -138,6 +152,20 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
     throw new UsageError(
       `study: point must match exactly one row, got ${found.length} for ${pointKey(point as PointShape)}`,
     );
+  }
+
+  /**
+   * Returns a copy of this result with measurements of a real system, for its tables, charts, and files.
+   *
+   * Columns are matched to swept parameters and metrics by name, as in `rate,clientLatency (ms),p99_ms`.
+   * Repeated rows of a point give a confidence interval. So do the columns `low` and `high`, `±`, or `stddev`
+   * and `n`.
+   *
+   * @throws DataError with the file and line, for a column or cell that cannot be read without guessing
+   */
+  withMeasurements(source: MeasurementSource, options: MeasurementOptions = {}): StudyResult<P> {
+    const measurements = addMeasurements(this.plain, source, options);
+    return withSourceOf(new StudyResult(this.study, this.rows, this.facts, measurements), this);
   }
 
   /** Selects one point for inspection, as in `result.point({ rate: 100 }).replay().diagram()`. */
