@@ -7,7 +7,7 @@ import { protocolIndex } from "../../protocols/index.ts";
 import { bibtex, worksIn } from "./references.ts";
 
 const keysIn = (text: string): string[] =>
-  [...text.matchAll(/^@\w+\{([^,]+),/gm)].map(([, key]) => key).filter((key) => key !== "protolab");
+  [...text.matchAll(/^@\w+\{([^,\n]+),/gm)].map(([, key]) => key).filter((key) => key !== "protolab");
 const keysOf = (text: string): string[] => keysIn(worksIn(text).join("\n"));
 
 test("surnames and a year identify exactly one work", () => {
@@ -56,4 +56,34 @@ test("every published table that cites a paper has an entry for it", () => {
   const lacking = papers.filter(({ source }) => keysOf(source).length === 0).map(({ name }) => name);
   assert.deepEqual(lacking, []);
   assert.ok(papers.length > 25);
+});
+
+const everything = (): string => bibtex([...modelIndex.keys(), ...protocolIndex.keys(), ...publishedNames()]);
+
+test("only an entry contains @, because BibTeX has no comments", () => {
+  assert.match(bibtex(["llm_vllm_requests"]), /^% .*LLMServingSim at 5daddb2/);
+  assert.deepEqual(everything().match(/^%.*@.*/gm), null);
+});
+
+test("every entry has the fields that BibTeX requires for its type", () => {
+  const required: Readonly<Record<string, readonly string[]>> = {
+    article: ["journal"],
+    book: ["publisher"],
+    incollection: ["booktitle", "publisher"],
+    inproceedings: ["booktitle"],
+    mastersthesis: ["school"],
+    phdthesis: ["school"],
+    techreport: ["institution"],
+  };
+  const lacking = [...everything().matchAll(/^@(\w+)\{(\S+),$(.*?)^\}/gms)].flatMap(([, type, key, body]) =>
+    (required[type] ?? [])
+      .filter((field) => !body.includes(`  ${field} = {`))
+      .map((field) => `${key}: ${field}`),
+  );
+  assert.deepEqual(lacking, []);
+});
+
+test("a bibliography with a URL defines the command for it", () => {
+  assert.match(bibtex(["redlock"]), /^@preamble\{"\\providecommand\{\\url\}/m);
+  assert.doesNotMatch(bibtex(["raft"]), /@preamble/);
 });

@@ -85,6 +85,9 @@ function sourcesOf(name: string): readonly string[] {
 /** Returns whether a name is a built-in model or protocol. User-defined ones have no bibliography entries. */
 export const hasSources = (name: string): boolean => modelIndex.has(name) || protocolIndex.has(name);
 
+/** Defines `\url` for a document that loads neither the url package nor hyperref. */
+const URL_FALLBACK = '@preamble{"\\providecommand{\\url}[1]{\\texttt{\\detokenize{#1}}}"}';
+
 const software = (): string =>
   [
     "@misc{protolab,",
@@ -108,6 +111,10 @@ const software = (): string =>
 export function bibtex(names: readonly string[]): string {
   const sources = [...new Set(names)].map((name) => [name, sourcesOf(name)] as const);
   const entries = new Set(sources.flatMap(([, texts]) => texts.flatMap(worksIn)));
-  const notes = sources.map(([name, texts]) => `% ${name}: ${texts.join("; ").replace(/\s+/g, " ")}\n`);
-  return `${notes.join("")}${notes.length > 0 ? "\n" : ""}${[software(), ...entries].join("\n\n")}`;
+  // BibTeX has no comment character. It skips text between entries, but any @ starts an entry.
+  const notes = sources.map(([name, texts]) =>
+    `% ${name}: ${texts.join("; ")}`.replaceAll("@", " at ").replace(/\s+/g, " "),
+  );
+  const preamble = [...entries].some((entry) => entry.includes("\\url{")) ? [URL_FALLBACK] : [];
+  return [...(notes.length > 0 ? [notes.join("\n")] : []), ...preamble, software(), ...entries].join("\n\n");
 }
