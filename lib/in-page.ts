@@ -20,6 +20,7 @@ import type * as prices from "./study/prices.ts";
 import type * as references from "./study/results/references.ts";
 import type * as exporting from "./study/results/result-export.ts";
 import type * as rowExporting from "./study/results/row-export.ts";
+import type * as tableSaving from "./study/results/save-table.ts";
 import type * as protocolFormulas from "./study/sizing/protocol-formulas.ts";
 
 const needsNode = (what: string) => (): never => {
@@ -54,6 +55,7 @@ export const rentedMachine: typeof prices.rentedMachine = needsNode("prices");
 export const rentedMachines: typeof prices.rentedMachines = needsNode("prices");
 export const exportResult: typeof exporting.exportResult = needsDisk("result.export");
 export const exportRows: typeof rowExporting.exportRows = needsDisk("result.export");
+export const saveTable: typeof tableSaving.saveTable = needsDisk("table.save");
 export const saveFigure: typeof saving.saveFigure = needsDisk("figure.save");
 export const saveEdited: typeof saving.saveEdited = needsDisk("figure.save");
 export const saveDrawing: typeof saving.saveDrawing = needsDisk("diagram.save");

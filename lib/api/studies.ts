@@ -68,9 +68,10 @@ export { PointResult, Replay, type ReplayOptions } from "../study/results/replay
 export { type RunFacts, StudyResult } from "../study/results/result.ts";
 export type { ExportedFiles, ExportOptions as StudyExportOptions } from "../study/results/result-export.ts";
 export type { PlotOptions } from "../study/results/result-figures.ts";
-export type { TableColumn, TextTable } from "../study/results/result-table.ts";
+export type { TableColumn, TableFileOptions, TextTable } from "../study/results/result-table.ts";
 export type { RowAttribution, StudyRow } from "../study/results/row.ts";
 export type { RowExportOptions } from "../study/results/row-export.ts";
+export type { TableOptions } from "../study/results/study-table.ts";
 export { TimeSample } from "../study/results/time-sample.ts";
 export type { SensitivityAnswer, TornadoOptions } from "../study/sensitivity/answer.ts";
 export type { ParameterEffect, RangeEnd } from "../study/sensitivity/effects.ts";

@@ -68,8 +68,15 @@ import {
   zipFactor,
 } from "./points.ts";
 import type { StudyPresets } from "./presets.ts";
+import { measuredScope } from "./results/measurement-columns.ts";
+import {
+  addMeasurements,
+  type Measurement,
+  type MeasurementOptions,
+  type MeasurementSource,
+} from "./results/measurements.ts";
 import { withSource } from "./results/origin.ts";
-import { StudyResult } from "./results/result.ts";
+import { type RunFacts, StudyResult } from "./results/result.ts";
 import { runPlans } from "./schedule.ts";
 import type { SensitivityAnswer } from "./sensitivity/answer.ts";
 import type { UncertainRange } from "./sensitivity/ranges.ts";
@@ -119,6 +126,7 @@ interface Parts {
   readonly factors: readonly GridFactor[];
   readonly filters: readonly ((point: PointShape) => boolean)[];
   readonly compared: readonly CompareSpec[];
+  readonly measured?: readonly (readonly [MeasurementSource, MeasurementOptions])[];
   /** Hardware settings that are allowed to have no effect. Absent until the presets have been applied. */
   readonly defaultMachines?: readonly IdlePart[];
 }
@@ -201,6 +209,26 @@ export class Study<P extends PointShape = NumericPoint> {
     if (this.parts.compared.some((other) => other.model.id === model.id))
       throw new UsageError(`study: compareWith must be called only once per model, got ${model.id} twice`);
     return this.with({ compared: [...this.parts.compared, spec] });
+  }
+
+  /**
+   * Adds measurements of a real system to the study's results, like `StudyResult.withMeasurements`. The file
+   * is read and checked before the first run.
+   */
+  withMeasurements(source: MeasurementSource, options: MeasurementOptions = {}): Study<P> {
+    return this.with({ measured: [...(this.parts.measured ?? []), [source, options]] });
+  }
+
+  /** Reads the measurements for the planned points. */
+  private measurementsAt(
+    plans: readonly PointPlan[],
+    facts: Pick<RunFacts, "measures" | "settings">,
+  ): Measurement[] {
+    return (this.parts.measured ?? []).reduce<Measurement[]>(
+      (earlier, [source, options]) =>
+        addMeasurements(measuredScope(this, plans, facts), earlier, source, options),
+      [],
+    );
   }
 
   /** Returns all points, in sweep order. */
@@ -338,6 +366,8 @@ export class Study<P extends PointShape = NumericPoint> {
     };
     refuseForeign("study", references, planned.plans);
     checkRecoveryMetrics(moments, planned.plans);
+    // A part may run on a machine that lacks the files, so only the merged result has measurements.
+    const measurements = part === null ? this.measurementsAt(planned.plans, facts) : [];
     const plans = part === null ? planned.plans : splitIntoParts(planned.plans, part.of)[part.number - 1];
     const { warn } = options;
     const protocols = new Set(plans.map((plan) => plan.protocol));
@@ -362,13 +392,8 @@ export class Study<P extends PointShape = NumericPoint> {
         work: operations >= LONG_STUDY * executor.workers ? longReplications : replications,
         options,
       });
-      const result = new StudyResult<P>(this, rows as never, {
-        ...facts,
-        complete,
-        points: plans.length,
-        workers: executor.workers,
-        ended: new Date(),
-      });
+      const ran = { complete, points: plans.length, workers: executor.workers, ended: new Date() };
+      const result = new StudyResult<P>(this, rows as never, { ...facts, ...ran }, measurements);
       if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });
       return result;
     } finally {

@@ -53,10 +53,13 @@ const ROW =
   `attribution: { parts: { PART: { ${INTERVAL} } }, model: { MODEL: { PART } }, untraced, sumError }, judged, seen: [], ` +
   "system: {…}, workload: {…} }";
 
+const MEASUREMENTS =
+  "measurements?: [{ point: { PARAMETER }, metric, mean, low, high, count, label, simulated, error, predictions: [{ model, prediction, error }] }]";
+
 const STUDY =
   "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, minOperations?, warmUp, " +
   "attribution, histories, quantiles: [], maxEvents, measures: [], commonRandomNumbers, controlVariate?, maxPoints }, units: { NAME }, " +
-  `compared: [{ model, title, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], ${CAVEATS}, rows: [${ROW}], files: [], skipped: [] }`;
+  `compared: [{ model, title, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], ${CAVEATS}, ${MEASUREMENTS}, rows: [${ROW}], files: [], skipped: [] }`;
 
 const CORNER = `{ at: { PARAMETER }, value: { ${INTERVAL} }, reason }`;
 const RANGE_END = `{ at, value: { ${INTERVAL} }, change: { ${INTERVAL} }, reason }`;

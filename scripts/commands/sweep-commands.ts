@@ -46,6 +46,12 @@ function addSweep(add: Add, choose: Choose): void {
       "target half-width of each confidence interval, relative to its mean (default: 0.05)",
     )
     .option(...CONTROL_VARIATE_OPTION)
+    .option(
+      "--measurements <file>",
+      "a CSV file with measurements of a real system, to show beside the results; repeatable",
+      collect,
+      [],
+    )
     .option("--out <folder>", "write tables, charts, and provenance to this folder")
     .option(
       "--journal <file>",

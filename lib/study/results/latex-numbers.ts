@@ -3,57 +3,93 @@
  * that estimate with its confidence interval.
  */
 import type { Dimension } from "../../core/units.ts";
-import type { Interval } from "../../statistics/interval.ts";
 import { isCountedShare, measureInfo, protocolsOf } from "../estimation/measures.ts";
 import type { PointShape } from "../points.ts";
 import { latexText } from "./latex-table.ts";
+import { valueText } from "./measured-columns.ts";
+import { type PrintValue, percentPoints } from "./print-numbers.ts";
 import type { StudyResult } from "./result.ts";
-import { columnUnit, intervalText } from "./result-table.ts";
+import { columnUnit } from "./result-table.ts";
+import { type Line, linesOf } from "./table-lines.ts";
 
 /**
- * Defines `\result`. Like an undefined reference in LaTeX, an unknown name prints "??" and logs a warning.
+ * Defines `\result`. Like an undefined reference in LaTeX, an unknown name prints "??" and logs a warning. The
+ * box makes it work in math mode too.
  */
 const MACRO = `\\providecommand{\\result}[2]{%
-  \\ifcsname result:#1:#2\\endcsname\\csname result:#1:#2\\endcsname
+  \\ifcsname result:#1:#2\\endcsname\\mbox{\\csname result:#1:#2\\endcsname}%
   \\else\\textbf{??}\\GenericWarning{}{no result #2 at #1}\\fi}`;
 
-/**
- * Formats a point as a macro argument in SI units, such as `rate=5000, nodes=3`. Drops LaTeX's special
- * characters.
- */
-const pointArgument = (point: PointShape): string =>
-  Object.entries(point)
-    .map(([name, value]) => `${name}=${String(value).replace(/[\\%#{}~]/g, "")}`)
-    .join(", ");
+/** Drops the characters that cannot appear in a macro's argument. */
+const argument = (text: string): string => text.replace(/[\\%#{}~]/g, "");
 
-function numberText(interval: Interval, dimension: Dimension, isShare: boolean): string {
-  // Round before choosing the unit, so that 0.9999999 ms is shown in milliseconds.
-  const size = Number(interval.mean.toPrecision(6));
-  const unit = isShare ? { unit: "%", factor: 0.01 } : columnUnit(dimension, [size]);
-  const text = intervalText(interval, unit, isShare);
-  // A bound such as `at most 0.03%` already ends with its unit.
-  const whole = unit.unit === "" || text.endsWith(unit.unit) ? text : `${text}\u00a0${unit.unit}`;
-  return latexText(whole.replaceAll(" ± ", "\u00a0±\u00a0"));
+/**
+ * Formats a point as a macro argument in SI units, such as `rate=5000, nodes=3`. If a value has rounding
+ * noise, as `us(10)` does, the second argument has the value as the user would write it.
+ */
+function pointArguments(point: PointShape): string[] {
+  const text = (shown: (value: number) => number): string =>
+    Object.entries(point)
+      .map(([name, value]) => `${name}=${argument(String(typeof value === "number" ? shown(value) : value))}`)
+      .join(", ");
+  return [...new Set([text((value) => value), text((value) => Number(value.toPrecision(15)))])];
 }
 
-/** Returns the contents of `numbers.tex`, which defines a macro for every estimate in a result. */
+function numberText(value: PrintValue, dimension: Dimension, isShare: boolean): string {
+  // Round before choosing the unit, so that 0.9999999 ms is shown in milliseconds.
+  const size = Number(value.mean.toPrecision(6));
+  const unit = isShare ? { unit: "%", factor: 0.01 } : columnUnit(dimension, [size]);
+  const text = valueText(value, unit, isShare);
+  // A bound such as `at most 0.03%` already ends with its unit.
+  const whole = unit.unit === "" || text.endsWith(unit.unit) ? text : `${text}\u00a0${unit.unit}`;
+  return latexText(whole.replaceAll(" ± ", "\u00a0±\u00a0").replace(/\bus$/, "µs"));
+}
+
+/** Returns the name and LaTeX text of every number at a point. */
+function numbersOf(
+  { row, measured }: Line,
+  protocols: readonly string[],
+): (readonly [name: string, text: string])[] {
+  const numbers: (readonly [string, string])[] = [];
+  const add = (name: string, value: PrintValue): void => {
+    const [measure] = name.split(".");
+    numbers.push([
+      name,
+      numberText(value, measureInfo(measure, protocols).dimension, isCountedShare(measure, protocols)),
+    ]);
+  };
+  const addError = (name: string, error: number | null): void => {
+    if (error !== null) numbers.push([`${name}.error`, latexText(`${percentPoints(error)}%`)]);
+  };
+  for (const [name, estimate] of Object.entries(row?.measures ?? {})) {
+    if (estimate === null) continue;
+    add(name, estimate);
+    for (const [statistic, interval] of Object.entries(estimate.quantiles))
+      add(`${name}.${statistic}`, interval);
+  }
+  for (const { measure, model, prediction, error } of row?.comparisons ?? []) {
+    if (prediction !== null) add(`${measure}.${model}`, { mean: prediction, low: null, high: null });
+    addError(`${measure}.${model}`, error);
+  }
+  for (const one of measured) {
+    const name = `${one.metric}.${one.label}`;
+    add(name, one);
+    addError(name, one.error);
+    for (const { model, error } of one.predictions) addError(`${name}.${model}`, error);
+  }
+  return numbers;
+}
+
+/** Returns the contents of `numbers.tex`, with a macro for every estimate, prediction, measurement, and error. */
 export function latexNumbers(result: StudyResult): string {
   const protocols = protocolsOf(result.rows);
-  const lines = [MACRO];
-  for (const { point, measures } of result.rows)
-    for (const [name, estimate] of Object.entries(measures)) {
-      if (estimate === null) continue;
-      const { dimension } = measureInfo(name, protocols);
-      const isShare = isCountedShare(name, protocols);
-      const define = (reference: string, interval: Interval): void => {
-        const text = numberText(interval, dimension, isShare);
-        lines.push(
-          `\\expandafter\\def\\csname result:${pointArgument(point)}:${reference}\\endcsname{${text}}`,
-        );
-      };
-      define(name, estimate);
-      for (const [statistic, interval] of Object.entries(estimate.quantiles))
-        define(`${name}.${statistic}`, interval);
-    }
-  return lines.join("\n");
+  const macros = linesOf(result).flatMap((line) => {
+    const numbers = numbersOf(line, protocols);
+    return pointArguments(line.point).flatMap((point) =>
+      numbers.map(
+        ([name, text]) => `\\expandafter\\def\\csname result:${point}:${argument(name)}\\endcsname{${text}}`,
+      ),
+    );
+  });
+  return [MACRO, ...macros].join("\n");
 }

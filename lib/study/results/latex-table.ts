@@ -1,5 +1,4 @@
-/** Formats tables as LaTeX, escaping all names and units. */
-import type { TableColumn } from "./result-table.ts";
+/** Escapes the names, numbers, and units of tables for LaTeX. */
 
 /** Replacements for LaTeX's special characters, and for characters that its default fonts lack. */
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -74,28 +73,4 @@ export function latexText(text: string): string {
     .replace(/[\s\S]/gu, (sign) => (Object.hasOwn(ESCAPES, sign) ? ESCAPES[sign] : sign))
     .replace(/\s+/g, " ")
     .replace(/(?<![\w)}.])-(?=\d)/g, "$-$");
-}
-
-/** Returns a `tabular` environment with booktabs rules. The table's notes become comments above it. */
-export function latexTable(
-  columns: readonly TableColumn[],
-  cells: readonly (readonly string[])[],
-  notes: readonly string[],
-): string {
-  // Guard a leading `[` or `*`, which LaTeX would parse as an argument of the previous row's `\\`.
-  const row = (texts: readonly string[]): string =>
-    `${texts
-      .map(latexText)
-      .join(" & ")
-      .replace(/^(?=[[*])/, "{}")} \\\\`;
-  return [
-    ...notes.flatMap((note) => note.split(/\r?\n/)).map((line) => `% ${line}`),
-    `\\begin{tabular}{${columns.map(({ align }) => (align === "left" ? "l" : "r")).join("")}}`,
-    "\\toprule",
-    row(columns.map(({ heading }) => heading)),
-    "\\midrule",
-    ...cells.map(row),
-    "\\bottomrule",
-    "\\end{tabular}",
-  ].join("\n");
 }

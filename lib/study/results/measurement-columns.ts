@@ -1,17 +1,66 @@
 /** Matches the columns of a table of measurements to a study's parameters and metrics, by name. */
-import { DataError, nearest, show } from "../../core/errors.ts";
+import { DataError, nearest, show, UsageError } from "../../core/errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
+import { roleLatencies } from "../../simulation/role-names.ts";
 import {
+  COSTS,
+  GENERAL_NAMES,
   hasQuantiles,
   LATENCY_NAMES,
+  type MeasureReference,
   measureTitle,
+  ownMeasuresOf,
   protocolsOf,
   quantileOfLabel,
   referenceText,
   shownReference,
 } from "../estimation/measures.ts";
-import type { StudyResult } from "./result.ts";
-import { parameterNames } from "./result-tables.ts";
+import type { PointPlan } from "../plan.ts";
+import type { PointValue } from "../points.ts";
+import type { RunFacts } from "./result.ts";
+
+/** The parameters and metrics of a study that measurements can refer to. They are known before it runs. */
+export interface MeasuredScope {
+  /** The swept values of each parameter. */
+  readonly swept: ReadonlyMap<string, readonly PointValue[]>;
+  readonly unitOf: (parameter: string) => Dimension;
+  readonly protocols: readonly string[];
+  readonly metrics: readonly string[];
+  /** The study's main metrics. */
+  readonly main: readonly MeasureReference[];
+  readonly level: number;
+}
+
+/** Returns the scope of a study's planned or finished points. */
+export function measuredScope(
+  study: { unitOf(parameter: string): Dimension },
+  points: readonly Pick<PointPlan, "point" | "system" | "workload">[],
+  { measures, settings }: Pick<RunFacts, "measures" | "settings">,
+): MeasuredScope {
+  if (points.length === 0) throw new UsageError("withMeasurements needs at least 1 finished point, got 0");
+  const protocols = protocolsOf(points);
+  const own = [...protocols.flatMap(ownMeasuresOf), ...roleLatencies(points[0].workload.roles)];
+  return {
+    swept: new Map(
+      Object.keys(points[0].point).map((name) => [
+        name,
+        [...new Set(points.map(({ point }) => point[name]))],
+      ]),
+    ),
+    unitOf: (parameter) => study.unitOf(parameter),
+    protocols,
+    metrics: [
+      ...new Set([
+        ...GENERAL_NAMES,
+        ...Object.keys(COSTS),
+        ...own,
+        ...measures.map(({ measure }) => measure),
+      ]),
+    ],
+    main: measures,
+    level: settings.level,
+  };
+}
 
 /** The columns that describe a measurement's uncertainty, with the words that name them. */
 const SPREADS = {
@@ -115,10 +164,9 @@ function nameAndStatistic(text: string): readonly [name: string, statistic?: str
 }
 
 /** Returns the metrics that a name can mean. `latency`, or a percentile alone, means the study's latency. */
-function metricsNamed(result: StudyResult, text: string): string[] {
+function metricsNamed(scope: MeasuredScope, text: string): string[] {
   const [name, statistic = "mean"] = nameAndStatistic(text);
-  const protocols = protocolsOf(result.rows);
-  const known = [...new Set(result.rows.flatMap((row) => Object.keys(row.measures)))];
+  const { protocols, metrics: known } = scope;
   const spellings = (measure: string): string[] => [
     measure,
     shownReference({ measure, statistic: "mean" }, protocols),
@@ -126,9 +174,7 @@ function metricsNamed(result: StudyResult, text: string): string[] {
   ];
   let found = known.filter((measure) => spellings(measure).some((spelling) => key(spelling) === key(name)));
   if (found.length === 0 && text !== "" && /^(?:latency|lat)?$/.test(key(name))) {
-    const studied = LATENCY_NAMES.filter((one) =>
-      result.facts.measures.some(({ measure }) => measure === one),
-    );
+    const studied = LATENCY_NAMES.filter((one) => scope.main.some(({ measure }) => measure === one));
     found = studied.length > 0 ? studied : LATENCY_NAMES;
   }
   return found
@@ -147,10 +193,10 @@ type Meaning =
 /** Returns a column's meaning and unit, or null for a column that numbers the repetitions. */
 function meaningOf(
   where: string,
-  result: StudyResult,
+  scope: MeasuredScope,
   header: string,
 ): readonly [Meaning, unit: string | undefined] | null {
-  const parameters = parameterNames(result.rows);
+  const parameters = [...scope.swept.keys()];
   const one = (metrics: readonly string[]): string => {
     if (metrics.length === 1) return metrics[0];
     throw new DataError(
@@ -160,7 +206,7 @@ function meaningOf(
   for (const [name, unit] of [[header], nameAndUnit(header)]) {
     const parameter = parameters.find((p) => p === name) ?? parameters.find((p) => key(p) === key(name));
     if (parameter !== undefined) return [{ parameter }, unit];
-    const metrics = metricsNamed(result, words(name));
+    const metrics = metricsNamed(scope, words(name));
     if (metrics.length > 0) return [{ metric: one(metrics) }, unit];
   }
   const [name, unit] = nameAndUnit(header);
@@ -172,18 +218,18 @@ function meaningOf(
     if (rest === "") return [{ spread }, unit];
     // The unit can also precede the spread, as in `latency_ms_stddev`.
     const [inner, innerUnit] = nameAndUnit(rest);
-    const metrics = metricsNamed(result, inner);
+    const metrics = metricsNamed(scope, inner);
     if (metrics.length > 0) return [{ spread, metric: one(metrics) }, unit ?? innerUnit];
   }
-  const known = [...new Set([...parameters, ...result.facts.measures.map(referenceText), "throughput"])];
-  const near = nearest(name.trim(), [...known, ...Object.keys(result.rows[0].measures)]);
+  const known = [...new Set([...parameters, ...scope.main.map(referenceText), "throughput"])];
+  const near = nearest(name.trim(), [...known, ...scope.metrics]);
   throw new DataError(
     `${where} must name a swept parameter or a metric (such as ${known.join(", ")}${near === undefined ? "" : `; did you mean ${near}?`}); rename it, or map or skip it with the columns option`,
   );
 }
 
 /**
- * Interprets a header row. A column of uncertainties that names no metric belongs to the metric on its left,
+ * Interprets a header row. A column of uncertainties that names no metric belongs to the only metric on its left that lacks one,
  * and a count that names no metric belongs to all metrics.
  *
  * @param where the file and line of the header
@@ -192,7 +238,7 @@ function meaningOf(
  */
 export function readMeasurementColumns(
   where: string,
-  result: StudyResult,
+  scope: MeasuredScope,
   headers: readonly string[],
   renamed: Readonly<Record<string, string | null>>,
 ): MeasurementColumns {
@@ -203,7 +249,7 @@ export function readMeasurementColumns(
   for (const [index, header] of headers.entries()) {
     const name = Object.hasOwn(renamed, header) ? renamed[header] : header;
     const column = `${where}: column ${show(header)}${name === header ? "" : `, read as ${show(name)},`}`;
-    const found = name === null ? null : meaningOf(column, result, name);
+    const found = name === null ? null : meaningOf(column, scope, name);
     if (found === null) continue;
     const [meaning, unit] = found;
     const source = { index, header, unit: unit ?? (name === header ? undefined : nameAndUnit(header)[1]) };
@@ -215,8 +261,15 @@ export function readMeasurementColumns(
       subject = meaning.metric;
       metrics.push({ metric: subject, value: source, spreads: {} });
     } else {
-      const metric =
-        meaning.metric ?? (meaning.spread === "count" ? undefined : (metrics.at(-1)?.metric ?? ""));
+      const { spread } = meaning;
+      const metric = meaning.metric ?? (spread === "count" ? undefined : (metrics.at(-1)?.metric ?? ""));
+      const open = metrics.filter(
+        (one) => !spreads.some(([owner, kind]) => owner === one.metric && kind === spread),
+      );
+      if (meaning.metric === undefined && spread !== "count" && open.length > 1)
+        throw new DataError(
+          `${column} may belong to ${open.map((one) => one.metric).join(" or ")}; name its metric, as in ${show(`${open[0].metric} ${name}`)}`,
+        );
       subject = `the ${meaning.spread} of ${metric || "the measurement"}`;
       spreads.push([metric, meaning.spread, source]);
     }
@@ -229,7 +282,7 @@ export function readMeasurementColumns(
   }
   if (metrics.length === 0)
     throw new DataError(
-      `${where}: table must have a column for a metric, such as ${referenceText(result.mainMeasure)}, got none`,
+      `${where}: table must have a column for a metric, such as ${referenceText(scope.main[0])}, got none`,
     );
   for (const [metric, spread, source] of spreads) {
     const owners = metrics.filter((columns) => metric === undefined || columns.metric === metric);

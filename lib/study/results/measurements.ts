@@ -4,16 +4,15 @@ import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import { Numerals } from "../../input/numerals.ts";
 import { type HeadedTable, readHeadedTable } from "../../input/text-table.ts";
 import { replicationInterval, studentInterval } from "../../statistics/interval.ts";
-import { measureInfo, protocolsOf, readMeasure, referenceText } from "../estimation/measures.ts";
-import { type PointShape, type PointValue, pointKey, valuesOfParameter } from "../points.ts";
+import { measureInfo, readMeasure, referenceText } from "../estimation/measures.ts";
+import { type PointShape, type PointValue, pointKey } from "../points.ts";
 import {
+  type MeasuredScope,
   type MetricColumns,
   readMeasurementColumns,
   type Source,
   unitSpelled,
 } from "./measurement-columns.ts";
-import type { StudyResult } from "./result.ts";
-import { parameterNames } from "./result-tables.ts";
 
 /** One metric of a real system at one point, in SI units. */
 export interface Measurement {
@@ -76,7 +75,7 @@ function tableOfFile({ path, separator, header, rows, timeUnit }: HeadedTable): 
 }
 
 function tableOfObjects(objects: readonly PointShape[]): Table {
-  const names = parameterNames(objects.map((point) => ({ point })));
+  const names = [...new Set(objects.flatMap(Object.keys))];
   return {
     header: { where: "withMeasurements", cells: names },
     rows: objects.map((row, i) => ({
@@ -125,16 +124,13 @@ function quantityOf(
 
 /** Returns a reader of one parameter's values. A value that equals a swept one takes its exact form. */
 function parameterReader(
-  result: StudyResult,
+  scope: MeasuredScope,
   table: Table,
   name: string,
   given: Source,
 ): (row: Row) => PointValue {
-  const swept = valuesOfParameter(
-    result.rows.map(({ point }) => point),
-    name,
-  );
-  const dimension = result.study.unitOf(name);
+  const swept = scope.swept.get(name) ?? [];
+  const dimension = scope.unitOf(name);
   // A size without a unit is in bytes if it equals a swept value, which also covers counts such as batchSize.
   const isPlain =
     dimension !== "time" && table.rows.some(({ cells }) => swept.includes(Number(cells[given.index])));
@@ -155,13 +151,13 @@ type Value = Pick<Measurement, "mean" | "low" | "high" | "count">;
 
 /** Reads one row's value of a metric, with the interval that the row states. */
 function valueIn(
-  result: StudyResult,
+  scope: MeasuredScope,
   table: Table,
   row: Row,
   { metric, value, spreads }: MetricColumns,
 ): Value {
   const { measure } = readMeasure(row.where, metric);
-  const { dimension } = measureInfo(measure, protocolsOf(result.rows.slice(0, 1)));
+  const { dimension } = measureInfo(measure, scope.protocols);
   const cell = cellOf(row, value);
   const [first, second, ...more] = typeof cell === "string" ? cell.split(PLUS_MINUS) : [cell];
   const unitOf = (part: PointValue | undefined): string | undefined => QUANTITY.exec(String(part))?.[2];
@@ -191,7 +187,7 @@ function valueIn(
   if (deviation !== undefined) {
     const standardError = read(deviation) / (deviation === spreads.stddev ? Math.sqrt(count) : 1);
     const estimate = { mean, standardError, degrees: count - 1, n: count };
-    return around(studentInterval(row.where, estimate, result.facts.settings.level).halfWidth);
+    return around(studentInterval(row.where, estimate, scope.level).halfWidth);
   }
   if (spreads.low === undefined || spreads.high === undefined) return { mean, low: null, high: null, count };
   const [low, high] = [read(spreads.low), read(spreads.high)];
@@ -204,12 +200,12 @@ function valueIn(
 
 /** Returns the values of the parameters that have no column: those in `at`, and those with a single value. */
 function fixedValues(
-  result: StudyResult,
+  scope: MeasuredScope,
   where: string,
   inColumns: readonly string[],
   at: PointShape,
 ): PointShape {
-  const names = parameterNames(result.rows).filter((name) => !inColumns.includes(name));
+  const names = [...scope.swept.keys()].filter((name) => !inColumns.includes(name));
   refuseUnknown("withMeasurements: at", "parameter without a column", Object.keys(at), names);
   const table = tableOfObjects([at]);
   return Object.fromEntries(
@@ -217,11 +213,8 @@ function fixedValues(
       const index = table.header.cells.indexOf(name);
       const row = { ...table.rows[0], where: "withMeasurements: at" };
       if (index >= 0)
-        return [name, parameterReader(result, table, name, { index, header: name, unit: undefined })(row)];
-      const swept = valuesOfParameter(
-        result.rows.map(({ point }) => point),
-        name,
-      );
+        return [name, parameterReader(scope, table, name, { index, header: name, unit: undefined })(row)];
+      const swept = scope.swept.get(name) ?? [];
       if (swept.length === 1) return [name, swept[0]];
       throw new DataError(
         `${where}: the swept parameter ${name} needs a column, or a value such as { at: { ${name}: ${show(swept[0])} } }`,
@@ -230,17 +223,17 @@ function fixedValues(
   );
 }
 
-function measurementsIn(result: StudyResult, table: Table, options: MeasurementOptions): Measurement[] {
+function measurementsIn(scope: MeasuredScope, table: Table, options: MeasurementOptions): Measurement[] {
   const { label = "measured", columns = {}, at = {} } = options;
   const headers = table.header.cells.map(String);
   refuseUnknown(`${table.header.where}: columns`, "column", Object.keys(columns), headers);
-  const { parameters, metrics } = readMeasurementColumns(table.header.where, result, headers, columns);
-  const fixed = fixedValues(result, table.header.where, [...parameters.keys()], at);
-  const readers = parameterNames(result.rows).map((name) => {
+  const { parameters, metrics } = readMeasurementColumns(table.header.where, scope, headers, columns);
+  const fixed = fixedValues(scope, table.header.where, [...parameters.keys()], at);
+  const readers = [...scope.swept.keys()].map((name) => {
     const source = parameters.get(name);
     return [
       name,
-      source === undefined ? () => fixed[name] : parameterReader(result, table, name, source),
+      source === undefined ? () => fixed[name] : parameterReader(scope, table, name, source),
     ] as const;
   });
   const groups = new Map<string, { readonly point: PointShape; readonly values: Value[][] }>();
@@ -248,7 +241,7 @@ function measurementsIn(result: StudyResult, table: Table, options: MeasurementO
     const point = Object.fromEntries(readers.map(([name, read]) => [name, read(row)]));
     const group = groups.get(pointKey(point)) ?? { point, values: [] };
     groups.set(pointKey(point), group);
-    const values = metrics.map((metric) => valueIn(result, table, row, metric));
+    const values = metrics.map((metric) => valueIn(scope, table, row, metric));
     group.values.push(values);
     if (group.values.length > 1 && [...group.values[0], ...values].some(({ low }) => low !== null))
       throw new DataError(
@@ -260,7 +253,7 @@ function measurementsIn(result: StudyResult, table: Table, options: MeasurementO
       if (values.length === 1) return { point, metric, ...values[0][i], label };
       const { mean, low, high, n } = replicationInterval(
         values.map((row) => row[i].mean),
-        result.facts.settings.level,
+        scope.level,
       );
       return { point, metric, mean, low, high, count: n, label };
     }),
@@ -286,13 +279,14 @@ export function checkedMeasurement(
 }
 
 /**
- * Returns a result's measurements followed by those in a file or a list.
+ * Returns the earlier measurements followed by those in a file or a list.
  *
  * @throws DataError with the file and line, for a column or cell that cannot be read without guessing
  * @throws UsageError for an invalid option, or if a label already has a measurement of that metric and point
  */
 export function addMeasurements(
-  result: StudyResult,
+  scope: MeasuredScope,
+  earlier: readonly Measurement[],
   source: MeasurementSource,
   options: MeasurementOptions,
 ): Measurement[] {
@@ -304,8 +298,6 @@ export function addMeasurements(
     throw new UsageError(
       `withMeasurements: columns must map each header to a name or null, got ${show(columns)}`,
     );
-  if (result.rows.length === 0)
-    throw new UsageError("withMeasurements needs at least 1 finished point, got 0");
   const isList =
     Array.isArray(source) &&
     source.length > 0 &&
@@ -314,16 +306,16 @@ export function addMeasurements(
     throw new UsageError(`withMeasurements needs the path of a table or a list of rows, got ${show(source)}`);
   const added =
     typeof source === "string"
-      ? measurementsIn(result, tableOfFile(readHeadedTable(source)), options)
+      ? measurementsIn(scope, tableOfFile(readHeadedTable(source)), options)
       : "point" in source[0]
         ? (source as readonly Measurement[]).map((one, i) =>
-            checkedMeasurement(`withMeasurements: row ${i + 1}`, parameterNames(result.rows), {
+            checkedMeasurement(`withMeasurements: row ${i + 1}`, [...scope.swept.keys()], {
               ...one,
               label: label ?? one.label,
             }),
           )
-        : measurementsIn(result, tableOfObjects(source as readonly PointShape[]), options);
-  const all = [...result.measurements, ...added];
+        : measurementsIn(scope, tableOfObjects(source as readonly PointShape[]), options);
+  const all = [...earlier, ...added];
   const seen = new Set<string>();
   for (const one of all) {
     const name = `${one.metric} at ${pointKey(one.point)} with the label ${show(one.label)}`;

@@ -10,6 +10,7 @@ import type { Figure } from "../../charts/figure.ts";
 import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
 import { columnsOf } from "./columns.ts";
 import { latexNumbers } from "./latex-numbers.ts";
+import { MEASURED_FILE, measuredCsv } from "./measured-columns.ts";
 import { reportPage } from "./report-page.ts";
 import type { StudyResult } from "./result.ts";
 import { defaultFigures } from "./result-figure-set.ts";
@@ -94,6 +95,9 @@ async function writeAll(
 ): Promise<{ readonly skipped: readonly string[]; readonly hint?: string }> {
   const wants = (format: ResultFormat): boolean => formats.includes(format);
   await writeTables(into, () => columnsOf(result), formats);
+  if (wants("csv") && result.measurements.length > 0)
+    await into.write(MEASURED_FILE, () => measuredCsv(result));
+  else if (wants("csv")) into.markStale(MEASURED_FILE);
   if (wants("json")) await into.write("result.json", () => resultParts(result));
   await into.write(PROVENANCE, () => jsonText(resultProvenance(result.facts, result.rows)));
   if (wants("tex") && result.rows.length > 0) {

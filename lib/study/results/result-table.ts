@@ -1,14 +1,50 @@
-/** Renders tables as aligned text, HTML, LaTeX, or JSON, and formats the numbers in them. */
+/** Renders tables as aligned text, HTML, LaTeX, Markdown, CSV, or JSON, and formats the numbers in them. */
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { escapeHtml } from "../../charts/html.ts";
+import { type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
+import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { latexTable } from "./latex-table.ts";
+import { latexTable, PAGE_WIDTH } from "./latex-layout.ts";
+import { saveTable } from "./save-table.ts";
+import { csvTable, headingRows, markdownTable } from "./table-text.ts";
 
 /** A table column's heading and alignment. Columns are right-aligned by default. */
 export interface TableColumn {
   readonly heading: string;
   readonly align?: "left" | "right";
+  /** Headings that this column shares with its neighbors, from the outermost to the innermost. */
+  readonly groups?: readonly string[];
+  /** Whether the column identifies the rows. Such columns are repeated if a wide table is split. */
+  readonly isKey?: boolean;
+}
+
+/** Options of a table's `latex`, `markdown`, and `save` methods. */
+export interface TableFileOptions {
+  /** The width that LaTeX may use: `"column"`, `"two columns"`, or a length. Defaults to a one-column page. */
+  readonly width?: FigureWidth;
+  /** Whether to print the note below the table. Defaults to true. */
+  readonly note?: boolean;
+}
+
+/** The relation of a table to its layout for print. */
+interface PrintLayout {
+  /** The one note that a table for print shows instead of all its notes. */
+  readonly footnote?: string;
+  /** Builds the table that LaTeX, Markdown, and CSV show instead of this one. */
+  readonly forPrint?: () => TextTable;
+}
+
+/** Points per CSS pixel, reduced by 5% because the columns of USENIX and ACM are narrower than `"column"`. */
+const POINTS_PER_PIXEL = 0.75 * 0.95;
+
+function readFileOptions(
+  where: string,
+  options: TableFileOptions,
+): { readonly points: number; readonly note: boolean } {
+  refuseUnknown(where, "option", Object.keys(options), ["width", "note"]);
+  const { width, note = true } = options;
+  return { points: width === undefined ? PAGE_WIDTH : POINTS_PER_PIXEL * pixelsOf(where, width), note };
 }
 
 /** Makes an array display as a table in consoles and notebooks. It otherwise remains a plain array. */
@@ -30,24 +66,37 @@ export class TextTable {
   /** Notes to show below the table. */
   readonly notes: readonly string[];
   private readonly records: readonly object[];
+  readonly #layout: PrintLayout;
 
   constructor(
     columns: readonly TableColumn[],
     cells: readonly (readonly string[])[],
     records: readonly object[],
     notes: readonly string[] = [],
+    layout: PrintLayout = {},
   ) {
+    this.#layout = layout;
     this.columns = columns;
     this.cells = cells;
     this.records = records;
     this.notes = notes;
   }
 
+  private get shownNotes(): readonly string[] {
+    const { footnote } = this.#layout;
+    return footnote === undefined ? this.notes : [footnote].filter((note) => note !== "");
+  }
+
+  private get printed(): TextTable {
+    return this.#layout.forPrint?.() ?? this;
+  }
+
   /** Returns the table as aligned text, with one line per row. */
   toString(): string {
-    const { columns, cells } = this;
-    const widths = columns.map((column, i) =>
-      cells.reduce((widest, row) => Math.max(widest, [...row[i]].length), column.heading.length),
+    const { columns, cells, shownNotes: notes } = this;
+    const head = headingRows(columns);
+    const widths = columns.map((_, i) =>
+      [...head, ...cells].reduce((widest, row) => Math.max(widest, [...row[i]].length), 0),
     );
     const pad = (text: string, i: number): string => {
       const space = " ".repeat(widths[i] - [...text].length);
@@ -55,8 +104,8 @@ export class TextTable {
     };
     const line = (texts: readonly string[]): string => texts.map(pad).join("  ").trimEnd();
     const rule = widths.map((width) => "-".repeat(width)).join("  ");
-    const body = [line(columns.map((column) => column.heading)), rule, ...cells.map(line)];
-    return [...body, ...(this.notes.length > 0 ? ["", ...this.notes] : [])].join("\n");
+    const body = [...head.map(line), rule, ...cells.map(line)];
+    return [...body, ...(notes.length > 0 ? ["", ...notes] : [])].join("\n");
   }
 
   /** Returns the table as HTML. */
@@ -65,19 +114,49 @@ export class TextTable {
       `<${tag} style="text-align:${this.columns[i].align ?? "right"}">${escapeHtml(text)}</${tag}>`;
     const row = (tag: "th" | "td", texts: readonly string[]): string =>
       `<tr>${texts.map((text, i) => cell(tag, text, i)).join("")}</tr>`;
-    const head = row(
-      "th",
-      this.columns.map((column) => column.heading),
-    );
-    const notes = this.notes.map((note) => `<p class="note">${escapeHtml(note)}</p>`).join("\n");
+    const head = headingRows(this.columns)
+      .map((texts) => row("th", texts))
+      .join("");
+    const notes = this.shownNotes.map((note) => `<p class="note">${escapeHtml(note)}</p>`).join("\n");
     return `<table class="protolab-table">\n<thead>${head}</thead>\n<tbody>\n${this.cells
       .map((texts) => row("td", texts))
       .join("\n")}\n</tbody>\n</table>${notes === "" ? "" : `\n${notes}`}`;
   }
 
-  /** Returns the table as LaTeX for `\input`. The document needs `\usepackage{booktabs}`. */
-  latex(): string {
-    return latexTable(this.columns, this.cells, this.notes);
+  /** Returns the table as LaTeX for `\input`, sized to fit the page. The document needs `\usepackage{booktabs}`. */
+  latex(options: TableFileOptions = {}): string {
+    const { points, note } = readFileOptions("table.latex", options);
+    const { printed } = this;
+    return latexTable(printed, (note && printed.#layout.footnote) || "", points);
+  }
+
+  /** Returns the table as Markdown. */
+  markdown(options: Pick<TableFileOptions, "note"> = {}): string {
+    const { note } = readFileOptions("table.markdown", options);
+    const { columns, cells, shownNotes } = this.printed;
+    return markdownTable(columns, cells, note ? shownNotes : []);
+  }
+
+  /** Returns the table as CSV, with the numbers rounded as in print and without notes. */
+  csv(): string {
+    const { columns, cells } = this.printed;
+    return csvTable(columns, cells);
+  }
+
+  /**
+   * Writes the table in the format of the file's extension (`.tex`, `.md`, or `.csv`), and returns the path.
+   *
+   * @throws UsageError for another extension; DataError if the file cannot be written
+   */
+  async save(file: string, options: TableFileOptions = {}): Promise<string> {
+    readFileOptions("table.save", options);
+    const format = /\.(tex|md|csv)$/i.exec(file)?.[1].toLowerCase();
+    if (format === undefined)
+      throw new UsageError(`table.save: file must end with .tex, .md, or .csv, got ${show(file)}`);
+    return saveTable(
+      file,
+      format === "tex" ? this.latex(options) : format === "md" ? this.markdown(options) : this.csv(),
+    );
   }
 
   /** Returns the rows at full precision, in SI units. */
@@ -218,7 +297,7 @@ export function intervalText(
 }
 
 /** Rounds an upper bound up to two significant digits. */
-function roundedUp(value: number): string {
+export function roundedUp(value: number): string {
   const step = 10 ** (Math.floor(Math.log10(value)) - 1);
   return digits(Math.ceil(value / step - 1e-9) * step, 2);
 }

@@ -33,6 +33,7 @@ import { MIN_STEADY_OPERATIONS } from "../options.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { faultNotes, unsafeNotes } from "./fault-text.ts";
 import type { KneeRow } from "./knee.ts";
+import { measuredColumns, measurementNotes } from "./measured-columns.ts";
 import type { StudyResult } from "./result.ts";
 import {
   type ColumnUnit,
@@ -47,14 +48,15 @@ import {
 } from "./result-table.ts";
 import type { StudyRow } from "./row.ts";
 import { warningsOf } from "./row-warnings.ts";
+import { type Line, recordsOf } from "./table-lines.ts";
 
 /** A column with one cell per row. */
-interface Column extends TableColumn {
+export interface Column extends TableColumn {
   readonly cells: readonly string[];
 }
 
 const EMPTY = "";
-const PERCENT: ColumnUnit = { unit: "%", factor: 0.01 };
+export const PERCENT: ColumnUnit = { unit: "%", factor: 0.01 };
 
 /** Returns the names of the swept parameters, in sweep order. */
 export function parameterNames(rows: readonly { readonly point: PointShape }[]): string[] {
@@ -102,32 +104,67 @@ function parameterText(value: number, dimension: Dimension, unit: ColumnUnit): s
 
 /**
  * Returns the metrics to show. By default, these are the study's main metrics. If the study is not compared
- * with a model, the default also includes the p99 latency and the throughput.
+ * with a model, the default also includes the p99 latency and the throughput. Measured metrics come last.
  */
-function shownMeasures(result: StudyResult, requested: readonly string[] | undefined): MeasureReference[] {
-  if (requested !== undefined) return requested.map((text) => readMeasure("study: table", text));
+export function shownMeasures(
+  result: StudyResult,
+  requested: readonly string[] | undefined,
+): MeasureReference[] {
+  const names = requested ?? [...defaultMeasures(result), ...result.measurements.map(({ metric }) => metric)];
+  return [...new Set(names)].map((text) => readMeasure("study: table", text));
+}
+
+function defaultMeasures(result: StudyResult): string[] {
   const main = result.facts.measures.map(referenceText);
-  if (result.study.compared.length > 0) return [...result.facts.measures];
+  if (result.study.compared.length > 0) return main;
   const { measure } = result.mainMeasure;
   const p99 = { measure, statistic: "p99" };
   const tail = result.rows.some((row) => simulatedAt(row, p99) !== undefined) ? [referenceText(p99)] : [];
   const served = result.rows.some((row) => row.operations >= MIN_STEADY_OPERATIONS) ? ["throughput"] : [];
-  return [...new Set([...main, ...tail, ...served])].map((text) => readMeasure("study: table", text));
+  return [...main, ...tail, ...served];
 }
 
 /** Builds the main table: each point's estimates, with each model's prediction, error, and verdict. */
-export function resultTable(result: StudyResult, requested?: readonly string[], first?: number): TextTable {
-  const rows = first === undefined ? result.rows : result.rows.slice(0, first);
-  if (rows.length === 0) throw new UsageError("study: table needs at least 1 finished point, got 0");
-  const references = shownMeasures(result, requested);
+export function resultTable(
+  result: StudyResult,
+  lines: readonly Line[],
+  references: readonly MeasureReference[],
+  forPrint: () => TextTable,
+): TextTable {
+  const rows = lines.flatMap(({ row }) => row ?? []);
+  // A point that was only measured has no row, so it gets `filler` in the columns of the simulation.
+  const spread = (column: Column, filler = EMPTY): Column => {
+    let next = 0;
+    return { ...column, cells: lines.map(({ row }) => (row === undefined ? filler : column.cells[next++])) };
+  };
   const firstLatency = references.find(({ measure }) => (LATENCY_NAMES as string[]).includes(measure));
   const columns = [
-    ...parameterColumns(result, rows),
-    ...references.flatMap((reference) => measureColumns(rows, reference, reference === firstLatency)),
-    stateColumn(rows),
-    { heading: "n", cells: rows.map((row) => String(row.replications)) },
-  ].filter((column): column is Column => column !== null);
-  return new TextTable(columns, transposed(columns), rows, tableNotes(result));
+    ...parameterColumns(result, lines),
+    ...references.flatMap((reference) => {
+      const unit = unitOfMeasure(result, lines, reference);
+      const [simulated, ...others] = measureColumns(rows, reference, unit, reference === firstLatency);
+      return [
+        spread(simulated, "not simulated"),
+        ...others.map((column) => spread(column)),
+        ...measuredColumns(lines, referenceText(reference), unit),
+      ];
+    }),
+    ...[stateColumn(rows) ?? [], { heading: "n", cells: rows.map((row) => String(row.replications)) }]
+      .flat()
+      .map((column) => spread(column)),
+  ];
+  return new TextTable(columns, transposed(columns), recordsOf(lines), tableNotes(result), { forPrint });
+}
+
+/** Chooses a metric's display unit from its simulated, predicted, and measured values. */
+function unitOfMeasure(result: StudyResult, lines: readonly Line[], reference: MeasureReference): ColumnUnit {
+  const text = referenceText(reference);
+  const values = lines.flatMap(({ row, measured }) => [
+    (row && simulatedAt(row, reference))?.mean ?? 0,
+    ...(row?.comparisons ?? []).map(({ measure, prediction }) => (measure === text && prediction) || 0),
+    ...measured.map(({ metric, mean }) => (metric === text ? mean : 0)),
+  ]);
+  return columnUnit(measureInfo(reference.measure, protocolsOf(result.rows)).dimension, values);
 }
 
 function transposed(columns: readonly Column[]): string[][] {
@@ -144,7 +181,7 @@ function titleOf({ measure, statistic }: MeasureReference, rows: readonly StudyR
  * that never recovered. For other metrics, it shows the row's state. If the row is steady and just did not
  * measure the metric, the cell is empty.
  */
-function missingEstimateText({ state, measures }: StudyRow, { measure }: MeasureReference): string {
+export function missingEstimateText({ state, measures }: StudyRow, { measure }: MeasureReference): string {
   const never = readMomentName(measure) === undefined ? null : measures[neverName(measure)];
   if (never == null || never.mean === 0) return hasMeans(state) ? EMPTY : state;
   const [mean, low, high] = [never.mean, never.low, never.high].map((share) => digits(100 * share, 2));
@@ -170,6 +207,7 @@ const SHARE_HEADINGS = { unansweredShare: "no reply", failedShare: "rejected" } 
 function measureColumns(
   rows: readonly StudyRow[],
   reference: MeasureReference,
+  unit: ColumnUnit,
   withShares: boolean,
 ): Column[] {
   const text = referenceText(reference);
@@ -177,12 +215,6 @@ function measureColumns(
   const models = [...new Set(rows.flatMap((row) => row.comparisons.map((c) => c.model)))];
   const found = (row: StudyRow, model: string): Comparison | undefined =>
     row.comparisons.find((c) => c.model === model && c.measure === text);
-  const predicted = rows.flatMap((row) => models.map((model) => found(row, model)?.prediction ?? 0));
-  const means = simulated.map((estimate) => estimate?.mean ?? 0);
-  const unit = columnUnit(measureInfo(reference.measure, protocolsOf(rows)).dimension, [
-    ...means,
-    ...predicted,
-  ]);
   const simulatedColumn: Column = {
     heading: headed(titleOf(reference, rows), unit),
     cells: simulated.map((e, i) =>
@@ -245,14 +277,19 @@ function stateColumn(rows: readonly StudyRow[]): Column | null {
   return cells.every((cell) => cell === EMPTY) ? null : { heading: "state", align: "left", cells };
 }
 
-function range(values: readonly number[]): string {
+export function range(values: readonly number[]): string {
   const [low, high] = extent(values);
   return low === high ? String(low) : `${low} to ${high}`;
 }
 
+/** Returns the confidence level, such as `95%`. */
+export const levelText = ({ facts }: StudyResult): string =>
+  `${Number((100 * facts.settings.level).toPrecision(4))}%`;
+
 /** Returns the notes below a table. Unlike a chart's notes, they also explain how input files were parsed. */
-const tableNotes = (result: StudyResult): string[] => [
+export const tableNotes = (result: StudyResult): string[] => [
   ...notesOf(result),
+  ...measurementNotes(result),
   ...warningSentences(warningsOf(result)),
   ...result.assumptions,
   ...networkNotes(result.rows).map((note) => `Network file: ${note}`),
@@ -266,7 +303,7 @@ const tableNotes = (result: StudyResult): string[] => [
 export function notesOf(result: StudyResult, shown?: string): string[] {
   const { rows, facts } = result;
   const { settings } = facts;
-  const level = `${Number((100 * settings.level).toPrecision(4))}%`;
+  const level = levelText(result);
   const rule = settings.warmUp?.rule === "mser-5" ? "MSER-5" : "fixed";
   const lengths = rows.every((row) => !hasClients(row.workload))
     ? "without clients, each lasting until the events being timed had occurred"

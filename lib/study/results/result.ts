@@ -2,7 +2,7 @@
 
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
-import { refuseUnknown, UsageError } from "../../core/errors.ts";
+import { UsageError } from "../../core/errors.ts";
 import { FILE_FORMATS } from "../../core/file-format.ts";
 import { SI_UNIT } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -23,6 +23,7 @@ import {
   errorMap,
 } from "./comparison-figures.ts";
 import { type KneeRequest, type KneeRow, kneesOf } from "./knee.ts";
+import { measuredScope } from "./measurement-columns.ts";
 import {
   addMeasurements,
   type Measurement,
@@ -35,15 +36,11 @@ import { type ExportedFiles, type ExportOptions, exportResult } from "./result-e
 import { mainFigure } from "./result-figure-set.ts";
 import { type PlotOptions, plot } from "./result-figures.ts";
 import { shownAs, type TextTable } from "./result-table.ts";
-import {
-  attributionTable,
-  comparisonTable,
-  kneeTable,
-  parameterNames,
-  resultTable,
-} from "./result-tables.ts";
+import { attributionTable, comparisonTable, kneeTable, parameterNames } from "./result-tables.ts";
 import type { RowAttribution, StudyRow } from "./row.ts";
 import { warningsOf } from "./row-warnings.ts";
+import { studyTable, type TableOptions } from "./study-table.ts";
+import { comparedMeasurements } from "./table-lines.ts";
 
 /** Metadata about how a study was run: its settings, completeness, and timing. */
 export interface RunFacts {
@@ -164,7 +161,8 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
    * @throws DataError with the file and line, for a column or cell that cannot be read without guessing
    */
   withMeasurements(source: MeasurementSource, options: MeasurementOptions = {}): StudyResult<P> {
-    const measurements = addMeasurements(this.plain, source, options);
+    const scope = measuredScope(this.study, this.rows, this.facts);
+    const measurements = addMeasurements(scope, this.measurements, source, options);
     return withSourceOf(new StudyResult(this.study, this.rows, this.facts, measurements), this);
   }
 
@@ -174,13 +172,14 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
   }
 
   /**
-   * Returns a table of estimates with confidence intervals, and each model's prediction, error, and verdict.
+   * Returns a table of estimates with confidence intervals, each model's prediction, error, and verdict, and
+   * any measurements.
    *
-   * `measures` selects the metrics and defaults to the main ones. `first` limits the number of rows.
+   * Its LaTeX, Markdown, and CSV forms have a compact layout for print. The options `columns`, `across`,
+   * `headings`, and `intervals` adjust that layout and also show it on the screen.
    */
-  table(options: { readonly measures?: readonly string[]; readonly first?: number } = {}): TextTable {
-    refuseUnknown("study: table", "option", Object.getOwnPropertyNames(options), ["measures", "first"]);
-    return resultTable(this.plain, options.measures, options.first);
+  table(options: TableOptions<P> = {}): TextTable {
+    return studyTable(this.plain, options as TableOptions);
   }
 
   /**
@@ -276,6 +275,7 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
       })),
       warnings: this.warnings,
       assumptions: this.assumptions,
+      ...(this.measurements.length === 0 ? {} : { measurements: comparedMeasurements(this.plain) }),
       rows: this.rows,
     };
   }

@@ -18,6 +18,7 @@ import { readMeasure } from "../estimation/measures.ts";
 import type { RunSettings } from "../options.ts";
 import { readWarmUpText } from "../plan.ts";
 import { type Study, study } from "../study.ts";
+import { checkedMeasurement, type Measurement } from "./measurements.ts";
 import { StudyResult } from "./result.ts";
 import type { StudyRow } from "./row.ts";
 
@@ -39,6 +40,7 @@ interface Stored {
     readonly map: Readonly<Record<string, string>>;
     readonly tolerances: Readonly<Record<string, Tolerance>>;
   }[];
+  readonly measurements?: readonly Measurement[];
   readonly rows: readonly StudyRow[];
 }
 
@@ -98,7 +100,7 @@ export function readStoredResult(path: string): StudyResult {
     bottleneck: row.bottleneck ?? null,
     unfinished: row.unfinished ?? {},
   }));
-  return new StudyResult(studyOf(stored), rows, {
+  const facts = {
     complete: stored.complete,
     points: stored.points,
     settings: { ...stored.settings, measures, warmUp: readWarmUpText(stored.settings.warmUp), workers },
@@ -106,7 +108,15 @@ export function readStoredResult(path: string): StudyResult {
     workers,
     started: new Date(started),
     ended: new Date(ended),
-  });
+  };
+  const { measurements = [] } = stored;
+  if (!Array.isArray(measurements))
+    throw new DataError(`${path}:1: measurements must be a list, got ${show(measurements)}`);
+  const parameters = Object.keys((rows[0] ?? measurements[0])?.point ?? {});
+  const checked = measurements.map((one, i) =>
+    checkedMeasurement(`${path}: measurements[${i}]`, parameters, one),
+  );
+  return new StudyResult(studyOf(stored), rows, facts, checked);
 }
 
 function studyOf(stored: Stored): Study<StudyRow["point"]> {

@@ -2,24 +2,8 @@
 import type { ColumnSource } from "hyparquet-writer";
 import { DomainError, show } from "../../core/errors.ts";
 import { protolabVersion } from "../version.ts";
-import { type CellValue, type DataColumn, rowBatches } from "./columns.ts";
-
-/**
- * Prefixes an apostrophe to strings that a spreadsheet would execute as formulas, such as `=1+2` or
- * `@SUM(A1)`. See OWASP, "CSV Injection".
- */
-function escapeFormula(text: string): string {
-  return /^[=+\-@\t\r]./s.test(text) && !Number.isFinite(Number(text)) ? `'${text}` : text;
-}
-
-function csvField(value: CellValue): string {
-  if (value === null) return "";
-  // Preserve negative zero, which `String` would print as "0".
-  if (typeof value === "number") return Object.is(value, -0) ? "-0" : String(value);
-  if (typeof value === "boolean") return String(value);
-  const text = escapeFormula(value);
-  return text === "" || /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-}
+import { type DataColumn, rowBatches } from "./columns.ts";
+import { csvField } from "./table-text.ts";
 
 /**
  * Formats a table as CSV (RFC 4180), with a header and CRLF line endings. Numbers use the shortest decimal

@@ -56,7 +56,8 @@ function findModel(
   const { protocol } = from.systemAt(centre);
   const clientsColocated = from.workloadAt(centre).clients.every(({ at }) => at === "leader");
   const wanted = { reference, dimension: "one", isUpper: true, limit: 0 } as const;
-  const [reader] = formulasFor(from.compared, protocol, [wanted], clientsColocated);
+  const compared = from.compared.filter((spec) => spec.where?.(centre) !== false);
+  const [reader] = formulasFor(compared, protocol, [wanted], clientsColocated);
   if (reader === undefined || !reader.isExact)
     throw new UsageError(
       `${where}: no model predicts ${referenceText(reference)} for ${protocol}. Simulate it, or supply a model with compareWith`,

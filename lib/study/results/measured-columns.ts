@@ -1,0 +1,105 @@
+/** Shows measurements in a result's full table and in its exported files. */
+import type { Interval } from "../../statistics/interval.ts";
+import {
+  type MeasureReference,
+  quantileLabel,
+  quantileOfLabel,
+  readMeasure,
+} from "../estimation/measures.ts";
+import type { PrintValue } from "./print-numbers.ts";
+import type { StudyResult } from "./result.ts";
+import { type ColumnUnit, digits, headed, intervalText, signedPercent } from "./result-table.ts";
+import type { Column } from "./result-tables.ts";
+import { comparedMeasurements, type Line, labelsOf, measuredAt } from "./table-lines.ts";
+import { csvField } from "./table-text.ts";
+
+/** Formats a value with its interval, if it has one. */
+export function valueText(value: PrintValue, unit: ColumnUnit, isShare = false): string {
+  const { mean, low, high } = value;
+  if (low === null || high === null) return digits(mean / unit.factor);
+  const halfWidth = Number(((high - low) / 2).toPrecision(12));
+  return intervalText({ halfWidth, ...value } as Interval, unit, isShare);
+}
+
+/** Returns a metric's measurements in each experiment, and the errors of the simulation and the models. */
+export function measuredColumns(lines: readonly Line[], metric: string, unit: ColumnUnit): Column[] {
+  return labelsOf(lines, metric).flatMap((label) => {
+    const found = lines.map((line) => measuredAt(line, metric, label));
+    const errors = (name: string, values: readonly (number | null | undefined)[]): Column[] =>
+      values.every((error) => error == null)
+        ? []
+        : [
+            {
+              heading: `${name} vs ${label}`,
+              cells: values.map((error) => (error == null ? "" : signedPercent(error))),
+            },
+          ];
+    const models = [...new Set(found.flatMap((one) => one?.predictions.map(({ model }) => model) ?? []))];
+    return [
+      {
+        heading: headed(label, unit),
+        cells: found.map((one) => (one === undefined ? "" : valueText(one, unit))),
+      },
+      ...errors(
+        "simulation",
+        found.map((one) => one?.error),
+      ),
+      ...models.flatMap((id) =>
+        errors(
+          id,
+          found.map((one) => one?.predictions.find(({ model }) => model === id)?.error),
+        ),
+      ),
+    ];
+  });
+}
+
+/** Whether a statistic is the mean or one of the quantiles that the study estimated. */
+export const isEstimated = ({ facts }: StudyResult, { statistic }: MeasureReference): boolean =>
+  statistic === "mean" || facts.settings.quantiles.map(quantileLabel).includes(statistic);
+
+/** Explains each experiment's errors, and names the measured percentiles that the study did not estimate. */
+export function measurementNotes(result: StudyResult): string[] {
+  const { measurements } = result;
+  const notes = [...new Set(measurements.map(({ label }) => label))].map((label) => {
+    const own = measurements.filter((one) => one.label === label);
+    const single = own.filter(({ low }) => low === null).length;
+    const lacking =
+      single === 0
+        ? ""
+        : `; ${single} of ${own.length} values have no interval, because they come from one row`;
+    return `${label}: errors are (value - ${label})/${label}${lacking}`;
+  });
+  const references = measurements.map(({ metric }) => readMeasure("measurement", metric));
+  const missing = [
+    ...new Set(references.filter((one) => !isEstimated(result, one)).map(({ statistic }) => statistic)),
+  ];
+  return [
+    ...notes,
+    ...missing.map(
+      (label) =>
+        `${label} was measured but not simulated; add ${digits(quantileOfLabel(label) ?? 0, 12)} to the quantiles option of run`,
+    ),
+  ];
+}
+
+/** The exported file of measurements. Its name avoids `measurements.csv`, which may be the user's input. */
+export const MEASURED_FILE = "rows-measured.csv";
+
+/** Returns one CSV row per measurement, in SI units, with the simulated and predicted values and their errors. */
+export function measuredCsv(result: StudyResult): string {
+  const all = comparedMeasurements(result);
+  const parameters = Object.keys(all[0].point);
+  const fields = ["label", "metric", "mean", "low", "high", "count", "simulated", "error"] as const;
+  const models = result.study.compared.map(({ model }) => model.id);
+  const rows = all.map((one) => [
+    ...parameters.map((name) => one.point[name]),
+    ...fields.map((name) => one[name]),
+    ...models.flatMap((id) => {
+      const found = one.predictions.find(({ model }) => model === id);
+      return [found?.prediction ?? null, found?.error ?? null];
+    }),
+  ]);
+  const header = [...parameters, ...fields, ...models.flatMap((id) => [`${id}_prediction`, `${id}_error`])];
+  return [header, ...rows].map((row) => `${row.map(csvField).join(",")}\r\n`).join("");
+}

@@ -1,0 +1,64 @@
+/** Measurements reach a sweep from a flag or from the study file. */
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { thorough } from "../../lib/cases.fixture.ts";
+import { neededBy } from "../../lib/notebook/archive-files.ts";
+import { runCli } from "../cli.ts";
+import { recordingTerminal } from "./recording-terminal.ts";
+
+const [start, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), "protolab-measured-"))];
+process.chdir(folder);
+after(() => {
+  process.chdir(start);
+  rmSync(folder, { recursive: true });
+});
+for (const name of ["real.csv", "cloud.csv"]) writeFileSync(name, "rate,latency (ms)\n100,4\n100,5\n100,6\n");
+writeFileSync("bare.csv", "rate,latency\n100,4\n");
+
+async function sweep(...words: string[]): Promise<{ code: number; out: string; err: string }> {
+  const terminal = recordingTerminal();
+  const code = await runCli(["sweep", ...words, "--seed", "1", "--workers", "1", "--quiet"], terminal);
+  return { code, ...terminal.written };
+}
+
+const RAFT = ["raft", "operations=300", "warmUp=50", "runs=5", "--over", "rate=100/s,200/s"];
+
+test("--measurements adds a file, and labels several files with their names", async () => {
+  assert.match(
+    (await sweep(...RAFT, "--measurements", "real.csv")).out,
+    /measured \[us\].*\n.*\n.* 5000 ± 2484 /,
+  );
+  const { out } = await sweep(...RAFT, "--measurements", "real.csv", "--measurements", "cloud.csv", "--json");
+  const { measurements } = JSON.parse(out) as { measurements: { label: string; mean: number }[] };
+  assert.deepEqual(
+    measurements.map(({ label, mean }) => [label, mean]),
+    [
+      ["real", 0.005],
+      ["cloud", 0.005],
+    ],
+  );
+});
+
+test("a mistake in the file stops the sweep before its first run", async () => {
+  const { code, out, err } = await sweep(...RAFT, "--measurements", "bare.csv", "--journal", "runs.journal");
+  assert.notEqual(code, 0);
+  assert.match(err, /^[^\n]*bare\.csv:2: column "latency" needs a unit[^\n]*\n$/);
+  assert.deepEqual([out, existsSync("runs.journal")], ["", false]);
+  assert.match(
+    (await sweep(...RAFT, "--measurements", "real.csv", "--part", "1/2")).err,
+    /add \.withMeasurements\("real\.csv"\)/,
+  );
+});
+
+thorough("a study file names its measurements, so an archive includes them", async () => {
+  writeFileSync(
+    "mine.ts",
+    `import { scenario, study } from "protolab";
+export default study(scenario("raft", { operations: 300, warmUp: 50, runs: 5 })).sweep({ rate: [100, 200] }).withMeasurements("real.csv");`,
+  );
+  assert.match((await sweep("mine.ts")).out, / 5000 ± 2484 /);
+  assert.ok((await neededBy("mine.ts")).files.some((path) => path.endsWith("real.csv")));
+});
