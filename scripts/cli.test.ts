@@ -25,6 +25,8 @@ const COMMANDS = [
   "size",
   "sensitivity",
   "difference",
+  "holds",
+  "crossover",
   "sweep",
   "worker",
   "notebook",

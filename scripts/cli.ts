@@ -27,7 +27,13 @@ import {
   type RunFlags,
   WORKERS_OPTION,
 } from "./commands/shared-options.ts";
-import { addComparisons, addDay, addSimulation, addSizing } from "./commands/simulate-commands.ts";
+import {
+  addComparisons,
+  addDay,
+  addSimulation,
+  addSizing,
+  addValidity,
+} from "./commands/simulate-commands.ts";
 import type { SiteFlags } from "./commands/site.ts";
 import { addSweeps } from "./commands/sweep-commands.ts";
 import { interruptionCode, processTerminal, type Terminal } from "./commands/terminal.ts";
@@ -109,6 +115,7 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
   addSweeps(add, choose);
   addSizing(add, choose);
   addComparisons(add, choose);
+  addValidity(add, choose);
   addDay(add, choose);
   addCatalog(add, choose);
   addModelCommands(add, choose);

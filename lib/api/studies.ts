@@ -124,3 +124,10 @@ export {
 } from "../study/special/storage.ts";
 export { Study, type StudyDefinition, study } from "../study/study.ts";
 export { loadStudyFile, type StudyFile } from "../study/study-file.ts";
+export type { Agreement, ValidityRow } from "../study/validity/agreement.ts";
+export type { SearchRange, SearchRanges } from "../study/validity/axis.ts";
+export type { CrossoverOptions } from "../study/validity/crossover.ts";
+export type { Crossing, CrossoverResult, CrossoverRow } from "../study/validity/crossover-result.ts";
+export type { ValidityOptions } from "../study/validity/holds.ts";
+export type { ValidityBoundary, ValidityResult } from "../study/validity/holds-result.ts";
+export type { MissedComponent } from "../study/validity/missed-component.ts";

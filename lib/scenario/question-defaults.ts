@@ -4,7 +4,7 @@ import { productIndex } from "../products/index.ts";
 import type { JobOptions } from "../study/job-options.ts";
 import type { PointShape } from "../study/points.ts";
 import type { StudyQuestion } from "../study/presets.ts";
-import type { SimulateInput } from "./input.ts";
+import { runOptionsOf, type SimulateInput } from "./input.ts";
 import { RUN_SETTINGS } from "./names.ts";
 import type { Described } from "./source.ts";
 
@@ -28,6 +28,7 @@ export function questionDefaults(
   for (const note of input.notes) (options as JobOptions | undefined)?.warn?.(note);
   const seed = input.seedChosen ? {} : { seed: input.seed };
   if (method === "size" || method === "day") return seed;
+  if (method === "whereItHolds" || method === "crossover") return searchDefaults(method, stated, input);
   const idle = RUN_LENGTH_SETTINGS.find((key) => stated.includes(key));
   if (idle !== undefined)
     throw new UsageError(
@@ -49,6 +50,27 @@ export function questionDefaults(
     return value !== undefined && (stated.includes(key) || typeof range === "string") ? [[key, value]] : [];
   });
   return { ...paired, at: Object.fromEntries(at) as PointShape };
+}
+
+/** Passes on the stated run settings. A search has its own precision, and chooses the number of runs. */
+function searchDefaults(method: string, stated: readonly string[], input: SimulateInput): object {
+  const idle = ["runs", "replications", "horizon"].find((key) => stated.includes(key));
+  if (idle !== undefined)
+    throw new UsageError(
+      `${method}: ${idle} has no effect here; use the precision setting to limit the runs`,
+    );
+  const { seed, operations, warmUp, precision } = runOptionsOf(input);
+  const measures = stated.includes("measure") ? (input.measure ?? []) : [];
+  if (measures.length > 1)
+    throw new UsageError(`${method}: measure must name one metric, got ${measures.join(", ")}`);
+  const options = {
+    seed,
+    operations,
+    warmUp,
+    measure: measures[0],
+    ...(stated.includes("precision") && { precision }),
+  };
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 }
 
 function checkDay(stated: readonly string[]): void {

@@ -78,7 +78,7 @@ export function scenario(
       },
       optionsFor(question, point) {
         register();
-        if (names.length > 1 && question.method !== "difference")
+        if (names.length > 1 && question.method !== "difference" && question.method !== "crossover")
           throw new UsageError(
             `${question.method}: the scenario must have exactly one system, got ${names.join(", ")}`,
           );

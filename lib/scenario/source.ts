@@ -11,6 +11,8 @@ import type { RunOptions } from "../study/options.ts";
 import type { PointShape, PointValue } from "../study/points.ts";
 import type { StudyQuestion } from "../study/presets.ts";
 import { readRequirements, type Targets } from "../study/sizing/requirements.ts";
+import type { CrossoverOptions } from "../study/validity/crossover.ts";
+import type { ValidityOptions } from "../study/validity/holds.ts";
 import { fileExists, fileText } from "./files.ts";
 import { dimensionsOf, protocolOf, SYSTEM } from "./systems.ts";
 
@@ -192,8 +194,47 @@ function optionWords(
   return [settings, flags];
 }
 
+/** Writes a call of `whereItHolds` or `crossover` as a command. */
+function searchCommand({ systems, settings, faults }: Described, question: StudyQuestion): string {
+  const { over, model, models = {}, tolerance, between: _, ...others } = question.options as SearchCall;
+  const units = dimensionsOf(systems);
+  const swept = (question.factors ?? []).find(({ names }) => names[0] !== SYSTEM);
+  if (swept !== undefined)
+    throw new UsageError(`result: a sweep of ${swept.names[0]} has no command-line equivalent; use toScript`);
+  if ([model, tolerance, ...Object.values(models)].some((one) => typeof one === "object"))
+    throw new UsageError("result: only a model's name and a relative tolerance can appear in a command");
+  const ranges = Object.entries(typeof over === "string" ? { [over]: "auto" } : over);
+  const rangeText = ([key, range]: (typeof ranges)[number]): string => {
+    if (typeof range === "string") return range === "auto" ? key : `${key}=${range}`;
+    const values = "values" in range ? range.values : range;
+    const texts = values.map((value) => valueText(value, units[key]));
+    return `${key}=${texts.join(values === range && texts.length === 2 ? ":" : ",")}`;
+  };
+  const isCapacity = others.measure === "capacity";
+  const options = { ...others, ...(isCapacity && { measure: undefined }) };
+  const [stated] = optionWords({ ...question, options }, protocolOf(systems[0]).name);
+  const words = [
+    question.method === "crossover" ? "crossover" : "holds",
+    ...systems.map((system) => fileOf(system)?.file ?? system),
+    ...ranges.flatMap((range) => ["--over", rangeText(range)]),
+    ...Object.entries({ ...settings, ...stated })
+      .filter(([key]) => !ranges.some(([name]) => name === key))
+      .map(([key, value]) => `${key}=${valueText(value, units[key])}`),
+    ...faults.flatMap((fault) => ["--fault", fault]),
+    ...(model === undefined ? [] : ["--model", String(model)]),
+    ...Object.entries(models).flatMap(([system, name]) => ["--model", `${system}=${name}`]),
+    ...(tolerance === undefined ? [] : ["--tolerance", String(tolerance)]),
+    ...(isCapacity ? ["--capacity"] : []),
+  ];
+  return `npx protolab ${words.map(quoted).join(" ")}`;
+}
+
+type SearchCall = ValidityOptions & CrossoverOptions;
+
 export function commandOf(described: Described, question: StudyQuestion): string {
   rejectUnprintable(question);
+  if (question.method === "whereItHolds" || question.method === "crossover")
+    return searchCommand(described, question);
   const { method, subject = {}, factors = [] } = question;
   const { systems, faults } = described;
   const units = dimensionsOf(systems);

@@ -7,7 +7,7 @@ import { canonicalJson } from "../core/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { DayOptions } from "./day/day-setup.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
-import type { PointShape } from "./points.ts";
+import type { GridFactor, PointShape } from "./points.ts";
 import type { StudyPresets, StudyQuestion } from "./presets.ts";
 import { withSource } from "./results/origin.ts";
 import { dimensionOf, type UncertainRange } from "./sensitivity/ranges.ts";
@@ -16,14 +16,21 @@ import { lastOf, parseRange, type Range } from "./sizing/candidates.ts";
 import type { SizingSource } from "./sizing/decide.ts";
 import type { SizingOptions } from "./sizing/smallest.ts";
 import type { Study } from "./study.ts";
+import type { Span } from "./validity/axis.ts";
+import type { CrossoverOptions } from "./validity/crossover.ts";
+import type { ValidityOptions } from "./validity/holds.ts";
+import type { SearchOptions } from "./validity/simulator.ts";
+import type { Subject as Searched } from "./validity/subject.ts";
 
 type Subject<Value> = Readonly<Record<string, Value>>;
 
 export class StudyAnalyses {
   private readonly study: Study<PointShape>;
   private readonly presets: StudyPresets | undefined;
+  private readonly factors: readonly GridFactor[];
 
-  constructor(study: Study<PointShape>, presets: StudyPresets | undefined) {
+  constructor(study: Study<PointShape>, presets: StudyPresets | undefined, factors: readonly GridFactor[]) {
+    this.factors = factors;
     this.study = study;
     this.presets = presets;
   }
@@ -97,6 +104,39 @@ export class StudyAnalyses {
     return this.runWithPresets({ method: "day", subject: point, options }, point, (all: typeof options) =>
       simulateDay({ ...all, system: study.systemAt(point), workload: study.workloadAt(point) }),
     );
+  }
+
+  async whereItHolds(options: ValidityOptions) {
+    const { findValidity } = await import("./validity/holds.ts");
+    return this.search("whereItHolds", options, 2, findValidity);
+  }
+
+  async crossover(options: CrossoverOptions) {
+    const { findCrossover } = await import("./validity/crossover.ts");
+    return this.search("crossover", options, 1, (from, [span], all) => findCrossover(from, span, all));
+  }
+
+  /** Runs a search over at most `most` parameters. */
+  private async search<Options extends SearchOptions, Answer extends object>(
+    method: "whereItHolds" | "crossover",
+    options: Options,
+    most: 1 | 2,
+    find: (from: Searched, spans: readonly Span[], options: Options) => Promise<Answer>,
+  ): Promise<Answer> {
+    const { readSpans } = await import("./validity/axis.ts");
+    const { study, presets } = this;
+    const spans = readSpans(method, options?.over, most);
+    const units = Object.fromEntries(spans.flatMap(({ name, unit }) => (unit ? [[name, unit]] : [])));
+    const points = study.points();
+    const from: Searched = {
+      ...this.sourceWith(units),
+      points,
+      defaultModels: (at) => presets?.at(at.map((point) => this.withUnits(point, units))).compared ?? [],
+    };
+    const starts = spans.flatMap(({ name, values }) => (values.length > 0 ? [[name, values[0]]] : []));
+    const first = this.withUnits({ ...points[0], ...Object.fromEntries(starts) }, units);
+    const factors = this.factors.filter(({ names }) => !spans.some(({ name }) => names.includes(name)));
+    return this.runWithPresets({ method, options, factors }, first, (all: Options) => find(from, spans, all));
   }
 
   private async runWithPresets<Options, Answer extends object>(

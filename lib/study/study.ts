@@ -85,6 +85,10 @@ import type { SizingAnswer } from "./sizing/answer.ts";
 import type { Range } from "./sizing/candidates.ts";
 import type { SizingOptions } from "./sizing/smallest.ts";
 import { checkGridSize, LONG_STUDY, minTotalOperations, ROUGH_SPEED } from "./study-size.ts";
+import type { CrossoverOptions } from "./validity/crossover.ts";
+import type { CrossoverResult } from "./validity/crossover-result.ts";
+import type { ValidityOptions } from "./validity/holds.ts";
+import type { ValidityResult } from "./validity/holds-result.ts";
 
 /**
  * The system and workload of a study. `P` is the type of a point, whose parameters are numbers by default.
@@ -456,8 +460,26 @@ export class Study<P extends PointShape = NumericPoint> {
     return this.questions.day(options);
   }
 
+  /**
+   * Finds where a model agrees with the simulation, over one or two parameters, and what it misses elsewhere.
+   *
+   * @throws UsageError for unknown options, or if no single model is given; DomainError for invalid ranges
+   */
+  whereItHolds(options: ValidityOptions): Promise<ValidityResult> {
+    return this.questions.whereItHolds(options);
+  }
+
+  /**
+   * Solves two systems' models for the values at which one overtakes the other, and confirms them by simulation.
+   *
+   * @throws UsageError unless the study sweeps two systems with the same workload and one model each
+   */
+  crossover(options: CrossoverOptions): Promise<CrossoverResult> {
+    return this.questions.crossover(options);
+  }
+
   private get questions(): StudyAnalyses {
-    return new StudyAnalyses(this as never, this.definition.presets);
+    return new StudyAnalyses(this as never, this.definition.presets, this.parts.factors);
   }
 
   /** Plans every point and evaluates the models for it. Returns null if the signal aborts first. */

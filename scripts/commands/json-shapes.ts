@@ -24,6 +24,8 @@ const CAVEATS = `${WARNINGS}, assumptions: []`;
 const BOTTLENECK = `bottleneck: { resource, utilization: { ${INTERVAL} }, demand }`;
 const DIAGNOSIS = `${WARNINGS}, ${BOTTLENECK}, unfinished: { MEASURE }`;
 
+const CROSSOVER_SIDE = "{ predicted, simulated: { mean, low, high }, overloaded }";
+
 const MODEL =
   "{ name, title, cites: [], assumes: [], ignores: [], readsSystem, protocols: [], inputs: [{ name, symbol, unit, meaning, domain, default }], " +
   "between: [{ name, symbol, unit, meaning }], outputs: [{ name, symbol, unit, meaning }], requires: [], stable: [], " +
@@ -120,6 +122,23 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
       "",
       `{ text, designs: [{ design, state, reason, replications, goodput: { ${INTERVAL} }, lost, ${BOTTLENECK}, ${WARNINGS}, measures: { MEASURE: { ${INTERVAL} } } }], ` +
         `differences: [{ design, than, measure, difference: { ${INTERVAL}, varianceReduction } }], ${CAVEATS}, level, seed }`,
+    ],
+  ],
+  holds: [
+    [
+      "",
+      `{ text, details: [], holds, boundaries: [{ parameter, holds, inside: { PARAMETER }, outside: { PARAMETER }, beyond, ${BOTTLENECK} }], ` +
+        "missed: [{ point: { PARAMETER }, component, basis, simulated, baseline, missing }], " +
+        `rows: [{ point: { PARAMETER }, load, verdict, reason, state, predicted, simulated: { ${INTERVAL} }, error, ${BOTTLENECK}, runs, operations }], ` +
+        `model, measure, tolerance, operations, ${CAVEATS}, level, seed }`,
+    ],
+  ],
+  crossover: [
+    [
+      "",
+      "{ text, details: [], crossings: [{ below, above, status, predicted, simulated: { low, high } }], " +
+        `rows: [{ value, first: ${CROSSOVER_SIDE}, second: ${CROSSOVER_SIDE}, difference: { mean, low, high }, expected, winner }], ` +
+        `sides: [{ name, model }], parameter, measure, operations, ${CAVEATS}, level, seed }`,
     ],
   ],
   day: [

@@ -17,7 +17,14 @@ export const withOnlyFiles = <T>(paths: readonly string[], action: () => T): T =
   allowedFiles.run(paths, action);
 
 /** Whether an argument is a path: it contains a slash or ends in a JavaScript or TypeScript extension. */
-const isPath = (text: string): boolean => /[\\/]|\.[cm]?[jt]s$/.test(text);
+export const isPath = (text: string): boolean => /[\\/]|\.[cm]?[jt]s$/.test(text);
+
+/** Imports a user's file, unless `withOnlyFiles` excludes it. */
+export async function importAllowed(path: string): ReturnType<typeof loadUserModule> {
+  if (allowedFiles.getStore()?.includes(path) === false)
+    throw new UsageError(`${path}: this file was not listed with --allow when the server started`);
+  return loadUserModule(path);
+}
 
 const isBuilder = (value: unknown): value is OwnSystemBuilder => {
   const { protocol } = (value ?? {}) as Partial<OwnSystemBuilder>;
@@ -38,9 +45,7 @@ export async function protocolArgument(text: string): Promise<string> {
       throw new UsageError(`protocols: unknown protocol "${text}"; did you mean the file ${file}?`);
     return text;
   }
-  if (allowedFiles.getStore()?.includes(text) === false)
-    throw new UsageError(`${text}: this file was not listed with --allow when the server started`);
-  const module = await loadUserModule(text);
+  const module = await importAllowed(text);
   const builders = [...new Set(Object.values(module).filter(isBuilder))];
   const chosen = isBuilder(module["default"])
     ? module["default"]

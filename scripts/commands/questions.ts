@@ -25,14 +25,14 @@ type Texts<Name extends string> = Readonly<Partial<Record<Name, string>>>;
  * Calls a `Study` method and shows its progress. With `--print-script`, prints the equivalent program and
  * returns null.
  */
-async function runMethod<Method extends Exclude<StudyMethod, "run">>(
+export async function runMethod<Method extends Exclude<StudyMethod, "run">>(
   terminal: Terminal,
-  name: string,
+  name: string | readonly string[],
   flags: ScenarioFlags,
   { method, subject, options }: StudyQuestion & { readonly method: Method },
 ): Promise<Awaited<ReturnType<Study<PointShape>[Method]>> | null> {
   const settings = readSettings(method, "--set", flags.set);
-  const described = { systems: [name], settings, faults: flags.fault };
+  const described = { systems: [name].flat(), settings, faults: flags.fault };
   const target = study(scenario(name, settings, flags.fault));
   const seed = Object.hasOwn(settings, "seed") ? undefined : chooseSeed();
   const question = { method, ...(subject && { subject }), options: defined({ ...options, seed }) };

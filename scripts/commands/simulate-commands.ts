@@ -12,15 +12,11 @@ import {
   WORKERS_OPTION,
 } from "./shared-options.ts";
 import type { Terminal } from "./terminal.ts";
+import type { CrossoverFlags } from "./validity.ts";
 
 type Run<Flags> = (terminal: Terminal, name: string, flags: Flags) => Promise<number>;
 
-/** Adds the shared flags and the action to a command. */
-function withScenario<Flags extends ScenarioFlags>(
-  command: Command,
-  choose: Choose,
-  load: () => Promise<Run<Flags>>,
-): Command {
+function withScenarioFlags(command: Command): Command {
   const listed = command.name() === "simulate" ? "listed below" : "listed in simulate --help";
   return command
     .option(
@@ -38,10 +34,18 @@ function withScenario<Flags extends ScenarioFlags>(
     .option("--print-script", "print the equivalent TypeScript program and exit")
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
-    .option(...JSON_OPTION)
-    .action((name: string, more: readonly string[], flags: Flags) =>
-      choose(async (terminal) => (await load())(terminal, name, { ...flags, set: [...flags.set, ...more] })),
-    );
+    .option(...JSON_OPTION);
+}
+
+/** Adds the shared flags and the action to a command. */
+function withScenario<Flags extends ScenarioFlags>(
+  command: Command,
+  choose: Choose,
+  load: () => Promise<Run<Flags>>,
+): Command {
+  return withScenarioFlags(command).action((name: string, more: readonly string[], flags: Flags) =>
+    choose(async (terminal) => (await load())(terminal, name, { ...flags, set: [...flags.set, ...more] })),
+  );
 }
 
 const questions = () => import("./questions.ts");
@@ -111,6 +115,46 @@ export function addSizing(add: Add, choose: Choose): void {
   withScenario(size, choose, async () => (await questions()).size).addHelpText(
     "after",
     "\nExits with code 1 if no value meets the targets.",
+  );
+}
+
+const validity = () => import("./validity.ts");
+
+export function addValidity(add: Add, choose: Choose): void {
+  const holds = add(
+    "holds <protocol> [settings...]",
+    "find where an analytical model agrees with the simulation, and what it misses elsewhere",
+    "holds raft --over rate --model rttPlusFsync rtt=10ms",
+  )
+    .option(
+      "--over <parameter[=from:to]>",
+      "a setting and its range, such as payload=1KiB:1MiB; rate alone is searched up to capacity; give one or two",
+      collect,
+      [],
+    )
+    .option("--model <name|file>", "a shipped model, or a file that exports one (default: as in simulate)")
+    .option("--tolerance <fraction>", "largest error that counts as agreement (default: 5%)")
+    .option("--out <file>", "write the map to this file (.svg, .png, .pdf, or .html)");
+  withScenario(holds, choose, async () => (await validity()).holds);
+  const crossover = add(
+    "crossover <protocol> <other> [settings...]",
+    "solve two systems' models for the point where one overtakes the other, and confirm it by simulation",
+    "crossover raft chain --over payload=1KiB:1MiB nodes=5",
+  )
+    .option("--over <parameter[=from:to]>", "the setting to search and its range, as in holds", collect, [])
+    .option("--capacity", "compare capacity instead of client latency")
+    .option(
+      "--model <system=name|file>",
+      "the model of one system, such as raft=./my-model.ts (default: as in simulate); repeatable",
+      collect,
+      [],
+    )
+    .option("--out <file>", "write the chart to this file (.svg, .png, .pdf, or .html)");
+  withScenarioFlags(crossover).action(
+    (name: string, other: string, more: readonly string[], flags: CrossoverFlags) =>
+      choose(async (terminal) =>
+        (await validity()).crossover(terminal, [name, other], { ...flags, set: [...flags.set, ...more] }),
+      ),
   );
 }
 

@@ -163,6 +163,20 @@ test("a product's configuration file is not read", async (t) => {
     await assertRejected(tool, given, /the config setting is not available/);
 });
 
+test("the searches take a shipped model, but import no model file", async (t) => {
+  const settings = { operations: 20, warmUp: 5, rate: "100/s" };
+  const search = { system: "raft", over: { nodes: "3,5" }, settings };
+  const held = await ask("where_model_holds", { ...search, formula: "rttPlusFsync", tolerance: 0.5 });
+  assert.match(held.text, /^rttPlusFsync is within 50% .* over the whole range.*Repeat: .* holds raft/s);
+  const crossed = await ask("crossover", { ...search, system: "raft,chain", over: { nodes: "5,7" } });
+  assert.match(crossed.text, /^No crossover from nodes = 5 to 7: raft beats chain in client latency/);
+  const file = join(scratch(t), "model.ts");
+  writeFileSync(file, 'throw new Error("imported");\n');
+  await assertRejected("where_model_holds", { ...search, formula: file }, /not listed with --allow/);
+  const both = { ...search, system: "raft,chain", formulas: { raft: file } };
+  await assertRejected("crossover", both, /not listed with --allow/);
+});
+
 test("a product is simulated with faults", async () => {
   const faults = ["slow-node node=1 factor=2 at=10ms"];
   const { text } = await ask("simulate", { system: "etcd", faults, settings: { runs: 5, operations: 50 } });
@@ -172,7 +186,7 @@ test("a product is simulated with faults", async () => {
   const { tools } = await client.listTools();
   assert.deepEqual(
     tools.filter(({ inputSchema }) => inputSchema.properties?.["faults"]).map(({ name }) => name),
-    ["simulate", "sweep", "day", "size", "compare", "what_matters_most"],
+    ["simulate", "sweep", "day", "size", "compare", "what_matters_most", "where_model_holds", "crossover"],
   );
 });
 

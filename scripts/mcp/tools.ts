@@ -168,6 +168,56 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       ...scenario(given),
     ],
   },
+  where_model_holds: {
+    description:
+      "Finds where an analytical model agrees with the simulation, and the latency component that it misses elsewhere.",
+    properties: {
+      system: SYSTEM,
+      over: values(
+        'ranges of one or two settings, such as {"payload": "1KiB:1MiB"}; {"rate": "auto"} searches up to capacity',
+      ),
+      formula: text("a model name from list_formulas; defaults to the model that simulate uses"),
+      tolerance: textOrNumber("largest relative error that counts as agreement; defaults to 0.05"),
+      settings: SETTINGS,
+      faults: FAULTS,
+    },
+    required: ["system", "over"],
+    words: (given) => [
+      "holds",
+      String(given["system"]),
+      ...pairs(given["over"], "--over"),
+      ...(given["formula"] === undefined ? [] : ["--model", String(given["formula"])]),
+      ...(given["tolerance"] === undefined ? [] : ["--tolerance", String(given["tolerance"])]),
+      ...scenario(given),
+    ],
+  },
+  crossover: {
+    description:
+      "Solves the analytical models of two systems for the value at which one overtakes the other, and confirms it by simulation.",
+    properties: {
+      system: { kind: "systems", description: "two systems from list_systems, separated by a comma" },
+      over: values('the range of one setting, such as {"payload": "1KiB:1MiB"}'),
+      metric: text("capacity, or a latency such as clientLatency.p99; defaults to clientLatency"),
+      formulas: values(
+        'model names by system, such as {"raft": "rttPlusFsync"}; defaults to those of simulate',
+      ),
+      settings: SETTINGS,
+      faults: FAULTS,
+    },
+    required: ["system", "over"],
+    words: ({ metric, ...given }) => [
+      "crossover",
+      ...String(given["system"]).split(","),
+      ...pairs(given["over"], "--over"),
+      ...pairs(given["formulas"], "--model"),
+      ...(metric === undefined
+        ? []
+        : metric === "capacity"
+          ? ["--capacity"]
+          : ["--set", `measure=${metric}`]),
+      ...scenario(given),
+    ],
+  },
   check: {
     description:
       "Fuzzes a protocol with random message orders, message loss, and crashes to find violations of its guarantees.",

@@ -1,0 +1,41 @@
+/** The text output that the results of `whereItHolds` and `crossover` share. */
+import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
+import { type FigureText, withOverrides } from "../../charts/figure-text.ts";
+import { refuseUnknown } from "../../core/errors.ts";
+import type { Warning } from "../../core/warning.ts";
+import { warningMessages } from "../diagnosis/warning-text.ts";
+import { BaseResult } from "../results/common.ts";
+import { type FigureWords, WORD_KEYS } from "../results/figure-text.ts";
+import { withTable } from "../results/result-table.ts";
+
+export abstract class SearchResult extends BaseResult {
+  /** The finding, as one sentence. */
+  abstract readonly headline: string;
+  /** Sentences that support the headline. */
+  abstract readonly details: readonly string[];
+  abstract readonly warnings: readonly Warning[];
+  /** Number of operations that the search simulated, including warm-up and probes. */
+  abstract readonly operations: number;
+  abstract readonly seed: number;
+
+  /** Returns the text of a chart, with the caller's changes. */
+  protected chartText(title: string, subtitle: string, words: FigureWords = {}): FigureText {
+    refuseUnknown("plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
+    const note = `seed ${this.seed}, ${this.operations.toLocaleString("en-US")} operations simulated`;
+    const warning = this.warnings.length === 0 ? {} : { warning: warningMessages(this.warnings, 1) };
+    return withOverrides({ title, subtitle, note, ...warning }, words);
+  }
+
+  override toString(): string {
+    return [this.headline, ...this.details].join("\n");
+  }
+
+  override [inspect.custom](): string {
+    return withTable(String(this), this.table()).text;
+  }
+
+  override [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
+    const { text, html } = withTable(String(this), this.table());
+    return { "text/html": html, "text/plain": text };
+  }
+}
