@@ -25,7 +25,9 @@ export function readHeadedTable(path: string): HeadedTable {
     0,
     sheet.rows.findIndex(({ cells }) => cells.length > 1),
   );
-  const [header, ...rows] = sheet.rows.slice(start);
+  const [header, ...below] = sheet.rows.slice(start);
+  // Concatenated files repeat their header.
+  const rows = below.filter(({ cells }) => cells.join() !== header.cells.join());
   if (rows.length === 0)
     throw new DataError(
       `${path}:${header.line + 1}: table must have at least 1 row below its header, got none`,

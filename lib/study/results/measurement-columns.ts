@@ -203,7 +203,8 @@ function meaningOf(
       `${where} may mean ${metrics.join(" or ")}; rename it, or map it with the columns option`,
     );
   };
-  for (const [name, unit] of [[header], nameAndUnit(header)]) {
+  if (parameters.includes(header)) return [{ parameter: header }, undefined];
+  for (const [name, unit] of [nameAndUnit(header), [header]]) {
     const parameter = parameters.find((p) => p === name) ?? parameters.find((p) => key(p) === key(name));
     if (parameter !== undefined) return [{ parameter }, unit];
     const metrics = metricsNamed(scope, words(name));
@@ -212,6 +213,8 @@ function meaningOf(
   const [name, unit] = nameAndUnit(header);
   const text = words(name);
   if (REPETITION.test(text)) return null;
+  // Without a unit, `error` could also count failed requests.
+  if (unit !== undefined && unit !== "%" && /^err(?:or)?$/.test(text)) return [{ spread: "halfWidth" }, unit];
   for (const [spread, pattern] of Object.entries(SPREADS) as [Spread, RegExp][]) {
     if (!pattern.test(text)) continue;
     const rest = text.replace(pattern, " ").trim();
@@ -249,7 +252,8 @@ export function readMeasurementColumns(
   for (const [index, header] of headers.entries()) {
     const name = Object.hasOwn(renamed, header) ? renamed[header] : header;
     const column = `${where}: column ${show(header)}${name === header ? "" : `, read as ${show(name)},`}`;
-    const found = name === null ? null : meaningOf(column, scope, name);
+    // pandas and R write row numbers into a first column without a name.
+    const found = name === null || (index === 0 && name === "") ? null : meaningOf(column, scope, name);
     if (found === null) continue;
     const [meaning, unit] = found;
     const source = { index, header, unit: unit ?? (name === header ? undefined : nameAndUnit(header)[1]) };

@@ -51,6 +51,7 @@ test("usual spellings of a header name the same metric", () => {
       const [one] = read(`rate,${header}\n100,2\n`);
       assert.deepEqual([one.metric, one.mean], [metric, 0.002], header);
     }
+  assert.equal(read("rate,CPU utilization (%)\n100,0.5")[0].mean, 0.005);
   for (const header of ["throughput (kops/s)", "throughput_kops"])
     assert.equal(read(`rate,${header}\n100,2\n`)[0].mean, 2000);
 });
@@ -64,6 +65,8 @@ test("every form of an error gives the same t interval", () => {
     "rate,n,latency_ms,latency_ms_sem\n100,3,10,0.57735",
     "rate,latency (ms),low,high\n100,10,7.516,12.484",
     "rate,latency (ms),± (us)\n100,10,2484",
+    "rate,latency_ms,error_ms\n100,10,2.484",
+    ",rate,latency_ms\n0,100,9\n1,100,10\n,rate,latency_ms\n0,100,11",
     "rate,latency\n100,10 ± 2.484 ms",
     "rate,latency\n100,10ms +/- 2484us",
     "\ufeffTimes in ms\r\nrate;latency;ci95\r\n100;10,0;2,484\r\n",
@@ -108,7 +111,12 @@ test("whatever would need a guess gets one line with the file and line", () => {
     ["rate,latency_ms,stddev\n100,2,1", /:1: column "stddev" needs a column "n"/],
     ["rate,latency_ms,sd,n\n100,2,1,1", /:2: column "n" must be an integer >= 2/],
     ["rate,latency_ms,low,high\n100,2,3,4", /:2: .* between its bounds/],
-    ["rate,latency_ms,±\n100,2,1\n100,3,1", /:3: a point with a stated error must have one row/],
+    ["rate,latency_ms,±\n100,2,1\n100,3,1", /:3: a point with a stated error or count must have one row/],
+    ["rate,n,latency_ms\n100,3,2\n100,5,3", /:3: a point with a stated error or count/],
+    [
+      "rate,latency_ms,p99_ms,sd,n\n100,1,2,1,3",
+      /:1: column "sd" may belong to commitLatency or commitLatency.p99/,
+    ],
     ["rate,cpuUtilisation\n100,45", /:2: .* must be a fraction or have the unit %/],
     ["rate,latency_ms\n", /:2: table must have at least 1 row/],
   ];

@@ -243,9 +243,12 @@ function measurementsIn(scope: MeasuredScope, table: Table, options: Measurement
     groups.set(pointKey(point), group);
     const values = metrics.map((metric) => valueIn(scope, table, row, metric));
     group.values.push(values);
-    if (group.values.length > 1 && [...group.values[0], ...values].some(({ low }) => low !== null))
+    if (
+      group.values.length > 1 &&
+      [...group.values[0], ...values].some(({ low, count }) => low !== null || count > 1)
+    )
       throw new DataError(
-        `${row.where}: a point with a stated error must have one row, got a second row for ${pointKey(point)}`,
+        `${row.where}: a point with a stated error or count must have one row, got a second row for ${pointKey(point)}`,
       );
   }
   return [...groups.values()].flatMap(({ point, values }) =>

@@ -47,6 +47,7 @@ export interface MetricBlock {
 export interface PrintContext {
   readonly result: StudyResult;
   readonly lines: readonly Line[];
+  readonly references: readonly MeasureReference[];
   readonly headings: Readonly<Record<string, string>>;
   readonly intervals: boolean;
   /** The name of each model in headings, by ID. Null if no line has two models, which then share a column. */
@@ -132,6 +133,28 @@ function unseenNotes(name: string, values: readonly PrintValue[], unit: ColumnUn
     : [`${name}: 0 means none seen, at most ${roundedUp(bound / unit.factor)}${suffix}`];
 }
 
+/** Chooses one unit for all statistics of a metric, so that a mean and a percentile can be compared. */
+function unitOf({ result, lines, references }: PrintContext, measure: string): ColumnUnit {
+  const protocols = protocolsOf(result.rows);
+  if (isCountedShare(measure, protocols)) return PERCENT;
+  const values = references
+    .filter((reference) => reference.measure === measure)
+    .flatMap((reference) =>
+      lines.flatMap(({ row, measured }) => [
+        (row && simulatedAt(row, reference))?.mean ?? 0,
+        ...measured.map(({ metric, mean }) => (metric === referenceText(reference) ? mean : 0)),
+      ]),
+    );
+  const predicted = lines.flatMap((line) => applying(line, measure).map(({ prediction }) => prediction ?? 0));
+  return columnUnit(measureInfo(measure, protocols).dimension, [...values, ...predicted]);
+}
+
+const verdictColumn = ({ name, at }: ModelColumn): PrintColumn => ({
+  path: ["Verdict", ...(name === undefined ? [] : [name])],
+  part: "verdict",
+  cell: (line) => at(line)?.verdict ?? "",
+});
+
 /** Returns every column that a metric can have. The caller chooses among them. */
 export function metricBlock(context: PrintContext, reference: MeasureReference): MetricBlock {
   const { result, lines, headings, intervals } = context;
@@ -142,14 +165,7 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
   const sources = [simulated, ...labels.map((label) => (line: Line) => measuredAt(line, metric, label))];
   const valuesOf = (source: typeof simulated): PrintValue[] => lines.flatMap((line) => source(line) ?? []);
   const all = sources.flatMap(valuesOf);
-  const isShare = isCountedShare(reference.measure, protocols);
-  const { dimension } = measureInfo(reference.measure, protocols);
-  const unit = isShare
-    ? PERCENT
-    : columnUnit(
-        dimension,
-        all.map(({ mean }) => mean),
-      );
+  const unit = unitOf(context, reference.measure);
   const scaled = ({ mean, low, high }: PrintValue): PrintValue => ({
     mean: mean / unit.factor,
     low: low === null ? null : low / unit.factor,
@@ -172,12 +188,8 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
         : fixed(value.mean / unit.factor, decimals);
     };
   };
-  const prediction = (found: Comparison | undefined): string =>
-    found === undefined
-      ? ""
-      : found.prediction === null
-        ? "unstable"
-        : fixed(found.prediction / unit.factor, decimals);
+  const prediction = (value: number | null | undefined): string =>
+    value === undefined ? "" : value === null ? "unstable" : fixed(value / unit.factor, decimals);
   const columns: PrintColumn[] = [
     {
       path: ["Simulated"],
@@ -190,7 +202,7 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
       ({ name = "Model", at }): PrintColumn => ({
         path: [name],
         part: "model",
-        cell: (line) => prediction(at(line)),
+        cell: (line) => prediction(at(line)?.prediction),
       }),
     ),
     ...labels.map(
@@ -201,13 +213,7 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
       }),
     ),
     ...errorColumns(models, labels, metric),
-    ...models.map(
-      ({ name, at }): PrintColumn => ({
-        path: ["Verdict", ...(name === undefined ? [] : [name])],
-        part: "verdict",
-        cell: (line) => at(line)?.verdict ?? "",
-      }),
-    ),
+    ...models.map(verdictColumn),
   ];
   const name = headings[metric] ?? metricTitle(reference, protocols);
   const notes = unseenNotes(name, all, unit);

@@ -59,7 +59,7 @@ function errorNotes({ lines }: PrintContext, { blocks, metrics }: Shown): string
     lines.some((line) => line.measured.some((one) => one.metric === metric));
   const kinds = new Set(metrics.filter((_, i) => has(blocks[i], "error")).map(isMeasured));
   if (kinds.size === 2)
-    return ["Errors are relative to the measurement where there is one, and otherwise to the model"];
+    return ["Errors of a measured metric are relative to the measurement, and the others to the model"];
   return [...kinds].map((measured) =>
     measured
       ? "Errors are relative to the measurement"

@@ -60,7 +60,7 @@ test("across gives a system per column or per row", () => {
   );
   assert.deepEqual(perColumn[0], ["Rate (1/s)", "Delay (ms), Fast", "Delay (ms), Old"]);
   const perRow = grid(result.table({ columns: ["commitLatency"], across: "rate" }));
-  assert.equal(perRow[0][2], "Response time (ms), Rate = 200/s");
+  assert.equal(perRow[0][2], "Response time (ms), Rate (1/s), 200");
   const transposed = [1, 2].map((i) => perColumn.slice(1).map((row) => row[i]));
   assert.deepEqual(
     perRow.slice(1).map((row) => row.slice(1)),

@@ -12,7 +12,7 @@ import {
   referenceText,
   SHARE_NAMES,
 } from "../estimation/measures.ts";
-import { pointKey } from "../points.ts";
+import { type PointValue, pointKey } from "../points.ts";
 import {
   applying,
   type MetricBlock,
@@ -24,7 +24,7 @@ import {
   withUnit,
 } from "./print-columns.ts";
 import { printNote } from "./print-note.ts";
-import { type Parameter, parameterOf, valueTitle } from "./print-parameters.ts";
+import { type Parameter, parameterOf } from "./print-parameters.ts";
 import type { StudyResult } from "./result.ts";
 import { type TableColumn, TextTable } from "./result-table.ts";
 import { parameterNames, tableNotes } from "./result-tables.ts";
@@ -122,6 +122,10 @@ function chosenColumns(
   );
 }
 
+/** Returns the headings of one value. A name stands alone, and other values share their parameter's heading. */
+const valueHeadings = ({ title, unit, text }: Parameter, value: PointValue): string[] =>
+  typeof value === "string" ? [text(value)] : [withUnit(title, unit), text(value)];
+
 interface Laid extends TableColumn {
   readonly cells: readonly string[];
 }
@@ -142,7 +146,7 @@ function laidOut(
       if (cells.every((text) => text === "")) return [];
       const all = [
         heading,
-        ...(across === undefined || value === undefined ? [] : [valueTitle(across, value)]),
+        ...(across === undefined || value === undefined ? [] : valueHeadings(across, value)),
         ...(isAlone ? [] : path),
       ];
       return [
@@ -200,7 +204,7 @@ export function printTable(
   checkHeadings(result, lines, metrics, headings);
   const overlaps = lines.some((line) => metrics.some((metric) => applying(line, metric).length > 1));
   const modelNames = overlaps ? modelNamesOf(result, lines, headings) : null;
-  const context = { result, lines, headings, intervals, modelNames };
+  const context = { result, lines, references, headings, intervals, modelNames };
   const parameters = [...new Set([...choice.parameters, ...parameterNames(lines)])].map((name) =>
     parameterOf(context, name),
   );
@@ -214,13 +218,7 @@ export function printTable(
     );
   const others = parameters.filter((parameter) => parameter !== across);
   const keys = others.filter(({ name, values }) => values.length > 1 || choice.parameters.includes(name));
-  const byKey = new Map<string, Line[]>();
-  for (const line of lines) {
-    const key = pointKey(Object.fromEntries(keys.map(({ name }) => [name, line.point[name]])));
-    if (byKey.has(key)) byKey.get(key)?.push(line);
-    else byKey.set(key, [line]);
-  }
-  const groups = inOrder([...byKey.values()], keys, across !== undefined || choice.parameters.length > 0);
+  const groups = inOrder(groupedBy(keys, lines), keys, across !== undefined || choice.parameters.length > 0);
   const blocks = references.map((reference) => {
     const block = metricBlock(context, reference);
     const columns = chosenColumns(block, lines, choice);
@@ -256,6 +254,17 @@ export function printTable(
     tableNotes(result),
     { footnote },
   );
+}
+
+/** Groups the lines that share a row of the table. */
+function groupedBy(keys: readonly Parameter[], lines: readonly Line[]): Line[][] {
+  const byKey = new Map<string, Line[]>();
+  for (const line of lines) {
+    const key = pointKey(Object.fromEntries(keys.map(({ name }) => [name, line.point[name]])));
+    if (byKey.has(key)) byKey.get(key)?.push(line);
+    else byKey.set(key, [line]);
+  }
+  return [...byKey.values()];
 }
 
 /** Sorts the rows by their key columns, numbers in ascending order, if the layout has changed the sweep's order. */

@@ -1,6 +1,5 @@
 /**
- * Builds the tables of a study's result: estimates, model comparisons, latency breakdown, and capacity
- * limits.
+ * Builds the tables of a study's result: estimates, model comparisons, and latency breakdown.
  */
 
 import { extent } from "../../charts/ticks.ts";
@@ -32,7 +31,6 @@ import {
 import { MIN_STEADY_OPERATIONS } from "../options.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { faultNotes, unsafeNotes } from "./fault-text.ts";
-import type { KneeRow } from "./knee.ts";
 import { measuredColumns, measurementNotes } from "./measured-columns.ts";
 import type { StudyResult } from "./result.ts";
 import {
@@ -55,7 +53,7 @@ export interface Column extends TableColumn {
   readonly cells: readonly string[];
 }
 
-const EMPTY = "";
+export const EMPTY = "";
 export const PERCENT: ColumnUnit = { unit: "%", factor: 0.01 };
 
 /** Returns the names of the swept parameters, in sweep order. */
@@ -77,7 +75,10 @@ export function simulatedOrTransient(row: StudyRow, reference: MeasureReference)
   return simulatedAt(row, reference) ?? pickEstimate(row.transient as never, reference);
 }
 
-function parameterColumns(result: StudyResult, rows: readonly { readonly point: PointShape }[]): Column[] {
+export function parameterColumns(
+  result: StudyResult,
+  rows: readonly { readonly point: PointShape }[],
+): Column[] {
   return parameterNames(rows).map((name) => {
     const values = rows.map((row) => row.point[name]);
     const numbers = values.filter((value): value is number => typeof value === "number");
@@ -167,7 +168,7 @@ function unitOfMeasure(result: StudyResult, lines: readonly Line[], reference: M
   return columnUnit(measureInfo(reference.measure, protocolsOf(result.rows)).dimension, values);
 }
 
-function transposed(columns: readonly Column[]): string[][] {
+export function transposed(columns: readonly Column[]): string[][] {
   return (columns[0]?.cells ?? []).map((_, i) => columns.map((column) => column.cells[i]));
 }
 
@@ -428,45 +429,6 @@ export function attributionTable(result: StudyResult): TextTable {
   const records = rows.map((row) => ({ point: row.point, ...row.attribution }));
   return new TextTable(columns, transposed(columns), records, tableNotes(result));
 }
-
-/** Builds a table of capacity limits, with one row for each combination of the other parameters. */
-export function kneeTable(result: StudyResult, knees: readonly KneeRow[]): TextTable {
-  const [first] = knees;
-  const dimension = result.study.unitOf(first.parameter);
-  const quantity = (value: number | null): string =>
-    value === null ? EMPTY : formatQuantity(value, dimension);
-  const models = [...new Set(knees.flatMap((knee) => knee.modelled.map((m) => m.model)))];
-  const sides = new Set(knees.map(({ side }) => side));
-  const [meets, misses] =
-    sides.size > 1
-      ? ["met at", "missed at"]
-      : first.side === "from"
-        ? ["met from", "missed up to"]
-        : ["met up to", "missed from"];
-  const columns: Column[] = [
-    ...parameterColumns(result, knees),
-    { heading: "target", align: "left", cells: knees.map((knee) => knee.target) },
-    { heading: `${first.parameter}: ${meets}`, cells: knees.map((knee) => quantity(knee.simulated.meets)) },
-    { heading: "estimate", cells: knees.map((knee) => quantity(knee.simulated.value)) },
-    { heading: misses, cells: knees.map((knee) => quantity(knee.simulated.misses)) },
-    ...models.map((model) => ({
-      heading: model,
-      cells: knees.map((knee) => {
-        const found = knee.modelled.find((m) => m.model === model);
-        return quantity(found?.value ?? null) || (found?.note ?? EMPTY);
-      }),
-    })),
-    { heading: "note", align: "left", cells: knees.map((knee) => knee.simulated.note ?? EMPTY) },
-  ];
-  return new TextTable(
-    columns,
-    transposed(columns),
-    knees,
-    warningSentences(warningsOf(result, steadyRows(result))),
-  );
-}
-
-const steadyRows = ({ rows }: StudyResult): StudyRow[] => rows.filter(({ state }) => hasMeans(state));
 
 const toleranceText = (tolerance: Tolerance): string =>
   typeof tolerance === "number" ? `${Number((100 * tolerance).toPrecision(4))}%` : JSON.stringify(tolerance);

@@ -23,6 +23,7 @@ import {
   errorMap,
 } from "./comparison-figures.ts";
 import { type KneeRequest, type KneeRow, kneesOf } from "./knee.ts";
+import { kneeTable } from "./knee-table.ts";
 import { measuredScope } from "./measurement-columns.ts";
 import {
   addMeasurements,
@@ -36,7 +37,7 @@ import { type ExportedFiles, type ExportOptions, exportResult } from "./result-e
 import { mainFigure } from "./result-figure-set.ts";
 import { type PlotOptions, plot } from "./result-figures.ts";
 import { shownAs, type TextTable } from "./result-table.ts";
-import { attributionTable, comparisonTable, kneeTable, parameterNames } from "./result-tables.ts";
+import { attributionTable, comparisonTable, parameterNames } from "./result-tables.ts";
 import type { RowAttribution, StudyRow } from "./row.ts";
 import { warningsOf } from "./row-warnings.ts";
 import { studyTable, type TableOptions } from "./study-table.ts";
