@@ -1,4 +1,4 @@
-/** Escapes the names, numbers, and units of tables for LaTeX. */
+/** Escapes plain text for LaTeX. */
 
 /** Replacements for LaTeX's special characters, and for characters that its default fonts lack. */
 const ESCAPES: Readonly<Record<string, string>> = {
