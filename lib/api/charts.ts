@@ -12,6 +12,7 @@ export type { Figure } from "../charts/figure.ts";
 export type { FigureText } from "../charts/figure-text.ts";
 export * from "../charts/heatmap-figure.ts";
 export { figureHtml, standaloneHtml } from "../charts/html.ts";
+export type { LayoutChanges } from "../charts/layout-changes.ts";
 export type { FigureWidth } from "../charts/page-width.ts";
 export type { SaveOptions } from "../charts/save-figure.ts";
 export { type SeriesFigureInput, seriesFigure } from "../charts/series-figure.ts";

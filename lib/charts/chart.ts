@@ -4,15 +4,40 @@
  * A chart keeps its input, so `save` can redraw it with the text laid out for another width, such as a
  * paper's column.
  */
+import { captionOf } from "./caption.ts";
 import { inspect } from "./display-symbols.ts";
-import { IS_EDITED } from "./drawing.ts";
+import { IS_EDITED, REDRAW } from "./drawing.ts";
 import type { Figure } from "./figure.ts";
-import { checkInput, type FigureText, type Framed, withOverrides } from "./figure-text.ts";
+import {
+  checkInput,
+  type FigureText,
+  type Framed,
+  frameText,
+  withLayoutOptions,
+  withOverrides,
+  withoutDefaultTitle,
+} from "./figure-text.ts";
+import { drawAdjusted } from "./layout-adjust.ts";
+import { checkLayout, isStaticLayout, type LayoutChanges, mergeLayout } from "./layout-changes.ts";
 import { type SaveOptions, saveEdited, saveFigure } from "./save-figure.ts";
 import { escapeText, plainLines } from "./text.ts";
 
 /** A Plotly figure that can save itself. `JSON.stringify` outputs only `data`, `layout`, and `config`. */
 export interface Chart extends Figure {
+  /**
+   * The method notes, as plain text. It includes the title if the figure does not show it. `save` writes it to
+   * `NAME.caption.txt` and `NAME.caption.tex`.
+   */
+  readonly caption: string;
+  /**
+   * Returns a copy with changes to its Plotly layout. As in Plotly, a range is in the unit of the axis, and in
+   * powers of ten on a log axis.
+   *
+   * @throws DomainError for an invalid range, axis type, or font size
+   * @example
+   * cdfFigure({ x: { name: "latency" }, series: [{ name: "a", samples: [1, 2] }] }).withLayout({ width: 600 }).layout.width; // => 600
+   */
+  withLayout(changes: LayoutChanges): Chart;
   /**
    * Saves the chart as SVG, PNG, PDF, HTML, or JSON, depending on the file extension.
    *
@@ -33,21 +58,35 @@ export interface Chart extends Figure {
 export function chart<Input extends FigureText>(
   where: string,
   keys: readonly string[],
-  input: Input,
+  given: Input,
   draw: (where: string, input: Framed<Input>) => Figure,
 ): Chart {
-  const text = checkInput(where, input, keys);
-  const { title, subtitle, note, warning, xLabel, yLabel, width, height, ...own } = input;
-  const figure = withAxisLabels(draw(where, { ...own, ...text } as Framed<Input>), xLabel, yLabel);
-  const redraw = (changes: FigureText): Figure => chart(where, keys, withOverrides(input, changes), draw);
+  const input = withLayoutOptions(given);
+  checkInput(where, input, keys);
+  const text = frameText(where, withoutDefaultTitle(where, input));
+  const { title, subtitle, note, warning, xLabel, yLabel, width, height, layout = {}, ...own } = input;
+  checkLayout(where, layout);
+  const figure = drawAdjusted(where, text, layout, (frame) =>
+    withAxisLabels(draw(where, { ...own, ...frame } as Framed<Input>), xLabel, yLabel),
+  );
+  const redraw = (changes: FigureText): Chart => chart(where, keys, withOverrides(input, changes), draw);
   const isEdited = (): boolean => JSON.stringify(redraw({})) !== JSON.stringify(figure);
+  const withLayout = (changes: LayoutChanges): Chart => {
+    checkLayout("figure.withLayout", changes);
+    if (!isEdited()) return redraw({ layout: changes });
+    const copy = redraw({});
+    return Object.assign(copy, structuredClone({ ...figure, layout: mergeLayout(figure.layout, changes) }));
+  };
   // The methods are non-enumerable, so the figure is plain JSON when copied, compared, or stored.
   return Object.defineProperties(figure, {
+    caption: { get: () => captionOf(figure) },
+    withLayout: { value: withLayout },
     save: {
       value: async (file: string, options: SaveOptions = {}) =>
         isEdited() ? saveEdited(figure, file, options) : saveFigure(redraw, file, options),
     },
-    [IS_EDITED]: { value: isEdited },
+    [REDRAW]: { value: redraw },
+    [IS_EDITED]: { value: () => !isStaticLayout(layout) || isEdited() },
     [inspect.custom]: { value: () => describeFigure(figure) },
   }) as Chart;
 }

@@ -11,7 +11,7 @@ import { INK } from "./palette.ts";
 import { checkLevel } from "./series-figure.ts";
 import { readLines, type SeriesInput, type SeriesLine, valuesOf } from "./series-input.ts";
 import { legendTraces } from "./series-legend.ts";
-import { type Styling, styleLines, styleOf } from "./series-traces.ts";
+import { measuredMarker, type Styling, styleLines, styleOf } from "./series-traces.ts";
 import { escapeText } from "./text.ts";
 
 /** Input to `dotsFigure`. All values are in SI units. */
@@ -57,7 +57,9 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
     ...line,
     model: line.model.filter((point) => "y" in point),
   }));
-  const indexes = lines.flatMap((line) => [...line.simulated, ...line.model].map((point) => point.x));
+  const indexes = lines.flatMap((line) =>
+    [...line.simulated, ...line.measured, ...line.model].map((point) => point.x),
+  );
   const invalid = indexes.find((at) => names[at] === undefined);
   if (invalid !== undefined)
     throw new DomainError(
@@ -72,13 +74,22 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   );
   const styling = styleLines(where, lines);
   const keys = legendTraces(lines, styling, { series: input.seriesName ?? "", level, points: "simulated" });
+  // Measurements get a position of their own within each row.
+  const marks = lines.flatMap((line) => [
+    { line, isMeasured: false },
+    ...(line.measured.length === 0
+      ? []
+      : [{ line: { ...line, simulated: line.measured, model: [] }, isMeasured: true }]),
+  ]);
   const data = [
     ...withEntries(keys.map(asDots), input.width),
-    ...lines.flatMap((line, i) => tracesOf(line, (i + 0.5) / lines.length - 0.5, { x, names, styling })),
+    ...marks.flatMap(({ line, isMeasured }, i) =>
+      tracesOf(line, (i + 0.5) / marks.length - 0.5, { x, names, styling }, isMeasured),
+    ),
   ];
   const needs = { tickWidth: tickWidth(rows, 12), shape: 0.2 + 0.06 * names.length };
   const guess = areaOf(input, data, needs);
-  const height = guess.top + guess.bottom + ROW * names.length * Math.max(1, lines.length / 2);
+  const height = guess.top + guess.bottom + ROW * names.length * Math.max(1, marks.length / 2);
   const text = input.height === undefined && height > guess.height ? { ...input, height } : input;
   const area = areaOf(text, data, needs);
   return {
@@ -93,6 +104,7 @@ function asDots(key: Data): Data {
   const trace = key as Data & { mode?: string; fill?: string; line?: object; marker?: object };
   if (trace.mode === "lines+markers")
     return { ...trace, mode: "markers", marker: { ...trace.marker, size: SIZE } } as Data;
+  if (trace.mode === "markers") return key;
   if (trace.fill === undefined)
     return {
       ...trace,
@@ -110,7 +122,12 @@ interface Rows {
 }
 
 /** Draws the error bars, dots, and model marks of one series. */
-function tracesOf(line: SeriesLine, offset: number, { x, names, styling }: Rows): Data[] {
+function tracesOf(
+  line: SeriesLine,
+  offset: number,
+  { x, names, styling }: Rows,
+  isMeasured: boolean,
+): Data[] {
   const { style, fill } = styleOf(styling, line);
   const position = (row: number): number => -row - offset * SPREAD;
   const [floor, ceiling] = x.range;
@@ -150,12 +167,14 @@ function tracesOf(line: SeriesLine, offset: number, { x, names, styling }: Rows)
       x: line.simulated.map((point) => point.y / x.factor),
       y: line.simulated.map((point) => position(point.x)),
       mode: "markers",
-      marker: {
-        symbol: `${style.symbol}${fill}`,
-        size: SIZE,
-        color: style.color,
-        line: { width: fill === "" ? 1 : 1.5, color: fill === "" ? INK.paper : style.color },
-      },
+      marker: isMeasured
+        ? measuredMarker(styling, style, fill)
+        : {
+            symbol: `${style.symbol}${fill}`,
+            size: SIZE,
+            color: style.color,
+            line: { width: fill === "" ? 1 : 1.5, color: fill === "" ? INK.paper : style.color },
+          },
       hoverinfo: "text",
       hovertext: line.simulated.map((point) =>
         text(

@@ -20,8 +20,11 @@ export function isDrawing(value: object): value is Drawing {
   return "svg" in value && typeof value.svg === "function";
 }
 
-/** The key of a chart method that returns whether the chart's Plotly JSON was edited after it was built. */
+/** The key of a chart method that returns whether the chart has edits that only Plotly can draw. */
 export const IS_EDITED: unique symbol = Symbol.for("protolab.isEdited");
+
+/** The key of a chart method that draws the chart again with other text and size options. */
+export const REDRAW: unique symbol = Symbol.for("protolab.redraw");
 
 /** Returns true for a chart that is unchanged since it was built, so that `staticSvg` can draw all of it. */
 export function isAsBuilt(figure: object): boolean {

@@ -1,5 +1,8 @@
 /** Text and size options shared by all figures, and their validation. */
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
+import { sentences } from "./caption.ts";
+import { type LayoutChanges, mergeLayout } from "./layout-changes.ts";
+import { isNarrow } from "./narrow.ts";
 import { type FigureWidth, pixelsOf } from "./page-width.ts";
 
 /** Text and size options accepted by every figure builder. */
@@ -11,7 +14,7 @@ export interface FigureText {
   readonly title?: string | false;
   /** The parameters that are held fixed, such as `3 regions, 1 Gbit/s, fsync 1 ms`. */
   readonly subtitle?: string | false;
-  /** A footnote on the source of the data, such as the file, seed, and number of runs. */
+  /** The source of the data, such as the file, seed, and number of runs. It goes into the caption. */
   readonly note?: string | false;
   /** Problems with the run, such as `unsafe: R+W<=N` or `audit failed`. They are drawn as a banner. */
   readonly warning?: string | readonly string[];
@@ -25,6 +28,18 @@ export interface FigureText {
   readonly width?: FigureWidth;
   /** Height in pixels. Defaults to 500. For a narrow figure, the default depends on the width. */
   readonly height?: number;
+  /** Changes to the Plotly layout, such as `{ yaxis: { range: [0, 20] } }`. See `Chart.withLayout`. */
+  readonly layout?: LayoutChanges;
+}
+
+/** The key under which an input repeats its title if Protolab generated it, rather than the user. */
+export const DEFAULT_TITLE: unique symbol = Symbol.for("protolab.defaultTitle");
+
+/** Moves a generated title into the caption if the figure is narrow, where the plot needs the space. */
+export function withoutDefaultTitle<Text extends FigureText>(where: string, text: Text): Text {
+  const isDefault =
+    typeof text.title === "string" && DEFAULT_TITLE in text && text[DEFAULT_TITLE] === text.title;
+  return isDefault && isNarrow(frameText(where, text).width) ? withOverrides(text, { title: false }) : text;
 }
 
 /** The keys of `FigureText`, used to reject unknown options. */
@@ -37,6 +52,7 @@ export const TEXT_KEYS = [
   "yLabel",
   "width",
   "height",
+  "layout",
 ] as const satisfies readonly (keyof FigureText)[];
 
 /** Normalized `FigureText`: a missing title is an empty string, and the width is in pixels. */
@@ -47,6 +63,8 @@ export interface FrameText {
   readonly warning?: string | readonly string[];
   readonly width?: number;
   readonly height?: number;
+  /** True if the user hides or positions the legend, so that the margins reserve no space for it. */
+  readonly floatingLegend?: boolean;
 }
 
 /** A builder's input with its text options normalized. */
@@ -90,9 +108,28 @@ export function checkInput(where: string, input: FigureText, keys: readonly stri
 }
 
 /**
- * Applies overrides to text options. Removing the title also removes the subtitle, unless a new one is given.
+ * Applies overrides to text options. Removing the title moves it into the caption, and so does the subtitle,
+ * unless a new one is given.
  */
-export function withOverrides<Text extends FigureText>(text: Text, changes: FigureText): Text {
-  const below = changes.title === false && changes.subtitle === undefined ? { subtitle: false } : {};
-  return { ...text, ...below, ...changes };
+export function withOverrides<Text extends FigureText>(given: Text, overrides: FigureText): Text {
+  const [text, changes] = [withLayoutOptions(given), withLayoutOptions(overrides)];
+  const merged = { ...text, ...changes };
+  const layout = text.layout && changes.layout ? { layout: mergeLayout(text.layout, changes.layout) } : {};
+  if (changes.title !== false) return { ...merged, ...layout };
+  const subtitle = changes.subtitle ?? false;
+  const moved = [text.title, changes.subtitle === undefined && text.subtitle];
+  const note = merged.note === false ? false : sentences([...moved, merged.note]);
+  return { ...merged, ...layout, subtitle, note };
+}
+
+/** Moves the layout's size and title text into the options of the same names, from which margins are computed. */
+export function withLayoutOptions<Text extends FigureText>(text: Text): Text {
+  if (typeof text?.layout !== "object" || text.layout === null || Array.isArray(text.layout)) return text;
+  const { width, height, title, ...rest } = text.layout as Readonly<Record<string, unknown>>;
+  const { text: heading, ...style } = (typeof title === "string" ? { text: title } : (title ?? {})) as {
+    text?: string;
+  };
+  const lifted = Object.entries({ width, height, title: heading }).filter(([, value]) => value !== undefined);
+  const layout = Object.keys(style).length === 0 ? rest : { ...rest, title: style };
+  return { ...text, ...Object.fromEntries(lifted), layout };
 }

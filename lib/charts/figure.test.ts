@@ -114,3 +114,12 @@ test("rejects invalid text and size options", () => {
   ];
   for (const [change, message] of cases) assert.throws(() => seriesFigure({ ...small, ...change }), message);
 });
+
+test("a narrow figure shortens a long warning, and its caption has all of it", () => {
+  const warning = `unsafe: ${"the quorums do not overlap ".repeat(8)}at all`;
+  const { layout, caption } = seriesFigure({ ...small, warning, width: "column" });
+  const lines = plainLines(layout.annotations?.[0].text ?? "");
+  assert.equal(lines.length, 2);
+  assert.match(lines.join(" "), /^unsafe: the quorums .* \(see caption\)$/);
+  assert.equal(caption, `Warning: ${warning}.`);
+});

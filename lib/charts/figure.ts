@@ -1,11 +1,13 @@
 /**
- * The layout shared by all figures: title, subtitle, warning banner, margins, legend, and source note.
+ * The layout shared by all figures: title, subtitle, warning banner, margins, legend, and caption.
  *
  * A figure is plain Plotly JSON, and building one needs no browser. All positions are computed in pixels up
  * front, so that nothing overlaps. From the top, a figure has its title, subtitle, warning banner, labels for
- * vertical lines, and plot. The legend is always outside the plot.
+ * vertical lines, and plot. The legend is outside the plot. The caption is not drawn: it is stored in
+ * `layout.meta`.
  */
 import type { Annotations, Config, Data, Layout, Legend, Shape } from "plotly.js";
+import { sentences } from "./caption.ts";
 import type { FrameText } from "./figure-text.ts";
 import { EDGE, heightBelow, isNarrow, legendBelow } from "./narrow.ts";
 import { INK } from "./palette.ts";
@@ -65,9 +67,16 @@ export interface Area {
   readonly bottom: number;
 }
 
-/** Pixels from the bottom of the plot to the bottom of the x-axis title. */
-const BELOW_AXIS = 52;
-const DEFAULT_ASPECT_RATIO = 0.66;
+/** Returns the height reserved below the plot for the x axis, in pixels. */
+const belowAxis = (width: number): number => (isNarrow(width) ? 47 : 52);
+/** Pixels that the x axis takes below the plot, and that the y axis takes beside its tick labels. */
+const AXIS_INK = { below: 41, beside: 31 } as const;
+const DEFAULT_ASPECT_RATIO = 0.62;
+/** Minimum fraction of a narrow figure that the axes take, with their tick labels and titles. */
+const MIN_PLOT_FRACTION = 0.705;
+/** Height of the tallest plot that is drawn to reach that fraction, relative to its width. */
+const MAX_ASPECT_RATIO = 1.1;
+const MAX_NARROW_WARNING_LINES = 2;
 const LEGEND_SIZE = 12;
 const LEGEND_TEXT_WIDTH = 170;
 const LABEL_SIZE = 11;
@@ -79,20 +88,34 @@ interface Lines {
   readonly title: readonly string[];
   readonly subtitle: readonly string[];
   readonly warning: readonly string[];
-  readonly note: readonly string[];
 }
 
 /** Returns the title's font size, which is smaller in narrow figures. */
 const titleSize = (width: number): number => (isNarrow(width) ? 14 : 17);
 
+/** Returns the font size of the warning banner. Each of its lines is 4 pixels taller. */
+const warningSize = (width: number): number => (isNarrow(width) ? 11 : 14);
+
+const warningsOf = ({ warning = [] }: FrameText): string[] => [warning].flat().filter((line) => line !== "");
+
+/** Wraps the warnings. A narrow figure shows only their start and refers to the caption for the rest. */
+function warningLines(text: FrameText, width: number, plotWidth: number): string[] {
+  const words = warningsOf(text).join(" · ").split(" ");
+  const wrapped = (parts: readonly string[]): string[] =>
+    wrap(parts.join(" "), plotWidth - 8, warningSize(width), true);
+  if (!isNarrow(width)) return wrapEvenly(words.join(" "), plotWidth - 24, warningSize(width), true);
+  let lines = wrapped(words);
+  for (let count = Math.min(30, words.length); lines.length > MAX_NARROW_WARNING_LINES && count > 0; count--)
+    lines = wrapped([...words.slice(0, count - 1), "… (see caption)"]);
+  return lines;
+}
+
 function linesOf(text: FrameText, width: number, plotWidth: number): Lines {
-  const warnings = typeof text.warning === "string" ? [text.warning] : (text.warning ?? []);
   const full = width - 2 * EDGE;
   return {
     title: wrapEvenly(text.title, full, titleSize(width), true),
     subtitle: wrap(text.subtitle ?? "", full, 13),
-    warning: wrapEvenly(warnings.filter((line) => line !== "").join(" · "), plotWidth - 24, 14, true),
-    note: wrap(text.note ?? "", full, 10.5),
+    warning: warningLines(text, width, plotWidth),
   };
 }
 
@@ -152,28 +175,33 @@ export function labelsHeight(labels: readonly PlacedLabel[]): number {
 export function areaOf(text: FrameText, data: readonly Data[], needs: FrameNeeds): Area {
   const width = text.width ?? 860;
   const narrow = isNarrow(width);
-  const names = narrow ? [] : legendTexts(data).flatMap(plainLines);
+  const keys = text.floatingLegend ? [] : data;
+  const names = narrow ? [] : legendTexts(keys).flatMap(plainLines);
   const legendWidth = names.length === 0 ? 0 : Math.max(...names.map((n) => textWidth(n, LEGEND_SIZE))) + 62;
-  const left = Math.round(Math.max(narrow ? 46 : 58, needs.tickWidth + 46));
+  const left = Math.round(narrow ? Math.max(46, needs.tickWidth + 37) : Math.max(58, needs.tickWidth + 46));
   const right = Math.round(Math.max(narrow ? EDGE : 24, legendWidth, needs.right ?? 0));
   const plotWidth = width - left - right;
   const lines = linesOf(text, width, plotWidth);
   const labels = labelsHeight(placeLabels(needs.labels ?? [], plotWidth));
   const top =
-    12 +
+    (narrow && labels > 0 && lines.title.length + lines.subtitle.length === 0 ? 2 : 12) +
     lines.title.length * 22 +
     (lines.subtitle.length > 0 ? lines.subtitle.length * 17 + 4 : 0) +
-    (lines.warning.length > 0 ? lines.warning.length * 18 + 18 : 0) +
+    (lines.warning.length > 0 ? lines.warning.length * (warningSize(width) + 4) + 18 : 0) +
     labels +
     (needs.above ?? 0) +
     (lines.title.length > 0 ? 12 : 0);
-  const bottom =
-    BELOW_AXIS +
-    (needs.below ?? 0) +
-    (narrow ? heightBelow(data, width, right) : 0) +
-    (lines.note.length > 0 ? lines.note.length * 14 + 10 : 4);
-  const beside = (narrow ? 0 : legendHeight(data)) + (needs.barHeight ?? 0);
-  const usual = narrow ? top + Math.round(plotWidth * (needs.shape ?? DEFAULT_ASPECT_RATIO)) + bottom : 500;
+  const bottom = belowAxis(width) + (needs.below ?? 0) + (narrow ? heightBelow(keys, width, right) : 4);
+  const beside = (narrow ? 0 : legendHeight(keys)) + (needs.barHeight ?? 0);
+  // Make the plot taller if the legend and the text would take too much of a narrow figure. A color bar
+  // takes width, which height cannot make up for.
+  const across = (plotWidth + needs.tickWidth + AXIS_INK.beside) / width;
+  const down = Math.min(0.99, MIN_PLOT_FRACTION / across);
+  const axis = AXIS_INK.below + (needs.below ?? 0);
+  const needed = needs.right === undefined ? ((top + bottom - axis) * down) / (1 - down) - axis : 0;
+  const shaped = plotWidth * (needs.shape ?? DEFAULT_ASPECT_RATIO);
+  const plotHeight = Math.round(Math.max(shaped, Math.min(needed, plotWidth * MAX_ASPECT_RATIO)));
+  const usual = narrow ? top + plotHeight + bottom : 500;
   const height = Math.max(text.height ?? usual, top + Math.max(beside, narrow ? 80 : 0) + bottom);
   return { width, height, left, right, top, bottom };
 }
@@ -229,9 +257,10 @@ export function labelAnnotations(
 function banner(
   lines: readonly string[],
   offset: number,
+  size: number,
 ): { shapes: Partial<Shape>[]; annotations: Partial<Annotations>[] } {
   if (lines.length === 0) return { shapes: [], annotations: [] };
-  const height = lines.length * 18 + 8;
+  const height = lines.length * (size + 4) + 8;
   const band: Partial<Shape> = {
     type: "rect",
     name: "warning",
@@ -250,7 +279,7 @@ function banner(
   const annotation = pixelAnnotation(
     lines,
     { x: 0.5, y: 1, xshift: 0, yshift: offset + 4, xanchor: "center" },
-    { size: 14, color: "#ffffff", weight: "bold" },
+    { size, color: "#ffffff", weight: "bold" },
   );
   return { shapes: [band], annotations: [annotation] };
 }
@@ -264,7 +293,7 @@ export function baseLayout(
 ): Partial<Layout> {
   const lines = linesOf(text, area.width, area.width - area.left - area.right);
   const labels = labelsHeight(placeLabels(needs.labels ?? [], area.width - area.left - area.right));
-  const warning = banner(lines.warning, labels + (needs.above ?? 0) + 6);
+  const warning = banner(lines.warning, labels + (needs.above ?? 0) + 6, warningSize(area.width));
   const outwards = -(area.left - EDGE);
   const annotations: Partial<Annotations>[] = [...warning.annotations];
   if (lines.subtitle.length > 0) {
@@ -272,11 +301,10 @@ export function baseLayout(
     const place = { x: 0, y: 1, xshift: outwards, yshift, xanchor: "left" as const };
     annotations.push(pixelAnnotation(lines.subtitle, place, { size: 13, color: INK.muted }));
   }
-  if (lines.note.length > 0) {
-    const place = { x: 0, y: 0, xshift: outwards, yshift: -(area.bottom - 7), xanchor: "left" as const };
-    annotations.push(pixelAnnotation(lines.note, place, { size: 10.5, color: INK.muted }));
-  }
+  const warnings = isNarrow(area.width) ? warningsOf(text).map((line) => `Warning: ${line}`) : [];
+  const caption = sentences([text.note, ...warnings]);
   return {
+    ...(caption === "" ? {} : { meta: { caption } }),
     width: area.width,
     height: area.height,
     margin: { l: area.left, r: area.right, t: area.top, b: area.bottom, pad: 0 },
@@ -295,7 +323,7 @@ export function baseLayout(
     paper_bgcolor: INK.paper,
     plot_bgcolor: INK.paper,
     showlegend: legendTexts(data).length > 0,
-    legend: isNarrow(area.width) ? bottomLegend(data, area, needs) : LEGEND,
+    legend: isNarrow(area.width) && !text.floatingLegend ? bottomLegend(data, area, needs) : LEGEND,
     hovermode: "closest",
     hoverlabel: { align: "left", font: { size: 12 } },
     annotations,
@@ -307,7 +335,7 @@ export function baseLayout(
 function bottomLegend(data: readonly Data[], area: Area, needs: FrameNeeds): Partial<Legend> {
   const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
   const x = -(area.left - EDGE) / plot.width;
-  const y = -(BELOW_AXIS + (needs.below ?? 0) - 4) / plot.height;
+  const y = -(belowAxis(area.width) + (needs.below ?? 0) - 4) / plot.height;
   return { ...LEGEND, ...legendBelow(data, area, { x, y }) };
 }
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
+import { withoutFootnote } from "./caption.ts";
 import { componentsFigure, payloadFigure } from "./figures.fixture.ts";
 import { figureHtml, figureTitle, standaloneHtml, svgImage } from "./html.ts";
 import { figureBundle } from "./mime.ts";
@@ -65,7 +66,7 @@ test("a fragment has a content-based ID and a noscript image with alt text", () 
 test("the MIME bundle has Plotly JSON, script-free HTML, SVG, and plain text", () => {
   const figure = payloadFigure();
   const bundle = figureBundle(figure);
-  assert.deepEqual(bundle["application/vnd.plotly.v1+json"], { ...figure });
+  assert.deepEqual(withoutFootnote(bundle["application/vnd.plotly.v1+json"] as object), { ...figure });
   assert.equal(bundle["image/svg+xml"], staticSvg(figure));
   const html = String(bundle["text/html"]);
   assert.doesNotMatch(html, /<script|<svg/);

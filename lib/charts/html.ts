@@ -1,6 +1,7 @@
 /** Renders figures as HTML fragments or as self-contained pages that work offline. */
 import { DomainError, show } from "../core/errors.ts";
 import { sha256Hex } from "../core/sha256.ts";
+import { captionOf } from "./caption.ts";
 import type { Figure } from "./figure.ts";
 import { isNarrow } from "./narrow.ts";
 import { plotlyLibrary } from "./plotly-file.ts";
@@ -29,6 +30,16 @@ export function escapeHtml(text: string): string {
 /** Returns a figure's title as one line of plain text. */
 export function figureTitle(figure: Figure): string {
   return plainLines((figure.layout.title as { text?: string } | undefined)?.text ?? "").join(" ");
+}
+
+/** Returns a figure's caption as an HTML element, or an empty string if it has none. */
+export function captionHtml(
+  figure: { readonly layout?: object },
+  tag: "figcaption" | "p" = "figcaption",
+): string {
+  const caption = captionOf(figure);
+  const style = "max-width:860px;margin:4px 0 0;font-size:13px;line-height:1.4;opacity:0.8";
+  return caption === "" ? "" : `<${tag} style="${style}">${escapeHtml(caption)}</${tag}>`;
 }
 
 /** Encodes text as base64 UTF-8. `btoa` expects one character per byte. */
@@ -100,7 +111,7 @@ export function figureHtml(
     `function draw() { Plotly.newPlot("${id}", figure.data, figure.layout, figure.config); }`,
     `if (window.Plotly) draw(); else window.addEventListener("load", draw);`,
     `})();</script>`,
-    `</figure>`,
+    `${captionHtml(figure)}</figure>`,
   ].join("\n");
 }
 

@@ -1,6 +1,7 @@
 /** Converts figures to Jupyter MIME bundles. */
+import { withFootnote } from "./caption.ts";
 import type { Figure } from "./figure.ts";
-import { figureTitle, svgImage } from "./html.ts";
+import { captionHtml, figureTitle, svgImage } from "./html.ts";
 import { staticSvg } from "./static-svg.ts";
 
 /**
@@ -9,7 +10,8 @@ import { staticSvg } from "./static-svg.ts";
  * - an HTML image and an SVG, for GitHub, plain JupyterLab, and exported documents
  * - the title, as plain text
  *
- * The HTML embeds the SVG as a data URL, because notebook viewers strip the text from inline SVG.
+ * The HTML shows the caption as text. Plotly viewers show nothing but the figure, so it has the caption as a
+ * footnote. The HTML embeds the SVG as a data URL, because notebook viewers strip the text from inline SVG.
  *
  * @param options.svg an SVG rendered by a browser; defaults to the output of `staticSvg`
  */
@@ -20,8 +22,12 @@ export function figureBundle(
   const svg = options.svg ?? staticSvg(figure);
   const title = figureTitle(figure);
   return {
-    "application/vnd.plotly.v1+json": { data: figure.data, layout: figure.layout, config: figure.config },
-    "text/html": svgImage(svg, title),
+    "application/vnd.plotly.v1+json": {
+      data: figure.data,
+      layout: withFootnote(figure).layout,
+      config: figure.config,
+    },
+    "text/html": svgImage(svg, title) + captionHtml(figure, "p"),
     "image/svg+xml": svg,
     "text/plain": `Figure: ${title}`,
   };

@@ -19,6 +19,7 @@ export const isNarrow = (width: number | undefined): boolean =>
   (width ?? MIN_WIDTH_FOR_SIDE_LEGEND) < MIN_WIDTH_FOR_SIDE_LEGEND;
 
 interface Entry {
+  readonly type?: string;
   readonly showlegend?: boolean;
   readonly name?: string;
   readonly legendgrouptitle?: { readonly text?: string };
@@ -26,10 +27,17 @@ interface Entry {
 
 const isShown = (trace: Data): boolean => (trace as Entry).showlegend === true;
 
-/** Returns a legend entry's text on one line, prefixed with its group heading. */
+/** Returns true for a text that means nothing without its parameter's name, such as `3`, `1 KiB`, or `on`. */
+export const isBareValue = (text: string): boolean =>
+  /^(?:[−-]?\d[\d.,e+-]*(?:$|[\s%/×])|(?:true|false|on|off|yes|no)$)/.test(text);
+
+/** Returns a legend entry's text on one line. A named series omits its group heading. */
 function textOf(trace: Data): string {
   const { name = "", legendgrouptitle } = trace as Entry;
-  return [legendgrouptitle?.text ?? "", name]
+  return [
+    (trace as Entry).type === "scatter" && !isBareValue(name) ? "" : (legendgrouptitle?.text ?? ""),
+    name,
+  ]
     .flatMap(plainLines)
     .filter((line) => line !== "")
     .join(" ");

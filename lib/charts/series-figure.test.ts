@@ -16,6 +16,7 @@ interface Trace {
   readonly legendgroup: string;
   readonly showlegend: boolean;
   readonly text: string[];
+  readonly error_y?: { readonly array: number[]; readonly arrayminus: number[] };
 }
 
 function traces(figure: Figure, word: string): Trace[] {
@@ -48,69 +49,80 @@ test("simulated points are markers in display units, and the model is a dashed l
   assert.notEqual(traces(figure, "b · simulated")[0].marker.symbol, simulated.marker.symbol);
 });
 
-test("the confidence band is closed and contains the estimate at every point", () => {
-  const figure = payloadFigure();
-  const bands = traces(figure, "interval");
-  const lines = traces(figure, "simulated");
-  assert.equal(bands.length, 3);
-  for (const [i, band] of bands.entries()) {
-    assert.equal(band.fill, "toself");
-    const n = lines[i].x.length;
-    assert.equal(band.x.length, 2 * n);
-    for (let k = 0; k < n; k++) {
-      assert.equal(band.x[k], lines[i].x[k]);
-      assert.equal(band.x[2 * n - 1 - k], lines[i].x[k]);
-      const [high, low, value] = [band.y[k], band.y[2 * n - 1 - k], lines[i].y[k]].map(Number);
-      assert.ok(low < value && value < high, `${low} ${value} ${high}`);
-    }
-  }
+test("confidence intervals are error bars, and a point without an interval has none", () => {
+  const simulated = [
+    { x: 1, y: 2, low: 1.5, high: 3 },
+    { x: 2, y: 4 },
+  ];
+  const [trace] = traces(figureOf([{ simulated }]), "simulated");
+  assert.deepEqual(
+    [trace.error_y?.arrayminus, trace.error_y?.array],
+    [
+      [0.5, 0],
+      [1, 0],
+    ],
+  );
+  assert.match(trace.text[1], /no interval/);
 });
 
-test("a point without an interval breaks the band, and an isolated interval is a bar", () => {
-  const figure = figureOf([
-    { simulated: [point(1, 0.01, 0.001), { x: 2, y: 0.02 }, point(3, 0.03, 0.003), point(4, 0.04, 0.003)] },
-  ]);
+test("a long line has a closed band instead of error bars, which a point without an interval breaks", () => {
+  const simulated = Array.from({ length: 50 }, (_, x) => (x === 1 ? { x, y: 2 } : point(x, 2, 1)));
+  const figure = figureOf([{ simulated }]);
   const [bar, band] = traces(figure, "interval");
-  assert.deepEqual(bar.x, [1, 1]);
-  assert.equal(bar.fill, undefined);
-  assert.deepEqual(band.x, [3, 4, 4, 3]);
-  assert.match(traces(figure, "simulated")[0].text[1], /no interval/);
+  assert.deepEqual([bar.x, bar.y, bar.fill], [[0, 0], [1, 3], undefined]);
+  assert.equal(band.fill, "toself");
+  assert.deepEqual(band.y, [...Array(48).fill(3), ...Array(48).fill(1)]);
+  assert.equal(traces(figure, "simulated")[0].error_y, undefined);
 });
 
 test("infinite bounds, and negative ones on a log axis, are drawn to the edge", () => {
   const y = { name: "latency", dimension: "time", scale: "log" } as const;
   const wide = { x: 1, y: 0.01, low: -1, high: Number.POSITIVE_INFINITY };
   const figure = figureOf([{ simulated: [wide, { ...wide, x: 2, y: 0.02 }] }], { y });
-  const [band] = traces(figure, "interval");
+  const [{ error_y }] = traces(figure, "simulated");
   const [low, high] = (figure.layout.yaxis?.range ?? []).map((end: number) => 10 ** end);
-  for (const [i, expected] of [high, high, low, low].entries())
-    assert.ok(Math.abs(Number(band.y[i]) / expected - 1) < 1e-9);
+  assert.ok(Math.abs(10 + Number(error_y?.array[0]) - high) < 1e-9);
+  assert.ok(Math.abs(10 - Number(error_y?.arrayminus[0]) - low) < 1e-9);
   assert.deepEqual(JSON.parse(JSON.stringify(figure)), figure);
 });
 
-test("an unstable range breaks the model's line and is shaded and labeled with the reason", () => {
+test("an unstable range breaks the model's line, and only its known part is shaded", () => {
   const figure = nodesFigure();
   const [model] = traces(figure, "model");
   assert.equal(model.y[6], null);
   const shade = figure.layout.shapes?.find((shape) => shape.name === "unstable");
-  assert.equal(shade?.x0, 8.5);
-  assert.equal(shade?.x1, figure.layout.xaxis?.range?.[1]);
-  assert.ok(figure.layout.annotations?.some((note) => note.text === "model unstable: utilisation 1.01"));
+  assert.deepEqual([shade?.x0, shade?.x1], [9, figure.layout.xaxis?.range?.[1]]);
+  assert.ok(!figure.layout.shapes?.some((shape) => shape.name === "saturation"));
+  assert.deepEqual(
+    figure.layout.annotations?.map((note) => note.text),
+    ["model unstable"],
+  );
   const [marks] = traces(figure, "model unstable");
   assert.deepEqual(marks.x, [9]);
+  assert.match(marks.text[0], /utilisation 1\.01/);
 });
 
-test("an unstable start is shaded from the left edge, with the reason nearest the stable points", () => {
+test("an unstable start is shaded from the left edge", () => {
   const model = [
     { x: 1, unstable: "utilisation 3.00" },
     { x: 2, unstable: "utilisation 1.20" },
     { x: 4, y: 0.1 },
   ];
-  const figure = figureOf([{ model }]);
-  const shade = figure.layout.shapes?.find((shape) => shape.name === "unstable");
-  assert.equal(shade?.x0, figure.layout.xaxis?.range?.[0]);
-  assert.equal(shade?.x1, 3);
-  assert.ok(figure.layout.annotations?.some((note) => note.text === "model unstable: utilisation 1.20"));
+  const { layout } = figureOf([{ model }]);
+  const shade = layout.shapes?.find((shape) => shape.name === "unstable");
+  assert.deepEqual([shade?.x0, shade?.x1], [layout.xaxis?.range?.[0], 2]);
+});
+
+test("measurements have their own marker, error bars, and legend entry", () => {
+  const figure = figureOf([
+    { simulated: [point(1, 2, 0.5)], measured: [point(3, 8, 1)], measuredName: "etcd" },
+  ]);
+  const [measured] = traces(figure, "etcd");
+  assert.deepEqual([measured.x, measured.y, measured.error_y?.array], [[3], [8], [1]]);
+  assert.notEqual(measured.marker.symbol, traces(figure, "simulated")[0].marker.symbol);
+  assert.ok((figure.data as unknown as Trace[]).some((trace) => trace.showlegend && trace.name === "etcd"));
+  assert.ok(Number(figure.layout.yaxis?.range?.[1]) > 9);
+  assert.throws(() => figureOf([{ measured: [{ x: 1, y: Number.NaN }] }]), /measured\[0\]\.y must be finite/);
 });
 
 test("draws a model that is unstable everywhere", () => {
@@ -142,16 +154,15 @@ test("metrics differ in marker fill with several series, and in color with one",
   assert.notEqual(a.line.color, b.line.color);
 });
 
-test("the legend lists each series once and explains markers, bands, and dashes", () => {
+test("the legend lists each series once and explains markers and dashes", () => {
   const names = (payloadFigure().data as unknown as Trace[])
     .filter((trace) => trace.showlegend)
     .map((trace) => trace.name);
   assert.deepEqual(names, [
-    "1 KiB",
-    "100 KiB",
-    "1 MiB",
-    "simulated",
-    "95% interval",
+    "payload = 1 KiB",
+    "payload = 100 KiB",
+    "payload = 1 MiB",
+    "simulated (95% CI)",
     "model",
     "model unstable",
     "target 200 ms",
@@ -161,7 +172,7 @@ test("the legend lists each series once and explains markers, bands, and dashes"
 test("points can be labeled as measured, and other labels are rejected", () => {
   const series = [{ series: "a", simulated: [point(1, 0.01, 0.001)] }];
   const names = (figureOf(series, { points: "measured" }).data as unknown as Trace[]).map((t) => t.name);
-  assert.ok(names.includes("measured") && names.includes("a · measured"), names.join(", "));
+  assert.ok(names.includes("measured (95% CI)") && names.includes("a · measured"), names.join(", "));
   assert.ok(!names.some((name) => name.includes("simulated")), names.join(", "));
   assert.throws(
     () => figureOf(series, { points: "guessed" as "measured" }),
@@ -181,7 +192,7 @@ test("a second model has its own dash pattern and legend entry", () => {
   const shown = (figureOf(lines).data as unknown as Trace[]).filter((trace) => trace.showlegend);
   assert.deepEqual(
     shown.map((trace) => trace.name),
-    ["a", "b", "simulated", "95% interval", "model", "rule of thumb, model"],
+    ["a", "b", "simulated (95% CI)", "model", "rule of thumb, model"],
   );
   const named = lines.map((line) => (line.measure === undefined ? { ...line, modelName: "queue" } : line));
   assert.ok(figureOf(named).data.some((trace) => trace.name === "queue, model"));
@@ -198,15 +209,19 @@ test("earlier series have larger markers, so coinciding points stay visible", ()
   const simulated = [point(1, 0.01, 0.001)];
   const figure = figureOf(["a", "b", "c"].map((series) => ({ series, simulated })));
   const sizes = traces(figure, "simulated").map((trace) => trace.marker.size);
-  assert.deepEqual(sizes, [13, 9.5, 6]);
+  assert.ok(sizes[0] > sizes[1] + 1 && sizes[1] > sizes[2] + 1, `${sizes}`);
 });
 
-test("the model is drawn over the simulated line, which is pale", () => {
-  const model = [{ x: 1, y: 0.01 }];
-  const series = [{ series: "a", simulated: [point(1, 0.01, 0.001)], model }];
-  const names = (figureOf(series).data as unknown as Trace[]).map((trace) => trace.name);
-  assert.ok(names.indexOf("a · model") > names.indexOf("a · simulated"), names.join(", "));
-  assert.match(traces(figureOf(series), "simulated")[0].line.color, /^rgba/);
+test("points are connected only if they have no model", () => {
+  const simulated = [point(1, 0.01, 0.001), point(2, 0.02, 0.001)];
+  const figure = figureOf([
+    { series: "a", simulated, model: [{ x: 1, y: 0.01 }] },
+    { series: "b", simulated },
+  ]);
+  assert.deepEqual(
+    traces(figure, "simulated").map((trace) => trace.mode),
+    ["markers", "lines+markers"],
+  );
 });
 
 test("points are sorted by x", () => {

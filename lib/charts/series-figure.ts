@@ -1,11 +1,12 @@
-/** Line charts of a sweep: simulated points with confidence bands, and the model as a dashed line. */
+/** Line charts of a sweep: simulated and measured points with error bars, and models as dashed lines. */
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { type AxisInput, axesIn, makeAxis, tickWidth } from "./axis.ts";
+import { sentences } from "./caption.ts";
 import { type Chart, chart } from "./chart.ts";
 import { areaOf, baseLayout, CONFIG, type Figure, labelAnnotations, placeLabels } from "./figure.ts";
-import type { FigureText, Framed } from "./figure-text.ts";
-import { withEntries } from "./narrow.ts";
-import { type PanelInput, readLines, valuesOf } from "./series-input.ts";
+import type { FigureText, Framed, FrameText } from "./figure-text.ts";
+import { isNarrow, withEntries } from "./narrow.ts";
+import { type PanelInput, readLines, type SeriesLine, valuesOf } from "./series-input.ts";
 import { legendTraces } from "./series-legend.ts";
 import { drawPanel, type PointWord, styleLines } from "./series-traces.ts";
 
@@ -13,7 +14,7 @@ import { drawPanel, type PointWord, styleLines } from "./series-traces.ts";
 export interface SeriesFigureInput extends FigureText, PanelInput {
   readonly x: AxisInput;
   readonly y: AxisInput;
-  /** Legend heading: the parameter that varies between series, such as `payload`. */
+  /** The parameter that varies between series. With `n`, the series `3` is labeled `n = 3`. */
   readonly seriesName?: string;
   /** Confidence level of the intervals, in percent. Defaults to 95. */
   readonly level?: number;
@@ -24,9 +25,9 @@ export interface SeriesFigureInput extends FigureText, PanelInput {
 const KEYS = ["x", "y", "series", "seriesName", "level", "points", "knees", "target"];
 
 /**
- * Draws a line chart of simulated points, their confidence bands, and model predictions. Each series has its
- * own color, symbol, and dash pattern. Ranges where the model is unstable are shaded and labeled with the
- * reason. `knees` are drawn as vertical lines and `target` as a horizontal line.
+ * Draws a line chart of simulated points, measurements, and model predictions. Each series has its own color,
+ * symbol, and dash pattern. A stable and an unstable model point within 0.1% of each other mark a saturation
+ * point. `knees` are drawn as vertical lines and `target` as a horizontal line.
  *
  * @param input points in SI units; the axes pick display units such as ms, KiB, or Mbit/s
  * @throws DomainError if a series is empty, a value is not finite, an interval does not contain its estimate,
@@ -49,11 +50,16 @@ function draw(where: string, input: Framed<SeriesFigureInput>): Figure {
   const styling = styleLines(where, lines);
   const axes = { x, y, xref: "x", yref: "y", domain: [0, 1] as const, level, points };
   const panel = drawPanel(lines, input, axes, styling);
-  const keys = legendTraces(lines, styling, { series: input.seriesName ?? "", level, points });
+  const keys = legendTraces(lines, styling, {
+    series: input.seriesName ?? "",
+    level,
+    points,
+    brief: isNarrow(input.width),
+  });
   const data = [...withEntries(keys, input.width), ...panel.data];
   const needs = { tickWidth: tickWidth(y, 12), labels: panel.labels };
   const area = areaOf(input, data, needs);
-  const layout = baseLayout(input, data, area, needs);
+  const layout = baseLayout(withLevel(input, lines, level), data, area, needs);
   const placed = placeLabels(panel.labels, area.width - area.left - area.right);
   return {
     data,
@@ -65,6 +71,13 @@ function draw(where: string, input: Framed<SeriesFigureInput>): Figure {
     },
     config: CONFIG,
   };
+}
+
+/** Adds the confidence level to the note of a narrow figure, whose legend omits it. */
+export function withLevel(text: FrameText, lines: readonly SeriesLine[], level: number): FrameText {
+  const hasBars = lines.some(({ simulated }) => simulated.some((point) => point.low !== undefined));
+  if (!isNarrow(text.width) || !hasBars || text.note?.includes("confidence interval")) return text;
+  return { ...text, note: sentences([text.note, `Error bars show ${level}% confidence intervals`]) };
 }
 
 /** Validates the legend label for data points. Defaults to `simulated`. */

@@ -2,6 +2,7 @@
 import { DomainError, refuseStray, refuseUnknown, show } from "../core/errors.ts";
 import type { AxisInput } from "./axis.ts";
 import { finite, interval, nonEmpty } from "./checks.ts";
+import { extent } from "./ticks.ts";
 
 /**
  * A simulated value and its confidence interval at one point of a sweep, in SI units. An infinite bound is
@@ -21,14 +22,20 @@ export type ModelPoint =
   | { readonly x: number; readonly y: number }
   | { readonly x: number; readonly unstable: string };
 
-/** One line of a chart, with simulated points, model points, or both. */
+/** One line of a chart, with any of simulated points, real measurements, and model points. */
 export interface SeriesInput {
   /** Series name, such as `1 MiB`. Lines of the same series share a color. */
   readonly series?: string;
   /** Metric name, such as `p50` or `p99`. Metrics of the same series differ in marker fill. */
   readonly measure?: string;
   readonly simulated?: readonly EstimatePoint[];
+  /** Measurements of a real system. They are drawn as stars, with their own error bars. */
+  readonly measured?: readonly EstimatePoint[];
+  /** Legend name for the measurements. Defaults to `measured`. */
+  readonly measuredName?: string;
   readonly model?: readonly ModelPoint[];
+  /** The x values at which the model does not apply. Its line is interrupted there. */
+  readonly modelGaps?: readonly number[];
   /** Legend name for the model, to distinguish it from other models in the chart. Defaults to `model`. */
   readonly modelName?: string;
 }
@@ -59,12 +66,24 @@ export interface SeriesLine {
   readonly series: string;
   readonly measure: string;
   readonly simulated: readonly EstimatePoint[];
+  readonly measured: readonly EstimatePoint[];
+  readonly measuredName: string;
   readonly model: readonly ModelPoint[];
+  readonly modelGaps: readonly number[];
   readonly modelName: string;
 }
 
 const POINT_KEYS = ["x", "y", "low", "high", "note"];
-const SERIES_KEYS = ["series", "measure", "simulated", "model", "modelName"];
+const SERIES_KEYS = [
+  "series",
+  "measure",
+  "simulated",
+  "measured",
+  "measuredName",
+  "model",
+  "modelGaps",
+  "modelName",
+];
 
 /** Validates a panel and returns its lines. */
 export function readLines(where: string, panel: PanelInput): SeriesLine[] {
@@ -96,14 +115,17 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
     throw new DomainError(`${where}: ${name} must be { series, simulated, model }, got ${show(input)}`);
   refuseUnknown(where, `option of ${name}`, Object.keys(input), SERIES_KEYS);
   const { series = "", measure = "", simulated = [], model = [], modelName = "" } = input;
-  if (simulated.length + model.length === 0)
+  const { measured = [], measuredName = "measured", modelGaps = [] } = input;
+  if (simulated.length + measured.length + model.length === 0)
     throw new DomainError(`${where}: ${name} must contain at least one simulated or model point, got none`);
-  for (const [i, point] of simulated.entries()) {
-    refuseStray(where, `${name}.simulated[${i}]`, point, POINT_KEYS);
-    finite(where, `${name}.simulated[${i}].x`, point.x);
-    finite(where, `${name}.simulated[${i}].y`, point.y);
-    interval(where, `${name}.simulated[${i}]`, point.y, point);
-  }
+  for (const [kind, points] of Object.entries({ simulated, measured }))
+    for (const [i, point] of points.entries()) {
+      refuseStray(where, `${name}.${kind}[${i}]`, point, POINT_KEYS);
+      finite(where, `${name}.${kind}[${i}].x`, point.x);
+      finite(where, `${name}.${kind}[${i}].y`, point.y);
+      interval(where, `${name}.${kind}[${i}]`, point.y, point);
+    }
+  for (const [i, x] of modelGaps.entries()) finite(where, `${name}.modelGaps[${i}]`, x);
   for (const [i, point] of model.entries()) {
     refuseStray(where, `${name}.model[${i}]`, point, ["x", "unstable" in point ? "unstable" : "y"]);
     finite(where, `${name}.model[${i}].x`, point.x);
@@ -119,26 +141,68 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
     measure,
     simulated: [...simulated].sort((a, b) => a.x - b.x),
     model: [...model].sort((a, b) => a.x - b.x),
+    measured: [...measured].sort((a, b) => a.x - b.x),
+    measuredName,
+    modelGaps,
     modelName,
   };
+}
+
+/** Returns true if a line has a model with at least one prediction. */
+export const hasPrediction = (line: Pick<SeriesInput, "model">): boolean =>
+  (line.model ?? []).some((point) => !("unstable" in point));
+
+/** Largest relative distance between a stable and an unstable point that still locates a saturation point. */
+const LIMIT_PRECISION = 1e-3;
+
+/** Returns the x values at which a model saturates, as far as its points locate them precisely. */
+export function limitsOf(model: readonly ModelPoint[]): number[] {
+  return model.slice(1).flatMap((point, i) => {
+    const before = model[i];
+    const isEdge = "unstable" in point !== "unstable" in before;
+    const isTight = point.x - before.x <= LIMIT_PRECISION * Math.abs(point.x);
+    return isEdge && isTight ? ["unstable" in point ? point.x : before.x] : [];
+  });
 }
 
 /** Collects all x and y values that the panels' axes must cover, in SI units. */
 export function valuesOf(
   panels: readonly { lines: readonly SeriesLine[]; input: PanelInput }[],
   y: AxisInput,
-) {
+): { xs: number[]; ys: number[] } {
   const [xs, ys]: [number[], number[]] = [[], []];
   for (const { lines, input } of panels) {
-    for (const { simulated, model } of lines) {
-      for (const { x } of [...simulated, ...model]) xs.push(x);
-      for (const point of simulated) ys.push(point.y, ...endsToShow(point, y));
-      for (const point of model) if (!("unstable" in point)) ys.push(point.y);
-    }
+    const points = lines.flatMap(({ simulated, measured }) => [...simulated, ...measured]);
+    const observed = points.flatMap((point) => [point.y, ...endsToShow(point, y)]);
+    for (const { x } of [...points, ...lines.flatMap((line) => line.model)]) xs.push(x);
+    for (const value of observed) ys.push(value);
+    for (const { model } of lines) for (const value of predictionsToShow(model, observed, y)) ys.push(value);
     for (const knee of input.knees ?? []) xs.push(knee.x);
     if (input.target !== undefined) ys.push(input.target.y);
   }
   return { xs, ys };
+}
+
+/** Minimum number of points from which the shape of a curve reveals an asymptote. */
+const DENSE = 30;
+
+/**
+ * Returns the predictions that the axis must cover. A curve that diverges leaves the plot a little above the
+ * observed values, because its asymptote would otherwise flatten them.
+ */
+function predictionsToShow(
+  model: readonly ModelPoint[],
+  observed: readonly number[],
+  y: AxisInput,
+): number[] {
+  const values = model.flatMap((point) => ("unstable" in point ? [] : [point.y])).sort((a, b) => a - b);
+  const quantile = (q: number): number => values[Math.floor(q * (values.length - 1))];
+  const isSteep = values.length >= DENSE && quantile(1) > 3 * quantile(0.9);
+  const diverges = observed.length > 0 ? isSteep || values.length < model.length : limitsOf(model).length > 0;
+  if (!diverges || !(quantile(0.5) > 0)) return values;
+  const headroom = y.scale === "log" ? 2.5 : 1.25;
+  const ceiling = headroom * Math.max(extent(observed)[1], (observed.length > 0 ? 1.25 : 4) * quantile(0.5));
+  return values.map((value) => Math.min(value, ceiling));
 }
 
 /**

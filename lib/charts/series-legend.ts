@@ -2,27 +2,40 @@
 import type { Dash, Data } from "plotly.js";
 import { withOpacity } from "./colour.ts";
 import { legendName } from "./figure.ts";
+import { isBareValue } from "./narrow.ts";
 import { INK } from "./palette.ts";
-import type { SeriesLine } from "./series-input.ts";
+import { hasPrediction, limitsOf, type SeriesLine } from "./series-input.ts";
 import {
-  connectorColor,
-  FILL_NAMES,
+  connectorOf,
+  crossesOf,
+  dashOf,
+  hasSeveralSeries,
+  isBanded,
+  markerOf,
+  markerSize,
+  measuredMarker,
   type PointWord,
   PRIMARY_DASH,
   type Styling,
   styleOf,
 } from "./series-traces.ts";
 
-/** Returns the legend entries: first the series, then the meaning of the markers, bands, and dashes. */
-export function legendTraces(
-  lines: readonly SeriesLine[],
-  styling: Styling,
-  labels: { series: string; level: number; points: PointWord },
-): Data[] {
-  return [...seriesKeys(lines, styling, labels.series), ...styleLegend(lines, styling, labels)];
+/** The words that a legend uses. */
+interface LegendWords {
+  /** The parameter that varies between series. */
+  readonly series: string;
+  readonly level: number;
+  readonly points: PointWord;
+  /** Whether to keep the entries short, and leave the confidence level to the caption. */
+  readonly brief?: boolean;
 }
 
-function key(name: string, group: string, parts: Partial<Data>, title?: string): Data {
+/** Returns the legend entries: first the series, then the meaning of the markers and dashes. */
+export function legendTraces(lines: readonly SeriesLine[], styling: Styling, words: LegendWords): Data[] {
+  return [...seriesKeys(lines, styling, words.series), ...styleLegend(lines, styling, words)];
+}
+
+function key(name: string, group: string, parts: object, title?: string): Data {
   return {
     type: "scatter",
     x: [null],
@@ -36,24 +49,32 @@ function key(name: string, group: string, parts: Partial<Data>, title?: string):
   } as Data;
 }
 
-function seriesKeys(lines: readonly SeriesLine[], styling: Styling, title: string): Data[] {
-  const named = [...styling.colours].filter(([name]) => name !== "");
-  return named.map(([name, style], i) => {
-    const own = lines.filter((line) => styleOf(styling, line).name === name);
-    const simulated = own.some((line) => line.simulated.length > 0);
-    const parts: Partial<Data> = simulated
-      ? {
-          mode: "lines+markers",
-          line: { color: style.color, width: 2 },
-          marker: markerOf(style.symbol, style.color, style.size),
-        }
-      : { mode: "lines", line: { color: style.color, width: 2, dash: style.dash as Dash } };
-    return key(name, name, parts, i === 0 ? title : undefined);
-  });
+/** Returns a series' label. Bare values read `n = 3`, and names such as `Raft` stand alone. */
+function labelOf(name: string, { colours, bySeries }: Styling, parameter: string): string {
+  const areValues = [...colours.keys()].every((one) => isBareValue(one) && !one.endsWith(` ${parameter}`));
+  return bySeries && parameter !== "" && areValues ? `${parameter} = ${name}` : name;
 }
 
-function markerOf(symbol: string, color: string, size = 8) {
-  return { symbol, size, color, line: { width: 1.5, color } };
+function seriesKeys(lines: readonly SeriesLine[], styling: Styling, parameter: string): Data[] {
+  const named = [...styling.colours].filter(([name]) => name !== "");
+  const title = styling.bySeries ? parameter : "";
+  return named.map(([name, style], i) => {
+    const own = lines.filter((line) => styleOf(styling, line).name === name);
+    const modeled = own.find(hasPrediction);
+    const dash = (modeled === undefined ? style.dash : dashOf(modeled, styling)) as Dash;
+    const dashed = { color: style.color, width: 1.8, dash };
+    const parts = own.some((line) => line.simulated.length > 0)
+      ? {
+          mode: "lines+markers",
+          line: modeled === undefined ? connectorOf(own[0], styling, style.color) : dashed,
+          marker: markerOf(style.symbol, style.color, markerSize(style)),
+        }
+      : modeled === undefined && own.some((line) => line.measured.length > 0)
+        ? { mode: "markers", marker: measuredMarker(styling, style) }
+        : { mode: "lines", line: dashed };
+    const label = labelOf(name, styling, parameter);
+    return key(label, name, parts, i === 0 && label === name ? title : undefined);
+  });
 }
 
 /**
@@ -70,52 +91,57 @@ function primaryModelLabel(lines: readonly SeriesLine[]): string {
  * Returns the legend entries that explain markers, bands, and dashes. If the chart has only one series, the
  * entries use that series' style. Otherwise, they are gray.
  */
-function styleLegend(
-  lines: readonly SeriesLine[],
-  styling: Styling,
-  { level, points }: { level: number; points: PointWord },
-): Data[] {
+function styleLegend(lines: readonly SeriesLine[], styling: Styling, words: LegendWords): Data[] {
   const only = [...styling.colours].length === 1 ? [...styling.colours.values()][0] : undefined;
   const color = only?.color ?? INK.muted;
-  const symbol = only?.symbol ?? "circle";
-  const keys: Data[] = [];
-  // Skip metrics that have only model points, such as a second model's line, so they are not labeled
-  // "simulated".
-  const drawn = new Set(lines.filter((line) => line.simulated.length > 0).map((line) => line.measure));
-  const measures = [...styling.fills].filter(([measure]) => measure !== "" && drawn.has(measure));
-  if (drawn.size > 0) {
-    if (measures.length > 1)
-      for (const [measure, fill] of measures) {
-        const name = `${measure} (${FILL_NAMES[fill]}), ${points}`;
-        keys.push(
-          key(name, `key ${measure}`, {
-            mode: "lines+markers",
-            line: { color: connectorColor(styling, color), width: 1.4 },
-            marker: markerOf(`${symbol}${fill}`, color),
-          }),
-        );
-      }
-    else {
-      const name = measures.length === 1 ? `${measures[0][0]}, ${points}` : points;
-      keys.push(
-        key(name, "key simulated", {
-          mode: "lines+markers",
-          line: { color: connectorColor(styling, color), width: 2 },
-          marker: markerOf(symbol, color),
-        }),
-      );
-    }
-  }
-  if (lines.some((line) => line.simulated.some((point) => point.low !== undefined)))
+  const simulated = lines.filter((line) => line.simulated.length > 0);
+  const estimated = simulated.filter((line) => line.simulated.some((point) => point.low !== undefined));
+  const hasBars = words.brief !== true && estimated.some((line) => !isBanded(line));
+  const source = hasBars ? `${words.points} (${words.level}% CI)` : words.points;
+  const fills = styling.bySeries ? [...styling.fills] : [["", ""] as const];
+  const keys = fills.flatMap(([measure, fill]) => {
+    // Skip metrics that have only model points, such as a second model's line.
+    const line = simulated.find((one) => !styling.bySeries || one.measure === measure);
+    if (line === undefined) return [];
+    const named = words.brief === true && fills.length > 1 ? measure : `${measure}, ${source}`;
+    return key(measure === "" ? source : named, `key simulated ${measure}`, {
+      mode: "lines+markers",
+      line: connectorOf(line, styling, color),
+      marker: markerOf(`${only?.symbol ?? "circle"}${fill}`, color, 7),
+    });
+  });
+  if (estimated.some(isBanded))
     keys.push(
-      key(`${level}% interval`, "key interval", {
+      key(`${words.level}% interval`, "key interval", {
         mode: "lines",
         fill: "toself",
         fillcolor: withOpacity(color, 0.25),
         line: { width: 0, color },
       }),
     );
-  return [...keys, ...modelKeys(lines, styling, color, only?.dash)];
+  return [
+    ...keys,
+    ...measuredKeys(lines, styling, words.series),
+    ...modelKeys(lines, styling, color, only?.dash),
+  ];
+}
+
+/** Returns an entry for the measurements of each series, because each series has its own star. */
+function measuredKeys(lines: readonly SeriesLine[], styling: Styling, parameter: string): Data[] {
+  return [...styling.colours].flatMap(([name, style]) => {
+    const own = lines.filter((line) => styleOf(styling, line).name === name);
+    if (name !== "" && own.every((one) => one.simulated.length + one.model.length === 0)) return [];
+    const measured = own.filter((line) => line.measured.length > 0);
+    const prefix = styling.colours.size > 1 && name !== "" ? `${labelOf(name, styling, parameter)}, ` : "";
+    return measured
+      .filter((line) => line === measured.find(({ measuredName }) => measuredName === line.measuredName))
+      .map((line) =>
+        key(prefix + line.measuredName, `key measured ${name}`, {
+          mode: "markers",
+          marker: measuredMarker(styling, style, styleOf(styling, line).fill),
+        }),
+      );
+  });
 }
 
 /**
@@ -124,7 +150,6 @@ function styleLegend(
  */
 function modelKeys(lines: readonly SeriesLine[], styling: Styling, color: string, ownDash?: string): Data[] {
   const keys: Data[] = [];
-  const hasPrediction = (line: SeriesLine): boolean => line.model.some((point) => !("unstable" in point));
   const first = lines.filter((line) => !styling.extraDashes.has(line.measure) && hasPrediction(line));
   if (first.length > 0)
     keys.push(
@@ -132,7 +157,7 @@ function modelKeys(lines: readonly SeriesLine[], styling: Styling, color: string
         mode: "lines",
         line: {
           color,
-          width: 2,
+          width: 1.8,
           dash: (styling.extraDashes.size > 0 ? PRIMARY_DASH : (ownDash ?? PRIMARY_DASH)) as Dash,
         },
       }),
@@ -142,10 +167,14 @@ function modelKeys(lines: readonly SeriesLine[], styling: Styling, color: string
       keys.push(
         key(`${measure}, model`, `key ${measure}`, {
           mode: "lines",
-          line: { color, width: 1.5, dash: dash as Dash },
+          line: { color, width: 1.2, dash: dash as Dash },
         }),
       );
-  if (lines.some((line) => line.model.some((point) => "unstable" in point)))
+  if (hasSeveralSeries(styling) && lines.some((line) => limitsOf(line.model).length > 0))
+    keys.push(
+      key("saturation", "key saturation", { mode: "markers", marker: markerOf("line-ns-open", color, 10) }),
+    );
+  if (lines.some((line) => crossesOf(line).length > 0))
     keys.push(
       key("model unstable", "key unstable", {
         mode: "markers",

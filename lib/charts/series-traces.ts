@@ -1,11 +1,17 @@
-/** Draws one panel of a line chart: simulated points, confidence bands, model lines, and markers. */
+/** Draws one panel of a line chart: simulated and measured points, their intervals, and model lines. */
 import type { Dash, Data, Shape } from "plotly.js";
 import { DomainError, show } from "../core/errors.ts";
 import { type Axis, coordinate, fractionAt, valueText } from "./axis.ts";
 import { withOpacity } from "./colour.ts";
 import { legendName, type TopLabel } from "./figure.ts";
 import { INK, type SeriesStyle, seriesStyles } from "./palette.ts";
-import type { PanelInput, SeriesLine } from "./series-input.ts";
+import {
+  type EstimatePoint,
+  hasPrediction,
+  limitsOf,
+  type PanelInput,
+  type SeriesLine,
+} from "./series-input.ts";
 import { escapeText } from "./text.ts";
 
 /**
@@ -55,13 +61,6 @@ const MARKER_FILLS = ["", "-open", "-open-dot"];
 export const PRIMARY_DASH = "7px,4px";
 const EXTRA_DASHES = ["1.5px,3px", "10px,3px,1.5px,3px", "1.5px,6px"];
 
-/** Legend text for each marker fill. */
-export const FILL_NAMES: Readonly<Record<string, string>> = {
-  "": "filled",
-  "-open": "open",
-  "-open-dot": "dotted",
-};
-
 /**
  * Assigns a style to each series and metric.
  *
@@ -72,7 +71,7 @@ export function styleLines(where: string, lines: readonly SeriesLine[]): Styling
   const measures = [...new Set(lines.map((line) => line.measure))];
   const bySeries = series.length > 1 || measures.length === 1;
   const simulated = measures.filter((measure) =>
-    lines.some((line) => line.measure === measure && line.simulated.length > 0),
+    lines.some((line) => line.measure === measure && line.simulated.length + line.measured.length > 0),
   );
   const further =
     bySeries && simulated.length > 0 ? measures.filter((measure) => !simulated.includes(measure)) : [];
@@ -90,7 +89,7 @@ export function styleLines(where: string, lines: readonly SeriesLine[]): Styling
   const fills = bySeries ? filled : [""];
   return {
     bySeries,
-    modelled: lines.some((line) => line.model.some((point) => !("unstable" in point))),
+    modelled: lines.some(hasPrediction),
     colours: new Map(named.map((name, i) => [name, styles[i]])),
     fills: new Map(fills.map((name, i) => [name, MARKER_FILLS[i]])),
     extraDashes: new Map(further.map((name, i) => [name, EXTRA_DASHES[i]])),
@@ -119,6 +118,8 @@ export function drawPanel(
   const regions = all.filter(
     (region, i) => all.findIndex((r) => r.text === region.text && r.from === region.from) === i,
   );
+  // With several series, shading one model's unstable range would cover the valid points of the others.
+  const shaded = hasSeveralSeries(styling) ? [] : regions;
   const knees = (input.knees ?? []).map((knee) => ({
     at: knee.x / axes.x.factor,
     text: `${knee.label ?? "knee"}: ${valueText(axes.x, knee.x)}`,
@@ -126,17 +127,25 @@ export function drawPanel(
   return {
     data: [
       ...lines.flatMap((line) => bandTraces(line, axes, styling)),
-      ...lines.flatMap((line) => simulatedTrace(line, axes, styling)),
       ...lines.flatMap((line) => modelTrace(line, axes, styling)),
+      ...lines.flatMap((line) => simulatedTrace(line, axes, styling)),
+      ...lines.flatMap((line) => measuredTrace(line, axes, styling)),
       ...lines.flatMap((line) => unstableMarks(line, axes, styling)),
       ...targetTrace(input, axes),
     ],
     labels: [
-      ...regions.map(({ from, to, text, color }) => labelOver(axes.x, from, to, text, color)),
+      ...regions.flatMap(({ from, to, limits, text, color }) => {
+        if (text === "") return [];
+        const [left, right] = limits.length > 0 ? [limits[0], limits[0]] : [from, to];
+        return [{ ...labelOver(axes.x, left, right, text, color), region: true }];
+      }),
       ...knees.map(({ at, text }) => labelOver(axes.x, at, at, text, INK.text)),
     ],
     shapes: [
-      ...regions.flatMap((region) => regionShapes(region, axes)),
+      ...shaded.map((region) => shade(region, axes)),
+      ...regions.flatMap(({ limits, color }) =>
+        limits.map((at) => verticalLine("saturation", at, { ...LIMIT_LINE, color }, axes)),
+      ),
       ...knees.map(({ at }) => verticalLine("knee", at, { color: INK.text, width: 1.4, dash: "dot" }, axes)),
     ],
   };
@@ -147,7 +156,7 @@ function labelOver(x: Axis, from: number, to: number, text: string, color: strin
   return {
     text,
     color,
-    region: from !== to,
+    region: false,
     fraction: (fractionAt(x, from) + fractionAt(x, to)) / 2,
     coordinate: position,
   };
@@ -178,8 +187,15 @@ function runs<T>(items: readonly T[], test: (item: T) => boolean): { from: numbe
   return found;
 }
 
-/** Draws confidence intervals as filled bands. An isolated point gets an error bar instead. */
+/** Maximum number of points in a line with error bars. More bars would merge, so they become a band. */
+const MAX_ERROR_BARS = 40;
+
+/** Returns true if a line's confidence intervals are drawn as a band. */
+export const isBanded = (line: SeriesLine): boolean => line.simulated.length > MAX_ERROR_BARS;
+
+/** Draws the confidence intervals of a long line as filled bands. An isolated interval is a bar. */
 function bandTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
+  if (!isBanded(line)) return [];
   const { name, style } = styleOf(styling, line);
   const [floor, ceiling] = axes.y.range;
   const clamp = (end: number) => Math.min(ceiling, Math.max(floor, end / axes.y.factor));
@@ -209,85 +225,158 @@ function bandTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
 }
 
 /**
- * Returns the color of the line that connects simulated points. It is pale if the chart has a model, so that
- * the model's dashes stay visible on top of it.
+ * Returns the style of the line that connects simulated points. Points with a model are not connected, so that
+ * the only curve through them is the prediction. Beside other lines' models, the connector is pale.
  */
-export function connectorColor(styling: Styling, color: string): string {
-  return styling.modelled ? withOpacity(color, 0.4) : color;
+export function connectorOf(
+  line: SeriesLine,
+  styling: Styling,
+  color: string,
+): { color: string; width: number } {
+  const width = hasPrediction(line) && !isBanded(line) ? 0 : 1.4;
+  return { color: styling.modelled ? withOpacity(color, 0.4) : color, width };
+}
+
+/** Returns a series' marker size. It is small enough to leave short error bars visible. */
+export const markerSize = (style: SeriesStyle): number => 3 + style.size * 0.4;
+
+/** Returns the Plotly marker with the given symbol. */
+export function markerOf(symbol: string, color: string, size: number): object {
+  return { symbol, size, color, line: { width: 1.2, color } };
+}
+
+/** Returns the marker of measurements. Its shape differs from all simulated markers, and between series. */
+export function measuredMarker(styling: Styling, style: SeriesStyle, fill = ""): object {
+  const symbol = MEASURED_SYMBOLS[[...styling.colours.values()].indexOf(style) % MEASURED_SYMBOLS.length];
+  return { ...markerOf(`${symbol}${fill}`, style.color, 10), line: { width: 0.8, color: INK.text } };
+}
+
+const MEASURED_SYMBOLS = ["star", "hexagram", "star-diamond", "star-square"];
+
+/** Returns Plotly's error bars for the points. Infinite bounds end at the edge of the plot. */
+function errorBars(points: readonly EstimatePoint[], { y }: PanelAxes, color: string): object {
+  if (points.every((point) => point.low === undefined)) return {};
+  const length = (point: EstimatePoint, end: number | undefined, edge: number): number => {
+    if (end === undefined) return 0;
+    const isDrawable = Number.isFinite(end) && (!y.log || end > 0);
+    return Math.abs((isDrawable ? end / y.factor : edge) - point.y / y.factor);
+  };
+  const array = points.map((point) => length(point, point.high, y.range[1]));
+  const arrayminus = points.map((point) => length(point, point.low, y.range[0]));
+  return { error_y: { type: "data", symmetric: false, array, arrayminus, color, thickness: 1.2, width: 4 } };
+}
+
+/** Returns the positions and tooltips of a trace of points. */
+function pointsTrace(
+  head: string,
+  points: readonly EstimatePoint[],
+  axes: PanelAxes,
+  interval: string,
+): object {
+  return {
+    type: "scatter",
+    name: escapeText(head),
+    x: points.map((p) => p.x / axes.x.factor),
+    y: points.map((p) => p.y / axes.y.factor),
+    xaxis: axes.xref,
+    yaxis: axes.yref,
+    showlegend: false,
+    text: points.map((p) =>
+      hoverText(head, axes, p.x, [
+        `${axes.y.name} ${valueText(axes.y, p.y)}`,
+        p.low === undefined || p.high === undefined
+          ? "no interval"
+          : `${interval} ${valueText(axes.y, p.low)} to ${valueText(axes.y, p.high)}`,
+        p.note ?? "",
+      ]),
+    ),
+    hoverinfo: "text",
+  };
 }
 
 function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   if (line.simulated.length === 0) return [];
   const { name, style, fill } = styleOf(styling, line);
-  const color = connectorColor(styling, style.color);
+  const connector = connectorOf(line, styling, style.color);
   return [
     {
-      type: "scatter",
-      mode: "lines+markers",
-      name: escapeText(heading(line, axes.points)),
-      x: line.simulated.map((p) => p.x / axes.x.factor),
-      y: line.simulated.map((p) => p.y / axes.y.factor),
-      xaxis: axes.xref,
-      yaxis: axes.yref,
+      ...pointsTrace(heading(line, axes.points), line.simulated, axes, `${axes.level}% interval`),
+      ...(isBanded(line) ? {} : errorBars(line.simulated, axes, style.color)),
+      mode: connector.width > 0 ? "lines+markers" : "markers",
       legendgroup: name,
-      showlegend: false,
-      line: { color, width: fill === "" ? 2 : 1.4 },
-      marker: {
-        symbol: `${style.symbol}${fill}`,
-        size: style.size,
-        color: style.color,
-        line: { width: 1.5, color: style.color },
-      },
-      text: line.simulated.map((p) =>
-        hoverText(heading(line, axes.points), axes, p.x, [
-          `${axes.y.name} ${valueText(axes.y, p.y)}`,
-          p.low === undefined || p.high === undefined
-            ? "no interval"
-            : `${axes.level}% interval ${valueText(axes.y, p.low)} to ${valueText(axes.y, p.high)}`,
-          p.note ?? "",
-        ]),
-      ),
-      hoverinfo: "text",
-    },
+      line: connector,
+      marker: markerOf(`${style.symbol}${fill}`, style.color, markerSize(style)),
+    } as Data,
   ];
 }
 
-/** Draws the model as a dashed line, with gaps where the model is unstable. */
+function measuredTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
+  if (line.measured.length === 0) return [];
+  const { name, style, fill } = styleOf(styling, line);
+  return [
+    {
+      ...pointsTrace(heading(line, line.measuredName), line.measured, axes, "interval"),
+      ...errorBars(line.measured, axes, INK.text),
+      mode: "markers",
+      legendgroup: name,
+      marker: measuredMarker(styling, style, fill),
+    } as Data,
+  ];
+}
+
+/** Returns the dash pattern of a line's model. */
+export function dashOf(line: SeriesLine, styling: Styling): string {
+  const first = styling.extraDashes.size > 0 ? PRIMARY_DASH : styleOf(styling, line).style.dash;
+  return styling.extraDashes.get(line.measure) ?? first;
+}
+
+/**
+ * Draws the model as a dashed line, with gaps where it is unstable or does not apply. A prediction without a
+ * neighbor is a short horizontal stroke.
+ */
 function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
-  if (!line.model.some((point) => !("unstable" in point))) return [];
-  const { name, style } = styleOf(styling, line);
-  const further = styling.extraDashes.get(line.measure);
-  const first = styling.extraDashes.size > 0 ? PRIMARY_DASH : style.dash;
+  if (!hasPrediction(line)) return [];
+  const { name, style, fill } = styleOf(styling, line);
+  const points = [
+    ...line.model.map((p) => ({ x: p.x, y: "unstable" in p ? null : p.y })),
+    ...line.modelGaps.map((x) => ({ x, y: null })),
+  ].sort((a, b) => a.x - b.x);
+  const head = heading(line, "model");
+  const trace = (part: typeof points): object => ({
+    type: "scatter",
+    name: escapeText(head),
+    x: part.map((p) => p.x / axes.x.factor),
+    y: part.map((p) => (p.y === null ? null : p.y / axes.y.factor)),
+    xaxis: axes.xref,
+    yaxis: axes.yref,
+    legendgroup: name,
+    showlegend: false,
+    text: part.map(({ x, y }) =>
+      y === null ? "" : hoverText(head, axes, x, [`${axes.y.name} ${valueText(axes.y, y)}`]),
+    ),
+    hoverinfo: "text",
+  });
+  const isolated = runs(points, (p) => p.y !== null).flatMap(({ from, to }) =>
+    from === to ? [points[from]] : [],
+  );
+  const width = fill === "" && !styling.extraDashes.has(line.measure) ? 1.8 : 1.2;
+  const stroke = { color: style.color, width, dash: dashOf(line, styling) as Dash };
   return [
-    {
-      type: "scatter",
-      mode: "lines",
-      name: escapeText(heading(line, "model")),
-      x: line.model.map((p) => p.x / axes.x.factor),
-      y: line.model.map((p) => ("unstable" in p ? null : p.y / axes.y.factor)),
-      xaxis: axes.xref,
-      yaxis: axes.yref,
-      legendgroup: name,
-      showlegend: false,
-      connectgaps: false,
-      line: {
-        color: style.color,
-        width: further === undefined ? 2 : 1.5,
-        dash: (further ?? first) as Dash,
-      },
-      text: line.model.map((p) =>
-        "unstable" in p
-          ? ""
-          : hoverText(heading(line, "model"), axes, p.x, [`${axes.y.name} ${valueText(axes.y, p.y)}`]),
-      ),
-      hoverinfo: "text",
-    },
-  ];
+    { ...trace(points), mode: "lines", connectgaps: false, line: stroke },
+    ...(isolated.length === 0
+      ? []
+      : [{ ...trace(isolated), mode: "markers", marker: markerOf("line-ew-open", style.color, 14) }]),
+  ] as Data[];
 }
 
-/** Draws a cross on the top edge for each point at which the model is unstable. */
+/** Returns the unstable points of a model whose saturation point is unknown. Each gets a cross. */
+export function crossesOf({ model }: SeriesLine): { x: number; unstable: string }[] {
+  return limitsOf(model).length > 0 ? [] : model.flatMap((point) => ("unstable" in point ? [point] : []));
+}
+
+/** Draws crosses on the top edge. Their tooltips give the reason why the model is unstable. */
 function unstableMarks(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
-  const points = line.model.filter((p): p is { x: number; unstable: string } => "unstable" in p);
+  const points = crossesOf(line);
   if (points.length === 0) return [];
   const { name, style } = styleOf(styling, line);
   return [
@@ -309,41 +398,47 @@ function unstableMarks(line: SeriesLine, axes: PanelAxes, styling: Styling): Dat
   ];
 }
 
+/** An x range in which a model is unstable, in display units. */
 interface Region {
   readonly from: number;
   readonly to: number;
+  /** The ends of the range that are saturation points. */
+  readonly limits: readonly number[];
   readonly text: string;
   readonly color: string;
 }
 
+export const hasSeveralSeries = (styling: Styling): boolean => styling.bySeries && styling.colours.size > 1;
+
+/** The style of the vertical line at a saturation point. */
+const LIMIT_LINE = { width: 0.8, dash: "solid" } as const;
+
 /**
- * Returns the x ranges in which a model is unstable. Each range extends halfway to the neighboring stable
- * point, or to the edge of the plot.
+ * Returns the x ranges in which a model is known to be unstable. A range that includes the first or the last
+ * point extends to the edge of the plot.
  */
 function unstableRegions(line: SeriesLine, axes: PanelAxes, styling: Styling): Region[] {
-  const { style } = styleOf(styling, line);
-  const several = styling.bySeries && styling.colours.size > 1;
-  const at = (i: number) => line.model[i].x / axes.x.factor;
-  const between = (a: number, b: number) => (axes.x.log ? Math.sqrt(a * b) : (a + b) / 2);
-  return runs(line.model, (point) => "unstable" in point).map(({ from, to }) => {
-    const open = from === 0;
-    // Use the reason from the point adjacent to the stable range, where the model first breaks down.
-    const edge = line.model[open && to < line.model.length - 1 ? to : from];
-    const reason = "unstable" in edge ? edge.unstable : "";
+  const { model } = line;
+  const { x } = axes;
+  const several = hasSeveralSeries(styling);
+  const known = limitsOf(model);
+  return runs(model, (point) => "unstable" in point).map(({ from, to }) => {
+    const limits = known.filter((at) => at === model[from].x || at === model[to].x);
+    const value = limits.length === 0 ? "" : valueText(x, limits[0]).replace(" 1/s", "/s");
+    const alone = value === "" ? "model unstable" : `saturation: ${value}`;
     return {
-      from: open ? axes.x.range[0] : between(at(from - 1), at(from)),
-      to: to === line.model.length - 1 ? axes.x.range[1] : between(at(to), at(to + 1)),
-      text: `${several && line.series !== "" ? `${line.series}: ` : ""}model unstable: ${reason}`,
-      color: several ? style.color : INK.muted,
+      from: from === 0 ? x.range[0] : model[from].x / x.factor,
+      to: to === model.length - 1 ? x.range[1] : model[to].x / x.factor,
+      limits: limits.map((at) => at / x.factor),
+      text: several ? value : alone,
+      color: several ? styleOf(styling, line).style.color : INK.muted,
     };
   });
 }
 
-/**
- * Shades a region in translucent gray, so that overlaps are darker, and draws its edges in the series' color.
- */
-function regionShapes(region: Region, axes: PanelAxes): Partial<Shape>[] {
-  const shade: Partial<Shape> = {
+/** Shades a region in translucent gray. */
+function shade(region: Region, axes: PanelAxes): Partial<Shape> {
+  return {
     type: "rect",
     name: "unstable",
     xref: axes.xref as "x",
@@ -356,11 +451,6 @@ function regionShapes(region: Region, axes: PanelAxes): Partial<Shape>[] {
     line: { width: 0, color: INK.muted },
     layer: "below",
   };
-  const edges = [region.from, region.to].filter((at) => at !== axes.x.range[0] && at !== axes.x.range[1]);
-  return [
-    shade,
-    ...edges.map((at) => verticalLine("edge", at, { color: region.color, width: 1, dash: "solid" }, axes)),
-  ];
 }
 
 function verticalLine(name: string, at: number, line: Shape["line"], axes: PanelAxes): Partial<Shape> {

@@ -67,6 +67,22 @@ test("a panel labels one unstable model, but not several", () => {
   assert.equal(labels(["a", "b"]), 0);
 });
 
+test("a panel gets its own range and tick labels if a shared range would squeeze its data", () => {
+  const { layout } = smallMultiples({ ...axes, panels: [panel("a", 0.01), panel("b", 0.5)] });
+  const [first, second] = [axis(layout, "yaxis"), axis(layout, "yaxis2")];
+  assert.deepEqual(
+    [first.range, second.range],
+    [
+      [0, 10.4],
+      [0, 520],
+    ],
+  );
+  assert.deepEqual([second.matches, second.showticklabels], [undefined, true]);
+  const y = { ...axes.y, range: [0, 1] } as const;
+  const fixed = smallMultiples({ ...axes, y, panels: [panel("a", 0.01), panel("b", 0.5)] });
+  assert.equal(axis(fixed.layout, "yaxis2").matches, "y");
+});
+
 test("errors name the panel", () => {
   const bad = { title: "T", ...axes };
   assert.throws(

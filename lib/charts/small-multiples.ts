@@ -1,7 +1,15 @@
-/** Small multiples: a grid of line charts with shared axes. */
+/** Small multiples: a grid of line charts with one legend. */
 import type { Annotations, Data, Layout, LayoutAxis, Shape } from "plotly.js";
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
-import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, withoutOverlaps } from "./axis.ts";
+import {
+  type Axis,
+  type AxisInput,
+  fractionAt,
+  makeAxis,
+  plotlyAxis,
+  tickWidth,
+  withoutOverlaps,
+} from "./axis.ts";
 import { type Chart, chart } from "./chart.ts";
 import { nonEmpty } from "./checks.ts";
 import {
@@ -17,7 +25,7 @@ import {
 import type { FigureText, Framed, FrameText } from "./figure-text.ts";
 import { isNarrow, titleSize, withEntries } from "./narrow.ts";
 import { INK } from "./palette.ts";
-import { checkLevel, checkPoints } from "./series-figure.ts";
+import { checkLevel, checkPoints, withLevel } from "./series-figure.ts";
 import { type PanelInput, readLines, type SeriesLine, valuesOf } from "./series-input.ts";
 import { legendTraces } from "./series-legend.ts";
 import { drawPanel, type Panel, type PointWord, styleLines } from "./series-traces.ts";
@@ -58,8 +66,9 @@ interface Grid {
 }
 
 /**
- * Draws a grid of line charts with shared axes, colors, and legend. Use it to show one more swept parameter
- * than `seriesFigure` can.
+ * Draws a grid of line charts with shared units, colors, and legend. Use it to show one more swept parameter
+ * than `seriesFigure` can. The panels share the range of an axis, unless that would squeeze the data of one
+ * of them into less than half of it. An axis with a `range` is always shared.
  *
  * @param input one panel per value of that parameter
  * @throws DomainError if there are more than 16 panels, or for a panel that `seriesFigure` would reject
@@ -74,9 +83,19 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
   const level = checkLevel(where, input.level);
   const points = checkPoints(where, input.points);
   const panels = readPanels(where, input);
-  const { xs, ys } = valuesOf(panels, input.y);
-  const x = makeAxis(`${where}: x`, input.x, xs);
-  const y = makeAxis(`${where}: y`, input.y, ys, { fromZero: true });
+  const values = panels.map((panel) => valuesOf([panel], input.y));
+  const x = axesOf(
+    `${where}: x`,
+    input.x,
+    values.map(({ xs }) => xs),
+    false,
+  );
+  const y = axesOf(
+    `${where}: y`,
+    input.y,
+    values.map(({ ys }) => ys),
+    true,
+  );
   const all = panels.flatMap((panel) => panel.lines);
   const styling = styleLines(where, all);
   const draw = (domains: readonly (readonly [number, number])[]) =>
@@ -84,48 +103,62 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
       drawPanel(
         panel.lines,
         panel.input,
-        { x, y, ...axisNames(i), domain: domains[i], level, points },
+        { x: x[i], y: y[i], ...axisNames(i), domain: domains[i], level, points },
         styling,
       ),
     );
 
-  const keys = legendTraces(all, styling, { series: input.seriesName ?? "", level, points });
+  const keys = legendTraces(all, styling, {
+    series: input.seriesName ?? "",
+    level,
+    points,
+    brief: isNarrow(input.width),
+  });
   const drawn = draw(panels.map(() => [0, 1] as const)).map(withoutManyLabels);
   const data: Data[] = [...withEntries(keys, input.width), ...drawn.flatMap((panel) => panel.data)];
   const { columns, rows, text } = dimensions(where, input);
-  const width = tickWidth(y, 12);
+  const width = Math.max(...y.map((axis) => tickWidth(axis, 12)));
+  // A panel with its own range needs space for its own tick labels.
+  const gap = isShared(y) ? GAP : Math.round(width) + GAP;
+  const below = isShared(x) ? 14 : 30;
   const guess = areaOf(text, data, { tickWidth: width, above: HEADING });
-  const panelWidth = (guess.width - guess.left - guess.right - GAP * (columns - 1)) / columns;
+  const panelWidth = (guess.width - guess.left - guess.right - gap * (columns - 1)) / columns;
   const placed = drawn.map((panel) => placeLabels(panel.labels, panelWidth));
   const highest = Math.max(...placed.map(labelsHeight));
   const header = HEADING + highest;
   const needs = {
     tickWidth: width,
     above: header,
-    shape: (rows * (0.7 * panelWidth + header + 14)) / (panelWidth * columns),
+    shape: (rows * (0.7 * panelWidth + header + below)) / (panelWidth * columns),
   };
   const area = areaOf(text, data, needs);
   const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
-  const grid = gridOf(columns, rows, plot, header + 14);
+  const grid = gridOf(columns, rows, plot, { across: gap, down: header + below });
   const shapes = draw(panels.map((_, i) => grid.y(i))).flatMap((panel) => panel.shapes);
   return {
     data,
     layout: {
       ...withPanels(
-        baseLayout(text, data, area, needs),
+        baseLayout(withLevel(text, all, level), data, area, needs),
         { placed, labelsHeight: highest, shapes, grid },
         input.panels,
       ),
-      ...panelAxes(
-        withoutOverlaps(coarse(x, grid.panelWidth), grid.panelWidth),
-        coarse(y, grid.panelWidth),
-        grid,
-        panels.length,
-      ),
+      ...panelAxes(x, y, grid),
     },
     config: CONFIG,
   };
 }
+
+/** Returns each panel's axis. The entries are the same object if the panels share their range. */
+function axesOf(where: string, input: AxisInput, values: readonly number[][], fromZero: boolean): Axis[] {
+  const shared = makeAxis(where, input, values.flat(), { fromZero });
+  const own = values.map((list) => makeAxis(where, { ...input, unit: shared.unit }, list, { fromZero }));
+  const isSqueezed = ({ range: [low, high] }: Axis): boolean =>
+    fractionAt(shared, high) - fractionAt(shared, low) < 0.499;
+  return own.some(isSqueezed) ? own : values.map(() => shared);
+}
+
+const isShared = (axes: readonly Axis[]): boolean => axes.every((axis) => axis === axes[0]);
 
 function readPanels(
   where: string,
@@ -158,8 +191,8 @@ function dimensions(
 }
 
 /**
- * Drops a panel's "model unstable" labels if it has several, because they would not fit. The crosses and
- * shading remain.
+ * Drops a panel's saturation labels if it has several, because they would not fit. The crosses and lines
+ * remain.
  */
 function withoutManyLabels(panel: Panel): Panel {
   const [regions, others] = [true, false].map((wanted) =>
@@ -182,10 +215,10 @@ function gridOf(
   columns: number,
   rows: number,
   plot: { width: number; height: number },
-  between: number,
+  gap: { across: number; down: number },
 ): Grid {
-  const gapX = GAP / plot.width;
-  const gapY = between / plot.height;
+  const gapX = gap.across / plot.width;
+  const gapY = gap.down / plot.height;
   const width = (1 - gapX * (columns - 1)) / columns;
   const height = (1 - gapY * (rows - 1)) / rows;
   return {
@@ -204,36 +237,41 @@ function gridOf(
   };
 }
 
-/** Builds the axes of all panels. Only the left column and bottom row get titles and tick labels. */
-function panelAxes(x: Axis, y: Axis, grid: Grid, count: number): Partial<Layout> {
+/** Builds the axes of all panels. Only the left column and bottom row get titles, and labels for shared ticks. */
+function panelAxes(xs: readonly Axis[], ys: readonly Axis[], grid: Grid): Partial<Layout> {
+  const count = xs.length;
   const axes: Record<string, Partial<LayoutAxis>> = {};
   // If the y-axis title is longer than a panel's height, show the title only on the middle row to avoid
   // overlap.
   const titled =
-    textWidth(y.title, 13) > grid.panelHeight ? Math.floor((Math.ceil(count / grid.columns) - 1) / 2) : null;
+    textWidth(ys[0].title, 13) > grid.panelHeight
+      ? Math.floor((Math.ceil(count / grid.columns) - 1) / 2)
+      : null;
   for (let i = 0; i < count; i++) {
     const suffix = i === 0 ? "" : String(i + 1);
+    const x = withoutOverlaps(coarse(xs[i], grid.panelWidth), grid.panelWidth);
+    const y = coarse(ys[i], grid.panelWidth);
     const lowest = i + grid.columns >= count;
     const leftmost = i % grid.columns === 0;
     axes[`xaxis${suffix}`] = {
       ...plotlyAxis(x, {
         title: lowest,
-        labels: lowest,
+        labels: lowest || !isShared(xs),
         pixels: grid.panelWidth,
         each: tickWidth(x, 12) + 8,
       }),
       domain: [...grid.x(i)],
       anchor: `y${suffix}` as "y",
-      ...(i === 0 ? {} : { matches: "x" }),
+      ...(i > 0 && isShared(xs) ? { matches: "x" } : {}),
     };
     axes[`yaxis${suffix}`] = {
       ...plotlyAxis(y, {
         title: leftmost && (titled === null || titled * grid.columns === i),
-        labels: leftmost,
+        labels: leftmost || !isShared(ys),
       }),
       domain: [...grid.y(i)],
       anchor: `x${suffix}` as "x",
-      ...(i === 0 ? {} : { matches: "y" }),
+      ...(i > 0 && isShared(ys) ? { matches: "y" } : {}),
     };
   }
   return axes;

@@ -33,7 +33,9 @@ export function panelOf(x: AxisView, y: AxisView, plot: Box): PanelView {
     height: (y1 - y0) * plot.height,
   };
   const part = (axis: AxisView, value: number) =>
-    ((axis.type === "log" ? Math.log10(value) : value) - axis.range[0]) / (axis.range[1] - axis.range[0]);
+    // A value <= 0 lies far outside a log axis.
+    ((axis.type === "log" ? Math.log10(Math.max(value, 1e-300)) : value) - axis.range[0]) /
+    (axis.range[1] - axis.range[0]);
   return {
     x,
     y,
@@ -111,7 +113,8 @@ function xTexts({ x, box, toX }: PanelView): string {
   const ticks = x.showticklabels ? ticksOf(x) : [];
   const style = { size, color: INK.text, anchor: "middle" } as const;
   const lines = Math.max(1, ...ticks.map((tick) => plainLines(tick.text).length));
-  const baseline = bottom + 8 + size * (1 + 1.3 * (lines - 1)) + 8 + TITLE_SIZE;
+  const baseline =
+    bottom + 8 + size * (1 + 1.3 * (lines - 1)) + 8 + Math.max(TITLE_SIZE, x.title?.font?.size ?? 0);
   return [
     ...ticks.map((tick) => textAt(tick.text, toX(tick.at), bottom + 8 + size, style)),
     x.title === undefined

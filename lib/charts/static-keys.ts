@@ -4,57 +4,91 @@ import type { Box } from "./static-axes.ts";
 import { markerStyle } from "./static-traces.ts";
 import { type LayoutView, pick, type TraceView } from "./static-view.ts";
 import { dashArray, element, hatch, markerAt, num, paint, textAt, textHeight } from "./svg-marks.ts";
-import { plainLines } from "./text.ts";
+import { plainLines, textWidth } from "./text.ts";
 
-const ROW = 16;
 const GAP = 6;
 const SAMPLE = 35;
 
-/** Draws the legend in trace order, either as a column beside the plot or as rows below it. */
+/** A legend entry or a heading, positioned relative to the legend's top left corner. */
+interface Entry {
+  readonly trace: TraceView | null;
+  readonly text: string;
+  readonly left: number;
+  readonly top: number;
+  /** Vertical position of the sample. */
+  readonly middle: number;
+}
+
+/** Draws the legend in trace order, either as a column or as rows. */
 export function legend(traces: readonly TraceView[], plot: Box, layout: LayoutView): string {
-  return layout.legend.orientation === "h" ? rows(traces, plot, layout) : column(traces, plot, layout);
-}
-
-/** Draws a horizontal legend with equal-width entries, matching Plotly's layout. */
-function rows(traces: readonly TraceView[], plot: Box, layout: LayoutView): string {
-  const { x, y, font, entrywidth = 0 } = layout.legend;
-  const left = plot.left + plot.width * x;
-  const step = entrywidth + SAMPLE + 10;
-  // Wrap like Plotly, which lets a row extend to the right edge of the plot.
-  const columns = Math.max(1, Math.ceil((plot.left + plot.width + 5) / step) - 1);
-  const parts: string[] = [];
-  let top = plot.top + plot.height * (1 - y) + GAP;
-  const shown = traces.filter((trace) => trace.showlegend);
-  for (let i = 0; i < shown.length; i += columns) {
-    const row = shown.slice(i, i + columns);
-    const height = ROW * Math.max(...row.map((trace) => plainLines(trace.name).length));
-    row.forEach((trace, k) => {
-      const at = left + k * step;
-      parts.push(sample(trace, at, top + ROW / 2));
-      parts.push(textAt(trace.name, at + SAMPLE + 5, top + font.size, { size: font.size, color: INK.text }));
-    });
-    top += height + 3;
-  }
-  return parts.join("");
-}
-
-function column(traces: readonly TraceView[], plot: Box, layout: LayoutView): string {
-  const left = plot.left + plot.width * layout.legend.x + 4;
+  const { box, entries } = placeLegend(traces, plot, layout);
   const { size } = layout.legend.font;
-  const parts: string[] = [];
-  let y = plot.top + plot.height * (1 - layout.legend.y) + GAP;
-  for (const trace of traces.filter((candidate) => candidate.showlegend)) {
-    if (trace.legendgrouptitle !== undefined) {
-      const { text } = trace.legendgrouptitle;
-      parts.push(textAt(text, left, y + size, { size: size + 1, color: INK.text }));
-      y += GAP + ROW * plainLines(text).length;
-    }
-    const height = ROW * plainLines(trace.name).length;
-    parts.push(sample(trace, left, y + height / 2));
-    parts.push(textAt(trace.name, left + SAMPLE + 5, y + size, { size, color: INK.text }));
-    y += height + GAP;
+  const { color, opacity } = paint(layout.legend.bgcolor ?? "rgba(0,0,0,0)");
+  const frame = { x: box.left, y: box.top, width: box.width, height: box.height };
+  const background = opacity === 0 ? "" : element("rect", { ...frame, fill: color, "fill-opacity": opacity });
+  const parts = entries.map(({ trace, text, left, top, middle }) => {
+    const [x, y] = [box.left + left, box.top + top + size];
+    if (trace === null) return textAt(text, x, y, { size: size + 1, color: INK.text });
+    return sample(trace, x, box.top + middle) + textAt(text, x + SAMPLE + 5, y, { size, color: INK.text });
+  });
+  return background + parts.join("");
+}
+
+/** Returns the legend's bounding box, in pixels, and its entries. */
+export function placeLegend(
+  traces: readonly TraceView[],
+  plot: Box,
+  { legend }: LayoutView,
+): { box: Box; entries: Entry[] } {
+  const shown = traces.filter((trace) => trace.showlegend);
+  const { size } = legend.font;
+  const row = (size * 4) / 3;
+  const widthOf = (text: string): number =>
+    Math.max(...plainLines(text).map((line) => textWidth(line, size)));
+  const step = (legend.entrywidth ?? Math.max(0, ...shown.map(({ name }) => widthOf(name)))) + SAMPLE + 10;
+  // Wrap like Plotly, which lets a row extend to the right edge of the plot.
+  const available = legend.x < 0 ? plot.left + plot.width : plot.width;
+  const entries =
+    legend.orientation === "h"
+      ? rows(shown, row, step, Math.max(1, Math.ceil((available + 5) / step) - 1))
+      : column(shown, row);
+  const width = Math.max(0, ...entries.map(({ left, text }) => left + SAMPLE + 5 + widthOf(text)));
+  const height = Math.max(0, ...entries.map(({ top, text }) => top + row * plainLines(text).length + 3));
+  const before = (anchor: string | undefined, at: number): number => {
+    if (anchor === "auto") return at < 1 / 3 ? 0 : at < 2 / 3 ? 0.5 : 1;
+    return { center: 0.5, middle: 0.5, right: 1, bottom: 1 }[anchor ?? ""] ?? 0;
+  };
+  const left = plot.left + plot.width * legend.x - width * before(legend.xanchor, legend.x);
+  const top = plot.top + plot.height * (1 - legend.y) - height * before(legend.yanchor, 1 - legend.y);
+  return { box: { left, top, width, height }, entries };
+}
+
+/** Lays out a horizontal legend with equal-width entries, matching Plotly's layout. */
+function rows(shown: readonly TraceView[], row: number, step: number, columns: number): Entry[] {
+  const entries: Entry[] = [];
+  let top = GAP;
+  for (let i = 0; i < shown.length; i += columns) {
+    const line = shown.slice(i, i + columns);
+    for (const [k, trace] of line.entries())
+      entries.push({ trace, text: trace.name, left: k * step, top, middle: top + row / 2 });
+    top += row * Math.max(...line.map((trace) => plainLines(trace.name).length)) + 3;
   }
-  return parts.join("");
+  return entries;
+}
+
+function column(shown: readonly TraceView[], row: number): Entry[] {
+  const entries: Entry[] = [];
+  let top = GAP;
+  const add = (trace: TraceView | null, text: string): void => {
+    const height = row * plainLines(text).length;
+    entries.push({ trace, text, left: 4, top, middle: top + height / 2 });
+    top += height + GAP;
+  };
+  for (const trace of shown) {
+    if (trace.legendgrouptitle !== undefined) add(null, trace.legendgrouptitle.text);
+    add(trace, trace.name);
+  }
+  return entries;
 }
 
 /** Draws the line, band, marker, or bar that precedes a legend entry's name. */

@@ -54,7 +54,7 @@ test("uses no SVG features that notebook sanitizers remove", () => {
     );
 });
 
-test("renders the title, axes, ticks, labels, legend, and note", () => {
+test("renders the title, axes, ticks, labels, and legend", () => {
   const svg = staticSvg(payloadFigure({ warning: "unsafe: R+W<=N" }));
   const words = [
     "commit latency [ms]",
@@ -62,13 +62,11 @@ test("renders the title, axes, ticks, labels, legend, and note", () => {
     "10,000",
     "payload",
     "100 KiB",
-    "95% interval",
+    "simulated (95% CI)",
     "model unstable",
     "target 200 ms",
     "knee at 100 KiB: 560 1/s",
-    "1 MiB: model unstable: utilisation 1.68",
     "unsafe: R+W&lt;=N",
-    "seed 7",
   ];
   for (const word of words) assert.ok(svg.includes(word), word);
 });

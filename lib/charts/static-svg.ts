@@ -3,7 +3,7 @@
  * viewers that do not run scripts.
  *
  * The renderer supports only the Plotly features that Protolab's figure builders use: lines, bands, markers,
- * text, stacked bars, heatmaps, linear and log axes, legends, annotations, and shapes.
+ * error bars, text, stacked bars, heatmaps, linear and log axes, legends, annotations, and shapes.
  */
 import { UsageError } from "../core/errors.ts";
 import { type Figure, titlePad } from "./figure.ts";
@@ -88,9 +88,12 @@ function panelsOf(traces: readonly TraceView[], layout: LayoutView, plot: Box): 
 type ShapeView = LayoutView["shapes"][number];
 type NoteView = LayoutView["annotations"][number];
 
+const panelAt = (xref: string, panels: ReadonlyMap<string, PanelView>): PanelView | undefined =>
+  [...panels].find(([key]) => key.split(" ")[0] === xref)?.[1];
+
 /** Converts an x value in axis or paper coordinates to pixels. */
 function xOf(ref: string, value: number, panels: ReadonlyMap<string, PanelView>, plot: Box): number {
-  const panel = [...panels].find(([key]) => key.split(" ")[0] === ref)?.[1];
+  const panel = panelAt(ref, panels);
   return ref === "paper" || panel === undefined ? plot.left + value * plot.width : panel.toX(value);
 }
 
@@ -104,7 +107,10 @@ function shapeOf(
     shape.ysizemode === "pixel"
       ? plot.top + (1 - (shape.yanchor ?? 0)) * plot.height - y
       : plot.top + (1 - y) * plot.height;
-  const [x0, x1] = [shape.x0, shape.x1].map((x) => xOf(shape.xref, x, panels, plot));
+  const ends = [shape.x0, shape.x1].map((x) => xOf(shape.xref, x, panels, plot));
+  const { left, width: across } = panelAt(shape.xref, panels)?.box ?? { left: 0, width: layout.width };
+  if (ends.every((x) => x < left - 1) || ends.every((x) => x > left + across + 1)) return "";
+  const [x0, x1] = ends.map((x) => Math.min(left + across, Math.max(left, x)));
   const [y0, y1] = [shape.y0, shape.y1].map(toY);
   if (shape.type === "line") {
     const { color, width, dash } = shape.line;
@@ -127,7 +133,8 @@ function shapeOf(
 }
 
 function annotation(note: NoteView, panels: ReadonlyMap<string, PanelView>, plot: Box): string {
-  const panel = [...panels].find(([key]) => key.split(" ")[0] === note.xref)?.[1];
+  const panel = panelAt(note.xref, panels);
+  if (panel !== undefined && (note.x < panel.x.range[0] || note.x > panel.x.range[1])) return "";
   // On a log axis, Plotly positions annotations by their logarithm but shapes by their value.
   const x = xOf(note.xref, panel?.x.type === "log" ? 10 ** note.x : note.x, panels, plot) + note.xshift;
   const { size, color, weight } = note.font;

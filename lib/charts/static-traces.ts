@@ -2,6 +2,7 @@
 import { UsageError } from "../core/errors.ts";
 import { colourAt, INK } from "./palette.ts";
 import type { PanelView } from "./static-axes.ts";
+import { clampTo, clipLine, isInside } from "./static-clip.ts";
 import { pick, type TraceView } from "./static-view.ts";
 import {
   attributes,
@@ -34,7 +35,8 @@ export function drawTraces(traces: readonly TraceView[], panel: PanelView, tips 
     .join("");
 }
 
-function scatter(trace: TraceView, { toX, toY }: PanelView): string {
+function scatter(trace: TraceView, panel: PanelView): string {
+  const { toX, toY, box } = panel;
   const points = trace.x.map((x, i) => {
     const y = trace.y[i];
     return x === null || y === null || y === undefined ? undefined : ([toX(x), toY(y)] as const);
@@ -43,12 +45,21 @@ function scatter(trace: TraceView, { toX, toY }: PanelView): string {
   const parts: string[] = [];
   if (trace.fill === "toself") {
     const { color, opacity } = paint(trace.fillcolor ?? INK.grid);
-    parts.push(element("path", { d: pathOf(points, true), fill: color, "fill-opacity": opacity }));
+    parts.push(
+      element("path", {
+        d: pathOf(
+          points.map((point) => point && clampTo(box, point)),
+          true,
+        ),
+        fill: color,
+        "fill-opacity": opacity,
+      }),
+    );
   }
   if (trace.mode.includes("lines") && trace.line.width > 0)
     parts.push(
       element("path", {
-        d: pathOf(points),
+        d: pathOf(clipLine(box, points)),
         fill: "none",
         stroke: trace.line.color,
         "stroke-width": trace.line.width,
@@ -56,12 +67,38 @@ function scatter(trace: TraceView, { toX, toY }: PanelView): string {
         "stroke-linejoin": "round",
       }),
     );
+  parts.push(errorBars(trace, panel));
   for (const [i, point] of points.entries()) {
     if (point === undefined) continue;
+    // Labels and edge marks may lie just outside the plot.
+    if (!isInside(box, point, trace.cliponaxis === false || trace.mode.includes("text") ? 30 : 1)) continue;
     if (trace.mode.includes("markers")) parts.push(markerAt(point, markerStyle(trace, i)));
     if (trace.mode.includes("text")) parts.push(label(trace, i, point));
   }
   return parts.join("");
+}
+
+/** Draws vertical error bars. A bar that leaves the plot has no cap at that end. */
+function errorBars({ x, y, error_y: bars, marker }: TraceView, { toX, toY, box }: PanelView): string {
+  if (bars?.array === undefined) return "";
+  const { array, arrayminus = array, width = 4, thickness = 2, color = pick(marker.color, 0) } = bars;
+  const strokes = x.flatMap((at, i) => {
+    const value = y[i];
+    if (at === null || value === null || !(array[i] + arrayminus[i] > 0)) return [];
+    const ends = [value - arrayminus[i], value + array[i]].map((end) => [toX(at), toY(end)] as const);
+    const caps = ends.filter((end) => isInside(box, end, -0.01));
+    return [
+      pathOf(clipLine(box, ends)),
+      ...caps.map(([across, down]) =>
+        pathOf([
+          [across - width, down],
+          [across + width, down],
+        ]),
+      ),
+    ];
+  });
+  const d = strokes.join("");
+  return d === "" ? "" : element("path", { d, fill: "none", stroke: color, "stroke-width": thickness });
 }
 
 /** Radius of a point's hover area, in pixels. */
@@ -104,7 +141,7 @@ export function markerStyle({ marker }: TraceView, i: number): MarkerStyle {
   };
 }
 
-function bars(trace: TraceView, { toX, toY }: PanelView, heights: Map<number, number>): string {
+function bars(trace: TraceView, { toX, toY, box }: PanelView, heights: Map<number, number>): string {
   const { color, line } = trace.marker;
   return trace.x
     .map((x, i) => {
@@ -112,12 +149,13 @@ function bars(trace: TraceView, { toX, toY }: PanelView, heights: Map<number, nu
       if (x === null || y === null || y === undefined || y === 0) return "";
       const from = heights.get(x) ?? 0;
       heights.set(x, from + y);
-      const left = toX(x - trace.width / 2);
+      const [left, top] = clampTo(box, [toX(x - trace.width / 2), toY(from + y)]);
+      const [right, bottom] = clampTo(box, [toX(x + trace.width / 2), toY(from)]);
       return element("rect", {
         x: left,
-        y: toY(from + y),
-        width: toX(x + trace.width / 2) - left,
-        height: toY(from) - toY(from + y),
+        y: top,
+        width: right - left,
+        height: bottom - top,
         fill: pick(color, i),
         stroke: pick(line.color, i),
         "stroke-width": line.width,
@@ -127,14 +165,15 @@ function bars(trace: TraceView, { toX, toY }: PanelView, heights: Map<number, nu
 }
 
 /** Draws heatmap cells with a one-pixel gap. `x` and `y` hold the cell boundaries. */
-function cells(trace: TraceView, { toX, toY }: PanelView): string {
+function cells(trace: TraceView, { toX, toY, box }: PanelView): string {
   const { x, y, z, zmin, zmax, colorscale } = trace;
   return z
     .flatMap((row, j) =>
       row.map((value, i) => {
         if (value === null) return "";
-        const [left, right] = [toX(x[i] ?? 0), toX(x[i + 1] ?? 0)];
-        const [low, high] = [toY(y[j] ?? 0), toY(y[j + 1] ?? 0)];
+        const [left, low] = clampTo(box, [toX(x[i] ?? 0), toY(y[j] ?? 0)]);
+        const [right, high] = clampTo(box, [toX(x[i + 1] ?? 0), toY(y[j + 1] ?? 0)]);
+        if (right - left < 1 || low - high < 1) return "";
         const fill = colourAt(colorscale, (value - zmin) / (zmax - zmin));
         return element("rect", {
           x: left + 0.5,

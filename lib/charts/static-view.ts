@@ -46,6 +46,15 @@ export interface TraceView {
     readonly line: { readonly width: number; readonly color: PerPoint };
     readonly pattern?: { readonly shape: readonly string[] };
   };
+  readonly error_y?: {
+    readonly array: readonly number[];
+    readonly arrayminus?: readonly number[];
+    readonly color?: string;
+    readonly thickness?: number;
+    readonly width?: number;
+  };
+  /** False if markers outside the axis ranges are drawn too. */
+  readonly cliponaxis?: boolean;
   readonly width: number;
   readonly showlegend: boolean;
   readonly legendgrouptitle?: { readonly text: string };
@@ -107,6 +116,9 @@ export interface LayoutView {
     /** The legend's orientation. The value `h` lays the legend out in rows of equal-width entries. */
     readonly orientation?: string;
     readonly entrywidth?: number;
+    readonly xanchor?: string;
+    readonly yanchor?: string;
+    readonly bgcolor?: string;
   };
   readonly annotations: readonly {
     readonly text: string;

@@ -119,7 +119,19 @@ const CORNERS: Readonly<Record<string, readonly Point[] | undefined>> = {
   hexagon: corners(6, 30, 1.05),
   cross: plus(0),
   x: plus(45),
+  star: star(5, -90, 1.4, 0.53),
+  hexagram: star(6, -90, 1.32, 0.76),
+  "star-diamond": star(4, -90, 1.4, 0.55),
+  "star-square": star(4, -45, 1.55, 0.65),
+  "line-ew": corners(2, 0, 1.4),
+  "line-ns": corners(2, 90, 1.4),
 };
+
+function star(count: number, first: number, outer: number, inner: number): Point[] {
+  return Array.from({ length: 2 * count }, (_, i) =>
+    rotate([i % 2 === 0 ? outer : inner, 0], first + (180 * i) / count),
+  );
+}
 
 function corners(count: number, first: number, radius: number): Point[] {
   return Array.from({ length: count }, (_, i) => rotate([radius, 0], first + (360 * i) / count));

@@ -35,7 +35,7 @@ export function exploreFigure(
   );
   const labeled = points.map(({ rate, warnings = [] }) => ({ label: `${rate}/s`, warnings }));
   const captions = titled
-    ? { title: system.question, subtitle: settings.join(", "), note: `seed ${seed}; drawn by Protolab` }
+    ? { title: system.question, subtitle: `${settings.join(", ")}; seed ${seed}; drawn by Protolab` }
     : { title: false as const };
   return svgWithTips(
     seriesFigure({

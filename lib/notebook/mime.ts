@@ -1,5 +1,6 @@
 /** Converts values to Jupyter MIME bundles for rich notebook output. */
 
+import { withFootnote } from "../charts/caption.ts";
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
 import type { Figure } from "../charts/figure.ts";
 import { figureBundle as chartBundle } from "../charts/mime.ts";
@@ -82,7 +83,7 @@ export function figureBundle(
   figure: PlotlyFigure,
   pictures: { svg?: string; html?: string } = {},
 ): MimeBundle {
-  const { data, layout = {}, config } = figure;
+  const { data, layout = {}, config } = isBuilderFigure(figure) ? withFootnote(figure as Figure) : figure;
   return {
     "text/plain": figureText(figure),
     ...staticBundle(figure),

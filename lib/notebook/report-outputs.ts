@@ -1,5 +1,6 @@
 /** Renders cell outputs as HTML, using the richest MIME type that works offline. */
 import { stripVTControlCharacters } from "node:util";
+import { captionOf, withoutFootnote } from "../charts/caption.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "./mime.ts";
 import { joined, type MultilineText, type Output } from "./notebook-file.ts";
 import { ignoredAttributes } from "./older-figures.ts";
@@ -46,7 +47,9 @@ export class OutputRenderer {
   #bundle(data: MimeBundle): string {
     const figure = data[PLOTLY_MIME];
     if (isPlotlyFigure(figure))
-      return this.#charts === "live" ? this.#figure(figure, data) : stillFigure(figure, data);
+      return this.#charts === "live"
+        ? this.#figure(withoutFootnote(figure), data)
+        : stillFigure(figure, data);
     const html = textOf(data["text/html"]);
     if (html !== undefined) {
       const clean = sanitizeHtml(html);
@@ -82,7 +85,7 @@ export class OutputRenderer {
     return (
       `<figure class="chart"><div class="plot${fixed ? " fixed" : ""}" id="${id}" role="img" aria-label="${label}" style="${size}"></div>` +
       `<script type="application/json" id="${id}-data">${scriptJson(this.figures.at(-1))}</script>` +
-      `<noscript>${fallback}</noscript>${lost.join("")}</figure>\n`
+      `<noscript>${fallback}</noscript>${lost.join("")}${figcaption(figure)}</figure>\n`
     );
   }
 }
@@ -92,7 +95,12 @@ function stillFigure(figure: PlotlyFigure, data: MimeBundle): string {
   const title = escapeHtml(titleOf(figure) ?? "Figure");
   return still === undefined
     ? `<p class="html">${title}: open the report to see this interactive chart.</p>\n`
-    : `<figure class="picture">${still}</figure>\n`;
+    : `<figure class="picture">${still}${figcaption(figure)}</figure>\n`;
+}
+
+function figcaption(figure: PlotlyFigure): string {
+  const caption = captionOf(figure);
+  return caption === "" ? "" : `<figcaption>${escapeHtml(caption)}</figcaption>`;
 }
 
 function titleOf(figure: PlotlyFigure): string | undefined {

@@ -62,6 +62,7 @@ th { font-weight: 600; border-bottom-color: var(--soft); }
 thead th, td:first-child, td[align="right"], td[style*="right"] { white-space: nowrap; }
 caption { text-align: left; color: var(--soft); padding-bottom: 0.4rem; caption-side: top; }
 figure { margin: 1.25rem 0; }
+figcaption { margin-top: 0.25rem; font-size: 0.85em; opacity: 0.8; }
 .plot { transform-origin: 0 0; }
 .provenance th { width: 11rem; color: var(--soft); font-weight: 500; border-bottom-color: var(--line); white-space: nowrap; }
 .provenance td { overflow-wrap: anywhere; }

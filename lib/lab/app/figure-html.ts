@@ -1,4 +1,5 @@
 /** Renders a notebook chart as SVG with tooltips, for pages that do not load Plotly. */
+import { captionOf, withoutFootnote } from "../../charts/caption.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { svgWithTips } from "../../charts/static-svg.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME } from "../../notebook/mime.ts";
@@ -11,8 +12,12 @@ export function figureHtml(data: MimeBundle): string | null {
   if (!isPlotlyFigure(figure) || typeof data["image/svg+xml"] === "undefined") return null;
   try {
     const name = escapeHtml(String(data["text/plain"] ?? "Figure"));
-    const svg = svgWithTips(figure as Figure).replace(/^<svg /, `<svg aria-label="${name}" `);
-    return `<div class="figure">${svg}</div>\n`;
+    const svg = svgWithTips(withoutFootnote(figure) as Figure).replace(
+      /^<svg /,
+      `<svg aria-label="${name}" `,
+    );
+    const caption = escapeHtml(captionOf(figure));
+    return `<div class="figure">${svg}${caption === "" ? "" : `<p><small>${caption}</small></p>`}</div>\n`;
   } catch {
     return null;
   }

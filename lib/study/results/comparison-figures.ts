@@ -20,11 +20,14 @@ import {
   type FigureWords,
   type FixedValues,
   fixedText,
+  modelTitle,
+  parameterTitle,
   pointText,
   requireDistinct,
   requireNumbers,
   rowsAt,
   scaleOf,
+  studyTitle,
   valueText,
   WORD_KEYS,
 } from "./figure-text.ts";
@@ -106,11 +109,14 @@ export function errorMap(result: StudyResult, options: ErrorMapOptions): Chart {
     return { ...place, verdict, note: noteOf(row, comparison) };
   });
   const axis = (name: string) => ({
-    name,
+    name: parameterTitle(name),
     dimension: result.study.unitOf(name),
     scale: scaleOf(rows.map((row) => row.point[name] as number)),
   });
-  const title = `${result.study.title}: error of ${model} in predicting ${statisticTitle(reference, protocolsOf(rows))}`;
+  const title = studyTitle(
+    result,
+    `error of “${modelTitle(result, model)}” in predicting ${statisticTitle(reference, protocolsOf(rows))}`,
+  );
   return heatmapFigure({
     ...chartText(result, options, title, fixedText(result, rows, [x, y]), { model }),
     x: axis(x),
@@ -154,7 +160,13 @@ export function comparisonPlot(result: StudyResult, options: ComparisonPlotOptio
   const info = measureInfo(reference.measure, protocolsOf(result.rows));
   const values = points.flatMap((p) => [p.simulated, p.predicted]);
   return comparisonFigure({
-    ...chartText(result, options, `${result.study.title}: ${model} versus simulation`, "", { model }),
+    ...chartText(
+      result,
+      options,
+      studyTitle(result, `“${modelTitle(result, model)}” versus simulation`),
+      "",
+      { model },
+    ),
     quantity: {
       name: statisticTitle(reference, protocolsOf(result.rows)),
       dimension: info.dimension,

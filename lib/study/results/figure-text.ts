@@ -1,5 +1,6 @@
 /** Helpers that all charts of a result share: titles and notes, axis scales, and row selection. */
-import { type FigureText, TEXT_KEYS, withOverrides } from "../../charts/figure-text.ts";
+import { sentences } from "../../charts/caption.ts";
+import { DEFAULT_TITLE, type FigureText, TEXT_KEYS, withOverrides } from "../../charts/figure-text.ts";
 import { extent } from "../../charts/ticks.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/system.ts";
@@ -79,6 +80,8 @@ export interface ExtraText {
   readonly warning?: readonly string[];
   /** Limits the notes to this model. By default, they cover all compared models. */
   readonly model?: string;
+  /** Limits the notes to the models that are drawn as curves. */
+  readonly models?: readonly string[];
 }
 
 /** Maximum number of warnings of one kind to show above a chart. */
@@ -99,7 +102,7 @@ export function chartText(
   given: FigureWords,
   fallback: string,
   fixed: string,
-  { notes = [], warning = [], model }: ExtraText = {},
+  { notes = [], warning = [], model, models }: ExtraText = {},
 ): FigureText {
   const warnings = [
     ...(result.complete ? [] : [`stopped after ${result.rows.length} of ${result.facts.points} points`]),
@@ -113,12 +116,60 @@ export function chartText(
   const own: FigureText = {
     title: fallback,
     ...(fixed === "" ? {} : { subtitle: fixed }),
-    note: [...drawn, ...notes, ...notesOf(result, model)].join(". "),
+    note: sentences([
+      ...drawn,
+      ...notes,
+      ...methodNotes(result, models ?? (model === undefined ? undefined : [model]), models !== undefined),
+    ]),
     ...(warnings.length > 0 ? { warning: warnings } : {}),
   };
   const words = WORD_KEYS.filter((key) => given[key as keyof FigureWords] !== undefined);
-  return withOverrides(own, Object.fromEntries(words.map((key) => [key, given[key as keyof FigureWords]])));
+  const overrides = Object.fromEntries(words.map((key) => [key, given[key as keyof FigureWords]]));
+  return withOverrides({ ...own, [DEFAULT_TITLE]: fallback }, overrides);
 }
+
+/** Rewrites the notes of a result's table for a caption. Only the shown models are named, by their titles. */
+function methodNotes(result: StudyResult, shown: readonly string[] | undefined, isCurve: boolean): string[] {
+  return notesOf(result).flatMap((note) => {
+    const spec = result.study.compared.find(({ model }) => note.startsWith(`${model.id}: `));
+    if (spec === undefined)
+      return capitalized(note.replace(/^± /, isCurve ? "Error bars show " : "Estimates have "));
+    const { id, title } = spec.model;
+    if (shown?.includes(id) === false) return [];
+    // A curve has no verdict, so its tolerance does not matter.
+    const rest = note.slice(id.length + 2);
+    const [, ignored] = rest.split("; the model ignores ");
+    if (!isCurve) return `“${title}”: ${rest}`;
+    return ignored === undefined
+      ? []
+      : `“${title}” ignores ${ignored.split(", ").map(parameterTitle).join(", ")}`;
+  });
+}
+
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Prefixes a chart's title with the study's title, if the study has one. */
+export const studyTitle = ({ study }: StudyResult, text: string): string =>
+  study.title === "study" ? capitalized(text) : `${study.title}: ${text}`;
+
+/** Spells a parameter's name as words, such as `service time` for `serviceTime` and `RTT` for `rtt`. */
+export function parameterTitle(name: string): string {
+  return name
+    .replace(/(?<=[a-z\d])[A-Z](?![A-Z])/g, (letter) => ` ${letter.toLowerCase()}`)
+    .replace(/(?<=[a-z])(?=[A-Z])|_/g, " ")
+    .replace(/\b(?:rtt|cpu|gpu|ttl)\b/g, (word) => word.toUpperCase());
+}
+
+/** Formats a parameter's value for a legend or a caption. */
+export const valueLabel = (result: StudyResult, name: string, value: PointValue): string =>
+  valueText(result, name, value).replace(/ 1\/s$/, "/s");
+
+/** Returns the title of a compared model. */
+export const modelTitle = ({ study }: StudyResult, id: string): string =>
+  study.compared.find(({ model }) => model.id === id)?.model.title ?? id;
+
+/** Returns a parameter's name for legend entries such as `n = 3`. */
+export const parameterSymbol = (name: string): string => (name === "nodes" ? "n" : parameterTitle(name));
 
 /** Describes the parameters that have the same value in all rows shown. */
 export function fixedText(
@@ -130,7 +181,9 @@ export function fixedText(
   const fixed = Object.entries(point).filter(
     ([name, value]) => !used.includes(name) && rows.every((row) => row.point[name] === value),
   );
-  return pointText(result, Object.fromEntries(fixed));
+  return fixed
+    .map(([name, value]) => `${parameterSymbol(name)} = ${valueLabel(result, name, value)}`)
+    .join(", ");
 }
 
 /** Chooses an axis scale. It is logarithmic if the values are positive and span more than a factor of 20. */

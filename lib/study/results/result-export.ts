@@ -5,8 +5,11 @@
  * files.
  */
 import { basename, join, relative } from "node:path";
+import { captionFiles } from "../../charts/caption.ts";
 import { type ExportJob, exportFigures, type FigureFormat } from "../../charts/export.ts";
 import type { Figure } from "../../charts/figure.ts";
+import { type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
+import { printed } from "../../charts/save-figure.ts";
 import { DomainError, refuseUnknown, show } from "../../core/errors.ts";
 import { columnsOf } from "./columns.ts";
 import { latexNumbers } from "./latex-numbers.ts";
@@ -22,6 +25,8 @@ import { jsonParts, jsonText } from "./table-files.ts";
 /** The export formats: tables, `result.json`, the HTML report, LaTeX and BibTeX files, and charts. */
 export const RESULT_FORMATS = ["csv", "parquet", "json", "html", "tex", "svg", "png", "pdf"] as const;
 const FIGURES = ["svg", "png", "pdf"] as const;
+/** The pixel ratio that gives a PNG 300 dots per inch. */
+const PRINT_SCALE = 300 / 96;
 export type ResultFormat = (typeof RESULT_FORMATS)[number];
 
 /** Options of `StudyResult.export`. */
@@ -30,6 +35,11 @@ export interface ExportOptions {
   readonly formats?: readonly ResultFormat[];
   /** Charts to write, by file name. By default, they are chosen from the swept parameters. */
   readonly figures?: Readonly<Record<string, Figure>>;
+  /**
+   * Width of the images, as in `Chart.save`. Defaults to `"column"` for the default charts. Charts given in
+   * `figures` keep their own width by default.
+   */
+  readonly figureWidth?: FigureWidth;
   /** Receives warnings, such as one about a missing browser. Defaults to printing them to standard error. */
   readonly warn?: (line: string) => void;
   /**
@@ -53,7 +63,7 @@ export interface ExportedFiles {
 
 /**
  * Writes `rows.csv`, `rows.parquet`, `columns.json`, `result.json`, `provenance.json`, `report.html`,
- * `table.tex`, `numbers.tex`, `references.bib`, and `figures/`.
+ * `table.tex`, `numbers.tex`, `references.bib`, and `figures/` with the charts and their captions.
  *
  * If one file fails, the others are still written. If the folder already holds a complete result, the new
  * files go into the subfolder `unfinished` and replace the old ones only once they are complete.
@@ -111,7 +121,8 @@ async function writeAll(
   if (wanted.length === 0 && !wants("html")) return { skipped: [] };
   const onDrawFailure = (name: string, error: unknown): void => {
     into.recordFailure(join("figures", name), `cannot be drawn (${messageOf(error)})`);
-    for (const format of FIGURES) into.markStale(join("figures", `${name}.${format}`));
+    for (const end of [...FIGURES, "caption.txt", "caption.tex"])
+      into.markStale(join("figures", `${name}.${end}`));
   };
   const figures = options.figures ?? (result.rows.length > 0 ? defaultFigures(result, onDrawFailure) : {});
   if (wants("html")) await into.write("report.html", () => reportPage(result, figures));
@@ -136,12 +147,14 @@ function readOptions(folder: string, options: ExportOptions): readonly ResultFor
   refuseUnknown("export", "option", Object.getOwnPropertyNames(options), [
     "formats",
     "figures",
+    "figureWidth",
     "warn",
     "signal",
     "onFile",
   ]);
   const formats = options.formats ?? RESULT_FORMATS;
   checkExport(folder, formats, RESULT_FORMATS);
+  if (options.figureWidth !== undefined) pixelsOf("export: figureWidth", options.figureWidth);
   for (const name of Object.keys(options.figures ?? {})) {
     if (!/^[\w][\w.-]*$/.test(name))
       throw new DomainError(
@@ -158,12 +171,27 @@ async function draw(
   options: ExportOptions,
   onDrawFailure: (name: string, error: unknown) => void,
 ): Promise<{ readonly skipped: readonly string[]; readonly hint?: string }> {
-  const jobs: ExportJob[] = Object.entries(figures).map(([name, figure]) => ({
-    figure,
-    path: join(into.place, "figures", name),
-    formats,
-  }));
-  if (jobs.length === 0 || formats.length === 0) return { skipped: [] };
+  if (formats.length === 0) return { skipped: [] };
+  const width = options.figureWidth ?? (options.figures === undefined ? "column" : undefined);
+  const jobs: ExportJob[] = [];
+  for (const [name, given] of Object.entries(figures)) {
+    const path = join("figures", name);
+    try {
+      const { figure, image } =
+        width === undefined ? { figure: given, image: given } : printed("export", given, { width });
+      jobs.push({
+        figure: image,
+        path: join(into.place, path),
+        formats,
+        ...(width === undefined ? {} : { scale: PRINT_SCALE }),
+      });
+      for (const [file, text] of captionFiles(path, figure)) await into.write(file, () => text);
+    } catch (error) {
+      options.signal?.throwIfAborted();
+      onDrawFailure(name, error);
+    }
+  }
+  if (jobs.length === 0) return { skipped: [] };
   const failed = (path: string, error: unknown): void => {
     if (typeof (error as NodeJS.ErrnoException | null)?.code === "string") into.notWritten(path, error);
     else onDrawFailure(basename(path), error);

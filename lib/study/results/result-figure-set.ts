@@ -6,6 +6,7 @@ import { canonicalJson } from "../../core/system.ts";
 import { hasQuantiles, measureInfo, measureTitle, protocolsOf } from "../estimation/measures.ts";
 import type { PointValue } from "../points.ts";
 import { plotEstimates } from "./common.ts";
+import { studyTitle } from "./figure-text.ts";
 import type { StudyResult } from "./result.ts";
 import { parameterNames, simulatedAt } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
@@ -51,12 +52,12 @@ export function defaultFigures(
 export function mainFigure(result: StudyResult): Chart {
   const [first] = alongParameters(downsample(result));
   if (first !== undefined) return first[1]();
-  const { rows, warnings, mainMeasure, study } = result;
+  const { rows, warnings, mainMeasure } = result;
   const { measure } = mainMeasure;
   const estimate = rows.length === 1 ? rows[0].measures[measure] : null;
   const name = measureTitle(measure, protocolsOf(rows));
   return plotEstimates({
-    title: `${study.title}: ${name}`,
+    title: studyTitle(result, name),
     name: "statistic",
     metric: { name, dimension: measureInfo(measure, protocolsOf(rows)).dimension },
     entries: [["mean", estimate], ...Object.entries(estimate?.quantiles ?? {})],

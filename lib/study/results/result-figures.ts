@@ -1,18 +1,15 @@
 /** Charts a metric over a swept parameter, by converting result rows into input for the chart builders. */
+import { shortened } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { dotsFigure } from "../../charts/dots-figure.ts";
+import { isBareValue } from "../../charts/narrow.ts";
 import { seriesFigure } from "../../charts/series-figure.ts";
-import type {
-  EstimatePoint,
-  KneeInput,
-  ModelPoint,
-  SeriesInput,
-  TargetInput,
-} from "../../charts/series-input.ts";
+import { type KneeInput, limitsOf, type SeriesInput, type TargetInput } from "../../charts/series-input.ts";
+import { tickText } from "../../charts/ticks.ts";
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
+import { formatQuantity } from "../../core/units.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import {
-  LATENCY_NAMES,
   type MeasureReference,
   measureInfo,
   measureTitle,
@@ -22,21 +19,25 @@ import {
   statisticTitle,
 } from "../estimation/measures.ts";
 import type { PointValue } from "../points.ts";
-import { sharesText } from "../requests.ts";
 import {
   chartText,
   type FigureWords,
   type FixedValues,
   fixedText,
+  parameterSymbol,
+  parameterTitle,
   requireDistinct,
   requireParameter,
   rowsAt,
   scaleOf,
+  studyTitle,
   valueText,
   WORD_KEYS,
 } from "./figure-text.ts";
+import type { Measurement } from "./measurements.ts";
 import type { StudyResult } from "./result.ts";
-import { parameterNames, simulatedAt, simulatedOrTransient } from "./result-tables.ts";
+import { type Curve, linesOf, titleAmong } from "./result-lines.ts";
+import { parameterNames } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
 
 export type { AttributionPlotOptions, ComparisonPlotOptions, ErrorMapOptions } from "./comparison-figures.ts";
@@ -87,8 +88,8 @@ const PLOT_KEYS = [
 /**
  * Charts a metric over a swept parameter.
  *
- * A numeric parameter gives lines with confidence bands, dashed lines for the models, and marks on unstable
- * regions. Any other parameter gives dots with confidence intervals, and short lines for the models.
+ * A numeric parameter gives points with error bars, and dashed curves for the models, which end where they
+ * saturate. Any other parameter gives dots with confidence intervals, and short lines for the models.
  */
 export function plot(result: StudyResult, options: PlotOptions): Chart {
   const where = "study: plot";
@@ -96,30 +97,22 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [...PLOT_KEYS, ...WORD_KEYS]);
   const rows = rowsAt(where, result, options.at);
   const x = requireParameter(where, rows, options.x);
-  const names = categoriesOf(where, result, rows, options);
   const series = seriesName(where, rows, x, options);
   requireDistinct(where, rows, series === null ? [x] : [x, series]);
   const base = readMeasure(where, options.y ?? referenceText({ ...result.mainMeasure, statistic: "mean" }));
   const statistics = options.quantiles ?? [base.statistic];
   const references = statistics.map((statistic) => readMeasure(where, `${base.measure}.${statistic}`));
-  const groups = series === null ? [rows] : groupBy(rows, series);
   const transient = options.transient ?? false;
-  const lines = groups.flatMap((group) =>
-    references.flatMap((reference) => {
-      const name = series === null ? "" : valueText(result, series, group[0].point[series]);
-      const measure = references.length > 1 ? reference.statistic : "";
-      return linesOf(result, group, {
-        x,
-        name,
-        measure,
-        reference,
-        models: options.models ?? true,
-        transient,
-        names,
-      });
-    }),
-  );
-  const drawn = lines.filter((line) => (line.simulated?.length ?? 0) + (line.model?.length ?? 0) > 0);
+  const measurements = measurementsAt(result, rows, options, series, references);
+  const names = categoriesOf(where, result, [...rows, ...measurements], options);
+  const xs = [...rows, ...measurements].map(({ point }) => point[x] as number);
+  const xScale = options.xScale ?? scaleOf(xs);
+  const request = { rows, measurements, x, names, series, references, transient };
+  const { lines: drawn, curves } = linesOf(result, {
+    ...request,
+    log: xScale === "log",
+    models: options.models ?? true,
+  });
   if (drawn.length === 0)
     throw new UsageError(
       `${where}: ${referenceText(references[0])} must have a value for at least 1 point, got none`,
@@ -128,19 +121,25 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   const title = titleOf(references, protocolsOf(rows));
   const level = Number((100 * result.facts.settings.level).toPrecision(6));
   const fixed = fixedText(result, rows, [x, series]);
-  const words = chartText(result, options, `${result.study.title}: ${title}`, fixed, {
-    notes: unsteadyNotes(rows, transient),
+  const versus = `${title} by ${parameterTitle(x)}`;
+  const words = chartText(result, options, studyTitle(result, versus), fixed, {
+    notes: [
+      ...markNotes(drawn, measurements),
+      ...modelNotes(result, curves, x, series),
+      ...unsteadyNotes(rows, transient),
+    ],
+    models: curves.map(({ spec }) => spec.model.id),
     warning:
       transient && rows.some((row) => !hasMeans(row.state))
         ? ["the chart includes points without a steady state, whose values depend on the run length"]
         : [],
   });
-  const heading = series === null ? {} : { seriesName: series };
+  const heading = series === null ? {} : { seriesName: parameterSymbol(series) };
   if (names !== null) {
     const measure = { name: title, dimension, scale: options.yScale ?? "linear" } as const;
     return dotsFigure({
       ...words,
-      name: x,
+      name: parameterTitle(x),
       names: names.map(String),
       x: measure,
       series: drawn,
@@ -148,11 +147,10 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
       level,
     });
   }
-  const xs = rows.map((row) => row.point[x] as number);
   return seriesFigure({
     ...words,
-    x: { name: x, dimension: result.study.unitOf(x), scale: options.xScale ?? scaleOf(xs) },
-    y: { name: title, dimension, scale: options.yScale ?? scaleOf(heights(drawn)) },
+    x: { name: parameterTitle(x), dimension: result.study.unitOf(x), scale: xScale },
+    y: { name: title, dimension, scale: options.yScale ?? scaleOf(heights(drawn, xs)) },
     series: drawn,
     ...heading,
     level,
@@ -180,7 +178,7 @@ const titleOf = (
 function categoriesOf(
   where: string,
   result: StudyResult,
-  rows: readonly StudyRow[],
+  rows: readonly Pick<StudyRow, "point">[],
   options: PlotOptions,
 ): readonly PointValue[] | null {
   const values = rows.map((row) => row.point[options.x]);
@@ -206,9 +204,59 @@ function seriesName(
   return varying.length === 1 ? varying[0] : null;
 }
 
-function groupBy(rows: readonly StudyRow[], name: string): StudyRow[][] {
-  const values = [...new Set(rows.map((row) => row.point[name]))];
-  return values.map((value) => rows.filter((row) => row.point[name] === value));
+/** Returns the measurements of the plotted statistics that agree with the chart's fixed parameters. */
+function measurementsAt(
+  result: StudyResult,
+  rows: readonly StudyRow[],
+  { x, at = {} }: PlotOptions,
+  series: string | null,
+  references: readonly MeasureReference[],
+): Measurement[] {
+  const metrics = references.map(referenceText);
+  const matches = ([name, value]: [string, PointValue]): boolean => {
+    if (name in at) return [at[name]].flat().includes(value);
+    return name === x || name === series || rows.some(({ point }) => point[name] === value);
+  };
+  return result.measurements.filter(
+    ({ metric, point }) => metrics.includes(metric) && Object.entries(point).every(matches),
+  );
+}
+
+/** Returns the sentences of the caption that explain the marks. */
+function markNotes(lines: readonly SeriesInput[], measurements: readonly Measurement[]): string[] {
+  const isSimulated = lines.some(({ simulated = [] }) => simulated.length > 0);
+  const labels = [...new Set(measurements.map(({ label }) => label))].filter((label) => label !== "measured");
+  return [
+    ...(isSimulated ? ["Points are simulated"] : []),
+    ...(measurements.length === 0
+      ? []
+      : [`Stars are measurements of a real system${labels.length === 0 ? "" : ` (${labels.join(", ")})`}`]),
+  ];
+}
+
+/** Returns a sentence for each model with a line. It gives the model's series and saturation points. */
+function modelNotes(
+  result: StudyResult,
+  curves: readonly Curve[],
+  x: string,
+  series: string | null,
+): string[] {
+  const dimension = result.study.unitOf(x);
+  const nameOf = (name: string): string =>
+    series !== null && isBareValue(name) ? `${parameterSymbol(series)} = ${name}` : name;
+  const limitText = (at: number): string =>
+    dimension === "rate" ? `${tickText(shortened(at))}/s` : formatQuantity(shortened(at), dimension);
+  return [...new Set(curves.map(({ spec }) => spec))].map((spec) => {
+    const own = [
+      ...new Map(curves.filter((one) => one.spec === spec).map((one) => [one.series, one])).values(),
+    ];
+    const whose = series === null ? "" : ` for ${own.map((curve) => nameOf(curve.series)).join(", ")}`;
+    const limits = own.flatMap((curve) =>
+      limitsOf(curve.model).map((at) => limitText(at) + (own.length > 1 ? ` (${nameOf(curve.series)})` : "")),
+    );
+    const saturation = limits.length === 0 ? "" : `, which saturates at ${limits.join(", ")}`;
+    return `Lines${whose} show the model “${titleAmong(spec, curves)}”${saturation}`;
+  });
 }
 
 /** Returns a note that counts the points without a steady state, by state. */
@@ -223,78 +271,12 @@ function unsteadyNotes(rows: readonly StudyRow[], shown: boolean): string[] {
   ];
 }
 
-function heights(lines: readonly SeriesInput[]): number[] {
-  return lines.flatMap((line) => [
-    ...(line.simulated ?? []).map((p) => p.y),
-    ...(line.model ?? []).flatMap((p) => ("y" in p ? [p.y] : [])),
-  ]);
-}
-
-interface LineRequest {
-  readonly x: string;
-  readonly name: string;
-  readonly measure: string;
-  readonly reference: MeasureReference;
-  readonly models: boolean;
-  readonly transient: boolean;
-  /** The values of a non-numeric x parameter. A point's position is the index of its value. */
-  readonly names: readonly PointValue[] | null;
-}
-
-const xPosition = (row: StudyRow, { x, names }: LineRequest): number =>
-  names === null ? (row.point[x] as number) : names.indexOf(row.point[x]);
-
-/**
- * Returns the chart's series. The first holds the simulated values and the first model's predictions. Each
- * further model gets a series of its own.
- */
-function linesOf(result: StudyResult, rows: readonly StudyRow[], request: LineRequest): SeriesInput[] {
-  const { name, measure, reference, transient } = request;
-  const simulated = rows.flatMap((row): EstimatePoint[] => {
-    const estimate = transient ? simulatedOrTransient(row, reference) : simulatedAt(row, reference);
-    if (estimate === undefined) return [];
-    const { mean: y, low, high } = estimate;
-    const isLatency = (LATENCY_NAMES as string[]).includes(reference.measure);
-    const note = isLatency ? sharesText(row) : "";
-    return [{ x: xPosition(row, request), y, low, high, ...(note === "" ? {} : { note }) }];
-  });
-  const wanted = referenceText(reference);
-  const specs = request.models
-    ? result.study.compared.filter((spec) => spec.map.some((m) => referenceText(m.reference) === wanted))
-    : [];
-  const models = specs.map((spec) => ({
-    id: spec.model.id,
-    points: modelPoints(rows, request, spec.model.id, wanted),
-  }));
-  const [first, ...others] = models;
-  const head = { series: name, measure };
-  return [
-    {
-      ...head,
-      simulated,
-      ...(first === undefined ? {} : { model: first.points }),
-      ...(others.length === 0 ? {} : { modelName: first.id }),
-    },
-    ...others.map(({ id, points }) => ({
-      series: name,
-      measure: [measure, id].filter((t) => t !== "").join(" "),
-      model: points,
-    })),
-  ];
-}
-
-function modelPoints(
-  rows: readonly StudyRow[],
-  request: LineRequest,
-  model: string,
-  measure: string,
-): ModelPoint[] {
-  return rows.flatMap((row): ModelPoint[] => {
-    const at = xPosition(row, request);
-    const comparison = row.comparisons.find((c) => c.model === model && c.measure === measure);
-    if (comparison === undefined) return [];
-    if (comparison.unstable !== null)
-      return [{ x: at, unstable: comparison.unstable.replace(/^unstable: /, "") }];
-    return comparison.prediction === null ? [] : [{ x: at, y: comparison.prediction }];
-  });
+/** Returns the values that decide the scale of the y axis. Models count only at the swept values. */
+function heights(lines: readonly SeriesInput[], xs: readonly number[]): number[] {
+  const swept = new Set(xs);
+  const observed = lines.flatMap(({ simulated = [], measured = [] }) => [...simulated, ...measured]);
+  const predicted = lines.flatMap(({ model = [] }) =>
+    model.flatMap((p) => ("y" in p && swept.has(p.x) ? [p] : [])),
+  );
+  return (observed.length > 0 ? observed : predicted).map((point) => point.y);
 }

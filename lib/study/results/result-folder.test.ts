@@ -50,10 +50,10 @@ test("series are split over several charts if there are too few colors", () => {
 
 test("a fine grid is downsampled, and the chart says so", () => {
   const points = Array.from({ length: 6000 }, (_, i) => ({ rate: 1 + (i >> 1), nodes: 1 + (i & 1) }));
-  const { data, layout } = defaultFigures(at(points))["clientLatency"];
+  const { data, caption } = defaultFigures(at(points))["clientLatency"];
   const sizes = (data as { x: unknown[] }[]).map(({ x }) => x.length);
   assert.equal(Math.max(...sizes), 500, "a confidence band has two edges of 250 points each");
-  assert.match(JSON.stringify(layout.annotations), /500 of 6000 points are shown/);
+  assert.match(caption, /500 of 6000 points are shown/);
 });
 
 test("a sweep over strings gives a dot plot with confidence intervals", () => {
@@ -94,7 +94,14 @@ test("files that fail are listed in the error, and the others are still written"
   );
   assert.deepEqual(
     files.map((file) => file.slice(into.length + 1)),
-    ["rows.csv", "columns.json", "provenance.json", join("figures", "good.svg")],
+    [
+      "rows.csv",
+      "columns.json",
+      "provenance.json",
+      join("figures", "good.caption.txt"),
+      join("figures", "good.caption.tex"),
+      join("figures", "good.svg"),
+    ],
   );
   assert.ok(files.every((file) => existsSync(file)));
 });

@@ -1,4 +1,5 @@
 /** Exports a result's rows as CSV, Parquet, and JSON, along with column descriptions and provenance. */
+import { captionFiles } from "../../charts/caption.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { staticSvg } from "../../charts/static-svg.ts";
 import { DomainError, refuseUnknown, show, unknownName } from "../../core/errors.ts";
@@ -79,6 +80,7 @@ export async function exportRows(
     if (formats.includes("tex")) await into.write("table.tex", () => `${result.table().latex()}\n`);
     const chart = formats.includes("svg") ? chartOf(result) : null;
     if (chart !== null) await into.write("chart.svg", () => staticSvg(chart));
+    for (const [file, text] of captionFiles("chart", chart ?? {})) await into.write(file, () => text);
     const provenance = provenanceOf({ ...facts, complete: true }, cases);
     await into.write(PROVENANCE, () => jsonText(provenance));
     const files = into.finish(true);

@@ -1,0 +1,157 @@
+/**
+ * Applies a user's layout changes to a figure. A builder fixes ticks, font sizes, and margins, so this module
+ * recomputes those that depend on a change.
+ */
+import type { Layout, LayoutAxis } from "plotly.js";
+import { DomainError, show } from "../core/errors.ts";
+import { type Axis, makeAxis, plotlyAxis, tickWidth, withoutOverlaps } from "./axis.ts";
+import type { Figure } from "./figure.ts";
+import type { FrameText } from "./figure-text.ts";
+import { type Fields, isAxisKey, isFields, type LayoutChanges, mergeLayout } from "./layout-changes.ts";
+import { placeLegend } from "./static-keys.ts";
+import { axisKey, viewOf } from "./static-view.ts";
+import { extent, tickText } from "./ticks.ts";
+
+/** The font size that builders use, in pixels. */
+const BASE_SIZE = 12;
+
+/** Draws a figure and applies the changes, which `checkLayout` must have accepted. */
+export function drawAdjusted(
+  where: string,
+  text: FrameText,
+  given: LayoutChanges,
+  draw: (text: FrameText) => Figure,
+): Figure {
+  if (Object.keys(given).length === 0) return draw(text);
+  const { font, legend = {}, showlegend } = given as Partial<Layout>;
+  const isMoved = [legend.x, legend.y, legend.orientation].some((value) => value !== undefined);
+  const frame = { ...text, floatingLegend: isMoved || showlegend === false };
+  let figure = withFontScale(frame, Number(font?.size ?? BASE_SIZE) / BASE_SIZE, draw);
+  const changes = withMatchingAxes(where, figure, given as Fields);
+  for (const [key, axis] of Object.entries(changes))
+    if (isAxisKey(key) && isFields(axis)) figure = withAxis(`${where}: layout.${key}`, figure, key, axis);
+  // Plotly's default position for a horizontal legend is below the plot.
+  const below = legend.orientation === "h" ? { legend: { x: 0, y: -0.2 } } : {};
+  figure = { ...figure, layout: mergeLayout(mergeLayout(figure.layout, below), changes) };
+  return isMoved && showlegend !== false ? withLegendInside(figure) : figure;
+}
+
+/** The layout attributes that are lengths in pixels. */
+const LENGTHS = new Set(["size", "l", "r", "t", "b", "xshift", "yshift", "standoff"]);
+
+/** Lays the figure out on a smaller or larger canvas, and scales its text and margins to the full size. */
+function withFontScale(text: FrameText, factor: number, draw: (text: FrameText) => Figure): Figure {
+  if (factor === 1) return draw(text);
+  const { width = 860, height } = text;
+  const canvas = { width: width / factor, ...(height === undefined ? {} : { height: height / factor }) };
+  const figure = draw({ ...text, ...canvas });
+  const scaled = (value: unknown, key: string, parent: Fields): unknown => {
+    if (Array.isArray(value)) return value.map((item) => scaled(item, "", {}));
+    if (isFields(value))
+      return Object.fromEntries(
+        Object.entries(value).map(([name, part]) => [name, scaled(part, name, value)]),
+      );
+    if (typeof value !== "number") return value;
+    // The sample before a legend entry keeps its width of 45 pixels.
+    if (key === "entrywidth") return (value + 45) * factor - 45;
+    const isPixels = LENGTHS.has(key) || (parent["ysizemode"] === "pixel" && /^y[01]$/.test(key));
+    return isPixels ? value * factor : value;
+  };
+  const size = { width, height: Math.round((figure.layout.height ?? 500) * factor) };
+  return { ...figure, layout: { ...(scaled(figure.layout, "", {}) as Partial<Layout>), ...size } };
+}
+
+/** Copies the range and type of an axis to the axes of other panels that match it. */
+function withMatchingAxes(where: string, { layout }: Figure, changes: Fields): Fields {
+  const axes = Object.entries(layout).filter(([key]) => isAxisKey(key)) as [string, Partial<LayoutAxis>][];
+  const unknown = Object.keys(changes).find((key) => isAxisKey(key) && !(key in layout));
+  if (unknown !== undefined)
+    throw new DomainError(
+      `${where}: layout.${unknown} must be one of ${axes.map(([key]) => key).join(", ")}`,
+    );
+  const copies = axes.flatMap(([key, { matches }]) => {
+    const source = matches === undefined ? undefined : changes[axisKey(matches)];
+    return isFields(source) ? [[key, { range: source["range"], type: source["type"] }]] : [];
+  });
+  return mergeLayout(Object.fromEntries(copies), changes);
+}
+
+/** Recomputes the range and the ticks of an axis for a new range, type, or list of ticks. */
+function withAxis(where: string, figure: Figure, key: string, change: Partial<LayoutAxis>): Figure {
+  const old = (figure.layout as Fields)[key] as Partial<LayoutAxis>;
+  const hasNames = old.ticktext?.some((label) => /[a-z]{2}/i.test(label)) === true;
+  const isRescaled = !hasNames && (change.range !== undefined || (change.type ?? old.type) !== old.type);
+  const adjusted = isRescaled ? rescaled(where, figure, key, change) : figure;
+  if (change.tickvals === undefined) return adjusted;
+  const ticktext = change.tickvals.map((at, _, all) => tickText(Number(at), all.map(Number)));
+  return { ...adjusted, layout: mergeLayout(adjusted.layout, { [key]: { tickmode: "array", ticktext } }) };
+}
+
+/** The attributes of an axis that follow from its type and range. */
+const SCALE_KEYS = ["type", "range", "tickmode", "tickvals", "ticktext", "minor", "nticks", "exponentformat"];
+
+function rescaled(where: string, figure: Figure, key: string, change: Partial<LayoutAxis>): Figure {
+  const { layout } = figure;
+  const view = viewOf(figure);
+  const old = (layout as Fields)[key] as Partial<LayoutAxis>;
+  const scale = (change.type ?? old.type) === "log" ? "log" : "linear";
+  const toValue = (type: unknown, at: unknown): number => (type === "log" ? 10 ** Number(at) : Number(at));
+  const [low, high] = extent(
+    (change.range ?? old.range ?? []).map((end) => toValue(change.range ? scale : old.type, end)),
+  );
+  if (!Number.isFinite(high) || (scale === "log" && change.range !== undefined && high > 1e18))
+    throw new DomainError(
+      `${where}.range must be powers of ten on a log axis, such as [0, 2] for 1 to 100, got ${show(change.range)}`,
+    );
+  const letter = key[0] as "x" | "y";
+  const values = view.traces
+    .filter((trace) => [key, axisKey(old.matches ?? "")].includes(axisKey(trace[`${letter}axis`])))
+    .flatMap((trace) => trace[letter])
+    .filter((value): value is number => value !== null && (scale === "linear" || value > 0))
+    .map((value) => Math.min(high, Math.max(low, value)));
+  const fitted = (): Axis => makeAxis(where, { name: key, scale }, values, { fromZero: letter === "y" });
+  const range = change.range === undefined ? fitted().range : ([low, high] as const);
+  const axis = makeAxis(where, { name: key, scale, range }, []);
+  const { width, height, margin } = view.layout;
+  const [from, to] = old.domain ?? [0, 1];
+  const pixels = (to - from) * (letter === "x" ? width - margin.l - margin.r : height - margin.t - margin.b);
+  const size = Number(old.tickfont?.size ?? BASE_SIZE);
+  const fresh =
+    letter === "x"
+      ? plotlyAxis(withoutOverlaps(axis, pixels, size), { pixels, each: tickWidth(axis, size) + 8 })
+      : plotlyAxis(axis, { pixels });
+  const parts = [
+    ...Object.entries(old).filter(([name]) => !SCALE_KEYS.includes(name)),
+    ...Object.entries(fresh).filter(([name]) => SCALE_KEYS.includes(name)),
+  ];
+  // Plotly positions annotations on a log axis by their logarithm.
+  const annotations = (layout.annotations ?? []).map((note) => {
+    if (letter === "y" || axisKey(note.xref ?? "") !== key) return note;
+    const at = toValue(old.type, note.x);
+    return { ...note, x: scale === "log" ? Math.log10(Math.max(at, 1e-300)) : at };
+  });
+  const l = key === "yaxis" ? Math.max(margin.l, Math.round(tickWidth(axis, size) + 46)) : margin.l;
+  return {
+    ...figure,
+    layout: { ...layout, [key]: Object.fromEntries(parts), annotations, margin: { ...layout.margin, l } },
+  };
+}
+
+/** Widens the margins until a legend that the user positioned fits into the figure. */
+function withLegendInside(figure: Figure): Figure {
+  const { traces, layout } = viewOf(figure);
+  const { width, height } = layout;
+  const margin = { ...layout.margin };
+  // A wider margin shrinks the plot and so moves the legend, which a few rounds correct.
+  for (let round = 0; round < 4; round++) {
+    const { l, r, t, b } = margin;
+    const plot = { left: l, top: t, width: width - l - r, height: height - t - b };
+    const { box } = placeLegend(traces, plot, layout);
+    const excess = (pixels: number): number => Math.max(0, Math.ceil(pixels));
+    margin.l += excess(-box.left);
+    margin.r += excess(box.left + box.width - width);
+    margin.t += excess(-box.top);
+    margin.b += excess(box.top + box.height - height);
+  }
+  return { ...figure, layout: { ...figure.layout, margin } };
+}
