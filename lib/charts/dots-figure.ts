@@ -7,7 +7,7 @@ import { nonEmpty } from "./checks.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "./figure.ts";
 import type { FigureText, Framed } from "./figure-text.ts";
 import { withEntries } from "./narrow.ts";
-import { INK } from "./palette.ts";
+import { INK, type SeriesStyle } from "./palette.ts";
 import { checkLevel } from "./series-figure.ts";
 import { readLines, type SeriesInput, type SeriesLine, valuesOf } from "./series-input.ts";
 import { legendTraces } from "./series-legend.ts";
@@ -121,6 +121,11 @@ interface Rows {
   readonly styling: Styling;
 }
 
+function dotOf({ symbol, color }: SeriesStyle, fill: string): object {
+  const line = { width: fill === "" ? 1 : 1.5, color: fill === "" ? INK.paper : color };
+  return { symbol: `${symbol}${fill}`, size: SIZE, color, line };
+}
+
 /** Draws the error bars, dots, and model marks of one series. */
 function tracesOf(
   line: SeriesLine,
@@ -167,14 +172,7 @@ function tracesOf(
       x: line.simulated.map((point) => point.y / x.factor),
       y: line.simulated.map((point) => position(point.x)),
       mode: "markers",
-      marker: isMeasured
-        ? measuredMarker(styling, style, fill)
-        : {
-            symbol: `${style.symbol}${fill}`,
-            size: SIZE,
-            color: style.color,
-            line: { width: fill === "" ? 1 : 1.5, color: fill === "" ? INK.paper : style.color },
-          },
+      marker: isMeasured ? measuredMarker(styling, style, fill) : dotOf(style, fill),
       hoverinfo: "text",
       hovertext: line.simulated.map((point) =>
         text(

@@ -33,7 +33,7 @@ test("a queue's latency is called response time in tables, charts, and targets, 
   for (const y of ["responseTime", "commitLatency"]) {
     const { layout } = result.plot({ x: "rate", y });
     assert.equal(layout.yaxis?.title?.text, "response time [ms]");
-    assert.match((layout.title as { text: string }).text, /: response time$/);
+    assert.match((layout.title as { text: string }).text, /^Response time by rate$/);
   }
   // The axis title names the statistic unless the legend does.
   for (const [quantiles, title] of [

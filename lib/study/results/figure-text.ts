@@ -146,7 +146,8 @@ function methodNotes(result: StudyResult, shown: readonly string[] | undefined, 
   });
 }
 
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+/** Capitalizes a sentence, unless it starts with a tag such as `unsafe:`. */
+const capitalized = (text: string): string => text.replace(/^[a-z](?!\w*:)/, (first) => first.toUpperCase());
 
 /** Prefixes a chart's title with the study's title, if the study has one. */
 export const studyTitle = ({ study }: StudyResult, text: string): string =>
