@@ -4,7 +4,7 @@
  * Long headings wrap. A table that is still too wide gets a smaller font, and then is split into several
  * tables that repeat the key columns. A table that is taller than a page is split too.
  */
-import { latexText } from "./latex-table.ts";
+import { latexText } from "../../core/latex-text.ts";
 import type { TableColumn } from "./result-table.ts";
 
 /** The text width of the article class, less a paragraph's indent and a margin for larger fonts, in points. */

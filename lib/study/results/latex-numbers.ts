@@ -2,10 +2,11 @@
  * Exports a result's numbers as LaTeX macros. For example, `\result{rate=5000}{commitLatency.p99}` prints
  * that estimate with its confidence interval.
  */
+
+import { latexText } from "../../core/latex-text.ts";
 import type { Dimension } from "../../core/units.ts";
 import { isCountedShare, measureInfo, protocolsOf } from "../estimation/measures.ts";
 import type { PointShape } from "../points.ts";
-import { latexText } from "./latex-table.ts";
 import { valueText } from "./measured-columns.ts";
 import { type PrintValue, percentPoints } from "./print-numbers.ts";
 import type { StudyResult } from "./result.ts";

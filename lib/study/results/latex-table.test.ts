@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import katex from "katex";
-import { latexText } from "./latex-table.ts";
+import { latexText } from "../../core/latex-text.ts";
 import { TextTable } from "./result-table.ts";
 
 const HARD = "50% of a_b & #1 ~ x^2 \\ {$} <1 µs, m², ≤ 3 ± 0.5, −4 “q” λ·τ";
