@@ -146,7 +146,18 @@ const listText = (texts: readonly string[]): string =>
   texts.join(texts.some((text) => text.includes(",")) ? ";" : ",");
 
 /** Options that the commands accept as flags with a value. */
-const FLAGS = ["meet", "survive", "during", "confidence", "effort", "requests", "within", "piece", "before"];
+const FLAGS = [
+  "meet",
+  "survive",
+  "during",
+  "confidence",
+  "effort",
+  "requests",
+  "within",
+  "piece",
+  "before",
+  "grid",
+];
 const SWITCHES: Readonly<Record<string, readonly [when: boolean, flag: string]>> = {
   highest: [true, "--highest"],
   interactions: [true, "--interactions"],
@@ -212,7 +223,7 @@ function searchCommand({ systems, settings, faults }: Described, question: Study
   };
   const isCapacity = others.measure === "capacity";
   const options = { ...others, ...(isCapacity && { measure: undefined }) };
-  const [stated] = optionWords({ ...question, options }, protocolOf(systems[0]).name);
+  const [stated, flags] = optionWords({ ...question, options }, protocolOf(systems[0]).name);
   const words = [
     question.method === "crossover" ? "crossover" : "holds",
     ...systems.map((system) => fileOf(system)?.file ?? system),
@@ -225,6 +236,7 @@ function searchCommand({ systems, settings, faults }: Described, question: Study
     ...Object.entries(models).flatMap(([system, name]) => ["--model", `${system}=${name}`]),
     ...(tolerance === undefined ? [] : ["--tolerance", String(tolerance)]),
     ...(isCapacity ? ["--capacity"] : []),
+    ...flags,
   ];
   return `npx protolab ${words.map(quoted).join(" ")}`;
 }

@@ -74,7 +74,7 @@ export async function runMethod<Method extends Exclude<StudyMethod, "run">>(
   }
 }
 
-const numberOf = (where: string, text: string | undefined): number | undefined =>
+export const numberOf = (where: string, text: string | undefined): number | undefined =>
   text === undefined ? undefined : parseQuantity(where, text, "one");
 
 function required(where: string, flag: string, texts: readonly string[], example: string): readonly string[] {

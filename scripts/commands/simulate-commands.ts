@@ -134,6 +134,10 @@ export function addValidity(add: Add, choose: Choose): void {
     )
     .option("--model <name|file>", "a shipped model, or a file that exports one (default: as in simulate)")
     .option("--tolerance <fraction>", "largest error that counts as agreement (default: 5%)")
+    .option(
+      "--grid <count>",
+      "values per setting that are always simulated (default: 9, or 7 for two settings)",
+    )
     .option("--out <file>", "write the map to this file (.svg, .png, .pdf, or .html)");
   withScenario(holds, choose, async () => (await validity()).holds);
   const crossover = add(
@@ -149,6 +153,7 @@ export function addValidity(add: Add, choose: Choose): void {
       collect,
       [],
     )
+    .option("--grid <count>", "values across the range that are always simulated (default: 5)")
     .option("--out <file>", "write the chart to this file (.svg, .png, .pdf, or .html)");
   withScenarioFlags(crossover).action(
     (name: string, other: string, more: readonly string[], flags: CrossoverFlags) =>

@@ -30,6 +30,7 @@ test("the command of a result prints the same JSON, in the documented shape", as
       over,
       model: "rttPlusFsync",
       tolerance: 0.2,
+      grid: 2,
     }),
     await study(scenario(["raft", "chain"], { ...SETTINGS, nodes: 4 })).crossover({ ...RUN, over }),
   ]) {

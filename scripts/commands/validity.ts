@@ -1,18 +1,18 @@
 /** `holds` and `crossover`: each turns its flags into one call of a method of `Study`. */
 import { show, UsageError } from "../../lib/core/errors.ts";
 import { readSettings } from "../../lib/core/setting-texts.ts";
-import { parseQuantity } from "../../lib/core/units.ts";
 import { AUTO } from "../../lib/study/validity/axis.ts";
 import type { SearchResult } from "../../lib/study/validity/search-result.ts";
 import { modelArgument } from "./model-argument.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { protocolArgument } from "./protocol-argument.ts";
-import { runMethod } from "./questions.ts";
+import { numberOf, runMethod } from "./questions.ts";
 import type { ScenarioFlags } from "./shared-options.ts";
 import { print, type Terminal } from "./terminal.ts";
 
 interface SearchFlags extends ScenarioFlags {
   readonly over: readonly string[];
+  readonly grid?: string;
   readonly out?: string;
 }
 
@@ -53,8 +53,8 @@ export async function holds(terminal: Terminal, given: string, flags: HoldsFlags
   const options = {
     over,
     model: flags.model === undefined ? undefined : await modelArgument(flags.model),
-    tolerance:
-      flags.tolerance === undefined ? undefined : parseQuantity("holds: --tolerance", flags.tolerance, "one"),
+    tolerance: numberOf("holds: --tolerance", flags.tolerance),
+    grid: numberOf("holds: --grid", flags.grid),
   };
   return report(terminal, flags, await runMethod(terminal, name, flags, { method: "whereItHolds", options }));
 }
@@ -77,6 +77,7 @@ export async function crossover(
   const options = {
     over,
     models: flags.model.length > 0 ? models : undefined,
+    grid: numberOf("crossover: --grid", flags.grid),
     measure: flags.capacity && "capacity",
   };
   return report(terminal, flags, await runMethod(terminal, names, flags, { method: "crossover", options }));

@@ -35,11 +35,10 @@ const RESULTS: Readonly<Record<string, () => Result | Promise<Result>>> = {
   whereItHolds: () =>
     queue.whereItHolds({ ...RUN, over: { rate: [100, 500] }, grid: 2, tolerance: 0.3, operations: 200 }),
   crossover: () =>
-    study(scenario(["raft", "chain"], { ...SHORT, rate: "100/s" })).crossover({
+    study(scenario(["raft", "chain"], { operations: 50, warmUp: 10, rate: "100/s" })).crossover({
       ...RUN,
       over: { payload: "1KiB:2KiB" },
       grid: 2,
-      maxRuns: 5,
     }),
   day: () => study(scenario("station", { serviceTime: "1 ms", schedule: "0 s=2/s,10 min=4/s" })).day(RUN),
   elections: () => protolab.elections({ system: raft({ network: lan }), elections: 10, seed: 1 }),

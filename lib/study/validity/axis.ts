@@ -143,7 +143,7 @@ export function rangeAxis(
     if (isInteger) return Math.round(value);
     // Keep only as many digits as the resolution needs, so that the values are easy to read.
     const unit = 10 ** Math.floor(Math.log10((exactAt(positionOf(value) + step) - value) / 4));
-    return Number((Math.round(value / unit) * unit).toPrecision(14));
+    return Math.min(to, Math.max(from, Number((Math.round(value / unit) * unit).toPrecision(14))));
   };
   const inner = fractions(grid).slice(1, -1);
   const isExact = isInteger && to - from <= MAX_EXACT_INTEGERS;

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
 import { scenario, study } from "../../index.ts";
-import { formula, MD1_LATENCY, MM1, queue, RUN } from "./validity.fixture.ts";
+import { queue } from "../../scenario/queue.fixture.ts";
+import { formula, MD1_LATENCY, MM1, RUN } from "./validity.fixture.ts";
 
 /**
  * A server that takes a constant 1 ms, and one that takes an exponential 0.9 ms on average. Their mean

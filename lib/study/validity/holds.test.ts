@@ -3,8 +3,9 @@ import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
 import { staticSvg } from "../../charts/static-svg.ts";
 import { network, raft, scenario, study, workload } from "../../index.ts";
+import { queue } from "../../scenario/queue.fixture.ts";
 import type { ValidityBoundary } from "./holds-result.ts";
-import { formula, MD1_LATENCY, MM1, queue, RUN } from "./validity.fixture.ts";
+import { formula, MD1_LATENCY, MM1, RUN } from "./validity.fixture.ts";
 
 function assertBrackets(
   { parameter, inside, outside }: ValidityBoundary,

@@ -19,6 +19,7 @@ import { type PointPlan, planPoints } from "../plan.ts";
 import type { PointShape } from "../points.ts";
 import { progressLine } from "../progress-line.ts";
 import { stopSignal } from "../stop-signal.ts";
+import { minTotalOperations, ROUGH_SPEED } from "../study-size.ts";
 import type { Fineness, SearchRanges } from "./axis.ts";
 
 /** The options that `whereItHolds` and `crossover` share. */
@@ -136,7 +137,8 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
   const { warn } = options;
   const [journal, on] = [readJournal(where, options), readOn(where, options)];
   const { codes, portable } = await protocolCodes("study", protocolsOf(plans), { journal, warn });
-  const need = { work, on, workers: settings.workers, isShort: false, journal, warn };
+  const isShort = minTotalOperations(plans, settings) < ROUGH_SPEED / 2;
+  const need = { work, on, workers: settings.workers, isShort, journal, warn };
   const place = await openPlace(need, portable ? null : inThisThread);
   const stop = new AbortController();
   allowManyListeners(stop.signal);

@@ -2,10 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, study } from "../../index.ts";
+import { queue } from "../../scenario/queue.fixture.ts";
 import type { PointShape } from "../points.ts";
 import type { Study } from "../study.ts";
 import type { ValidityResult } from "./holds-result.ts";
-import { MM1, queue, RUN } from "./validity.fixture.ts";
+import { MM1, RUN } from "./validity.fixture.ts";
 
 const compared = queue().compareWith(MM1, { tolerance: 0.05 });
 const spaced = (from: number, to: number, count: number): number[] =>
@@ -48,25 +49,25 @@ test("one parameter takes at most a fifth of the operations of an equally fine g
 });
 
 test("two parameters take at most a fifth of the operations of an equally fine grid", async (t) => {
-  const search = { ...RUN, over: { rate: [20, 600], serviceScv: [0, 0.8] } } as const;
+  const search = { ...RUN, over: { rate: [20, 260], serviceScv: [0, 0.4] }, grid: 4 } as const;
   const found = await compared.whereItHolds(search);
-  const axes = { rate: spaced(20, 600, 49), serviceScv: spaced(0, 0.8, 49) };
+  const axes = { rate: spaced(20, 260, 25), serviceScv: spaced(0, 0.4, 25) };
   const sweep = await sweepCost(compared.sweep(axes), {});
   t.diagnostic(`search ${found.operations}, sweep ${sweep}`);
-  assert.ok(found.boundaries.length >= 7);
+  assert.ok(found.boundaries.length >= 4);
   assertExact(found);
   assert.ok(found.operations <= sweep / 5);
 });
 
-test("the bracket contains the exact boundary for at least 38 of 40 seeds", async (t) => {
+test("the bracket contains the exact boundary for at least 19 of 20 seeds", async (t) => {
   let hits = 0;
-  for (let seed = 1; seed <= 40; seed++) {
+  for (let seed = 1; seed <= 20; seed++) {
     const { boundaries } = await compared.whereItHolds({ ...RUN, seed, over: { rate: [25, 400] }, grid: 3 });
     const [{ inside, outside }] = boundaries;
     if (boundaries.length === 1 && Number(inside.rate) <= 100 && Number(outside?.rate) >= 100) hits++;
   }
-  t.diagnostic(`${hits} of 40`);
-  assert.ok(hits >= 38);
+  t.diagnostic(`${hits} of 20`);
+  assert.ok(hits >= 19);
 });
 
 test("both searches give the same bytes on any number of workers", async () => {

@@ -1,9 +1,6 @@
-/** Queues and textbook models whose boundaries and crossovers are known in closed form. */
+/** Textbook models of a queue, whose boundaries and crossovers are known in closed form. */
 import { defineModel } from "../../formula/model.ts";
-import { scenario } from "../../scenario/scenario.ts";
 import type { ComparableModel } from "../estimation/comparison.ts";
-import type { PointShape } from "../points.ts";
-import { type Study, study } from "../study.ts";
 
 export const RUN = {
   seed: 1,
@@ -12,10 +9,6 @@ export const RUN = {
   operations: 500,
   warmUp: { rule: "fixed", operations: 50 },
 } as const;
-
-/** An M/G/1 queue with a mean service time of 1 ms. Its mean latency is 1 + ρ(1 + C²)/(2(1 − ρ)) ms. */
-export const queue = (settings: PointShape = {}): Study<PointShape> =>
-  study(scenario("station", { serviceTime: "1 ms", serviceScv: 0, ...settings }));
 
 /**
  * Defines a model of a station from an equation in the service time `S` and the utilization `rho`.
