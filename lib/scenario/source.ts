@@ -217,7 +217,7 @@ function searchCommand({ systems, settings, faults }: Described, question: Study
   const ranges = Object.entries(typeof over === "string" ? { [over]: "auto" } : over);
   const rangeText = ([key, range]: (typeof ranges)[number]): string => {
     if (typeof range === "string") return range === "auto" ? key : `${key}=${range}`;
-    const values = "values" in range ? range.values : range;
+    const values: readonly unknown[] = Array.isArray(range) ? range : (range as { values: number[] }).values;
     const texts = values.map((value) => valueText(value, units[key]));
     return `${key}=${texts.join(values === range && texts.length === 2 ? ":" : ",")}`;
   };
