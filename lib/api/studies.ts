@@ -7,6 +7,7 @@ export type {
 } from "../evidence/policies/run-grid.ts";
 export type { CaseVerdict, ReproducedCase } from "../evidence/published/case.ts";
 export { type ReproduceOptions, reproducePublished } from "../evidence/published/reproduce.ts";
+export { type PlottableTable, publishedTable } from "../evidence/published/table-plot.ts";
 export * from "../scenario/index.ts";
 export { claim } from "../study/claim.ts";
 export {
@@ -43,6 +44,12 @@ export {
   type SimulatedDesign,
 } from "../study/paired/designs.ts";
 export type { DifferenceOptions } from "../study/paired/session.ts";
+export { type ModelSweep, type ModelSweepRow, sweepModel } from "../study/plots/model-sweep.ts";
+export { type Overlay, type OverlayEntry, type OverlayOptions, overlay } from "../study/plots/overlay.ts";
+export type { BreakdownPlotOptions, CdfPlotOptions } from "../study/plots/replayed-plots.ts";
+export type { LatencyThroughputOptions, TailPlotOptions } from "../study/plots/standard-plots.ts";
+export type { SweepPlotOptions } from "../study/plots/sweep-options.ts";
+export type { TimelinePlotOptions } from "../study/plots/timeline-plot.ts";
 export type { Axes, NumericPoint, PointShape, PointValue } from "../study/points.ts";
 export {
   type PriceOptions,

@@ -1,7 +1,7 @@
 /** CDF plots. The empirical CDF is a step function, and the model's CDF is a dashed line. */
 import type { Dash, Data } from "plotly.js";
 import { DomainError, refuseStray, refuseUnknown, show, UsageError } from "../core/errors.ts";
-import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth } from "./axis.ts";
+import { type Axis, type AxisInput, axesIn, fractionAt, makeAxis, tickWidth } from "./axis.ts";
 import { type Chart, chart } from "./chart.ts";
 import { finite, nonEmpty } from "./checks.ts";
 import { withOpacity } from "./colour.ts";
@@ -23,6 +23,8 @@ export interface CdfSeries {
   readonly name: string;
   readonly samples?: ArrayLike<number>;
   readonly model?: readonly ProbabilityPoint[];
+  /** Single percentiles that a model predicts. They are drawn as open markers. */
+  readonly percentiles?: readonly ProbabilityPoint[];
 }
 
 /** Input to `cdfFigure`: one or more distributions of the same quantity. */
@@ -63,14 +65,17 @@ function draw(where: string, input: Framed<CdfFigureInput>): Figure {
   const series = nonEmpty(where, "series", input.series, "distribution").map((s, i) =>
     readSeries(where, i, s, input),
   );
-  const xs = series.flatMap((s) => [...s.stairs, ...s.model].map(([x]) => x));
+  const xs = series.flatMap((s) => [...s.stairs, ...s.model, ...s.percentiles].map(([x]) => x));
   const ps = series.flatMap((s) => [...s.stairs, ...s.model].map(([, p]) => p));
   const x = makeAxis(`${where}: x`, input.x, xs);
   const y = probabilityAxis(where, input, ps);
   const styles = seriesStyles(series.length, where);
   const traces: Data[] = [
     ...series.flatMap((s, i) => bandTrace(s, x, y, styles[i])),
-    ...series.flatMap((s, i) => lineTraces(s, x, styles[i], y)),
+    ...series.flatMap((s, i) => lineTraces(s, x, styles[i], y, series.length > 1)),
+    ...series.flatMap((s, i) =>
+      markerTraces(s, x, y, styles[i], series.length > 1 ? (i + 0.5) / series.length : null),
+    ),
     ...styleLegend(series, input.band),
   ];
   const data = withEntries(traces, input.width);
@@ -87,13 +92,14 @@ interface Distribution {
   readonly name: string;
   readonly stairs: readonly Point[];
   readonly model: readonly Point[];
+  readonly percentiles: readonly Point[];
   readonly low: readonly Point[];
   readonly high: readonly Point[];
 }
 
 function readSeries(where: string, index: number, series: CdfSeries, input: CdfFigureInput): Distribution {
   const at = `series[${index}]`;
-  refuseUnknown(where, `option of ${at}`, Object.keys(series), ["name", "samples", "model"]);
+  refuseUnknown(where, `option of ${at}`, Object.keys(series), ["name", "samples", "model", "percentiles"]);
   const complementary = input.complementary ?? false;
   if (typeof series.name !== "string" || series.name === "")
     throw new DomainError(`${where}: ${at}.name must be a non-empty string, got ${show(series.name)}`);
@@ -101,16 +107,22 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
     throw new UsageError(`${where}: ${at} must have samples, a model, or both, got neither`);
   const keep = (points: readonly Point[]) =>
     complementary ? points.map(([x, p]) => [x, 1 - p] as const).filter(([, p]) => p > 0) : points;
-  const model = (series.model ?? []).map((point, i) => {
-    refuseStray(where, `${at}.model[${i}]`, point, ["x", "p"]);
-    const { x, p } = point;
-    finite(where, `${at}.model[${i}].x`, x);
-    if (!(p >= 0 && p <= 1))
-      throw new DomainError(`${where}: ${at}.model[${i}].p must be a probability, 0 to 1, got ${show(p)}`);
-    return [x, p] as const;
-  });
+  const [model, percentiles] = (["model", "percentiles"] as const).map((key) =>
+    keep(
+      (series[key] ?? []).map((point, i) => {
+        refuseStray(where, `${at}.${key}[${i}]`, point, ["x", "p"]);
+        const { x, p } = point;
+        finite(where, `${at}.${key}[${i}].x`, x);
+        if (!(p >= 0 && p <= 1))
+          throw new DomainError(
+            `${where}: ${at}.${key}[${i}].p must be a probability, 0 to 1, got ${show(p)}`,
+          );
+        return [x, p] as const;
+      }),
+    ),
+  );
   if (series.samples === undefined)
-    return { name: series.name, stairs: [], model: keep(model), low: [], high: [] };
+    return { name: series.name, stairs: [], model, percentiles, low: [], high: [] };
   const steps = empirical(where, at, series.samples);
   const halfWidth = input.band === undefined ? 0 : massart(series.samples.length, input.band);
   const shifted = (by: number) =>
@@ -118,7 +130,8 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
   return {
     name: series.name,
     stairs: keep(staircase(steps)),
-    model: keep(model),
+    model,
+    percentiles,
     low: halfWidth === 0 ? [] : shifted(-halfWidth),
     high: halfWidth === 0 ? [] : shifted(halfWidth),
   };
@@ -170,7 +183,7 @@ function probabilityAxis(where: string, input: CdfFigureInput, ps: readonly numb
   return makeAxis(`${where}: y`, { name, scale: "log", range: [least / 1.3, 1.3] }, [least, 1]);
 }
 
-function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis): Data[] {
+function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis, isMarked: boolean): Data[] {
   const trace = (points: readonly Point[], source: string, parts: Partial<Data>): Data =>
     ({
       type: "scatter",
@@ -194,7 +207,7 @@ function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis):
       ? [
           trace(series.stairs, "simulated", {
             name,
-            showlegend: true,
+            showlegend: !isMarked,
             line: { color: style.color, width: 2 },
           }),
         ]
@@ -202,6 +215,49 @@ function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis):
     ...(series.model.length > 0
       ? [trace(series.model, "model", both ? { line: dashed } : { name, showlegend: true, line: dashed })]
       : []),
+  ];
+}
+
+/** Number of symbols along each empirical CDF. */
+const SYMBOLS = 4;
+
+/**
+ * Draws a model's percentiles, and symbols along the empirical CDF that identify it in grayscale.
+ *
+ * @param offset staggers the symbols of different series, from 0 to 1. With null, there are no symbols.
+ */
+function markerTraces(
+  series: Distribution,
+  x: Axis,
+  y: Axis,
+  style: SeriesStyle,
+  offset: number | null,
+): Data[] {
+  const { color, symbol } = style;
+  const trace = (points: readonly Point[], parts: Partial<Data>): Data =>
+    ({
+      type: "scatter",
+      mode: "markers",
+      x: points.map(([at]) => at / x.factor),
+      y: points.map(([, p]) => p),
+      legendgroup: series.name,
+      showlegend: false,
+      hoverinfo: "skip",
+      marker: { symbol, size: 7, color, line: { width: 1, color } },
+      ...parts,
+    }) as Data;
+  const open = { symbol: `${symbol}-open`, size: 11, color, line: { width: 1.5, color } };
+  const predicted = series.percentiles.length === 0 ? [] : [trace(series.percentiles, { marker: open })];
+  if (offset === null || series.stairs.length === 0) return predicted;
+  const marked = Array.from({ length: SYMBOLS }, (_, i) => {
+    const distance = ([, p]: Point): number => Math.abs(fractionAt(y, p) - (i + offset) / SYMBOLS);
+    return series.stairs.reduce((best, point) => (distance(point) < distance(best) ? point : best));
+  });
+  const key = { x: [null], y: [null], mode: "lines+markers", line: { color, width: 2 } } as Partial<Data>;
+  return [
+    trace(marked, {}),
+    trace([], { ...key, name: legendName(series.name), showlegend: true }),
+    ...predicted,
   ];
 }
 
@@ -256,5 +312,14 @@ function styleLegend(series: readonly Distribution[], band: number | undefined):
     );
   if (series.some((s) => s.model.length > 0))
     keys.push(key("model", { line: { color: INK.muted, width: 2, dash: "7px,4px" as Dash } }));
+  if (series.some((s) => s.percentiles.length > 0)) {
+    const marker = {
+      symbol: "circle-open",
+      size: 11,
+      color: INK.muted,
+      line: { width: 1.5, color: INK.muted },
+    };
+    keys.push(key("model percentile", { mode: "markers", marker }));
+  }
   return keys;
 }

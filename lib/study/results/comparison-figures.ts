@@ -2,6 +2,7 @@
 import { attributionFigure } from "../../charts/attribution-figure.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { type ComparisonPoint, comparisonFigure } from "../../charts/comparison-figure.ts";
+import type { FigureText } from "../../charts/figure-text.ts";
 import { type HeatmapCell, heatmapFigure } from "../../charts/heatmap-figure.ts";
 import { refuseUnknown, UsageError, unknownName } from "../../core/errors.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
@@ -33,7 +34,7 @@ import {
 } from "./figure-text.ts";
 import type { StudyResult } from "./result.ts";
 import { parameterNames, simulatedAt } from "./result-tables.ts";
-import type { StudyRow } from "./row.ts";
+import type { RowAttribution, StudyRow } from "./row.ts";
 
 /** Selects the model and the metric that a chart compares. */
 export interface ComparisonChoice {
@@ -217,17 +218,40 @@ export function attributionPlot(result: StudyResult, options: AttributionPlotOpt
   const model = options.model ?? ids[0];
   if (model !== undefined && !ids.includes(model))
     throw unknownName(where, "model with latency components", model, ids);
-  const terms = (row: StudyRow): Readonly<Partial<Record<Part, number>>> | undefined =>
-    model === undefined ? undefined : row.attribution?.model[model];
+  const varying = parameterNames(rows).filter((name) => new Set(rows.map((row) => row.point[name])).size > 1);
+  const bars = rows.map((row) => ({
+    label: varying.map((name) => valueText(result, name, row.point[name])).join(", ") || result.study.name,
+    parts: (row.attribution as RowAttribution).parts,
+    model: model === undefined ? undefined : row.attribution?.model[model],
+  }));
+  const title = `${result.study.title}: latency breakdown`;
+  return breakdownFigure(
+    chartText(result, options, title, fixedText(result, rows, varying)),
+    bars,
+    varying.join(", "),
+  );
+}
+
+/** The simulated and the predicted latency components of one point, in seconds. */
+export interface BreakdownBar {
+  readonly label: string;
+  readonly parts: RowAttribution["parts"];
+  readonly model: Readonly<Partial<Record<Part, number>>> | undefined;
+}
+
+/** Draws stacked bars of latency components. */
+export function breakdownFigure(text: FigureText, bars: readonly BreakdownBar[], groupName = ""): Chart {
   const size = (part: Part): number =>
-    Math.max(...rows.map((row) => Math.max(meanPart(row, part), terms(row)?.[part] ?? 0)));
+    Math.max(...bars.map(({ parts, model }) => Math.max(parts[part].mean, model?.[part] ?? 0)));
   const present = PARTS.filter((part) => size(part) > 0);
   const ranked = [...present].sort((a, b) => size(b) - size(a));
   const kept =
     present.length <= MAX_COMPONENTS
       ? present
       : present.filter((p) => ranked.indexOf(p) < MAX_COMPONENTS - 1);
-  const labeledComponents = (value: (part: Part) => number): Record<string, number> => {
+  const labeledComponents = (given: (part: Part) => number): Record<string, number> => {
+    // Rounding can make a component slightly negative.
+    const value = (part: Part): number => Math.max(0, given(part));
     const parts: Record<string, number> = Object.fromEntries(
       kept.map((part) => [COMPONENT_LABELS[part], value(part)]),
     );
@@ -235,29 +259,14 @@ export function attributionPlot(result: StudyResult, options: AttributionPlotOpt
     if (rest.length > 0) parts["other"] = rest.reduce((sum, part) => sum + value(part), 0);
     return parts;
   };
-  const varying = parameterNames(rows).filter((name) => new Set(rows.map((row) => row.point[name])).size > 1);
   return attributionFigure({
-    ...chartText(
-      result,
-      options,
-      `${result.study.title}: latency breakdown`,
-      fixedText(result, rows, varying),
-    ),
+    ...text,
     y: { name: "client latency", dimension: "time" },
-    groups: rows.map((row) => {
-      const own = terms(row);
-      return {
-        label:
-          varying.map((name) => valueText(result, name, row.point[name])).join(", ") || result.study.name,
-        simulated: labeledComponents((part) => meanPart(row, part)),
-        ...(own === undefined ? {} : { model: labeledComponents((part) => Math.max(0, own[part] ?? 0)) }),
-      };
-    }),
-    ...(varying.length > 0 ? { groupName: varying.join(", ") } : {}),
+    groups: bars.map(({ label, parts, model }) => ({
+      label,
+      simulated: labeledComponents((part) => parts[part].mean),
+      ...(model === undefined ? {} : { model: labeledComponents((part) => model[part] ?? 0) }),
+    })),
+    ...(groupName === "" ? {} : { groupName }),
   });
-}
-
-/** Clamps a component's mean at 0, because rounding can make it slightly negative. */
-function meanPart(row: StudyRow, part: Part): number {
-  return Math.max(0, row.attribution?.parts[part].mean ?? 0);
 }

@@ -11,6 +11,23 @@ import type { MeasureReference } from "../estimation/measures.ts";
 import { measureInfo, protocolsOf, referenceText } from "../estimation/measures.ts";
 import type { RunSettings } from "../options.ts";
 import { warmUpText } from "../plan.ts";
+import {
+  type BreakdownPlotOptions,
+  breakdownPlot,
+  type CdfPlotOptions,
+  cdfPlot,
+} from "../plots/replayed-plots.ts";
+import {
+  type LatencyThroughputOptions,
+  latencyThroughputPlot,
+  scalingPlot,
+  type TailPlotOptions,
+  tailPlot,
+} from "../plots/standard-plots.ts";
+import { studySource } from "../plots/study-source.ts";
+import { isComposite, type SweepPlotOptions } from "../plots/sweep-options.ts";
+import { sweepPlot } from "../plots/sweep-plot.ts";
+import { type TimelinePlotOptions, timelinePlot } from "../plots/timeline-plot.ts";
 import { type PointShape, pointKey } from "../points.ts";
 import type { Study } from "../study.ts";
 import type { Result } from "./common.ts";
@@ -204,8 +221,9 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
   }
 
   /** Charts a metric over a swept parameter, with the models as dashed lines. By default, it charts the main metric. */
-  plot(options?: PlotOptions): Chart {
-    return options === undefined ? mainFigure(this.plain) : plot(this.plain, options);
+  plot(options?: PlotOptions | SweepPlotOptions): Chart {
+    if (isComposite(options)) return sweepPlot("study: plot", studySource(this.plain), options);
+    return options === undefined ? mainFigure(this.plain) : plot(this.plain, options as PlotOptions);
   }
 
   /** Charts a model's relative error over two swept parameters as a heatmap. */
@@ -221,6 +239,36 @@ export class StudyResult<P extends PointShape = PointShape> implements Result<St
   /** Charts the latency breakdown as stacked bars, beside the model's prediction of the components. */
   attributionPlot(options: AttributionPlotOptions = {}): Chart {
     return attributionPlot(this.plain, options);
+  }
+
+  /** Charts latency against the achieved throughput. The study must sweep the load. */
+  latencyThroughputPlot(options?: LatencyThroughputOptions): Chart {
+    return latencyThroughputPlot(studySource(this.plain), options);
+  }
+
+  /** Charts the latency distribution of each point, by replaying its first runs. */
+  cdfPlot(options?: CdfPlotOptions): Chart {
+    return cdfPlot(studySource(this.plain), options);
+  }
+
+  /** Charts the percentiles of each point with their confidence intervals. */
+  tailPlot(options?: TailPlotOptions): Chart {
+    return tailPlot(studySource(this.plain), options);
+  }
+
+  /** Charts a metric over the number of nodes. Under a closed workload, the default is the throughput. */
+  scalingPlot(options?: SweepPlotOptions): Chart {
+    return scalingPlot(studySource(this.plain), options);
+  }
+
+  /** Charts throughput and latency over the time around the first fault, by replaying the first runs. */
+  timelinePlot(options?: TimelinePlotOptions): Chart {
+    return timelinePlot(studySource(this.plain), options);
+  }
+
+  /** Charts the components of the client latency as stacked bars. It replays runs that were not traced. */
+  breakdownPlot(options?: BreakdownPlotOptions): Chart {
+    return breakdownPlot(studySource(this.plain), options);
   }
 
   /**

@@ -215,7 +215,17 @@ function attributionOf(
       ),
     ]),
   ) as Record<Part, Interval>;
-  const model = Object.fromEntries(
+  return {
+    parts,
+    model: predictedParts(predictions),
+    untraced: replications.reduce((sum, r) => sum + r.untraced, 0),
+    sumError: Math.max(...replications.map((r) => r.partsError)),
+  };
+}
+
+/** Returns the latency components that each model predicts, by model ID. */
+export function predictedParts(predictions: readonly Prediction[]): RowAttribution["model"] {
+  return Object.fromEntries(
     predictions.flatMap(({ model: id, outputs }) => {
       const terms = PARTS.filter((part) => outputs !== null && Object.hasOwn(outputs, part));
       return terms.length === 0
@@ -223,10 +233,4 @@ function attributionOf(
         : [[id, Object.fromEntries(terms.map((part) => [part, outputs?.[part]]))]];
     }),
   ) as RowAttribution["model"];
-  return {
-    parts,
-    model,
-    untraced: replications.reduce((sum, r) => sum + r.untraced, 0),
-    sumError: Math.max(...replications.map((r) => r.partsError)),
-  };
 }

@@ -23,8 +23,10 @@ import { mergeWarnings } from "../diagnosis/warning-text.ts";
 import { meanInterval } from "../estimation/estimates.ts";
 import { runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
-import { BaseResult, plotEstimates, type Result } from "../results/common.ts";
-import type { FigureWords } from "../results/figure-text.ts";
+import { type PlotSource, plainMetric } from "../plots/source.ts";
+import type { SweepPlotOptions } from "../plots/sweep-options.ts";
+import { sweepPlot } from "../plots/sweep-plot.ts";
+import { BaseResult, type Result } from "../results/common.ts";
 import { notesOf } from "../results/metric-table.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { columnUnit, headed, intervalText, type TableColumn, TextTable } from "../results/result-table.ts";
@@ -157,23 +159,32 @@ export class PartitionResult extends BaseResult implements Result<PartitionRow> 
     return new TextTable(columns, cells, records, notesOf(this));
   }
 
-  /** Charts one metric for each system and side. Defaults to the fraction of writes that succeeded. */
-  plot({ y = "writesAnswered", ...words }: FigureWords & { readonly y?: PartitionMeasure } = {}): Chart {
-    const entries = this.systems.flatMap((system) =>
-      this.sides.map((side) => [`${system}, ${side}`, this.interval(system, side, y)] as const),
+  /**
+   * Charts metrics with one row per system and one series per side. Defaults to the fraction of writes that
+   * succeeded.
+   */
+  plot(options: SweepPlotOptions = {}): Chart {
+    const rows = this.systems.flatMap((system) =>
+      this.sides.map((side) => ({
+        point: { system, side },
+        estimate: (metric: string) => this.interval(system, side, metric as PartitionMeasure) ?? undefined,
+      })),
     );
-    const [dimension, name] = MEASURES[y];
-    const { warnings } = this;
-    return plotEstimates(
-      {
-        title: `During the partition: ${name}`,
-        name: "system and side",
-        metric: { name, dimension },
-        entries,
-        warnings,
+    const source: PlotSource = {
+      title: "During the partition",
+      rows,
+      warnings: this.warnings,
+      mainMetric: "writesAnswered",
+      level: DEFAULT_LEVEL,
+      metric(where, name) {
+        if (!Object.hasOwn(MEASURES, name)) throw unknownName(where, "measure", name, Object.keys(MEASURES));
+        const [dimension, title] = MEASURES[name as PartitionMeasure];
+        return plainMetric(name, title, dimension);
       },
-      words,
-    );
+      unitOf: () => "one",
+      notes: () => [],
+    };
+    return sweepPlot(`${WHERE}: plot`, source, { x: "system", ...options });
   }
 }
 

@@ -1,0 +1,86 @@
+/** Evaluates an analytical model over a grid of inputs, without a simulation. */
+import type { Chart } from "../../charts/chart.ts";
+import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
+import { type Dimension, SI_UNIT } from "../../core/units.ts";
+import { atOnce } from "../../runs/turns.ts";
+import type { ComparableModel } from "../estimation/comparison.ts";
+import { expandPoints, gridFactors, type PointShape, type PointValue } from "../points.ts";
+import { type ModelValue, type PlotSource, plainMetric, wordsOf } from "./source.ts";
+import type { AnyPoint, SweepPlotOptions } from "./sweep-options.ts";
+import { sweepPlot } from "./sweep-plot.ts";
+
+/** A model's outputs at one point, in SI units. */
+export interface ModelSweepRow {
+  readonly point: PointShape;
+  /** Null if the model has no steady state. */
+  readonly outputs: Readonly<Record<string, number>> | null;
+}
+
+/** The result of `sweepModel`. */
+export interface ModelSweep {
+  readonly rows: readonly ModelSweepRow[];
+  /** Charts outputs over a parameter as smooth curves. Defaults to the model's first output. */
+  plot(options?: SweepPlotOptions): Chart;
+}
+
+const WHERE = "sweepModel";
+
+const dimensionOf = (quantity: { readonly dimension?: string } | undefined): Dimension =>
+  Object.hasOwn(SI_UNIT, quantity?.dimension ?? "") ? (quantity?.dimension as Dimension) : "one";
+
+/**
+ * Evaluates a model at every combination of the given values.
+ *
+ * @param axes the values of each swept parameter, in SI units
+ * @param inputs the inputs that are not swept, or a function that returns all inputs for a point
+ * @throws DomainError if a point is outside the model's domain
+ * @example
+ * sweepModel(models.mm1, { arrivalRate: [500, 2000] }, { serviceTime: "1 ms" }).rows.map((row) => row.outputs?.utilisation); // => [0.5, undefined]
+ */
+export function sweepModel(
+  model: ComparableModel,
+  axes: Readonly<Record<string, readonly PointValue[]>>,
+  inputs: AnyPoint | ((point: AnyPoint) => object) = {},
+): ModelSweep {
+  if (typeof model?.evaluate !== "function")
+    throw new UsageError(`${WHERE} needs a model, got ${show(model)}`);
+  const outputsAt = (point: PointShape): ModelSweepRow["outputs"] => {
+    const given = typeof inputs === "function" ? inputs(point) : { ...inputs, ...point };
+    const answer = model.evaluate(given as never);
+    return answer.stable ? answer.outputs : null;
+  };
+  const between = (point: PointShape, output: string): ModelValue => {
+    try {
+      return outputsAt(point)?.[output] ?? "unstable";
+    } catch (error) {
+      if (error instanceof DomainError) return undefined;
+      throw error;
+    }
+  };
+  const rows = atOnce(expandPoints(gridFactors(axes), [])).map((point) => ({
+    point,
+    outputs: outputsAt(point),
+  }));
+  const names = Object.keys(model.outputs);
+  const declared = (model as { inputs?: Readonly<Record<string, { dimension?: string }>> }).inputs ?? {};
+  const source: PlotSource = {
+    title: model.title,
+    rows: rows.map(({ point, outputs }) => ({
+      point,
+      estimate: () => undefined,
+      predict: (output, changes) =>
+        Object.keys(changes).length === 0
+          ? (outputs?.[output] ?? "unstable")
+          : between({ ...point, ...changes }, output),
+    })),
+    mainMetric: names[0],
+    level: 0.95,
+    metric(where, name) {
+      if (!names.includes(name)) throw unknownName(where, "output", name, names);
+      return plainMetric(name, wordsOf(name), dimensionOf(model.outputs[name]));
+    },
+    unitOf: (parameter) => dimensionOf(declared[parameter]),
+    notes: () => [`Model: ${model.title}`],
+  };
+  return { rows, plot: (options = {}) => sweepPlot(`${WHERE}: plot`, source, options) };
+}

@@ -1,0 +1,158 @@
+/** The standard charts that need the latency of single requests: the distribution and the breakdown. */
+import { type CdfSeries, cdfFigure } from "../../charts/cdf-figure.ts";
+import type { Chart } from "../../charts/chart.ts";
+import { UsageError } from "../../core/errors.ts";
+import { OUTCOMES } from "../../simulation/timed/history.ts";
+import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
+import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+import { hasMeans } from "../diagnosis/state.ts";
+import { LATENCY_NAMES, quantileLabel } from "../estimation/measures.ts";
+import { breakdownFigure } from "../results/comparison-figures.ts";
+import type { FigureWords, FixedValues } from "../results/figure-text.ts";
+import { predictedParts, type RowAttribution } from "../results/row.ts";
+import { refuseCrowded, replayRun, runsToReplay } from "./replays.ts";
+import { labelOf, type PlotRow, type PlotSource, textOf, varyingIn } from "./source.ts";
+import { studyRows } from "./standard-plots.ts";
+import { checkOptions } from "./sweep-options.ts";
+
+/** Options of the charts that replay runs. */
+export interface ReplayPlotOptions extends FigureWords {
+  /** Keeps only the points with these parameter values. */
+  readonly at?: FixedValues;
+  /** Number of runs to replay per point. Defaults to 5, and is limited to the runs that the study made. */
+  readonly runs?: number;
+}
+
+/** Options of `cdfPlot`. */
+export interface CdfPlotOptions extends ReplayPlotOptions {
+  /** `commitLatency` or `clientLatency`. Defaults to the study's main latency. */
+  readonly y?: string;
+  /** Whether to plot the fraction of slower requests on a log axis, which shows the tail. */
+  readonly tail?: boolean;
+  readonly xScale?: "linear" | "log";
+  /** Set to false to hide the compared models. */
+  readonly models?: boolean;
+}
+
+/** Options of `breakdownPlot`. */
+export interface BreakdownPlotOptions extends ReplayPlotOptions {
+  /** Set to false to hide the compared models. */
+  readonly models?: boolean;
+}
+
+type SimulatedRow = ReturnType<typeof studyRows>[number];
+
+const OK = OUTCOMES.indexOf("ok");
+const MAX_BARS = 12;
+/** The probabilities at which a model's distribution is drawn. */
+const PROBABILITIES = [
+  0.001,
+  0.01,
+  ...Array.from({ length: 19 }, (_, i) => (i + 1) / 20),
+  0.97,
+  0.98,
+  0.99,
+  0.995,
+  0.999,
+];
+
+function steadyRows(where: string, rows: readonly SimulatedRow[]): SimulatedRow[] {
+  const steady = rows.filter(({ study }) => hasMeans(study.row.state));
+  if (steady.length === 0) throw new UsageError(`${where} needs a steady point, got none`);
+  return steady;
+}
+
+/** Returns the label of each row, or an empty one if there is a single row. */
+export const labelsOf = (source: PlotSource, rows: readonly PlotRow[]): string[] =>
+  rows.map(({ point }) => labelOf(source, point, varyingIn(rows)));
+
+/** Returns the notes of a study with its first sentence, about the confidence intervals, replaced. */
+export const notesWith = (first: string, notes: readonly string[]): string[] => [first, ...notes.slice(1)];
+
+/** Charts the latency distribution of the successful requests at each point. */
+export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart {
+  const where = "cdfPlot";
+  checkOptions(where, options, ["at", "runs", "y", "tail", "xScale", "models"]);
+  const latencies: readonly string[] = LATENCY_NAMES;
+  const main = latencies.includes(source.mainMetric) ? source.mainMetric : "clientLatency";
+  const { key, title } = source.metric(where, options.y ?? main);
+  if (!latencies.includes(key))
+    throw new UsageError(`${where}: y must be ${latencies.join(" or ")}, got ${key}`);
+  const selected = studyRows(where, source, options.at);
+  const rows = steadyRows(where, selected);
+  refuseCrowded(where, rows);
+  const labels = labelsOf(source, rows);
+  const series = rows.map((row, i) => {
+    const samples: number[] = [];
+    for (const run of runsToReplay(where, row.study, options.runs))
+      replayRun(row.study, run, {
+        completion(commit, client, _isRead, outcome) {
+          if (outcome === OK) samples.push(key === "commitLatency" ? commit : client);
+        },
+      });
+    const name = labels[i] || row.study.row.system.protocol;
+    return { name, samples, ...(options.models === false ? {} : predictedCdf(row, key)) };
+  });
+  const counts = series.map(({ samples }) => samples.length);
+  const count = [...new Set([Math.min(...counts), Math.max(...counts)])].join(" to ");
+  const modeled = options.models === false ? [] : [`${key}.p50`, `${key}.p99`];
+  const notes = notesWith(`${count} successful requests per curve`, source.notes(selected, modeled));
+  const means = rows.flatMap((row) => row.estimate(key)?.mean ?? []);
+  const isPositive = series.every(({ samples }) => samples.every((sample) => sample > 0));
+  const highest = series.reduce((most, { samples }) => samples.reduce((a, b) => Math.max(a, b), most), 0);
+  const scale = options.xScale ?? (isPositive && highest > 20 * Math.min(...means) ? "log" : "linear");
+  return cdfFigure({
+    yLabel: options.tail ? "fraction of slower requests" : "fraction of requests",
+    ...textOf(source, options, { quantity: `distribution of ${title}`, rows, notes }),
+    x: { name: title, dimension: "time", scale },
+    series,
+    complementary: options.tail ?? false,
+  });
+}
+
+/** Returns a model's whole distribution, or single percentiles if it predicts no more than those. */
+function predictedCdf(row: PlotRow, key: string): Pick<CdfSeries, "model" | "percentiles"> {
+  const points = PROBABILITIES.flatMap((p) => {
+    const x = row.predict?.(`${key}.${quantileLabel(p)}`, {});
+    return typeof x === "number" && x > 0 ? [{ x, p }] : [];
+  });
+  return points.length > PROBABILITIES.length / 2 ? { model: points } : { percentiles: points };
+}
+
+/** Charts the components of each point's client latency. It replays runs that were not traced. */
+export function breakdownPlot(source: PlotSource, options: BreakdownPlotOptions = {}): Chart {
+  const where = "breakdownPlot";
+  checkOptions(where, options, ["at", "runs", "models"]);
+  const selected = studyRows(where, source, options.at);
+  const rows = steadyRows(where, selected);
+  refuseCrowded(where, rows, MAX_BARS);
+  const labels = labelsOf(source, rows);
+  const bars = rows.map(({ study }, i) => ({
+    label: labels[i] || study.row.system.protocol,
+    parts: study.row.attribution?.parts ?? tracedParts(where, study, options.runs),
+    model: options.models === false ? undefined : Object.values(predictedParts(study.row.predictions))[0],
+  }));
+  const modeled = bars.some(({ model }) => model) ? [...LATENCY_NAMES] : [];
+  const notes = notesWith("Mean time on the critical path of a request", source.notes(selected, modeled));
+  return breakdownFigure(textOf(source, options, { quantity: "latency breakdown", rows, notes }), bars);
+}
+
+function tracedParts(where: string, study: SimulatedRow["study"], runs?: number): RowAttribution["parts"] {
+  const means = runsToReplay(where, study, runs).map((run) => {
+    const sums = PARTS.map(() => 0);
+    let traced = 0;
+    replayRun(study, run, {
+      attribution: true,
+      completion(_commit, _client, _isRead, outcome, attribution) {
+        if (outcome !== OK || attribution === null) return;
+        traced++;
+        for (const [i, part] of PARTS.entries()) sums[i] += attribution[part];
+      },
+    });
+    if (traced === 0)
+      throw new UsageError(`${where}: no request of ${study.row.system.protocol} could be traced`);
+    return sums.map((sum) => sum / traced);
+  });
+  const entries = PARTS.map((part, i) => [part, replicationInterval(means.map((values) => values[i]))]);
+  return Object.fromEntries(entries) as Record<Part, Interval>;
+}

@@ -1,0 +1,48 @@
+/** Repeats the runs of a point with their original seeds, to get data that a result does not keep. */
+import { UsageError } from "../../core/errors.ts";
+import { hasClients } from "../../core/no-clients.ts";
+import { checkNumber } from "../../core/parameters.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import { replicationSeed } from "../../runs/seeds.ts";
+import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
+import { runTimeLimit } from "../plan.ts";
+import type { PlotRow } from "./source.ts";
+
+type Origin = NonNullable<PlotRow["study"]>;
+
+const DEFAULT_RUNS = 5;
+/** Maximum number of points in a chart that gives each point its own color. */
+const MAX_POINTS = 8;
+
+/** Returns the indexes of the runs to replay, which are the first runs of the point. */
+export function runsToReplay(where: string, { row }: Origin, runs: number = DEFAULT_RUNS): number[] {
+  checkNumber(where, "runs", runs, { dimension: "one", integer: true, min: 2, meaning: "runs to replay" });
+  if (!hasClients(row.workload)) throw new UsageError(`${where} needs a study with a workload, got none`);
+  return Array.from({ length: Math.min(runs, row.replications) }, (_, i) => i);
+}
+
+/** Rejects more points than a chart can tell apart, before any of them is replayed. */
+export function refuseCrowded(where: string, rows: readonly PlotRow[], most = MAX_POINTS): void {
+  if (rows.length > most)
+    throw new UsageError(
+      `${where} can show at most ${most} points, got ${rows.length}; select some with "at"`,
+    );
+}
+
+export function replayRun(
+  { result, row }: Origin,
+  index: number,
+  options: Partial<SimulateOptions>,
+): RunResult {
+  const { seed, commonRandomNumbers, maxEvents } = result.facts.settings;
+  const maxSeconds = runTimeLimit(row, row.warmUp);
+  return simulateRun(protocolNamed(row.system.protocol), row.system, row.workload, {
+    seed: replicationSeed(seed, commonRandomNumbers ? "" : row.key, index),
+    warmUp: row.warmUp,
+    operations: row.operations,
+    history: "off",
+    maxEvents,
+    ...(maxSeconds === null ? {} : { maxSeconds }),
+    ...options,
+  });
+}

@@ -1,0 +1,156 @@
+/** The standard charts that need only the estimates of a study: latency against throughput, tail, scaling. */
+import type { Chart } from "../../charts/chart.ts";
+import { UsageError } from "../../core/errors.ts";
+import { canonicalJson } from "../../core/system.ts";
+import { hasQuantiles, quantileLabel, quantileOfLabel } from "../estimation/measures.ts";
+import type { StudyRow } from "../results/row.ts";
+import {
+  groupRows,
+  isNumeric,
+  type PlotRow,
+  type PlotSource,
+  parametersOf,
+  selectRows,
+  varyingIn,
+} from "./source.ts";
+import { OFFERED_RATE } from "./study-source.ts";
+import type { SweepPlotOptions } from "./sweep-options.ts";
+import { sweepPlot } from "./sweep-plot.ts";
+
+/** Options of `latencyThroughputPlot`. */
+export interface LatencyThroughputOptions extends Omit<SweepPlotOptions, "x"> {
+  /** The swept parameter that sets the load. Defaults to the one that changes the workload's arrivals. */
+  readonly load?: string;
+}
+
+/** Options of `tailPlot`. The point that `model` and `curves` receive also has a `probability`. */
+export interface TailPlotOptions extends Omit<SweepPlotOptions, "x" | "y" | "quantiles" | "along"> {
+  /** The metric, which must have percentiles. Defaults to the study's main latency. */
+  readonly y?: string;
+}
+
+/** Returns the rows that match `at`, which must all come from studies. */
+export function studyRows(where: string, source: PlotSource, at: SweepPlotOptions["at"]) {
+  return selectRows(where, source, at).map((row) => {
+    if (row.study === undefined) throw new UsageError(`${where} needs results of studies, got another kind`);
+    return { ...row, study: row.study };
+  });
+}
+
+/** Returns the main metric if it has percentiles, and the client latency otherwise. */
+export const mainLatency = ({ mainMetric }: PlotSource): string =>
+  hasQuantiles(mainMetric) ? mainMetric : "clientLatency";
+
+/** Finds the numeric parameter that changes a property of the simulated setup. */
+function parameterBehind(rows: readonly PlotRow[], property: (row: StudyRow) => unknown): string | undefined {
+  const changes = (group: readonly PlotRow[]): boolean =>
+    new Set(group.map(({ study }) => canonicalJson(study ? property(study.row) : null))).size > 1;
+  const numeric = varyingIn(rows).filter((name) => isNumeric(rows, name));
+  const others = (name: string): string[] => parametersOf(rows).filter((other) => other !== name);
+  const found = numeric.filter((name) => groupRows(rows, others(name)).some(changes));
+  // Parameters that were zipped never change alone.
+  const candidates = found.length === 0 && changes(rows) ? numeric : found;
+  return candidates.find((name) => /^(rate|clients|load)$/.test(name)) ?? candidates[0];
+}
+
+/** Charts latency against the achieved throughput, as the load rises. */
+export function latencyThroughputPlot(source: PlotSource, given: LatencyThroughputOptions = {}): Chart {
+  const where = "latencyThroughputPlot";
+  const { load, ...options } = given;
+  if ("x" in options)
+    throw new UsageError(`${where}: the x axis is the throughput; name the swept parameter with "load"`);
+  const x = load ?? parameterBehind(studyRows(where, source, options.at), (row) => row.workload.arrivals);
+  if (x === undefined)
+    throw new UsageError(
+      `${where} needs a sweep over the load, such as the rate or the number of clients, got none`,
+    );
+  return sweepPlot(
+    where,
+    source,
+    { y: mainLatency(source), xScale: "linear", ...options, x },
+    {
+      axis: { name: "throughput", dimension: "rate" },
+      simulated: (row) => row.estimate("throughput")?.mean,
+      // In a steady state, an open workload's throughput is its request rate.
+      predicted(row, changes) {
+        const own = row.predict?.("throughput", changes);
+        return typeof own === "number" ? own : row.predict?.(OFFERED_RATE, changes);
+      },
+    },
+  );
+}
+
+/** Charts a metric over the number of nodes. Under a closed workload, the default metric is the throughput. */
+export function scalingPlot(source: PlotSource, options: SweepPlotOptions = {}): Chart {
+  const where = "scalingPlot";
+  const rows = studyRows(where, source, options.at);
+  const x =
+    options.x ??
+    parameterBehind(rows, ({ system }) => [system.network.placement.length, system.settings.servers ?? 0]);
+  if (x === undefined)
+    throw new UsageError(
+      `${where} needs a sweep over the number of nodes, got none; name another parameter with "x"`,
+    );
+  const isClosed = rows.every(
+    ({ study }) => study.row.workload.arrivals.process === "closed" && study.row.operations > 0,
+  );
+  const y = isClosed && options.quantiles === undefined ? "throughput" : source.mainMetric;
+  return sweepPlot(where, source, { y, ...options, x });
+}
+
+/** The x parameter of a tail plot. Its value is 100 for the 99th percentile. */
+const ONE_IN = "one in";
+
+const probabilityOf = (oneIn: unknown): number => Number((1 - 1 / Number(oneIn)).toPrecision(10));
+
+/** Charts the percentiles that the study estimated, on an axis that stretches the tail. */
+export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Chart {
+  const where = "tailPlot";
+  for (const name of ["x", "quantiles", "along"])
+    if (name in options)
+      throw new UsageError(
+        `${where}: ${name} does not apply, because the x axis shows the percentiles of the study`,
+      );
+  const { key: y } = source.metric(where, options.y ?? mainLatency(source));
+  if (!hasQuantiles(y)) throw new UsageError(`${where}: y must be a metric that has percentiles, got ${y}`);
+  const selected = studyRows(where, source, options.at);
+  const rows = selected.flatMap((row) =>
+    Object.keys(row.study.row.measures[y]?.quantiles ?? {}).map((label): PlotRow => {
+      const oneIn = 1 / (1 - (quantileOfLabel(label) as number));
+      return {
+        ...row,
+        point: { ...row.point, [ONE_IN]: oneIn },
+        estimate: () => row.estimate(`${y}.${label}`),
+        predict: (_, changes) =>
+          row.predict?.(`${y}.${quantileLabel(probabilityOf(changes[ONE_IN] ?? oneIn))}`, {}),
+      };
+    }),
+  );
+  if (rows.length === 0)
+    throw new UsageError(`${where} needs a steady point with percentiles of ${y}, got none`);
+  const withProbability = (point: Readonly<Record<string, unknown>>) => ({
+    ...point,
+    probability: probabilityOf(point[ONE_IN]),
+  });
+  const { model, curves = {} } = options;
+  const notes: PlotSource["notes"] = (_, metrics) =>
+    source.notes(
+      selected,
+      metrics.map((key) => `${key}.p99`),
+    );
+  return sweepPlot(
+    where,
+    { ...source, rows, notes },
+    {
+      xScale: "log",
+      xLabel: "slowest 1 in N requests",
+      ...options,
+      x: ONE_IN,
+      y,
+      ...(model === undefined ? {} : { model: (point, metric) => model(withProbability(point), metric) }),
+      curves: Object.fromEntries(
+        Object.entries(curves).map(([name, curve]) => [name, (point) => curve(withProbability(point))]),
+      ),
+    },
+  );
+}

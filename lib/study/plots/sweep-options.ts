@@ -1,0 +1,148 @@
+/** The options of a chart of metrics over a parameter, and the choice of what the caller left open. */
+import type { KneeInput, TargetInput } from "../../charts/series-input.ts";
+import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
+import type { Dimension } from "../../core/units.ts";
+import { type FigureWords, type FixedValues, WORD_KEYS } from "../results/figure-text.ts";
+import {
+  checkParameter,
+  countValues,
+  groupRows,
+  isNumeric,
+  type PlotMetric,
+  type PlotRow,
+  type PlotSource,
+  selectRows,
+  varyingIn,
+} from "./source.ts";
+
+/** A point whose parameters have no declared types. */
+// biome-ignore lint/suspicious/noExplicitAny: no other type allows both `p.n * 2` and `p.name === "Zab"`
+export type AnyPoint = Readonly<Record<string, any>>;
+
+/** Options of a chart of metrics over a parameter. */
+export interface SweepPlotOptions extends FigureWords {
+  /**
+   * The parameter for the x axis. Defaults to the numeric one with the most values. A non-numeric parameter
+   * gives a dot plot.
+   */
+  readonly x?: string;
+  /** The metric, or several metrics of the same dimension. Defaults to the main metric. */
+  readonly y?: string | readonly string[];
+  /** The statistics to plot, such as `mean`, `p50`, and `p99`. */
+  readonly quantiles?: readonly string[];
+  /** The parameter that distinguishes the series. Defaults to the one that is needed to tell points apart. */
+  readonly series?: string;
+  /** A parameter whose values get one panel each. */
+  readonly panels?: string;
+  /** Number of panels per row. */
+  readonly columns?: number;
+  /** Keeps only the points with these parameter values. */
+  readonly at?: FixedValues;
+  readonly xScale?: "linear" | "log";
+  readonly yScale?: "linear" | "log";
+  readonly knees?: readonly KneeInput[];
+  readonly target?: TargetInput;
+  /** Set to false to hide the compared models. */
+  readonly models?: boolean;
+  /**
+   * Predicts the plotted value for every series, in place of the compared models. It is also called between
+   * the swept values. Return null where there is no prediction.
+   */
+  readonly model?: (point: AnyPoint, metric: string) => number | null | undefined;
+  /** Further lines, such as bounds or fits, by legend label. */
+  readonly curves?: Readonly<Record<string, (point: AnyPoint) => number | null | undefined>>;
+  /** The x values at which to evaluate models and curves. Defaults to a fine grid over the swept range. */
+  readonly along?: readonly number[];
+  /**
+   * Converts each estimate, its confidence interval, and each compared model's value, for example to a
+   * speedup. The function must be monotonic. Name the result with `yLabel`.
+   */
+  readonly transform?: (value: number, point: AnyPoint) => number;
+  /** Dimension of the plotted values, if `transform` changes it. */
+  readonly yDimension?: Dimension;
+}
+
+const KEYS = [
+  ...["x", "y", "quantiles", "series", "panels", "columns", "at", "xScale", "yScale", "knees", "target"],
+  ...["models", "model", "curves", "along", "transform", "yDimension"],
+];
+
+/** The rows, parameters, and metrics of a chart. */
+export interface SweepChoice {
+  readonly rows: readonly PlotRow[];
+  readonly x: string;
+  readonly series: readonly string[];
+  readonly panels: readonly string[];
+  readonly metrics: readonly PlotMetric[];
+}
+
+/** Rejects anything but an object of known options. `own` lists the options besides text and size. */
+export function checkOptions(where: string, options: unknown, own: readonly string[]): void {
+  if (options === null || typeof options !== "object")
+    throw new UsageError(`${where}: options must be an object, got ${show(options)}`);
+  refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [...own, ...WORD_KEYS]);
+}
+
+/** Validates the options, and fills in the x axis, the series, and the metrics. */
+export function chooseSweep(where: string, source: PlotSource, options: SweepPlotOptions): SweepChoice {
+  checkOptions(where, options, KEYS);
+  const { model, transform, curves = {}, along } = options;
+  for (const [name, given] of [...Object.entries({ model, transform }), ...Object.entries(curves)])
+    if (given !== undefined && typeof given !== "function")
+      throw new UsageError(`${where}: ${name} must be a function of the point, got ${show(given)}`);
+  if (along !== undefined && !(Array.isArray(along) && along.length > 0 && along.every(Number.isFinite)))
+    throw new UsageError(`${where}: along must be a list of numbers, got ${show(along)}`);
+  const rows = selectRows(where, source, options.at);
+  const named = (name: string | undefined): string[] =>
+    name === undefined ? [] : [checkParameter(where, rows, name)];
+  const [panels, given] = [named(options.panels), named(options.series)];
+  const [x = defaultX(where, rows, [...panels, ...given])] = named(options.x);
+  const others = varyingIn(rows).filter((name) => name !== x && !panels.includes(name));
+  const isDistinct = (series: readonly string[]): boolean =>
+    groupRows(rows, [x, ...panels, ...series]).length === rows.length;
+  const first = [...new Set([...others.filter((name) => name === source.series), ...given])];
+  const more = given.length > 0 ? [] : others.map((name) => [...first, name]);
+  const series = [first, ...more].find(isDistinct);
+  if (series === undefined) {
+    const open = others.filter((name) => !first.includes(name));
+    throw new UsageError(
+      `${where}: several points have the same ${[x, ...panels, ...first].join(" and ")}; ${open.length === 0 ? "give each result its own name" : `use "at", "series", or "panels" for ${open.join(", ")}`}`,
+    );
+  }
+  return { rows, x, series, panels, metrics: chooseMetrics(where, source, options) };
+}
+
+function defaultX(where: string, rows: readonly PlotRow[], used: readonly string[]): string {
+  const free = varyingIn(rows)
+    .filter((name) => !used.includes(name))
+    .sort((a, b) => countValues(rows, b) - countValues(rows, a));
+  const numeric = free.filter((name) => isNumeric(rows, name));
+  const x = numeric.includes("rate") ? "rate" : (numeric[0] ?? free[0]);
+  if (x === undefined) throw new UsageError(`${where} needs a swept parameter for the x axis, got none`);
+  return x;
+}
+
+function chooseMetrics(where: string, source: PlotSource, options: SweepPlotOptions): PlotMetric[] {
+  const { y = source.mainMetric, quantiles } = options;
+  const metrics = [y].flat().flatMap((name) => {
+    const metric = source.metric(where, name);
+    const [measure] = metric.key.split(".");
+    return (
+      quantiles?.map((one) => source.metric(where, one === "mean" ? measure : `${measure}.${one}`)) ?? metric
+    );
+  });
+  if (metrics.length === 0) throw new UsageError(`${where}: y must name at least 1 metric, got none`);
+  const odd = metrics.find(({ dimension }) => dimension !== metrics[0].dimension);
+  if (odd !== undefined)
+    throw new UsageError(
+      `${where}: the metrics on one axis must have the same dimension, got ${metrics[0].key} (${metrics[0].dimension}) and ${odd.key} (${odd.dimension})`,
+    );
+  return metrics;
+}
+
+/** Returns true if the options ask for more than one metric with its compared models in a single panel. */
+export function isComposite(options: SweepPlotOptions | undefined): options is SweepPlotOptions {
+  if (options === null || typeof options !== "object") return false;
+  const own = ["panels", "columns", "model", "curves", "along", "transform", "yDimension"];
+  return Array.isArray(options.y) || own.some((name) => name in options);
+}
