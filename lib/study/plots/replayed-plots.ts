@@ -7,11 +7,11 @@ import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { LATENCY_NAMES, quantileLabel } from "../estimation/measures.ts";
-import { breakdownFigure } from "../results/comparison-figures.ts";
+import { type BreakdownBar, breakdownFigure } from "../results/comparison-figures.ts";
 import type { FigureWords, FixedValues } from "../results/figure-text.ts";
-import { predictedParts, type RowAttribution } from "../results/row.ts";
+import { predictedParts } from "../results/row.ts";
 import { refuseCrowded, replayRun, runsToReplay } from "./replays.ts";
-import { labelOf, type PlotRow, type PlotSource, textOf, varyingIn } from "./source.ts";
+import { labelOf, type PlotRow, type PlotSource, percentOf, textOf, varyingIn } from "./source.ts";
 import { studyRows } from "./standard-plots.ts";
 import { checkOptions } from "./sweep-options.ts";
 
@@ -129,15 +129,25 @@ export function breakdownPlot(source: PlotSource, options: BreakdownPlotOptions 
   const labels = labelsOf(source, rows);
   const bars = rows.map(({ study }, i) => ({
     label: labels[i] || study.row.system.protocol,
-    parts: study.row.attribution?.parts ?? tracedParts(where, study, options.runs),
+    ...partsOf(where, study, options.runs),
     model: options.models === false ? undefined : Object.values(predictedParts(study.row.predictions))[0],
   }));
   const modeled = bars.some(({ model }) => model) ? [...LATENCY_NAMES] : [];
-  const notes = notesWith("Mean time on the critical path of a request", source.notes(selected, modeled));
+  const notes = notesWith(
+    `Mean time on the critical path of a request, with the ${percentOf(source)}% confidence interval of the total`,
+    source.notes(selected, modeled),
+  );
   return breakdownFigure(textOf(source, options, { quantity: "latency breakdown", rows, notes }), bars);
 }
 
-function tracedParts(where: string, study: SimulatedRow["study"], runs?: number): RowAttribution["parts"] {
+function partsOf(
+  where: string,
+  study: SimulatedRow["study"],
+  runs?: number,
+): Pick<BreakdownBar, "parts" | "halfWidth"> {
+  const { attribution, unadjusted, measures } = study.row;
+  if (attribution !== null)
+    return { parts: attribution.parts, halfWidth: (unadjusted ?? measures).clientLatency?.halfWidth };
   const means = runsToReplay(where, study, runs).map((run) => {
     const sums = PARTS.map(() => 0);
     let traced = 0;
@@ -154,5 +164,7 @@ function tracedParts(where: string, study: SimulatedRow["study"], runs?: number)
     return sums.map((sum) => sum / traced);
   });
   const entries = PARTS.map((part, i) => [part, replicationInterval(means.map((values) => values[i]))]);
-  return Object.fromEntries(entries) as Record<Part, Interval>;
+  const totals = means.map((values) => values.reduce((sum, seconds) => sum + seconds, 0));
+  const { halfWidth } = replicationInterval(totals, study.result.facts.settings.level);
+  return { parts: Object.fromEntries(entries) as Record<Part, Interval>, halfWidth };
 }

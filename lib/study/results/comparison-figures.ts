@@ -237,6 +237,8 @@ export interface BreakdownBar {
   readonly label: string;
   readonly parts: RowAttribution["parts"];
   readonly model: Readonly<Partial<Record<Part, number>>> | undefined;
+  /** Half-width of the confidence interval of the simulated total. */
+  readonly halfWidth?: number | undefined;
 }
 
 /** Draws stacked bars of latency components. */
@@ -262,11 +264,16 @@ export function breakdownFigure(text: FigureText, bars: readonly BreakdownBar[],
   return attributionFigure({
     ...text,
     y: { name: "client latency", dimension: "time" },
-    groups: bars.map(({ label, parts, model }) => ({
-      label,
-      simulated: labeledComponents((part) => parts[part].mean),
-      ...(model === undefined ? {} : { model: labeledComponents((part) => model[part] ?? 0) }),
-    })),
+    groups: bars.map(({ label, parts, model, halfWidth }) => {
+      const simulated = labeledComponents((part) => parts[part].mean);
+      const total = Object.values(simulated).reduce((sum, seconds) => sum + seconds, 0);
+      return {
+        label,
+        simulated,
+        ...(model === undefined ? {} : { model: labeledComponents((part) => model[part] ?? 0) }),
+        ...(halfWidth ? { low: Math.max(0, total - halfWidth), high: total + halfWidth } : {}),
+      };
+    }),
     ...(groupName === "" ? {} : { groupName }),
   });
 }

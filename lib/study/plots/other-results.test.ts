@@ -1,0 +1,78 @@
+/** Tests the charts of model sweeps and of results that are not studies. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { publishedTable } from "../../evidence/published/table-plot.ts";
+import { mm1 } from "../../models/queueing/mm1.ts";
+import { elections } from "../special/elections.ts";
+import { simulateQueues } from "../special/queues.ts";
+import { raftSystem } from "../study.fixture.ts";
+import { refine } from "./curve.ts";
+import { sweepModel } from "./model-sweep.ts";
+import { overlay } from "./overlay.ts";
+import { assertClose, tracesNamed } from "./plots.fixture.ts";
+
+test("a model sweep is a smooth curve for each series", () => {
+  const chart = sweepModel(mm1, { arrivalRate: [100, 200, 400], serviceTime: [0.001, 0.002] }).plot({
+    y: "responseTime",
+  });
+  const [curve] = tracesNamed(chart, "service time = 2 ms · model");
+  assert.ok(curve.x.length > 40);
+  assertClose(
+    curve.y,
+    curve.x.map((rate) => 1e3 / (500 - rate)),
+  );
+  assert.throws(
+    () => sweepModel(mm1, { arrivalRate: [1, 2] }, { serviceTime: 0.1 }).plot({ y: "response" }),
+    /responseTime/,
+  );
+});
+
+test("counts stay whole, and cluster sizes are not interpolated", () => {
+  assert.deepEqual(refine({ values: [3, 5, 9], isCount: true, isLog: false }), [3, 5, 9]);
+  const many = refine({ values: [1, 1000], isCount: true, isLog: true });
+  assert.ok(many.length > 30 && many.every(Number.isInteger));
+});
+
+test("results of one point each are drawn over the parameters that the caller gives", () => {
+  const entries = [3, 5].map((nodes) => ({
+    point: { nodes },
+    result: elections({ system: raftSystem(nodes), elections: 20, seed: 1 }),
+  }));
+  const chart = overlay(entries).plot({ quantiles: ["mean", "p50"] });
+  assertClose(
+    tracesNamed(chart, "p50 · simulated")[0].y,
+    entries.map(({ result }) => 1e3 * result.electionTime.quantile(0.5).mean),
+  );
+  const [terms] = tracesNamed(overlay(entries).plot({ y: "terms" }), "simulated");
+  assertClose(
+    terms.y,
+    entries.map(({ result }) => result.terms().mean),
+  );
+  const queue = simulateQueues({ arrivalRate: 1, serviceTime: 0.5 }, { seed: 1, customers: 200 });
+  assert.throws(() => overlay({ a: entries[0].result, b: queue }), /must be of the same kind/);
+  assert.throws(() => overlay(entries).plot({ y: "lossRate" }), /electionTime/);
+});
+
+test("a published table is drawn in the units that its columns name", () => {
+  const table = publishedTable("redis_failover_measured");
+  const chart = table.plot({
+    x: "down_after_ms",
+    y: "outage_mean_s",
+    series: "failure",
+    model: (row) => row.down_after_ms / 1000 + 1,
+  });
+  const killed = table.rows.filter(({ failure }) => failure === "kill");
+  const [measured] = tracesNamed(chart, "kill · measured");
+  assertClose(
+    measured.x,
+    killed.map((row) => Number(row.down_after_ms) / 1000),
+  );
+  assertClose(
+    measured.y,
+    killed.map((row) => Number(row.outage_mean_s)),
+  );
+  assertClose(
+    tracesNamed(chart, "kill · model")[0].y,
+    measured.x.map((seconds) => seconds + 1),
+  );
+});

@@ -1,0 +1,168 @@
+/** Tests the standard plots against the rows of the result and against queueing theory. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { staticSvg } from "../../charts/static-svg.ts";
+import { fault } from "../../core/faults.ts";
+import { workload } from "../../core/workloads.ts";
+import { mm1Study, raftSystem, server } from "../study.fixture.ts";
+import { study } from "../study.ts";
+import { overlay } from "./overlay.ts";
+import { assertClose, tracesNamed } from "./plots.fixture.ts";
+import { binned } from "./timeline-plot.ts";
+
+const RUN = {
+  seed: 1,
+  workers: 1,
+  progress: false,
+  minRuns: 5,
+  maxRuns: 5,
+  operations: 600,
+  warmUp: { rule: "fixed", operations: 100 },
+} as const;
+const queue = await mm1Study([200, 500, 3000]).run({ ...RUN, quantiles: [0.5, 0.9, 0.99] });
+const steady = queue.rows.slice(0, 2);
+
+test("latency is drawn against the achieved throughput, and the model up to its saturation point", () => {
+  const chart = queue.latencyThroughputPlot();
+  const [simulated] = tracesNamed(chart, "simulated");
+  assertClose(
+    simulated.x,
+    steady.map(({ measures }) => measures.throughput?.mean ?? 0),
+  );
+  assertClose(
+    simulated.y,
+    steady.map(({ measures }) => 1e3 * (measures.clientLatency?.mean ?? 0)),
+  );
+  const [model] = tracesNamed(chart, "model");
+  assert.ok(model.x.length > 8);
+  assertClose(
+    model.y,
+    model.x.map((rate) => 1e3 / (1000 - rate)),
+  );
+  assertClose([Number(chart.layout.shapes?.find(({ name }) => name === "knee")?.x0)], [1000], 1e-4);
+});
+
+test("the CDF replays the study's runs, and shows the model's whole distribution", () => {
+  const chart = queue.cdfPlot({ at: { rate: 500 } });
+  const [empirical] = tracesNamed(chart, "station");
+  const median = empirical.x[empirical.y.findIndex((p) => p >= 0.5)];
+  assertClose([median], [1e3 * (steady[1].measures.clientLatency?.quantiles.p50.mean ?? 0)], 0.02);
+  const [model] = tracesNamed(chart, "station · model");
+  assertClose(
+    model.y,
+    model.x.map((latency) => 1 - Math.exp(-latency / 2)),
+    1e-6,
+  );
+  assert.equal(queue.cdfPlot({ tail: true, runs: 2 }).layout.yaxis?.type, "log");
+});
+
+test("the tail plot has a point for each percentile, and a curve for the model", () => {
+  const chart = queue.tailPlot({ at: { rate: 500 } });
+  const [simulated] = tracesNamed(chart, "simulated");
+  assertClose(simulated.x, [2, 10, 100]);
+  assertClose(
+    simulated.y,
+    Object.values(steady[1].measures.clientLatency?.quantiles ?? {}).map(({ mean }) => 1e3 * mean),
+  );
+  const [model] = tracesNamed(chart, "model");
+  assert.ok(model.x.length > 20);
+  assertClose(
+    model.y,
+    model.x.map((oneIn) => 2 * Math.log(oneIn)),
+    1e-3,
+  );
+});
+
+test("a replayed breakdown equals the one of a traced study", async () => {
+  const traced = await mm1Study([500]).run({ ...RUN, attribution: true });
+  const replayed = queue.breakdownPlot({ at: { rate: 500 } });
+  for (const part of ["CPU wait", "CPU time", "interval of the total"])
+    assertClose(tracesNamed(replayed, part)[0].y, tracesNamed(traced.breakdownPlot(), part)[0].y);
+  const { cpuWait } = traced.attribution({ rate: 500 }).parts;
+  assertClose(tracesNamed(replayed, "CPU wait")[0].y, [1e3 * cpuWait.mean]);
+});
+
+test("the scaling plot finds the parameter that sets the number of nodes", async () => {
+  const result = await study({ system: (p) => raftSystem(p.n), workload: (p) => workload.closed(p.users) })
+    .sweep({ users: [1, 2], n: [3, 5] })
+    .run({ ...RUN, operations: 60, quantiles: [0.5] });
+  const [line] = tracesNamed(result.scalingPlot(), "users = 2 · simulated");
+  assert.deepEqual(line.x, [3, 5]);
+  assertClose(
+    line.y,
+    [3, 5].map((n) => result.at({ users: 2, n }).measures.throughput?.mean ?? 0),
+  );
+  assert.equal(tracesNamed(result.latencyThroughputPlot(), "n = 5 · simulated")[0].x.length, 2);
+});
+
+test("the timeline shows a pause as an outage and then a backlog", async () => {
+  const paused = (at: number) =>
+    study({
+      system: { ...server(), faults: [fault.pause({ node: 0, at, lasts: 0.5 })] },
+      workload: workload.poisson(200),
+    }).run(RUN);
+  const chart = overlay({ early: await paused(1), late: await paused(1.5) }).timelinePlot({
+    interval: "250 ms",
+  });
+  for (const name of ["early", "late"]) {
+    const [throughput, latency] = tracesNamed(chart, name);
+    const start = throughput.x.findIndex((time) => time > 0);
+    assert.deepEqual(throughput.y.slice(start, start + 2), [0, 0]);
+    assert.deepEqual(latency.y.slice(start, start + 2), [null, null]);
+    // The 100 requests of the pause and 50 new ones are served in the next interval.
+    assertClose([throughput.y[start - 1], throughput.y[start + 2]], [200, 600], 0.2);
+    assert.ok(latency.y[start + 2] > 100 * latency.y[start - 1]);
+  }
+  const shade = chart.layout.shapes?.find(({ type }) => type === "rect");
+  assert.deepEqual([shade?.x0, shade?.x1], [0, 0.5]);
+  assert.match(staticSvg(chart), />pause</);
+  const never = await paused(1000);
+  assert.throws(() => never.timelinePlot(), /no fault began while clients sent requests/);
+});
+
+test("an interval's latency is the mean over runs of each run's statistic", () => {
+  const run = (...latencies: number[]) => ({ replies: latencies.map((latency) => ({ at: 0.5, latency })) });
+  const runs = [run(1, 2, 9), run(4), run()];
+  assertClose([binned(runs, [0], 2, 0.5, 0.95).latency[0]?.y ?? 0], [3]);
+  const { latency, throughput } = binned(runs, [0], 2, undefined, 0.95);
+  assertClose([latency[0]?.y ?? 0, throughput[0]?.y ?? 0], [4, 2 / 3]);
+});
+
+test("a plot that the study cannot give says what is missing", () => {
+  assert.throws(() => queue.scalingPlot(), /scalingPlot needs a sweep over the number of nodes/);
+  assert.throws(() => queue.timelinePlot(), /timelinePlot needs a fault at every point/);
+  assert.throws(() => queue.cdfPlot({ at: { rate: 3000 } }), /cdfPlot needs a steady point/);
+  assert.throws(() => queue.cdfPlot({ y: "throughput" }), /y must be commitLatency or clientLatency/);
+  assert.throws(() => queue.latencyThroughputPlot({ at: { rate: 200 } }), /needs a sweep over the load/);
+  assert.throws(() => queue.tailPlot({ serie: "rate" } as never), /serie.*series/);
+  assert.throws(() => queue.plot({ y: ["clientLatency", "throughput"] }), /must have the same dimension/);
+});
+
+test("an overlay draws each result as a series or a panel, with transformed values and own curves", () => {
+  const both = overlay({ a: queue, b: queue });
+  const chart = both.plot({
+    at: { rate: [200, 500] },
+    transform: (latency, p) => (p.system === "b" ? 0.01 - latency : latency),
+    curves: { bound: (p) => p.rate * 1e-5 },
+  });
+  const [[a], [b], [bound]] = ["a · simulated", "b · simulated", "bound · model"].map((name) =>
+    tracesNamed(chart, name),
+  );
+  assertClose(
+    b.y,
+    a.y.map((latency) => 10 - latency),
+  );
+  assertClose(
+    bound.y,
+    bound.x.map((rate) => rate / 100),
+  );
+  assertClose(tracesNamed(chart, "b · model")[0].y.slice(0, 1), [10 - 1.25]);
+  const panels = both.plot({ panels: "system", y: ["clientLatency", "clientLatency.p99"] });
+  assert.equal(tracesNamed(panels, "p99 · simulated").length, 2);
+  assert.throws(() => overlay({ a: queue }, { name: "rate" }), /rate is already a parameter/);
+  assert.throws(
+    () => overlay([{ result: queue }, { result: queue }]).plot(),
+    /several points have the same rate/,
+  );
+  assert.throws(() => overlay({ a: Promise.resolve(queue) as never }), /add await/);
+});
