@@ -42,6 +42,8 @@ export function timelineFigure(input: TimelineFigureInput): Chart {
 const pointsOf = (lines: readonly Course[]): EstimatePoint[] =>
   lines.flat().filter((point) => point !== null);
 
+const suffix = (panel: number): string => (panel === 0 ? "" : String(panel + 1));
+
 function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
   const { names, panels, event } = input;
   const times = panels.flatMap(({ lines }) => pointsOf(lines).map((point) => point.x));
@@ -55,7 +57,6 @@ function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
     ),
   );
   const styles = seriesStyles(names.length, where);
-  const suffix = (panel: number): string => (panel === 0 ? "" : String(panel + 1));
   const traces = panels.flatMap(({ lines }, panel) => {
     const refs = { xaxis: `x${suffix(panel)}`, yaxis: `y${suffix(panel)}` };
     const bands = lines.flatMap((line, i) => bandsOf(line, x, ys[panel], styles[i]));
@@ -85,9 +86,23 @@ function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
   const area = areaOf(input, data, needs);
   const base = baseLayout(input, data, area, needs);
   const width = area.width - area.left - area.right;
-  const share = (1 - GAP * (panels.length - 1)) / panels.length;
+  const layout: Partial<Layout> = {
+    ...base,
+    ...stackedAxes(x, ys, width, area.height - area.top - area.bottom),
+    annotations: [
+      ...(base.annotations ?? []),
+      ...labelAnnotations(placeLabels([label], width), { xref: "x", top: 1 }),
+    ],
+    shapes: [...eventShapes(from, to), ...(base.shapes ?? [])],
+  };
+  return { data, layout, config: CONFIG };
+}
+
+/** Builds the axes of all panels. Only the lowest panel labels the time. Sizes are in pixels. */
+function stackedAxes(x: Axis, ys: readonly Axis[], width: number, height: number): Partial<Layout> {
+  const share = (1 - GAP * (ys.length - 1)) / ys.length;
   const axes = ys.flatMap((y, panel) => {
-    const isLowest = panel === panels.length - 1;
+    const isLowest = panel === ys.length - 1;
     const top = 1 - panel * (share + GAP);
     const horizontal = plotlyAxis(x, {
       title: isLowest,
@@ -95,7 +110,7 @@ function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
       pixels: width,
       each: tickWidth(x, 12) + 8,
     });
-    const vertical = plotlyAxis(y, { pixels: share * (area.height - area.top - area.bottom) });
+    const vertical = plotlyAxis(y, { pixels: share * height });
     const id = suffix(panel);
     return [
       [
@@ -105,16 +120,7 @@ function draw(where: string, input: Framed<TimelineFigureInput>): Figure {
       [`yaxis${id}`, { ...vertical, domain: [Math.max(0, top - share), top], anchor: `x${id}` }],
     ];
   });
-  const layout: Partial<Layout> = {
-    ...base,
-    ...Object.fromEntries(axes),
-    annotations: [
-      ...(base.annotations ?? []),
-      ...labelAnnotations(placeLabels([label], width), { xref: "x", top: 1 }),
-    ],
-    shapes: [...eventShapes(from, to), ...(base.shapes ?? [])],
-  };
-  return { data, layout, config: CONFIG };
+  return Object.fromEntries(axes);
 }
 
 /** Draws one line. All lines but the first are dashed, so that they differ in grayscale. */

@@ -2,6 +2,7 @@
 import type { Chart } from "../../charts/chart.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
+import type { AnyModel } from "../../formula/model-types.ts";
 import { atOnce } from "../../runs/turns.ts";
 import type { ComparableModel } from "../estimation/comparison.ts";
 import { expandPoints, gridFactors, type PointShape, type PointValue } from "../points.ts";
@@ -28,12 +29,26 @@ const WHERE = "sweepModel";
 const dimensionOf = (quantity: { readonly dimension?: string } | undefined): Dimension =>
   Object.hasOwn(SI_UNIT, quantity?.dimension ?? "") ? (quantity?.dimension as Dimension) : "one";
 
+/** Evaluates one output. The `table` method skips the equations of the others, which may be far slower. */
+function outputOf(model: ComparableModel, inputs: object, output: string): ModelValue {
+  const { table, inputs: declared = {} } = model as Partial<AnyModel>;
+  const column = Object.entries(inputs).find(
+    ([name, value]) => typeof value === "number" && name in declared && !("kind" in declared[name]),
+  );
+  if (table === undefined || column === undefined) {
+    const answer = model.evaluate(inputs as never);
+    return answer.stable ? answer.outputs[output] : "unstable";
+  }
+  const found = table({ ...inputs, [column[0]]: [column[1]] }, { outputs: [output], unstable: "skip" });
+  return found.length === 0 ? "unstable" : found.columns[output][0];
+}
+
 /**
  * Evaluates a model at every combination of the given values.
  *
  * @param axes the values of each swept parameter, in SI units
  * @param inputs the inputs that are not swept, or a function that returns all inputs for a point
- * @throws DomainError if a point is outside the model's domain
+ * @returns a result whose rows and charts throw a DomainError if a swept point is outside the model's domain
  * @example
  * sweepModel(models.mm1, { arrivalRate: [500, 2000] }, { serviceTime: "1 ms" }).rows.map((row) => row.outputs?.utilisation); // => [0.5, undefined]
  */
@@ -44,33 +59,32 @@ export function sweepModel(
 ): ModelSweep {
   if (typeof model?.evaluate !== "function")
     throw new UsageError(`${WHERE} needs a model, got ${show(model)}`);
+  const inputsAt = (point: PointShape): object =>
+    typeof inputs === "function" ? inputs(point) : { ...inputs, ...point };
   const outputsAt = (point: PointShape): ModelSweepRow["outputs"] => {
-    const given = typeof inputs === "function" ? inputs(point) : { ...inputs, ...point };
-    const answer = model.evaluate(given as never);
+    const answer = model.evaluate(inputsAt(point) as never);
     return answer.stable ? answer.outputs : null;
   };
   const between = (point: PointShape, output: string): ModelValue => {
     try {
-      return outputsAt(point)?.[output] ?? "unstable";
+      return outputOf(model, inputsAt(point), output);
     } catch (error) {
       if (error instanceof DomainError) return undefined;
       throw error;
     }
   };
-  const rows = atOnce(expandPoints(gridFactors(axes), [])).map((point) => ({
-    point,
-    outputs: outputsAt(point),
-  }));
+  const points = atOnce(expandPoints(gridFactors(axes), []));
+  let rows: ModelSweepRow[] | undefined;
   const names = Object.keys(model.outputs);
   const declared = (model as { inputs?: Readonly<Record<string, { dimension?: string }>> }).inputs ?? {};
   const source: PlotSource = {
     title: model.title,
-    rows: rows.map(({ point, outputs }) => ({
+    rows: points.map((point) => ({
       point,
       estimate: () => undefined,
       predict: (output, changes) =>
         Object.keys(changes).length === 0
-          ? (outputs?.[output] ?? "unstable")
+          ? outputOf(model, inputsAt(point), output)
           : between({ ...point, ...changes }, output),
     })),
     mainMetric: names[0],
@@ -82,5 +96,11 @@ export function sweepModel(
     unitOf: (parameter) => dimensionOf(declared[parameter]),
     notes: () => [`Model: ${model.title}`],
   };
-  return { rows, plot: (options = {}) => sweepPlot(`${WHERE}: plot`, source, options) };
+  return {
+    get rows() {
+      rows ??= points.map((point) => ({ point, outputs: outputsAt(point) }));
+      return rows;
+    },
+    plot: (options = {}) => sweepPlot(`${WHERE}: plot`, source, options),
+  };
 }

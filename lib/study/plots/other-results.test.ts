@@ -27,6 +27,17 @@ test("a model sweep is a smooth curve for each series", () => {
   );
 });
 
+test("a model sweep marks the saturation point, and can keep to the swept values", () => {
+  const sweep = sweepModel(mm1, { arrivalRate: [100, 500, 1700] }, { serviceTime: 0.001 });
+  const limit = sweep.plot({ y: "responseTime" }).layout.shapes?.find(({ name }) => name === "knee");
+  assertClose([Number(limit?.x0)], [1000], 1e-4);
+  assert.deepEqual(tracesNamed(sweep.plot({ y: "responseTime", along: "swept" }), "model")[0].x, [100, 500]);
+  assert.deepEqual(
+    sweep.rows.map(({ outputs }) => outputs?.utilisation),
+    [0.1, 0.5, undefined],
+  );
+});
+
 test("counts stay whole, and cluster sizes are not interpolated", () => {
   assert.deepEqual(refine({ values: [3, 5, 9], isCount: true, isLog: false }), [3, 5, 9]);
   const many = refine({ values: [1, 1000], isCount: true, isLog: true });

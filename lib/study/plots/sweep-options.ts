@@ -51,8 +51,11 @@ export interface SweepPlotOptions extends FigureWords {
   readonly model?: (point: AnyPoint, metric: string) => number | null | undefined;
   /** Further lines, such as bounds or fits, by legend label. */
   readonly curves?: Readonly<Record<string, (point: AnyPoint) => number | null | undefined>>;
-  /** The x values at which to evaluate models and curves. Defaults to a fine grid over the swept range. */
-  readonly along?: readonly number[];
+  /**
+   * The x values at which to evaluate models and curves. Defaults to a fine grid over the swept range. For a
+   * slow model, `"swept"` uses only the swept values.
+   */
+  readonly along?: readonly number[] | "swept";
   /**
    * Converts each estimate, its confidence interval, and each compared model's value, for example to a
    * speedup. The function must be monotonic. Name the result with `yLabel`.
@@ -90,8 +93,9 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
   for (const [name, given] of [...Object.entries({ model, transform }), ...Object.entries(curves)])
     if (given !== undefined && typeof given !== "function")
       throw new UsageError(`${where}: ${name} must be a function of the point, got ${show(given)}`);
-  if (along !== undefined && !(Array.isArray(along) && along.length > 0 && along.every(Number.isFinite)))
-    throw new UsageError(`${where}: along must be a list of numbers, got ${show(along)}`);
+  const isList = Array.isArray(along) && along.length > 0 && along.every(Number.isFinite);
+  if (along !== undefined && along !== "swept" && !isList)
+    throw new UsageError(`${where}: along must be a list of numbers or "swept", got ${show(along)}`);
   const rows = selectRows(where, source, options.at);
   const named = (name: string | undefined): string[] =>
     name === undefined ? [] : [checkParameter(where, rows, name)];

@@ -210,7 +210,7 @@ function modelOf(
   const isFree = categories === null && (dependsOnXOnly || varyingIn(rows).every((name) => name === x));
   const isCount = ["one", "size"].includes(context.source.unitOf(x)) && values.every(Number.isInteger);
   const isLog = context.xScale === "log" && values[0] > 0;
-  const along = options.along?.slice().sort((a, b) => a - b);
+  const along = options.along === "swept" ? values : options.along?.slice().sort((a, b) => a - b);
   const grid = along ?? (isFree ? refine({ values, isCount, isLog }) : values);
   const pointAt = (at: number): [PlotRow, PointShape] => {
     const row = swept.get(at);
@@ -220,16 +220,14 @@ function modelOf(
     const found = derived ? derived.predicted(...pointAt(at)) : at;
     return typeof found === "number" ? [found] : [];
   };
-  const { points, limits } = sampleCurve(
-    grid,
-    (at) => evaluate(...pointAt(at)),
-    isFree && !isCount && !along,
-  );
+  const isSearched = isFree && !isCount && !along;
+  const { points, limits } = sampleCurve(grid, (at) => evaluate(...pointAt(at)), isSearched);
   return {
     model: points.flatMap(([at, y]) =>
       position(at).map((x) => ({ x, y, isBetween: !along && !swept.has(at) })),
     ),
-    limits: limits.flatMap(position),
+    // Without a search, only the first unstable value is known, which is not the saturation point.
+    limits: isSearched ? limits.flatMap(position) : [],
   };
 }
 
