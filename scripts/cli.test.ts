@@ -25,6 +25,7 @@ const COMMANDS = [
   "size",
   "sensitivity",
   "difference",
+  "derive",
   "holds",
   "crossover",
   "sweep",

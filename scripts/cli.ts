@@ -30,6 +30,7 @@ import {
 import {
   addComparisons,
   addDay,
+  addDerive,
   addSimulation,
   addSizing,
   addValidity,
@@ -115,6 +116,7 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
   addSweeps(add, choose);
   addSizing(add, choose);
   addComparisons(add, choose);
+  addDerive(add, choose);
   addValidity(add, choose);
   addDay(add, choose);
   addCatalog(add, choose);

@@ -1,4 +1,6 @@
 /** Public API: scenarios, studies, and their results. */
+
+export { type DerivedScope, derivedInputs } from "../derive/derived-inputs.ts";
 export { type PolicyGridOptions, policyGrid } from "../evidence/policies/policy-grid.ts";
 export type {
   Grid as PolicyGrid,
@@ -17,6 +19,9 @@ export {
   type DayPartAnswer,
   simulateDay,
 } from "../study/day/simulate-day.ts";
+export type { Derivation, PathDiagramOptions } from "../study/derived/derivation.ts";
+export type { DeriveOptions } from "../study/derived/derive-study.ts";
+export { formulaTable } from "../study/derived/formula-table.ts";
 export type { Bottleneck } from "../study/diagnosis/diagnose.ts";
 export type { LoadState } from "../study/diagnosis/state.ts";
 export { balancerTheory } from "../study/estimation/balancer-theory.ts";

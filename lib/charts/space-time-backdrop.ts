@@ -210,6 +210,7 @@ function processLine(process: number, view: SpaceTimeView, layout: SpaceTimeLayo
 /** Mark kinds in order of priority for labels, when space is short. */
 const LABEL_PRIORITY: readonly TraceMark["kind"][] = [
   "violation",
+  "step",
   "crash",
   "restart",
   "command",
@@ -261,7 +262,7 @@ function labelMarks(marks: readonly TraceMark[], layout: SpaceTimeLayout, placer
   const texts: string[] = [];
   for (const mark of named) {
     const [x, y] = [layout.x(mark.time), layout.y(mark.process)];
-    const label = truncate(mark.label);
+    const label = mark.kind === "step" ? mark.label : truncate(mark.label);
     const half = textWidth(label, SIZE) / 2 + 3;
     // Try above the mark first, then below. Shift sideways to stay in the plot or avoid a neighbor.
     const candidates = [-17, 17, -30, 30].flatMap((dy) =>

@@ -40,6 +40,8 @@ export interface SpaceTimeView {
    */
   readonly kinds: KindStyles;
   readonly leaders: readonly string[];
+  /** The legend's text for highlighted messages. */
+  readonly highlight: string;
   readonly text: FrameText;
   readonly processes: readonly string[];
   readonly from: number;
@@ -53,7 +55,7 @@ export interface SpaceTimeView {
 const WHERE = "spaceTime";
 const FATES = [undefined, "lost", "cut", "receiver down", "copy"];
 const SPANS = ["down", "paused", "slow", "clock", "failing", "leads", "writes", "isolated"];
-const MARKS = ["timer", "commit", "invoke", "answer", "crash", "restart", "command", "violation"];
+const MARKS = ["timer", "commit", "invoke", "answer", "crash", "restart", "command", "violation", "step"];
 
 /** Returns true if the message was dropped before it reached the receiver's handler. */
 export function isLost(message: { readonly fate?: TraceMessage["fate"] | undefined }): boolean {
@@ -98,6 +100,7 @@ export function viewOfTrace(trace: SpaceTime, options: SpaceTimeOptions = {}): S
   const shown = {
     kinds: kindStyles(trace.messages),
     leaders: leadersOf(trace.spans),
+    highlight: trace.highlight ?? "completed a quorum",
     processes: trace.processes,
     from,
     to,

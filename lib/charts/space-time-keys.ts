@@ -81,7 +81,7 @@ function arrowKeys(view: SpaceTimeView, drawn: Arrows, width: ReturnType<typeof 
     keys.push(entry("queued (drawn alongside the line)", 44, queueSymbol));
   if (drawn.arrows.some((arrow) => arrow.quorum))
     keys.push(
-      entry("completed a quorum", LINE, (x, y) => {
+      entry(view.highlight, LINE, (x, y) => {
         const ring = element("circle", { cx: x + LINE - 4, cy: y, r: 6, fill: "none", stroke: QUORUM.ring });
         return line(x, y, QUORUM.halo, QUORUM.haloWidth + 1.5) + line(x, y, ink, 1.6) + ring;
       }),

@@ -101,6 +101,12 @@ export const MARKS: Readonly<Record<TraceMark["kind"], Shape & { readonly name: 
   },
   timer: { name: "timer fired", ...MARK_COLORS, outline: CIRCLE, inner: "M0,-3.2V0L2.2,1.4" },
   command: { name: "command", ...MARK_COLORS, outline: "M0,-6L6,0L0,6L-6,0Z", inner: "M-2,0H2" },
+  step: {
+    name: "end of a step",
+    ...MARK_COLORS,
+    outline: "M3,0A3,3 0 1 1 -3,0A3,3 0 1 1 3,0Z",
+    fill: INK.text,
+  },
   crash: {
     name: "crash",
     outline: BOX,

@@ -157,7 +157,7 @@ function tooltipOf(arrow: Arrow, view: SpaceTimeView): string {
     `sent ${durationText(arrow.sent)}`,
     ...spent.filter(([, time]) => time > 0).map(([word, time]) => `${word} ${durationText(time)}`),
     arrow.fate ?? (arrow.arrived ? "" : "still in flight"),
-    arrow.quorum ? "completed a quorum" : "",
+    arrow.quorum ? view.highlight : "",
   ]
     .filter((part) => part !== "")
     .join(" · ");

@@ -48,7 +48,16 @@ export interface TraceSpan {
 export interface TraceMark {
   readonly process: number;
   readonly time: number;
-  readonly kind: "timer" | "commit" | "invoke" | "answer" | "crash" | "restart" | "command" | "violation";
+  readonly kind:
+    | "timer"
+    | "commit"
+    | "invoke"
+    | "answer"
+    | "crash"
+    | "restart"
+    | "command"
+    | "violation"
+    | "step";
   readonly label: string;
 }
 
@@ -76,6 +85,8 @@ export interface SpaceTime {
   readonly cuts: readonly TraceCut[];
   /** Indexes into `messages` of the messages that completed a quorum and so enabled a commit. */
   readonly quorumEdges: readonly number[];
+  /** The legend's text for `quorumEdges`, if they mark something else, such as a critical path. */
+  readonly highlight?: string;
   /** Provenance of the trace: protocol, seed, fault schedule, and run hash. */
   readonly note?: string;
   /** Problems with the run, such as a violated invariant (`unsafe: …`). Drawn as a banner. */

@@ -26,7 +26,7 @@ const STYLE = join(HERE, "pages", "lab.css");
 
 /** Modules that Explore never calls: history checkers, result tables and figures, and derivatives. */
 const UNUSED_MODULES =
-  /lib[\\/](?:checkers[\\/].+|study[\\/](?:results[\\/](?:comparison-figures|knee|replay|result-(?:figures|tables?))|(?:paired|day|sensitivity|validity)[\\/].+)|scenario[\\/]source|formula[\\/]model-slope)\.ts$/;
+  /lib[\\/](?:checkers[\\/].+|study[\\/](?:results[\\/](?:comparison-figures|knee|replay|result-(?:figures|tables?))|(?:paired|day|derived|sensitivity|validity)[\\/].+)|scenario[\\/]source|formula[\\/]model-slope)\.ts$/;
 
 /**
  * Constraints on the settings of protocol families that Explore does not offer. Their stubs have no entries.

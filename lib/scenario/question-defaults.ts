@@ -24,10 +24,11 @@ export function questionDefaults(
   const { method, subject = {}, options } = question;
   const stated = Object.keys(settings);
   if (method === "day") checkDay([...stated, ...Object.keys(subject)]);
+  if (method === "derive") refuseRunSettings(method, stated, "the derivation chooses its own runs");
   const input = read();
   for (const note of input.notes) (options as JobOptions | undefined)?.warn?.(note);
   const seed = input.seedChosen ? {} : { seed: input.seed };
-  if (method === "size" || method === "day") return seed;
+  if (method === "size" || method === "day" || method === "derive") return seed;
   if (method === "whereItHolds" || method === "crossover") return searchDefaults(method, stated, input);
   const idle = RUN_LENGTH_SETTINGS.find((key) => stated.includes(key));
   if (idle !== undefined)
@@ -76,7 +77,10 @@ function searchDefaults(method: string, stated: readonly string[], input: Simula
 function checkDay(stated: readonly string[]): void {
   if (!stated.includes("schedule"))
     throw new UsageError("day: schedule is missing (the day's load, such as schedule=load_llm_day#chat)");
+  refuseRunSettings("day", stated, "use --effort to simulate more or fewer requests");
+}
+
+function refuseRunSettings(method: string, stated: readonly string[], advice: string): void {
   const idle = stated.find((key) => key !== "seed" && Object.hasOwn(RUN_SETTINGS, key));
-  if (idle !== undefined)
-    throw new UsageError(`day: ${idle} has no effect here; use --effort to simulate more or fewer requests`);
+  if (idle !== undefined) throw new UsageError(`${method}: ${idle} has no effect here; ${advice}`);
 }

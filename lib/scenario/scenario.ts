@@ -78,7 +78,7 @@ export function scenario(
       },
       optionsFor(question, point) {
         register();
-        if (names.length > 1 && question.method !== "difference" && question.method !== "crossover")
+        if (names.length > 1 && !["difference", "crossover"].includes(question.method))
           throw new UsageError(
             `${question.method}: the scenario must have exactly one system, got ${names.join(", ")}`,
           );

@@ -2,10 +2,11 @@
  * Dispatches the `size`, `sensitivity`, `difference`, and `day` methods of `Study`, and applies a scenario's
  * defaults to them.
  */
-import { show, UsageError } from "../core/errors.ts";
+import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { canonicalJson } from "../core/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { DayOptions } from "./day/day-setup.ts";
+import type { DeriveOptions } from "./derived/derive-study.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
 import type { GridFactor, PointShape } from "./points.ts";
 import type { StudyPresets, StudyQuestion } from "./presets.ts";
@@ -103,6 +104,27 @@ export class StudyAnalyses {
     if (others.length > 0) throw new UsageError(`day: the study must have 1 point, got ${others.length + 1}`);
     return this.runWithPresets({ method: "day", subject: point, options }, point, (all: typeof options) =>
       simulateDay({ ...all, system: study.systemAt(point), workload: study.workloadAt(point) }),
+    );
+  }
+
+  async derive(options: DeriveOptions) {
+    const { deriveFrom } = await import("./derived/derive-study.ts");
+    const { study } = this;
+    if (!isObject(options)) throw new UsageError(`derive: options must be an object, got ${show(options)}`);
+    const [first = {}] = study.points();
+    if (this.presets === undefined)
+      refuseUnknown(
+        "derive",
+        "parameter in at",
+        this.factors.length === 0 ? [] : Object.keys(options.at ?? {}),
+        Object.keys(first),
+      );
+    const point = { ...first, ...options.at };
+    const at = Object.keys(point).length === 0 ? {} : { at: point };
+    return this.runWithPresets(
+      { method: "derive", options: { ...options, ...at } },
+      point,
+      (all: DeriveOptions) => deriveFrom(study.systemAt(point), study.workloadAt(point), all),
     );
   }
 

@@ -7,7 +7,15 @@ import type { Source } from "./results/origin.ts";
 
 /** A call to one of the methods of `Study`, described as data. */
 export interface StudyQuestion {
-  readonly method: "run" | "size" | "sensitivity" | "difference" | "day" | "whereItHolds" | "crossover";
+  readonly method:
+    | "run"
+    | "size"
+    | "sensitivity"
+    | "difference"
+    | "day"
+    | "whereItHolds"
+    | "crossover"
+    | "derive";
   /** The ranges or designs that were passed to the method. */
   readonly subject?: Readonly<Record<string, unknown>>;
   readonly options: object;

@@ -23,6 +23,8 @@ import {
   defaultMetricsWithWorkload,
   withClientLatencies,
 } from "./default-measures.ts";
+import type { Derivation } from "./derived/derivation.ts";
+import type { DeriveOptions } from "./derived/derive-study.ts";
 import {
   type ComparableModel,
   type CompareOptions,
@@ -476,6 +478,16 @@ export class Study<P extends PointShape = NumericPoint> {
    */
   crossover(options: CrossoverOptions): Promise<CrossoverResult> {
     return this.questions.crossover(options);
+  }
+
+  /**
+   * Derives formulas for the latency, the load, and the capacity from the protocol's code, and validates them on
+   * points that the derivation did not use. The study's first point is the operating point.
+   *
+   * @throws DomainError if the system has no clients, or if its requests get no reply
+   */
+  derive(options: DeriveOptions = {}): Promise<Derivation> {
+    return this.questions.derive(options);
   }
 
   private get questions(): StudyAnalyses {

@@ -24,6 +24,10 @@ const CAVEATS = `${WARNINGS}, assumptions: []`;
 const BOTTLENECK = `bottleneck: { resource, utilization: { ${INTERVAL} }, demand }`;
 const DIAGNOSIS = `${WARNINGS}, ${BOTTLENECK}, unfinished: { MEASURE }`;
 
+const FORMULA = "text, latex, exact";
+const PATH = `{ ${FORMULA}, critical, messageDelays, syncs }`;
+const LOAD =
+  "{ messages, busiestBytes, roles: [{ role, uniform, bytesSent, bytesReceived, cpuTime, workerTime, syncs }] }";
 const CROSSOVER_SIDE = "{ predicted, simulated: { mean, low, high }, overloaded }";
 
 const MODEL =
@@ -122,6 +126,16 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
       "",
       `{ text, designs: [{ design, state, reason, replications, goodput: { ${INTERVAL} }, lost, ${BOTTLENECK}, ${WARNINGS}, measures: { MEASURE: { ${INTERVAL} } } }], ` +
         `differences: [{ design, than, measure, difference: { ${INTERVAL}, varianceReduction } }], ${CAVEATS}, level, seed }`,
+    ],
+  ],
+  derive: [
+    [
+      "",
+      `{ protocol, title, request, latency: { ${FORMULA}, write: ${PATH}, read, slowPath, wait: [{ text, latex }] }, ` +
+        `load: { text, latex, write: ${LOAD}, read, batched }, capacity: { ${FORMULA}, bottleneck }, symbols: [{ name, text, latex, meaning }], ` +
+        `validation: { text, fits, tolerance, within, total, points: [{ inputs: { INPUT }, utilization, predicted, simulated: { ${INTERVAL} }, error, within }], ` +
+        "capacity: { fits, tolerance, within, total, points: [{ inputs: { INPUT }, predicted, simulated, error, within }] } }, " +
+        `at: { commitLatency, capacity, rate, utilization, simulated: { ${INTERVAL} }, error }, ${CAVEATS}, seed }`,
     ],
   ],
   holds: [

@@ -34,13 +34,14 @@ export async function runMethod<Method extends Exclude<StudyMethod, "run">>(
   const settings = readSettings(method, "--set", flags.set);
   const described = { systems: [name].flat(), settings, faults: flags.fault };
   const target = study(scenario(name, settings, flags.fault));
-  const seed = Object.hasOwn(settings, "seed") ? undefined : chooseSeed();
+  // A derivation has a default seed, so that its fitted factors do not change from call to call.
+  const seed = Object.hasOwn(settings, "seed") || method === "derive" ? undefined : chooseSeed();
   const question = { method, ...(subject && { subject }), options: defined({ ...options, seed }) };
   if (flags.printScript) {
     terminal.out(
       scriptOf(described, {
         ...question,
-        options: { ...question.options, seed: seed ?? Number(settings["seed"]) },
+        options: { ...question.options, seed: seed ?? Number(settings["seed"] ?? 1) },
       }),
     );
     return null;
@@ -61,6 +62,7 @@ export async function runMethod<Method extends Exclude<StudyMethod, "run">>(
     onProgress({ done, total }) {
       noteSeed();
       if (method === "size") progress.update(0, `${name}: ${done} candidates simulated`);
+      else if (method === "derive") progress.update(done / total, `${name}: deriving and validating`);
       else progress.update(done / Math.max(1, total), `${name}: run ${done} of about ${total}`);
     },
   };

@@ -120,6 +120,18 @@ export function addSizing(add: Add, choose: Choose): void {
 
 const validity = () => import("./validity.ts");
 
+export function addDerive(add: Add, choose: Choose): void {
+  const command = add(
+    "derive <protocol> [settings...]",
+    "derive formulas for latency, load, and capacity from a protocol's code; compare several, as in raft,chain",
+    "derive raft nodes=5 fsync=1ms",
+  )
+    .option("--out <file>", "write the model to this file (.ts), for compareWith or --model")
+    .option("--diagram <file>", "draw one request with its critical path (.svg, .png, .pdf, or .html)")
+    .option("--table <file>", "write the table of formulas to this file (.tex, .md, or .csv)");
+  withScenario(command, choose, async () => (await import("./derive.ts")).derive);
+}
+
 export function addValidity(add: Add, choose: Choose): void {
   const holds = add(
     "holds <protocol> [settings...]",

@@ -24,8 +24,10 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
   input: ["core", "models", "runs"],
   products: ["core", "protocols"],
   campaign: ["core", "simulation", "protocols", "checkers", "runs"],
+  derive: ["core", "formula", "simulation", "protocols", "statistics"],
   study: [
     "core",
+    "derive",
     "semantics",
     "simulation",
     "protocols",
@@ -59,6 +61,7 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
     "charts",
     "checkers",
     "core",
+    "derive",
     "evidence",
     "formula",
     "input",
@@ -92,7 +95,17 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Modules that also run in browsers, and so must not use Node APIs. */
-const PURE = ["core", "formula", "semantics", "simulation", "protocols", "models", "statistics", "checkers"];
+const PURE = [
+  "core",
+  "derive",
+  "formula",
+  "semantics",
+  "simulation",
+  "protocols",
+  "models",
+  "statistics",
+  "checkers",
+];
 const OUTSIDE = [
   [/\bMath\.random\b/, "Math.random (use a named random stream)"],
   [/\bnew Date\b|\bDate\.now\b|\bperformance\b/, "the wall clock (time is virtual here)"],

@@ -168,6 +168,13 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       ...scenario(given),
     ],
   },
+  derive: {
+    description:
+      "Derives formulas for a protocol's latency, load, and capacity from simulations, and validates them on unseen points.",
+    properties: { system: SYSTEM, settings: SETTINGS },
+    required: ["system"],
+    words: (given) => ["derive", String(given["system"]), ...scenario(given)],
+  },
   where_model_holds: {
     description:
       "Finds where an analytical model agrees with the simulation, and the latency component that it misses elsewhere.",

@@ -8,6 +8,17 @@ import type { TimedEngine } from "./engine.ts";
 /** Maximum time to wait for the protocol to become ready, in virtual seconds. */
 const LONGEST_START = 600;
 
+/** The work that one node has done since the start of a run. Times are in seconds. */
+export interface NodeUsage {
+  readonly cpu: number;
+  readonly worker: number;
+  readonly egress: number;
+  readonly ingress: number;
+  /** Time spent transferring bytes to the disk, without the fsyncs. */
+  readonly disk: number;
+  readonly syncs: number;
+}
+
 export class SteppedRun {
   /** Virtual seconds since the start of the run. */
   now = 0;
@@ -48,6 +59,24 @@ export class SteppedRun {
   /** Bytes sent between each pair of sites, as a row-major matrix. Empty unless traffic has a price. */
   get carried(): readonly number[] {
     return Array.from(this.engine.network.carried ?? []);
+  }
+
+  /** Number of messages that nodes have sent to each other. */
+  get sent(): number {
+    return this.engine.sent;
+  }
+
+  /** Returns the work of each node, including work that it has accepted but not yet finished. */
+  usage(): NodeUsage[] {
+    const { states, cpuBusy, workBusy, network, disks } = this.engine;
+    return states.map((_, node) => ({
+      cpu: cpuBusy[node],
+      worker: workBusy[node],
+      egress: network.egressBusy[node],
+      ingress: network.ingressBusy[node],
+      disk: disks[node]?.transferredBy(Number.POSITIVE_INFINITY) ?? 0,
+      syncs: disks[node]?.writes ?? 0,
+    }));
   }
 
   /** Returns each node's counters. They may be live objects that the next step modifies. */

@@ -1,0 +1,164 @@
+/** Finds the simplest expression in the cluster size that reproduces a list of measured counts. */
+import { SubsetFits, subsets } from "./least-squares.ts";
+import type { Shape } from "./subject.ts";
+import { evaluated, type Term, termsFor } from "./terms.ts";
+
+/** A sum of terms with factors, such as 2·(n − 1) + 1. It is empty for 0. */
+export interface Count {
+  readonly parts: readonly { readonly factor: number; readonly term: string }[];
+  /** True if the sum reproduces every measured value, within sampling error where there is any. */
+  readonly isExact: boolean;
+}
+
+/** A count at one shape. `error` is its standard error, or 0 if nothing is random. */
+export interface Measured {
+  readonly value: number;
+  readonly error: number;
+}
+
+export const ZERO: Count = { parts: [], isExact: true };
+
+/** Tolerance for rounding errors in a count. */
+const ROUNDING = 0.004;
+/** Weight of the first shape, which is the user's, in an approximation. */
+const OWN_WEIGHT = 4;
+/** An approximation gets another term only if that term divides the squared error by this factor. */
+const GAIN_PER_TERM = 5;
+
+const significant = (value: number, digits: number): number => Number(value.toPrecision(digits));
+
+/** Identifies counts that were measured at a fixed list of shapes. */
+export class CountFinder {
+  readonly shapes: readonly Shape[];
+  private readonly terms: readonly Term[];
+  private readonly columns: readonly (readonly number[])[];
+  private readonly known = new Map<string, Count>();
+  private readonly termValues = new Map<Shape, Map<string, number>>();
+
+  /** @param variables the settings that the shapes vary independently of the cluster size */
+  constructor(shapes: readonly Shape[], variables: readonly string[] = []) {
+    this.shapes = shapes;
+    const all = termsFor(shapes[0], variables).map((term) => ({
+      term,
+      column: shapes.map((one) => evaluated(term.text, one)),
+    }));
+    const usable = all.filter(({ column }) => column.every(Number.isFinite));
+    this.terms = usable.map(({ term }) => term);
+    this.columns = usable.map(({ column }) => column);
+  }
+
+  /** Evaluates a count. */
+  at({ parts }: Count, shape: Shape): number {
+    const values = this.termValues.get(shape) ?? new Map<string, number>();
+    this.termValues.set(shape, values);
+    return parts.reduce((sum, { factor, term }) => {
+      if (!values.has(term)) values.set(term, evaluated(term, shape));
+      return sum + factor * (values.get(term) as number);
+    }, 0);
+  }
+
+  /**
+   * Returns the simplest exact count, or else a short approximation.
+   *
+   * @param unit the factors of an exact count are multiples of this number
+   */
+  find(measured: readonly Measured[], unit = 1): Count {
+    const key = `${unit} ${measured.map(({ value, error }) => `${value.toFixed(3)}±${error.toFixed(3)}`)}`;
+    const count = this.known.get(key) ?? this.exact(measured, unit) ?? this.approximate(measured);
+    this.known.set(key, count);
+    return count;
+  }
+
+  /** Returns `a` − `b`. */
+  difference(a: Count, b: Count, unit = 1): Count {
+    const values = this.shapes.map((shape) => ({ value: this.at(a, shape) - this.at(b, shape), error: 0 }));
+    const simple = a.isExact && b.isExact ? this.find(values, unit) : null;
+    if (simple?.isExact) return simple;
+    const factors = new Map(a.parts.map(({ term, factor }) => [term, factor]));
+    for (const { term, factor } of b.parts)
+      factors.set(term, significant((factors.get(term) ?? 0) - factor, 6));
+    const parts = [...factors].flatMap(([term, factor]) => (factor === 0 ? [] : [{ term, factor }]));
+    return { parts, isExact: a.isExact && b.isExact };
+  }
+
+  /** Returns whether `a` is at most `b` at every shape. */
+  isAtMost(a: Count, b: Count): boolean {
+    return this.shapes.every((shape) => this.at(a, shape) <= this.at(b, shape) + ROUNDING);
+  }
+
+  private exact(measured: readonly Measured[], unit: number): Count | null {
+    const values = measured.map(({ value }) => value);
+    const tolerances = measured.map(({ error }) => ROUNDING + 3 * error);
+    if (values.every((value, i) => Math.abs(value) <= tolerances[i])) return ZERO;
+    const isNoisy = measured.some(({ error }) => error > ROUNDING);
+    const fits = new SubsetFits(
+      this.columns,
+      values,
+      tolerances.map((tolerance) => 1 / tolerance),
+    );
+    // More terms could match few or noisy values by accident.
+    const most = Math.max(
+      1,
+      Math.min(isNoisy || values.length < 10 ? 2 : 3, Math.floor(values.length / 2) - 1),
+    );
+    let best: { readonly count: Count; readonly complexity: number } | null = null;
+    for (let size = 1; size <= most && (best?.complexity ?? Number.POSITIVE_INFINITY) > size; size++)
+      for (const chosen of subsets(this.terms.length, size)) {
+        const base = chosen.reduce((sum, i) => sum + this.terms[i].complexity, 0);
+        if (best !== null && base >= best.complexity) continue;
+        if (isNoisy && chosen.some((i) => !this.terms[i].isSmooth)) continue;
+        const fit = fits.fit(chosen);
+        if (fit === null || fit.error > values.length) continue;
+        const step = isNoisy ? 0.5 : Math.min(unit, 0.5);
+        const factors = fit.factors.map((factor) => Math.round(factor / step) * step);
+        const sumAt = (shape: number): number =>
+          chosen.reduce((sum, term, i) => sum + factors[i] * this.columns[term][shape], 0);
+        const misfit = values.reduce((sum, value, i) => sum + ((sumAt(i) - value) / tolerances[i]) ** 2, 0);
+        // Tolerances are three standard errors, so a correct count has a mean squared misfit of 1/9.
+        if (factors.includes(0) || misfit > values.length / 4 + 0.3) continue;
+        const oddness = factors.reduce(
+          (sum, one) => sum + (one < 0 ? 0.15 : 0) + (one % 1 === 0 ? 0 : 0.4),
+          0,
+        );
+        if (best === null || base + oddness < best.complexity)
+          best = { count: this.countOf(chosen, factors, true), complexity: base + oddness };
+      }
+    return best?.count ?? null;
+  }
+
+  private approximate(measured: readonly Measured[]): Count {
+    const values = measured.map(({ value }) => value);
+    const typical = Math.max(...values.map(Math.abs)) / 4;
+    const weights = measured.map(
+      ({ value, error }, i) => (i === 0 ? OWN_WEIGHT : 1) / (Math.abs(value) + typical + 10 * error),
+    );
+    const fits = new SubsetFits(this.columns, values, weights);
+    const smooth = this.terms.flatMap(({ isSmooth }, i) => (isSmooth ? [i] : []));
+    const largest = this.shapes.reduce((a, b) => (b.nodes > a.nodes ? b : a));
+    const beyond = { ...largest, nodes: 4 * largest.nodes };
+    let best = { count: { ...ZERO, isExact: false }, score: Number.POSITIVE_INFINITY };
+    for (let size = 1; size <= (values.length > 8 ? 3 : values.length > 3 ? 2 : 1); size++)
+      for (const positions of subsets(smooth.length, size)) {
+        const chosen = positions.map((position) => smooth[position]);
+        const fit = fits.fit(chosen);
+        if (fit === null) continue;
+        const complexity = chosen.reduce((sum, i) => sum + this.terms[i].complexity, 0);
+        const score = (fit.error + 1e-4) * GAIN_PER_TERM ** size * complexity;
+        if (score >= best.score) continue;
+        const count = this.countOf(
+          chosen,
+          fit.factors.map((factor) => significant(factor, 3)),
+          false,
+        );
+        const turnsNegative = values.every((value) => value >= 0) && this.at(count, beyond) < 0;
+        if (!turnsNegative) best = { count, score };
+      }
+    return best.count;
+  }
+
+  private countOf(chosen: readonly number[], factors: readonly number[], isExact: boolean): Count {
+    const parts = chosen.map((term, i) => ({ factor: factors[i], term: this.terms[term].text }));
+    // Write the constant last, as in 2n + 1.
+    return { parts: parts.sort((a, b) => Number(a.term === "1") - Number(b.term === "1")), isExact };
+  }
+}

@@ -1,0 +1,188 @@
+/** Turns derived equations into the definition of a model. */
+import { type Feature, unrepresented } from "../core/features.ts";
+import type { NumberParameter } from "../core/parameters.ts";
+import { readEquation } from "../formula/equation.ts";
+import { symbolsOf } from "../formula/expression.ts";
+import { defineModel } from "../formula/model.ts";
+import type { AnyModel, NumberInput, Quantity } from "../formula/model-types.ts";
+import { changedSettings } from "../protocols/idle-settings.ts";
+import { BANDWIDTHS, FIXED_DELAY } from "./costs.ts";
+import { type DerivedScope, derivedInputs, sharedSettings } from "./derived-inputs.ts";
+import { type Equations, mixesReads, staysUnbatched } from "./equations.ts";
+import { mapValues } from "./forms.ts";
+import type { Structure } from "./structure.ts";
+import type { Subject } from "./subject.ts";
+import { INPUTS, inputName, RESULTS, type Symbols, settingSymbol } from "./symbols.ts";
+
+/** A model definition as plain data. */
+export interface DerivedDefinition {
+  readonly id: string;
+  readonly title: string;
+  readonly cites: readonly string[];
+  readonly assumes: readonly string[];
+  readonly ignores: readonly Feature[];
+  readonly inputs: Readonly<Record<string, NumberInput>>;
+  readonly between: Readonly<Record<string, Quantity>>;
+  readonly outputs: Readonly<Record<string, Quantity>>;
+  readonly equations: readonly string[];
+  readonly requires: readonly string[];
+  readonly stable: readonly string[];
+  readonly scope: DerivedScope;
+}
+
+const OUTPUTS = [
+  "commitLatency",
+  "clientLatency",
+  "writeLatency",
+  "readLatency",
+  "slowPathLatency",
+  "wait",
+  "capacity",
+  "utilization",
+];
+
+/** Features that probes never have. */
+const ALWAYS_IGNORED: readonly Feature[] = [
+  "jitter",
+  "unequal links",
+  "framing",
+  "payload spread",
+  "non-Poisson arrivals",
+  "client timeout",
+];
+/** Features that probes have only if the operating point has them. */
+const KEPT_FROM_SYSTEM: readonly Feature[] = [
+  "uneven keys",
+  "disk bandwidth",
+  "cost of requests",
+  "delay of requests",
+  "batching",
+  "batch delay",
+  "limited pipeline",
+];
+
+/** Returns the notation of everything that the equations can contain. */
+export function symbolsFor({ protocol }: Subject): Symbols {
+  const own = Object.entries(protocol.parameters).flatMap(([name, parameter]) =>
+    "dimension" in parameter
+      ? [[inputName(name), settingSymbol(name, (parameter as NumberParameter).dimension, parameter.meaning)]]
+      : [],
+  );
+  return { ...Object.fromEntries(own), ...INPUTS, ...RESULTS };
+}
+
+/** Returns the symbols on which the given ones depend, including themselves. */
+export function neededFor(equations: Equations, wanted: readonly string[]): Set<string> {
+  const needed = new Set(wanted);
+  for (const name of needed)
+    if (name in equations)
+      symbolsOf(readEquation("derive", `${name} = ${equations[name]}`).expression, needed);
+  return needed;
+}
+
+/** Lists the settings that shape the formula without appearing in it. */
+function fixedSettings(
+  { screened }: Structure,
+  inputs: readonly string[],
+): NonNullable<DerivedScope["fixed"]> {
+  const { system, workload, protocol } = screened.subject;
+  const { keys, cpuPerByte, ...shared } = sharedSettings(system, workload);
+  const isStructural = (name: string): boolean => {
+    const parameter = protocol.parameters[name];
+    return (
+      !("dimension" in parameter) || (parameter.dimension === "one" && !inputs.includes(inputName(name)))
+    );
+  };
+  const own = changedSettings(system).filter((name) => isStructural(name) && name !== "initialLeader");
+  return {
+    ...shared,
+    ...(screened.dependsOnKeys ? { keys } : {}),
+    ...(cpuPerByte === 0 ? { cpuPerByte } : {}),
+    ...Object.fromEntries(own.map((name) => [name, system.settings[name]])),
+  };
+}
+
+/** Above this utilization, a protocol that can batch does so, and a formula for lone requests no longer applies. */
+const UNBATCHED_LIMIT = 0.9;
+
+/** @param evidence a sentence on how the model fared in its validation */
+export function definitionOf(
+  structure: Structure,
+  equations: Equations,
+  evidence: string,
+): DerivedDefinition {
+  const { subject } = structure.screened;
+  const { protocol, system, workload } = subject;
+  const symbols = symbolsFor(subject);
+  const outputs = OUTPUTS.filter((name) => name in equations);
+  const needed = neededFor(equations, ["nodes", ...outputs]);
+  const quantities = (names: readonly string[]): Record<string, Quantity> =>
+    Object.fromEntries(
+      names.map((name) => [
+        name,
+        { tex: symbols[name].tex, dimension: symbols[name].dimension, meaning: symbols[name].meaning },
+      ]),
+    );
+  const inputs = Object.keys({ ...INPUTS, ...symbols }).filter(
+    (name) => needed.has(name) && !(name in equations),
+  );
+  const defaults: Readonly<Record<string, number>> = {
+    header: subject.header,
+    [FIXED_DELAY]: Number(subject.at.costs[FIXED_DELAY]?.toPrecision(3)),
+  };
+  const isRead = (name: string): boolean =>
+    name === "header" ? system.settings["headerBytes"] === subject.header : name !== FIXED_DELAY;
+  const used = unrepresented({ id: "derive", ignores: KEPT_FROM_SYSTEM }, system, workload);
+  const hasReads = mixesReads(structure) || (structure.read === null && workload.reads > 0);
+  const words = protocol.name
+    .split(/[^A-Za-z0-9]+/)
+    .map((word) => word.charAt(0).toUpperCase() + word.slice(1));
+  return {
+    id: `derived${words.join("")}`,
+    title: `${subject.title}, derived from simulation`,
+    cites: [],
+    assumes: [
+      "Derived from simulations of the protocol, so agreement with the simulator is not independent evidence.",
+      "Poisson arrivals, identical links and machines, constant costs, and no faults.",
+      ...(staysUnbatched(structure)
+        ? [
+            "The latency holds for rates at which the protocol hardly batches. The capacity assumes full batches.",
+          ]
+        : []),
+      evidence,
+    ],
+    ignores: [
+      ...ALWAYS_IGNORED,
+      ...KEPT_FROM_SYSTEM.filter((feature) => !used.includes(feature)),
+      ...(hasReads ? [] : ["reads" as const]),
+    ],
+    inputs: mapValues(quantities(inputs), (input, name) => ({
+      ...(input as NumberInput),
+      ...(name === "nodes"
+        ? { integer: true, min: Math.min(...structure.finder.shapes.map(({ nodes }) => nodes)) }
+        : BANDWIDTHS.includes(name)
+          ? { above: 0 }
+          : { min: 0 }),
+      ...(name === "readShare" ? { max: 1 } : {}),
+      ...(name in defaults ? { default: defaults[name] } : {}),
+    })),
+    between: quantities(Object.keys(equations).filter((name) => needed.has(name) && !outputs.includes(name))),
+    outputs: quantities(outputs),
+    equations: Object.entries(equations).flatMap(([name, text]) =>
+      needed.has(name) ? [`${name} = ${text}`] : [],
+    ),
+    requires: staysUnbatched(structure) ? [`utilization < ${UNBATCHED_LIMIT}`] : [],
+    stable: ["utilization < 1"],
+    scope: {
+      protocol: protocol.name,
+      inputs: inputs.filter(isRead),
+      fixed: fixedSettings(structure, inputs),
+    },
+  };
+}
+
+export const modelOf = ({ scope, ...definition }: DerivedDefinition): AnyModel =>
+  defineModel({
+    ...definition,
+    fromSystem: (system, workload) => derivedInputs(system, workload, scope),
+  }) as unknown as AnyModel;

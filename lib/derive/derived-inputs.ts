@@ -1,0 +1,82 @@
+/** Reads the inputs of a derived model from a system. */
+import { meanOf } from "../core/distributions.ts";
+import { DomainError, refuseUnknown, show } from "../core/errors.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import { BANDWIDTHS, machineCosts } from "./costs.ts";
+import { inputName } from "./symbols.ts";
+
+/** The bandwidth, in bit/s, that stands for an unlimited one. Model inputs must be finite. */
+export const UNLIMITED = 1e18;
+
+/** The systems for which a model was derived. */
+export interface DerivedScope<Name extends string = string> {
+  readonly protocol: string;
+  /** The inputs to read. */
+  readonly inputs: readonly Name[];
+  /** Settings that the formula assumes but does not contain, by their names in `simulate`. */
+  readonly fixed?: Readonly<Record<string, string | number | boolean>>;
+}
+
+/** Whether each node has clients of its own. */
+export const hasClientsEverywhere = ({ network }: SystemSpec, { clients }: WorkloadSpec): boolean =>
+  network.placement.length > 1 &&
+  network.placement.every((_, node) => clients.some(({ at }) => at === `node ${node}`));
+
+/** Returns the settings of the machines and the workload that change a formula's structure. */
+export function sharedSettings(system: SystemSpec, workload: WorkloadSpec): Record<string, string | number> {
+  const sites = workload.clients.map(({ at }) => (/^(leader|node \d+)$/.test(at) ? at : "remote"));
+  return {
+    cores: system.cpu.cores,
+    clients: hasClientsEverywhere(system, workload) ? "every node" : [...new Set(sites)].join(),
+    keys: workload.keys,
+    cpuPerByte: system.cpu.perByte,
+  };
+}
+
+/**
+ * Reads a derived model's inputs from a system, for the model's `fromSystem`. The inputs can be `nodes`, `rate`,
+ * `readShare`, `payload`, `header`, `delay` (one way), the machine costs under their names in `simulate`, and the
+ * protocol's numeric settings. A random cost is replaced by its mean.
+ *
+ * @throws DomainError if the system is not one for which the model was derived
+ * @example
+ * derivedInputs(raft({ network: network.lan({ nodes: 5, rtt: ms(2) }) }), workload.poisson(100), { protocol: "raft", inputs: ["nodes", "delay"] }); // => { nodes: 5, delay: 0.001 }
+ */
+export function derivedInputs<const Name extends string>(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  { protocol, inputs, fixed = {} }: DerivedScope<Name>,
+): Record<Name, number> {
+  const where = `the model derived for ${protocol}`;
+  if (system.protocol !== protocol) throw new DomainError(`${where} does not apply to ${system.protocol}`);
+  const shared = sharedSettings(system, workload);
+  for (const [name, value] of Object.entries(fixed)) {
+    const actual = shared[name] ?? system.settings[name];
+    if (actual !== value)
+      throw new DomainError(
+        `${where} assumes ${name}=${value}, got ${show(actual)}; derive it again with that setting`,
+      );
+  }
+  if (!("rate" in workload.arrivals))
+    throw new DomainError(`${where} needs a request rate, got closed-loop clients`);
+  const costs = Object.entries(machineCosts(system)).map(([name, value]) => [
+    name,
+    BANDWIDTHS.includes(name) ? (value > 0 ? 8 / value : UNLIMITED) : value,
+  ]);
+  const values: Readonly<Record<string, number>> = {
+    ...Object.fromEntries(costs),
+    nodes: system.network.placement.length,
+    rate: workload.arrivals.rate,
+    readShare: workload.reads,
+    payload: meanOf(workload.payload),
+    requestDelay: system.cpu.requestDelay === undefined ? 0 : meanOf(system.cpu.requestDelay),
+  };
+  const settings = new Map(Object.keys(system.settings).map((name) => [inputName(name), name]));
+  if (settings.has("headerBytes")) settings.set("header", "headerBytes");
+  refuseUnknown(where, "input", inputs, [...Object.keys(values), ...settings.keys()]);
+  const read = inputs.map((name) => [
+    name,
+    values[name] ?? Number(system.settings[settings.get(name) as string]),
+  ]);
+  return Object.fromEntries(read) as Record<Name, number>;
+}

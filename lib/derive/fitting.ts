@@ -1,0 +1,120 @@
+/** Completes the exact equations with the parts that need simulation under load. */
+import { median } from "simple-statistics";
+import { randomStreams } from "../core/random.ts";
+import { type Equations, exactEquations, mixed, mixesReads } from "./equations.ts";
+import { expectedAt, valuesAt } from "./evaluation.ts";
+import { FormWriter, sum } from "./expressions.ts";
+import { COST_SPREAD, pointNear } from "./samples.ts";
+import type { Structure } from "./structure.ts";
+import type { Point } from "./subject.ts";
+import { evaluated } from "./terms.ts";
+import { capacityOf, type Expected, meanLatency } from "./under-load.ts";
+import { fittedWait, type WaitSample, waitEquations, waitTerms } from "./waits.ts";
+
+/** A measured capacity below this fraction of the resources' capacity shows a limit in the protocol. */
+const SHORTFALL = 0.85;
+
+/**
+ * Looks for a limit on the requests in flight, such as a window, a lock, or a block size.
+ *
+ * @returns the number of requests that the protocol serves per idle latency, or null if only resources limit it
+ */
+async function inFlightLimit(structure: Structure): Promise<number | null> {
+  const { subject, typical, behavior } = structure.screened;
+  const equations = exactEquations(structure, null);
+  const slower = (factor: number): Point => ({
+    ...typical,
+    costs: { ...typical.costs, delay: typical.costs["delay"] * factor },
+  });
+  const limits: number[] = [];
+  for (const point of behavior === "timed" ? [typical] : [typical, slower(4), slower(12)]) {
+    const expected = expectedAt(structure, equations, point);
+    // A limit shows with far fewer users than the resources could serve.
+    const capped = { ...expected, capacity: Math.min(expected.capacity, 8000 / expected.idleLatency) };
+    const measured = capacityOf(structure, point, capped, 3e6);
+    if (measured !== null && measured < SHORTFALL * capped.capacity)
+      limits.push(measured * expected.idleLatency);
+    await subject.pause();
+  }
+  return limits.length === 0 ? null : Number(median(limits).toPrecision(3));
+}
+
+/** The most messages in one run under load. A point that needs more is simulated at a lower rate. */
+const MAX_MESSAGES = 2e5;
+
+/** Returns the rate at a utilization, lowered if a run at that rate would be too long. */
+export function affordableRate(expected: Expected, utilization: number): number {
+  const inFlight = MAX_MESSAGES / (expected.messages + 4) / 14;
+  return Math.min(utilization * expected.fullRate, inFlight / expected.idleLatency);
+}
+
+const OWN_UTILIZATIONS = [0.15, 0.4, 0.6, 0.8];
+const UTILIZATIONS = [0.8, 0.35, 0.65, 0.1, 0.75, 0.5];
+const SAMPLES = 84;
+/** After this many events, half of the samples are enough. */
+const EVENT_BUDGET = 6e6;
+const OWN_WEIGHT = 2;
+/** Above this utilization, runs would have to be very long. */
+const HIGHEST_UTILIZATION = 0.9;
+
+async function waitOf(structure: Structure, known: Equations, ownRate: number): Promise<string> {
+  const { screened, sampled } = structure;
+  const { subject } = screened;
+  const random = randomStreams(subject.seed).stream("waits");
+  const own = expectedAt(structure, known, subject.at);
+  const plans: [point: Point, utilization: number, weight: number][] = [
+    ...[...OWN_UTILIZATIONS, ownRate / own.fullRate].map((load): [Point, number, number] => [
+      subject.at,
+      load,
+      OWN_WEIGHT,
+    ]),
+    ...Array.from({ length: SAMPLES }, (_, i): [Point, number, number] => [
+      pointNear(screened, sampled[i % sampled.length], random, COST_SPREAD * 1.25),
+      UTILIZATIONS[(i + Math.floor(i / sampled.length)) % UTILIZATIONS.length],
+      1,
+    ]),
+  ];
+  const terms = waitTerms(structure, known);
+  const samples: WaitSample[] = [];
+  const lastEvent = subject.spent.events + EVENT_BUDGET;
+  for (const [run, [point, utilization, weight]] of plans.entries()) {
+    if (subject.spent.events > lastEvent && samples.length >= SAMPLES / 2) break;
+    if (!(utilization > 0 && utilization <= HIGHEST_UTILIZATION)) continue;
+    const expected = expectedAt(structure, known, point);
+    const rate = affordableRate(expected, utilization);
+    const latency = meanLatency(screened, point, rate, expected, run);
+    await subject.pause();
+    if (latency === null || !(latency.mean > 0)) continue;
+    const values = valuesAt(structure, known, point, rate);
+    // Trust noisy samples less, and keep one that collapsed under contention from deciding the fit.
+    const trust = 1 / Math.hypot(1, latency.halfWidth / latency.mean / 0.04);
+    samples.push({
+      terms: terms.map((term) => evaluated(term, values)),
+      idleLatency: expected.idleLatency,
+      latency: latency.mean,
+      weight: weight * trust,
+    });
+  }
+  return fittedWait(terms, samples);
+}
+
+/**
+ * Returns all equations of the model.
+ *
+ * @param ownRate the request rate at the operating point
+ */
+export async function allEquations(structure: Structure, ownRate: number): Promise<Equations> {
+  const { screened, finder, write } = structure;
+  const exact = exactEquations(structure, await inFlightLimit(structure));
+  const known = { ...exact, ...waitEquations(structure, exact) };
+  const wait = await waitOf(structure, known, ownRate);
+  const writer = new FormWriter(screened.subject, finder);
+  const toClient = mixed(structure, (kind) => writer.time(kind.toClient ?? {}));
+  const extra = screened.subject.system.cpu.requestDelay === undefined ? "0" : "requestDelay";
+  return {
+    ...known,
+    wait,
+    commitLatency: `${mixesReads(structure) ? "idleLatency" : "writeLatency"} + wait`,
+    ...(write.toClient === null ? {} : { clientLatency: sum(["commitLatency", toClient, extra]) }),
+  };
+}

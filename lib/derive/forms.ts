@@ -1,0 +1,59 @@
+/** Times that are sums of costs, each multiplied by a count. */
+import { mean, median, sampleStandardDeviation } from "simple-statistics";
+import { type Atom, atomValue } from "./costs.ts";
+import type { Count, CountFinder, Measured } from "./counts.ts";
+import type { Point, Subject } from "./subject.ts";
+
+/** The count of each atom. Atoms that do not occur are absent. */
+export type Form = Readonly<Record<Atom, Count>>;
+
+/** The measured count of each atom at one shape. */
+export type MeasuredForm = Readonly<Record<Atom, Measured>>;
+
+/** Fixed sizes are whole bytes, so counts of headers are multiples of this unit. */
+export const unitOf = ({ header }: Subject, atom: Atom): number =>
+  atom.endsWith(":header") ? 1 / header : 1;
+
+/** Identifies a form from its counts at each of the finder's shapes. */
+export function formOf(subject: Subject, finder: CountFinder, measured: readonly MeasuredForm[]): Form {
+  const counts = Object.keys(measured[0]).map((atom) => {
+    // One header per payload is the usual case. Identify both together, so that they can share a factor.
+    const twin = atom.replace(":header", ":payload");
+    const same = measured.every((one) => Math.abs(one[atom].value - one[twin].value) < 1e-3) ? twin : atom;
+    return [
+      atom,
+      finder.find(
+        measured.map((one) => one[same]),
+        unitOf(subject, same),
+      ),
+    ] as const;
+  });
+  return Object.fromEntries(counts.filter(([, { parts }]) => parts.length > 0));
+}
+
+/** Evaluates a form, in seconds. */
+export const formAt = ({ header }: Subject, finder: CountFinder, form: Form, point: Point): number =>
+  Object.entries(form).reduce(
+    (sum, [atom, count]) =>
+      sum + finder.at(count, point.shape) * atomValue(atom, point.costs, point.payload, header),
+    0,
+  );
+
+export const isExact = (form: Form): boolean => Object.values(form).every((count) => count.isExact);
+
+/**
+ * Summarizes a count over several requests. If all requests take the same path, the median discards the few
+ * that collided with a timer.
+ */
+export function summarized(values: readonly number[], pathsVary: boolean): Measured {
+  const known = values.filter(Number.isFinite);
+  if (known.length === 0) return { value: 0, error: 0 };
+  if (!pathsVary || known.length === 1) return { value: median(known), error: 0 };
+  return { value: mean(known), error: sampleStandardDeviation(known) / Math.sqrt(known.length) };
+}
+
+export const mapValues = <From, To>(
+  values: Readonly<Record<string, From>>,
+  map: (value: From, name: string) => To,
+): Record<string, To> =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, map(value, name)]));

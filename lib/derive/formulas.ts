@@ -1,0 +1,157 @@
+/** Writes a derivation's results for readers, as plain text and as LaTeX. */
+import { type Count, ZERO } from "./counts.ts";
+import { neededFor, symbolsFor } from "./definition.ts";
+import { type Equations, type Limit, limitsOf } from "./equations.ts";
+import { valuesAt } from "./evaluation.ts";
+import { call, countText, FormWriter } from "./expressions.ts";
+import { type Form, formAt, isExact } from "./forms.ts";
+import { type Load, RESOURCES } from "./load.ts";
+import { type Typeset, typeset } from "./notation.ts";
+import type { RequestKind, Structure } from "./structure.ts";
+import { RESULTS, type Symbols } from "./symbols.ts";
+import { evaluated } from "./terms.ts";
+
+/** An expression, and whether all of its counts were identified exactly rather than approximated. */
+export interface Formula extends Typeset {
+  readonly exact: boolean;
+}
+
+/** The idle latency of one kind of request. `text` and `latex` hold the maximum over all paths. */
+export interface PathFormula extends Formula {
+  /** The path that is critical at the operating point. */
+  readonly critical: Formula;
+  /** Number of one-way delays on that path. */
+  readonly messageDelays: Formula;
+  /** Number of fsyncs on that path. */
+  readonly syncs: Formula;
+}
+
+/** The work per request at the busiest node of a role. */
+export interface RoleFormulas {
+  readonly role: string;
+  /** False if some nodes of the role do less work. */
+  readonly uniform: boolean;
+  readonly bytesSent: Formula;
+  readonly bytesReceived: Formula;
+  readonly cpuTime: Formula;
+  readonly workerTime: Formula;
+  readonly syncs: Formula;
+}
+
+export interface LoadFormulas {
+  /** Messages between nodes per request. */
+  readonly messages: Formula;
+  readonly roles: readonly RoleFormulas[];
+  /** Bytes that the busiest node sends per request. */
+  readonly busiestBytes: Formula;
+}
+
+export class FormulaWriter {
+  readonly symbols: Symbols;
+  private readonly structure: Structure;
+  private readonly forms: FormWriter;
+
+  constructor(structure: Structure) {
+    this.structure = structure;
+    this.symbols = symbolsFor(structure.screened.subject);
+    this.forms = new FormWriter(structure.screened.subject, structure.finder);
+  }
+
+  formula(text: string, exact = true): Formula {
+    return { ...typeset(text, this.symbols), exact };
+  }
+
+  private count(count: Count = ZERO): Formula {
+    return this.formula(countText(count), count.isExact);
+  }
+
+  private time(form: Form): Formula {
+    return this.formula(this.forms.time(form), isExact(form));
+  }
+
+  paths(paths: readonly Form[]): PathFormula {
+    const { screened, finder } = this.structure;
+    const { subject } = screened;
+    const length = (form: Form): number => formAt(subject, finder, form, subject.at);
+    const longest = Math.max(...paths.map(length));
+    // In a small cluster, several paths coincide. Choose the one that stays critical as the cluster grows.
+    const grown = (form: Form): number =>
+      formAt(subject, finder, form, { ...subject.at, shape: finder.shapes[finder.shapes.length - 1] });
+    const [critical] = paths
+      .filter((form) => length(form) >= longest * (1 - 1e-9))
+      .sort((a, b) => grown(b) - grown(a));
+    return {
+      ...this.formula(this.forms.maximum(paths), paths.every(isExact)),
+      critical: this.time(critical),
+      messageDelays: this.count(critical["delay"]),
+      syncs: this.count(critical["fsync"]),
+    };
+  }
+
+  load({ messages, roles }: Load): LoadFormulas {
+    const { screened, finder } = this.structure;
+    const { subject, typical } = screened;
+    const bytes = (form: Form): Formula => this.formula(this.forms.bytes(form), isExact(form));
+    const largest = { ...typical, shape: finder.shapes[finder.shapes.length - 1] };
+    const sent = roles
+      .map(({ busy }) => busy.egress)
+      .sort((a, b) => formAt(subject, finder, b, largest) - formAt(subject, finder, a, largest));
+    return {
+      messages: this.count(messages),
+      roles: roles.map(({ role, isUniform, busy, syncs }) => ({
+        role,
+        uniform: isUniform,
+        bytesSent: bytes(busy.egress),
+        bytesReceived: bytes(busy.ingress),
+        cpuTime: this.time(busy.cpu),
+        workerTime: this.time(busy.worker),
+        syncs: this.count(syncs),
+      })),
+      busiestBytes: bytes(sent[0] ?? {}),
+    };
+  }
+
+  /** Returns the capacity, and the resource that limits it at the operating point. */
+  capacity(equations: Equations): Formula & { readonly bottleneck: string } {
+    const { structure } = this;
+    const values = valuesAt(structure, equations, structure.screened.subject.at, 0);
+    const limits = limitsOf(structure, ({ saturated }) => saturated);
+    const tightest = limits.find(({ rate }) => evaluated(rate, values) <= values["capacity"] * (1 + 1e-9));
+    const isExactLoad = ({ saturated }: RequestKind): boolean =>
+      saturated.roles.every(({ busy }) => RESOURCES.every((name) => isExact(busy[name])));
+    const onlyResources =
+      equations["capacity"] ===
+      call(
+        "min",
+        limits.map(({ rate }) => rate),
+      );
+    return {
+      ...this.formula(equations["capacity"], onlyResources && isExactLoad(structure.write)),
+      bottleneck: tightest === undefined ? "a limit on concurrent requests" : resourceName(tightest),
+    };
+  }
+
+  /** Returns the wait, followed by the equations of the symbols that it uses. */
+  wait(equations: Equations): Typeset[] {
+    const shown = ["writeLatency", "readLatency", "slowPathLatency", "capacity"];
+    const needed = neededFor({ ...equations, ...Object.fromEntries(shown.map((name) => [name, "0"])) }, [
+      "wait",
+    ]);
+    return [...needed].flatMap((name) => {
+      if (!(name in equations) || shown.includes(name)) return [];
+      const { text, latex } = typeset(equations[name], this.symbols);
+      return [{ text: `${RESULTS[name].text} = ${text}`, latex: `${RESULTS[name].tex} = ${latex}` }];
+    });
+  }
+}
+
+const RESOURCE_NAMES = {
+  cpu: "CPU",
+  worker: "worker",
+  egress: "link",
+  ingress: "incoming link",
+  disk: "disk",
+} as const;
+
+const resourceName = ({ role, resource }: Limit): string =>
+  `${role === "node" ? "the busiest node" : `the ${role}`}'s ${RESOURCE_NAMES[resource]}`;

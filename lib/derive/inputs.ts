@@ -1,0 +1,19 @@
+/** Converts a point to the inputs of a model. */
+import { BANDWIDTHS } from "./costs.ts";
+import { UNLIMITED } from "./derived-inputs.ts";
+import { mapValues } from "./forms.ts";
+import type { Point } from "./subject.ts";
+
+export type Values = Readonly<Record<string, number>>;
+
+/** Returns the model inputs at a point. */
+export const inputsAt = ({ shape, costs, payload, reads }: Point, header: number, rate: number): Values => ({
+  ...mapValues(costs, (value, name) =>
+    BANDWIDTHS.includes(name) ? (value > 0 ? 8 / value : UNLIMITED) : value,
+  ),
+  ...shape,
+  payload,
+  header,
+  readShare: reads,
+  rate,
+});

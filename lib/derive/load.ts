@@ -1,0 +1,244 @@
+/** Derives the work that one request causes at each kind of node. */
+import { mean } from "simple-statistics";
+import { placeOf } from "../simulation/timed/clients.ts";
+import type { NodeUsage } from "../simulation/timed/stepped-run.ts";
+import { atomValue, type Cost } from "./costs.ts";
+import type { Count, CountFinder, Measured } from "./counts.ts";
+import { type Form, formOf, type MeasuredForm, mapValues, summarized } from "./forms.ts";
+import { evenGaps, probe, type Reading, succeeded } from "./probe.ts";
+import type { Screened } from "./screening.ts";
+import { probePayload, quietGap, shrunk, slopesAt, variableCosts } from "./slopes.ts";
+import { type Point, type Subject, systemAt, workloadAt } from "./subject.ts";
+
+/** The resources whose busy time limits throughput. With group commit, fsyncs do not. */
+export const RESOURCES = ["cpu", "worker", "egress", "ingress", "disk"] as const;
+export type Resource = (typeof RESOURCES)[number];
+
+/** The work per request at the busiest node of a role. */
+export interface RoleLoad {
+  readonly role: string;
+  /** False if some nodes of the role do less work than the busiest. */
+  readonly isUniform: boolean;
+  /** Busy seconds of each resource. */
+  readonly busy: Readonly<Record<Resource, Form>>;
+  readonly syncs: Count;
+}
+
+export interface Load {
+  /** Messages between nodes per request. Requests from clients and replies to them are not counted. */
+  readonly messages: Count;
+  readonly roles: readonly RoleLoad[];
+}
+
+const FIELDS: readonly (keyof NodeUsage)[] = [...RESOURCES, "syncs"];
+const BATCHES = 8;
+const WARM_UP = 4;
+
+/** Returns the work between two readings per request, as one flat list that ends with the messages. */
+const perRequest = (from: Reading, to: Reading, requests: number): number[] => [
+  ...to.nodes.flatMap((node, i) => FIELDS.map((field) => (node[field] - from.nodes[i][field]) / requests)),
+  (to.messages - from.messages) / requests,
+];
+
+/** A way to measure work: the point to probe, and a function that returns one flat list per batch. */
+type Meter = readonly [point: Point, observe: (point: Point) => number[][]];
+
+function oneAtATime({ subject, behavior }: Screened, given: Point, run: number): Meter {
+  const point = shrunk(subject, given);
+  const gap = quietGap(subject, point);
+  const [batches, size] = behavior === "same" ? [3, 2] : [BATCHES, run === 0 ? 160 : 40];
+  const readAt = Array.from({ length: batches + 1 }, (_, i) => (WARM_UP + i * size + 1) * gap - gap / 64);
+  const plan = { gaps: evenGaps(WARM_UP + batches * size, gap), readAt, latency: gap, run };
+  return [
+    point,
+    (at) => {
+      const { readings } = probe(subject, at, plan);
+      return readings.slice(1).map((reading, i) => perRequest(readings[i], reading, size));
+    },
+  ];
+}
+
+/** Makes every cost negligible beside the delay, so that changing one does not change what is batched. */
+function fastMachines({ subject, behavior }: Screened, point: Point): Point {
+  const isKept = ({ name, setting }: Cost): boolean =>
+    behavior === "timed" && (name === "delay" || setting !== undefined);
+  const values = variableCosts(subject).flatMap((cost, i) =>
+    isKept(cost)
+      ? []
+      : [[cost.name, cost.name === "delay" ? 2 ** -17 : (1 + i / 16) * 2 ** (cost.perByte ? -45 : -36)]],
+  );
+  return {
+    ...point,
+    payload: probePayload(point.payload),
+    costs: { ...point.costs, ...Object.fromEntries(values) },
+  };
+}
+
+/**
+ * Measures the extra work of a burst that is twice as large. The difference cancels the work per batch and the
+ * work of timers, which leaves the work per request at saturation.
+ */
+function inBursts(screened: Screened, given: Point, run: number): Meter {
+  const { subject, behavior } = screened;
+  const point = fastMachines(screened, given);
+  const gap =
+    behavior === "timed" ? Math.min(4, screened.spacing) * screened.latency : quietGap(subject, point);
+  const isSpread =
+    subject.workload.clients.length > 1 || (screened.dependsOnKeys && subject.workload.keys > 1);
+  const size = isSpread ? 480 : 160;
+  const burst = (count: number): number[] => [...evenGaps(WARM_UP + 1, gap), ...evenGaps(count - 1, 0)];
+  const pilot = probe(subject, point, { gaps: burst(2 * size), latency: gap, run });
+  const end = (WARM_UP + 2) * gap + 2 * Math.max(...succeeded(subject, pilot.latencies));
+  const repeats = isSpread ? [run, run + 100, run + 200] : [run];
+  return [
+    point,
+    (at) =>
+      repeats.map((seed) => {
+        const [small, large] = [size, 2 * size].map(
+          (count) =>
+            probe(subject, at, { gaps: burst(count), readAt: [end], latency: gap, run: seed }).readings[0],
+        );
+        return perRequest(small, large, size);
+      }),
+  ];
+}
+
+/** Names each node's role. Without roles from the protocol, the leader or the entry node stands apart. */
+function rolesAt(subject: Subject, point: Point): string[] {
+  const { protocol } = subject;
+  const system = systemAt(subject, point);
+  const { clients } = workloadAt(subject, point);
+  const hasLeader = protocol.entry === "leader" || system.settings["initialLeader"] !== undefined;
+  const special =
+    hasLeader || clients.length === 1
+      ? placeOf(system, hasLeader ? "leader" : clients[0].at, protocol.entry).target
+      : -1;
+  const [own, others] = hasLeader
+    ? ["leader", "follower"]
+    : ["entry node", special < 0 ? "node" : "other node"];
+  return system.network.placement.map(
+    (_, node) => protocol.role?.(node, system.settings) ?? (node === special ? own : others),
+  );
+}
+
+interface MeasuredRole {
+  readonly isUniform: boolean;
+  readonly busy: Readonly<Record<string, MeasuredForm>>;
+  readonly syncs: Measured;
+}
+
+interface MeasuredLoad {
+  readonly messages: Measured;
+  readonly roles: ReadonlyMap<string, MeasuredRole>;
+  /** Busy seconds of the busiest resource, at the costs of the given point. */
+  readonly demand: number;
+}
+
+/**
+ * Returns the nodes that are as busy as the busiest, within sampling error. The maximum of noisy values alone
+ * would overestimate the load.
+ */
+function busiestAmong(nodes: readonly number[], work: (node: number) => Measured): number[] {
+  const all = nodes.map(work);
+  const top = Math.max(...all.map(({ value }) => value));
+  const noise = Math.sqrt(mean(all.map(({ error }) => error ** 2)));
+  return nodes.filter((_, i) => all[i].value >= top * (1 - 1e-6) - 5 * noise);
+}
+
+function measure(screened: Screened, given: Point, [point, observe]: Meter): MeasuredLoad {
+  const { subject, behavior } = screened;
+  // Delays and fsyncs keep no resource busy.
+  const costs = subject.costs.filter(({ name }) => name !== "delay" && name !== "fsync");
+  const width = given.shape.nodes * FIELDS.length + 1;
+  const { values, slopes } = slopesAt({ ...subject, costs }, point, (at) => observe(at).flat());
+  const over = (list: readonly number[], columns: readonly number[]): Measured =>
+    summarized(
+      Array.from({ length: list.length / width }, (_, batch) =>
+        mean(columns.map((at) => list[batch * width + at])),
+      ),
+      behavior !== "same",
+    );
+  // Compare nodes at the given costs, whose ratios can differ from those of the probe.
+  const seconds = values.map((value, i) =>
+    FIELDS[(i % width) % FIELDS.length] === "syncs"
+      ? value
+      : Object.entries(slopes).reduce(
+          (sum, [atom, list]) => sum + list[i] * atomValue(atom, given.costs, given.payload, subject.header),
+          0,
+        ),
+  );
+  const names = rolesAt(subject, point);
+  let demand = 0;
+  const roles = [...new Set(names)].map((role): [string, MeasuredRole] => {
+    const nodes = names.flatMap((name, node) => (name === role ? [node] : []));
+    const columns = FIELDS.map((_, field) =>
+      busiestAmong(nodes, (node) => over(seconds, [node * FIELDS.length + field])).map(
+        (node) => node * FIELDS.length + field,
+      ),
+    );
+    const busy = RESOURCES.map(
+      (resource, i) => [resource, mapValues(slopes, (list) => over(list, columns[i]))] as const,
+    );
+    demand = Math.max(demand, ...RESOURCES.map((_, i) => over(seconds, columns[i]).value));
+    const isUniform = columns.every(({ length }) => length === nodes.length);
+    return [
+      role,
+      { isUniform, busy: Object.fromEntries(busy), syncs: over(values, columns[RESOURCES.length]) },
+    ];
+  });
+  return { messages: over(values, [width - 1]), roles: new Map(roles), demand };
+}
+
+/** A protocol batches if a burst needs less than this fraction of the work per request. */
+const BATCHING_GAIN = 0.9;
+
+/** Returns whether requests that arrive together need less work each. */
+export function batches(screened: Screened, reads: number): boolean {
+  const point = { ...screened.typical, reads };
+  const demandBy = (meter: typeof inBursts): number =>
+    measure(screened, point, meter(screened, point, 1)).demand;
+  return demandBy(inBursts) < BATCHING_GAIN * demandBy(oneAtATime);
+}
+
+/**
+ * Derives the load of reads (`reads` = 1) or writes (0).
+ *
+ * @param isSaturated whether to measure requests in large bursts instead of one at a time
+ */
+export async function loadOf(
+  screened: Screened,
+  finder: CountFinder,
+  reads: number,
+  isSaturated: boolean,
+): Promise<Load> {
+  const { subject, typical } = screened;
+  const measured: MeasuredLoad[] = [];
+  for (const [run, shape] of finder.shapes.entries()) {
+    const point = { ...typical, shape, reads };
+    measured.push(measure(screened, point, (isSaturated ? inBursts : oneAtATime)(screened, point, run)));
+    await subject.pause();
+  }
+  const everywhere = [...measured[0].roles.keys()].filter((role) =>
+    measured.every(({ roles }) => roles.has(role)),
+  );
+  return {
+    messages: finder.find(measured.map(({ messages }) => messages)),
+    roles: everywhere.map((role) => {
+      const own = measured.map(({ roles }) => roles.get(role) as MeasuredRole);
+      const busy = RESOURCES.map((name) => [
+        name,
+        formOf(
+          subject,
+          finder,
+          own.map((one) => one.busy[name]),
+        ),
+      ]);
+      return {
+        role,
+        isUniform: own.every(({ isUniform }) => isUniform),
+        busy: Object.fromEntries(busy) as RoleLoad["busy"],
+        syncs: finder.find(own.map(({ syncs }) => syncs)),
+      };
+    }),
+  };
+}

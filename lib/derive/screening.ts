@@ -1,0 +1,233 @@
+/** Finds out what a protocol's latency depends on, and which cluster sizes it allows. */
+import { mean, median } from "simple-statistics";
+import { DomainError, LimitError } from "../core/errors.ts";
+import type { NumberParameter } from "../core/parameters.ts";
+import { type Cost, machineCostsOf } from "./costs.ts";
+import { mapValues } from "./forms.ts";
+import { evenGaps, probe, succeeded } from "./probe.ts";
+import type { Point, Subject } from "./subject.ts";
+import { inputName } from "./symbols.ts";
+
+/**
+ * How requests to an idle system differ from each other:
+ *
+ * - `same`: all take the same path.
+ * - `mixed`: the path depends on the key, the client, or a random choice.
+ * - `timed`: the latency depends on when the request arrives, as with epochs or block intervals.
+ */
+export type Behavior = "same" | "mixed" | "timed";
+
+export interface Screened {
+  /** The subject, with the protocol's own costs added and unused costs removed. */
+  readonly subject: Subject;
+  readonly behavior: Behavior;
+  /** The operating point, with typical values for the costs that are 0 there. */
+  readonly typical: Point;
+  /** Mean idle latency at the typical point, in seconds. */
+  readonly latency: number;
+  /** Gap between requests that shows the protocol's usual behavior at light load, in multiples of the latency. */
+  readonly spacing: number;
+  /** Whether the number of keys changes the latency of requests that overlap, or the nodes that they load. */
+  readonly dependsOnKeys: boolean;
+  /** Integer settings that change the latency or the load. */
+  readonly variables: readonly string[];
+}
+
+/** The behaviors, from the most general to the most special. */
+const BEHAVIORS: readonly Behavior[] = ["timed", "mixed", "same"];
+const LARGER_CLUSTER = 8;
+const REQUESTS = 24;
+export const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+/** Integer settings above this value are limits, such as batch sizes, rather than numbers of nodes. */
+const MAX_VARIABLE = 64;
+
+function typicalPoint({ at, header }: Subject): Point {
+  const delay = at.costs["delay"] || 250e-6;
+  const fallback: Readonly<Record<string, number>> = {
+    delay,
+    fsync: delay * 0.7,
+    bandwidth: delay / 29 / (at.payload + header),
+    cpuSend: delay / 47,
+    cpuReceive: delay / 53,
+    cpuRequest: delay / 53,
+    cpuReply: delay / 47,
+  };
+  return { ...at, costs: mapValues(at.costs, (value, name) => value || (fallback[name] ?? 0)) };
+}
+
+interface Sample {
+  readonly latencies: readonly number[];
+  /** CPU and worker seconds of all nodes, per request. */
+  readonly busy: number;
+  readonly messages: number;
+  readonly syncs: number;
+}
+
+/** Returns a latency that exceeds most, and the spacing of requests (see `Screened`). */
+function pace(subject: Subject, point: Point): { readonly latency: number; readonly spacing: number } {
+  const { delay } = point.costs;
+  const latenciesAt = (count: number, gap: number): number[] =>
+    succeeded(subject, probe(subject, point, { gaps: evenGaps(count, gap), latency: 10 * gap }).latencies);
+  const latency = Math.max(...latenciesAt(4, 100 * GOLDEN_RATIO * delay).slice(-2), delay);
+  const apart = median(latenciesAt(5, 4 * GOLDEN_RATIO * latency));
+  // Some protocols answer a rare request at once, but pause after each round. Under any real load, they pause.
+  const pauses = latency > 100 * delay && apart < latency / 5;
+  return pauses
+    ? { latency: latency / 2, spacing: 1 / GOLDEN_RATIO }
+    : { latency, spacing: 4 * GOLDEN_RATIO };
+}
+
+function sampler(subject: Subject, point: Point): (subject: Subject, point: Point) => Sample {
+  const { latency, spacing } = pace(subject, point);
+  const gap = spacing * latency;
+  const plan = { gaps: evenGaps(REQUESTS, gap), readAt: [(REQUESTS + 1) * gap], latency };
+  return (own, at) => {
+    const { latencies, readings } = probe(own, at, plan);
+    const [{ nodes, messages }] = readings;
+    const sum = (key: "cpu" | "worker" | "syncs"): number =>
+      nodes.reduce((total, node) => total + node[key], 0);
+    return { latencies, busy: (sum("cpu") + sum("worker")) / REQUESTS, messages, syncs: sum("syncs") };
+  };
+}
+
+/** Returns the change that at least half of the requests see. */
+const typicalChange = (a: readonly number[], b: readonly number[]): number =>
+  median(a.map((value, i) => Math.abs(value - b[i]) || 0));
+
+/** Runs `attempt`, and returns null if the protocol rejects its settings or does not come to rest. */
+export function ifAllowed<Value>(attempt: () => Value): Value | null {
+  try {
+    return attempt();
+  } catch (error) {
+    if (error instanceof DomainError || error instanceof LimitError) return null;
+    throw error;
+  }
+}
+
+export const numberSettings = ({
+  protocol,
+  system,
+}: Subject): [name: string, value: number, NumberParameter][] =>
+  Object.entries(protocol.parameters).flatMap(([name, parameter]) => {
+    const value = system.settings[name];
+    return typeof value === "number" && "dimension" in parameter && (parameter.kind ?? "number") === "number"
+      ? [[name, value, parameter as NumberParameter]]
+      : [];
+  });
+
+const withCosts = (subject: Subject, point: Point, extra: readonly Cost[]): [Subject, Point] => {
+  const values = Object.fromEntries(
+    extra.map(({ name, setting }) => [name, subject.system.settings[setting as string]]),
+  );
+  const add = (one: Point): Point => ({
+    ...one,
+    costs: { ...one.costs, ...(values as Record<string, number>) },
+  });
+  return [{ ...subject, costs: [...subject.costs, ...extra], at: add(subject.at) }, add(point)];
+};
+
+/** Returns the `headerBytes` setting or, without one, the smallest fixed part of any message that a request causes. */
+function headerOf(subject: Subject, point: Point): number {
+  if (Number(subject.system.settings["headerBytes"]) > 0) return subject.header;
+  const payload = 2 ** 14;
+  const { delay } = point.costs;
+  const plan = { gaps: [delay], latency: 100 * delay, record: true };
+  const messages = ifAllowed(() => probe(subject, { ...point, payload }, plan).trace?.messages) ?? [];
+  const sizes = messages
+    .filter(({ from, to }) => Math.max(from, to) < point.shape.nodes)
+    .map(({ bytes }) => bytes % payload);
+  const smallest = sizes.reduce((least, size) => (size > 0 && size < least ? size : least), payload);
+  return smallest < payload && Number.isInteger(smallest) ? smallest : subject.header;
+}
+
+/** Changes each setting once, and keeps those that matter. */
+export function screen(given: Subject): Screened {
+  const start = typicalPoint(given);
+  const sample = sampler(given, start);
+  const base = sample(given, start);
+  const machines = {
+    ...given,
+    costs: machineCostsOf(given.system, base.syncs > 0),
+    header: headerOf(given, start),
+  };
+  const times = numberSettings(given).flatMap(([setting, value, { dimension }]): Cost[] => {
+    if (dimension !== "time" || value <= 0) return [];
+    const cost = { name: inputName(setting), perByte: false, setting };
+    const [own, point] = withCosts(machines, start, [cost]);
+    const changed = ifAllowed(() =>
+      sample(own, { ...point, costs: { ...point.costs, [cost.name]: value * 1.25 } }),
+    );
+    if (changed === null) return [];
+    const shift = typicalChange(base.latencies, changed.latencies);
+    return shift > value / 400 || changed.busy - base.busy > value / 40 ? [cost] : [];
+  });
+  const [subject, typical] = withCosts(machines, start, times);
+  const variables = numberSettings(given).flatMap(([name, value, { integer, dimension }]) => {
+    const isStated = given.given[name] === value && inputName(name) === name;
+    if (!integer || dimension !== "one" || !isStated || value < 2 || value > MAX_VARIABLE) return [];
+    const changed = [1, -1]
+      .map((step) =>
+        ifAllowed(() =>
+          sample(
+            { ...subject, variables: [name] },
+            { ...typical, shape: { ...typical.shape, [name]: value + step } },
+          ),
+        ),
+      )
+      .filter((one) => one !== null);
+    const matters = changed.some(
+      (one) =>
+        typicalChange(base.latencies, one.latencies) > 1e-12 ||
+        Math.abs(one.messages - base.messages) > REQUESTS / 2,
+    );
+    return matters && name !== "initialLeader" ? [name] : [];
+  });
+  // Small clusters can hide a choice. For example, it does not matter which of two followers relays a message.
+  const larger = { ...typical, shape: { nodes: LARGER_CLUSTER } };
+  const behaviors = [behaviorAt(subject, typical), ifAllowed(() => behaviorAt(subject, larger))];
+  const behavior = BEHAVIORS.find((one) => behaviors.includes(one)) as Behavior;
+  const latency = mean(succeeded(subject, base.latencies));
+  const dependsOnKeys = [typical, larger].some((point) =>
+    ifAllowed(() => keysMatter(subject, point, latency)),
+  );
+  return {
+    subject,
+    typical,
+    variables,
+    behavior,
+    latency,
+    spacing: pace(subject, typical).spacing,
+    dependsOnKeys,
+  };
+}
+
+/** Compares overlapping requests on two numbers of keys. Both runs draw the same random numbers. */
+function keysMatter(subject: Subject, point: Point, latency: number): boolean {
+  const gaps = evenGaps(REQUESTS, latency / 7);
+  const [few, many] = [2, 1024].map((keys) =>
+    probe(subject, point, { gaps, readAt: [20 * latency], latency, keys }),
+  );
+  return JSON.stringify([few.latencies, few.readings]) !== JSON.stringify([many.latencies, many.readings]);
+}
+
+function behaviorAt(subject: Subject, point: Point): Behavior {
+  const sample = sampler(subject, point);
+  const { latencies } = sample(subject, point);
+  const halved = sample(subject, { ...point, costs: mapValues(point.costs, (value) => value / 2) }).latencies;
+  const known = succeeded(subject, latencies);
+  // A latency that is a sum of costs is halved with them. A wait for a timer is not.
+  if (
+    typicalChange(
+      latencies,
+      halved.map((value) => 2 * value),
+    ) >
+    1e-3 * mean(known)
+  )
+    return "timed";
+  const usual = median(known);
+  const others = known.slice(2).filter((value) => Math.abs(value - usual) > 1e-6 * usual);
+  // With several keys or client locations, requests can take equally long and still load different nodes.
+  const { clients, keys } = subject.workload;
+  const isSpread = clients.length > 1 || (keys > 1 && keysMatter(subject, point, usual));
+  return others.length > REQUESTS / 8 || isSpread ? "mixed" : "same";
+}

@@ -1,0 +1,103 @@
+/**
+ * Counts how often each cost occurs in an observed time, by changing one cost at a time.
+ *
+ * With constant costs, every time in a run is a sum of costs. A small change of one cost therefore changes it
+ * by an exact multiple. Probes use tiny costs, so that timers rarely fire, and round them to a binary
+ * fraction, so that adding them has no rounding error that could reorder simultaneous events.
+ */
+import { type Atom, type Cost, FIXED_DELAY } from "./costs.ts";
+import type { Point, Subject } from "./subject.ts";
+
+/** For each atom, its number of occurrences in each observed value. */
+export type Slopes = Readonly<Record<Atom, readonly number[]>>;
+
+/** Every cost of a probe is a multiple of this many seconds. Sums are exact during the first 8 s of a run. */
+const QUANTUM = 2 ** -50;
+/** The smallest time that a cost contributes in a probe. */
+const SMALLEST = 2 ** -36;
+/** Number of bits between the smallest and the largest cost of a probe. */
+const RANGE = 24;
+
+const quantized = (seconds: number): number => Math.max(1, Math.round(seconds / QUANTUM)) * QUANTUM;
+const powerOfTwoAbove = (value: number): number => 2 ** Math.ceil(Math.log2(value));
+
+/** Returns the time that a cost contributes to one message. */
+export const weightOf = ({ header }: Subject, { costs, payload }: Point, { name, perByte }: Cost): number =>
+  costs[name] * (perByte ? payload + header : 1);
+
+export const variableCosts = ({ costs }: Subject): Cost[] => costs.filter(({ name }) => name !== FIXED_DELAY);
+
+export const probePayload = (payload: number): number => Math.min(4096, Math.max(256, payload));
+
+/** Scales all costs by one factor, so that the smallest one is tiny. Costs of 0 become the smallest. */
+export function shrunk(subject: Subject, point: Point): Point {
+  const costs = variableCosts(subject);
+  const weights = costs.map((cost) => weightOf(subject, point, cost));
+  const largest = Math.max(...weights);
+  const floor = largest * 2 ** -RANGE;
+  const bytes = point.payload + subject.header;
+  const smallest = SMALLEST * Math.max(1, bytes / 1024);
+  const factor = smallest / Math.max(floor, Math.min(...weights));
+  const values = costs.map(({ name, perByte }, i) => [
+    name,
+    quantized((Math.max(floor, weights[i]) * factor) / (perByte ? bytes : 1)),
+  ]);
+  return { ...point, costs: { ...point.costs, ...Object.fromEntries(values) } };
+}
+
+/**
+ * Returns a point at which each cost in `order` is far larger than the next. The same path is then critical at
+ * every cluster size.
+ */
+export function separated(subject: Subject, point: Point, order: readonly Cost[]): Point {
+  const payload = probePayload(point.payload);
+  const bits = Math.min(5.5, RANGE / Math.max(1, order.length - 1));
+  const values = order.map(({ name, perByte }, rank) => {
+    // The second factor keeps one cost from being an exact multiple of another.
+    const level = SMALLEST * 2 ** (bits * (order.length - 1 - rank)) * (1 + rank / 37);
+    return [name, quantized(level / (perByte ? payload + subject.header : 1))];
+  });
+  return { ...point, payload, costs: { ...point.costs, ...Object.fromEntries(values) } };
+}
+
+/** Returns a gap after which all work of the previous request has ended. */
+export function quietGap(subject: Subject, point: Point): number {
+  const sum = variableCosts(subject).reduce((total, cost) => total + weightOf(subject, point, cost), 0);
+  // The odd factor keeps requests from arriving in step with a heartbeat.
+  return powerOfTwoAbove(8 * (point.shape.nodes + 2) * sum) * (1061 / 1024);
+}
+
+const withCost = (point: Point, name: string, value: number): Point => ({
+  ...point,
+  costs: { ...point.costs, [name]: value },
+});
+
+/** Returns the observed values at a point, and how often each atom occurs in each of them. */
+export function slopesAt(
+  subject: Subject,
+  point: Point,
+  observe: (point: Point) => readonly number[],
+): { readonly values: readonly number[]; readonly slopes: Slopes } {
+  const slopeOf = (at: Point, base: readonly number[], name: string): number[] => {
+    const step = quantized(at.costs[name] / 256);
+    return observe(withCost(at, name, at.costs[name] + step)).map((value, i) => (value - base[i]) / step);
+  };
+  const values = observe(point);
+  const extra = Math.max(1, Math.round(point.payload / 256));
+  const larger = { ...point, payload: point.payload + extra };
+  const largerValues = observe(larger);
+  const slopes: Record<Atom, number[]> = {};
+  for (const { name, perByte } of variableCosts(subject)) {
+    const slope = slopeOf(point, values, name);
+    if (!perByte) slopes[name] = slope;
+    else {
+      // The slope is a number of bytes. The part that grows with the payload counts payloads.
+      const payloads = slopeOf(larger, largerValues, name).map((bytes, i) => (bytes - slope[i]) / extra);
+      slopes[`${name}:payload`] = payloads;
+      slopes[`${name}:header`] = slope.map(
+        (bytes, i) => (bytes - payloads[i] * point.payload) / subject.header,
+      );
+    }
+  }
+  return { values, slopes };
+}

@@ -1,0 +1,84 @@
+/** Small protocols whose formulas can be worked out by hand. */
+import { defineProtocol } from "../protocols/define-protocol.ts";
+import type { Operation } from "../simulation/protocol.ts";
+
+const HEADER = 40;
+
+type RingMessage = { readonly kind: "pass"; readonly operation: Operation };
+
+/** A write travels once around a ring, and a read is answered locally. */
+export const ring = defineProtocol({
+  name: "test-ring",
+  entry: "leader",
+  answers: "none",
+  boot: (): object => ({}),
+  bytes: (message: RingMessage) => HEADER + message.operation.bytes,
+  request(_node, operation, context) {
+    if (operation.kind === "read") context.reply(operation, -1);
+    else context.send(1, { kind: "pass", operation });
+  },
+  messages: {
+    pass(_node, message, _from, context) {
+      if (context.self === 0) context.reply(message.operation, message.operation.id);
+      else context.send((context.self + 1) % context.nodes, message);
+    },
+  },
+});
+
+type TreeMessage = { readonly kind: "down" | "up"; readonly operation: Operation };
+
+/** The number of acknowledgments that a node still needs, by request. */
+interface TreeNode {
+  readonly missing: Map<number, number>;
+}
+
+const childrenOf = (node: number, nodes: number): number[] =>
+  [2 * node + 1, 2 * node + 2].filter((child) => child < nodes);
+
+/** A request travels down a binary tree. Each node acknowledges it once its children have. */
+export const tree = defineProtocol({
+  name: "test-tree",
+  entry: "leader",
+  answers: "none",
+  boot: (): TreeNode => ({ missing: new Map() }),
+  bytes: ({ kind, operation }: TreeMessage) => HEADER + (kind === "down" ? operation.bytes : 0),
+  request: (_node, operation, context) => context.send(context.self, { kind: "down", operation }),
+  messages: {
+    down(node, { operation }, _from, context) {
+      const children = childrenOf(context.self, context.nodes);
+      node.missing.set(operation.id, children.length + 1);
+      for (const child of children) context.send(child, { kind: "down", operation });
+      context.send(context.self, { kind: "up", operation });
+    },
+    up(node, { operation }, _from, context) {
+      const missing = (node.missing.get(operation.id) as number) - 1;
+      node.missing.set(operation.id, missing);
+      if (missing > 0) return;
+      node.missing.delete(operation.id);
+      if (context.self === 0) context.reply(operation, operation.id);
+      else context.send((context.self - 1) >> 1, { kind: "up", operation });
+    },
+  },
+});
+
+type EpochMessage = { readonly kind: "unused" };
+
+/** A node answers all waiting requests every 4 ms. The period is not a setting. */
+export const epochs = defineProtocol({
+  name: "test-epochs",
+  entry: "leader",
+  answers: "none",
+  boot(context): Operation[] {
+    if (context.self === 0) context.setTimer("epoch", 0.004);
+    return [];
+  },
+  bytes: (_message: EpochMessage) => HEADER,
+  request: (waiting, operation) => void waiting.push(operation),
+  messages: { unused() {} },
+  timers: {
+    epoch(waiting, context) {
+      context.setTimer("epoch", 0.004);
+      for (const operation of waiting.splice(0)) context.reply(operation, operation.id);
+    },
+  },
+});

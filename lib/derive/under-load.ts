@@ -1,0 +1,182 @@
+/** Measures the mean latency and the capacity of a point by simulation. */
+import { linearRegression, mean, sampleVariance } from "simple-statistics";
+import { randomStreams } from "../core/random.ts";
+import { OK } from "../simulation/timed/history.ts";
+import { simulateRun } from "../simulation/timed/run.ts";
+import { DEFAULT_LEVEL, type Interval, studentInterval } from "../statistics/interval.ts";
+import { probe } from "./probe.ts";
+import { ifAllowed, type Screened } from "./screening.ts";
+import type { Structure } from "./structure.ts";
+import { type Point, type Subject, systemAt, workloadAt } from "./subject.ts";
+
+/** The formula's values at a point, which determine how long to simulate. */
+export interface Expected {
+  readonly idleLatency: number;
+  readonly capacity: number;
+  /** The rate at a utilization of 1. It is below the capacity if batching takes over at higher rates. */
+  readonly fullRate: number;
+  /** Messages per request. */
+  readonly messages: number;
+}
+
+const BATCHES = 8;
+const MAX_RUNS = 6;
+/** Runs are added until the interval's half-width is at most this fraction of the mean. */
+const PRECISION = 0.015;
+/** Number of events after which no run is added. */
+const EVENT_BUDGET = 1.5e5;
+
+/** Returns the wait of each request in a single queue with a constant service time (Lindley's recursion). */
+function idealWaits(gaps: readonly number[], service: number): number[] {
+  let wait = 0;
+  return gaps.map((gap, i) => {
+    wait = i === 0 ? 0 : Math.max(0, wait + service - gap);
+    return wait;
+  });
+}
+
+/**
+ * Estimates the mean of `ys`, using `xs` as a control variate with mean `known`. The standard error includes the
+ * uncertainty of the slope.
+ */
+function controlled(xs: readonly number[], ys: readonly number[], known: number): Interval {
+  const n = xs.length;
+  const spread = sampleVariance([...xs]) * (n - 1);
+  const { m, b } = spread > 0 ? linearRegression(xs.map((x, i) => [x, ys[i]])) : { m: 0, b: mean([...ys]) };
+  const residual = ys.reduce((sum, y, i) => sum + (y - b - m * xs[i]) ** 2, 0) / (n - 2);
+  const leverage = 1 / n + (spread > 0 ? (known - mean([...xs])) ** 2 / spread : 0);
+  const estimate = { mean: b + m * known, standardError: Math.sqrt(residual * leverage), degrees: n - 2, n };
+  return studentInterval("derive", estimate, DEFAULT_LEVEL);
+}
+
+/** Returns the number of requests in a run: many per idle latency, and more where queues are long. */
+function requestsFor({ idleLatency, fullRate, messages }: Expected, rate: number): number {
+  const affordable = Math.max(160, EVENT_BUDGET / (messages + 1));
+  return Math.ceil(
+    Math.max(Math.min(affordable, 160 + 40 / (1 - rate / fullRate) ** 2), 10 * rate * idleLatency),
+  );
+}
+
+/**
+ * Groups the requests that succeeded into batches, leaving out the first two batches and the last.
+ *
+ * @param seconds if not null, requests are grouped by when they end, into periods of this length. Each batch
+ *   then holds whole rounds.
+ */
+function batchesOf(
+  gaps: readonly number[],
+  latencies: readonly number[],
+  seconds: number | null,
+): number[][] {
+  const batches = Array.from({ length: BATCHES }, (): number[] => []);
+  let sentAt = 0;
+  for (const [i, latency] of latencies.entries()) {
+    sentAt += gaps[i];
+    const position = seconds === null ? (i * (BATCHES + 3)) / gaps.length : (sentAt + latency) / seconds;
+    if (Number.isFinite(latency)) batches[Math.floor(position) - 2]?.push(i);
+  }
+  return batches.filter(({ length }) => length > 0);
+}
+
+/**
+ * Estimates the mean commit latency under Poisson arrivals, from batch means. The same arrivals also pass
+ * through an M/D/1 queue, whose mean wait is known, and that removes most of the sampling noise.
+ *
+ * @returns null if most requests failed or got no reply
+ */
+export function meanLatency(
+  { subject, behavior }: Screened,
+  point: Point,
+  rate: number,
+  expected: Expected,
+  run: number,
+): Interval | null {
+  const isTimed = behavior === "timed";
+  const service = 1 / expected.fullRate;
+  const known = (rate * service * service) / (2 * (1 - rate * service));
+  const size = Math.ceil(requestsFor(expected, rate) / BATCHES);
+  const [xs, ys]: number[][] = [[], []];
+  let [events, interval]: [number, Interval | null] = [0, null];
+  for (let again = 0; again < MAX_RUNS && (events < EVENT_BUDGET || interval === null); again++) {
+    const random = randomStreams(subject.seed).child(run).child(again).stream("arrivals");
+    // The first two batches warm the system up. The last one keeps the load on until the others have ended.
+    const gaps = Array.from({ length: (BATCHES + 3) * size }, () => random.exponential() / rate);
+    const probed = ifAllowed(() =>
+      probe(subject, point, { gaps, latency: expected.idleLatency + service, run: run * MAX_RUNS + again }),
+    );
+    if (probed === null) return null;
+    const waits = idealWaits(gaps, service);
+    if (probed.latencies.filter(Number.isFinite).length < gaps.length / 2) return null;
+    for (const batch of batchesOf(gaps, probed.latencies, isTimed ? size / rate : null)) {
+      ys.push(mean(batch.map((i) => probed.latencies[i])));
+      xs.push(mean(batch.map((i) => waits[i])));
+    }
+    events += probed.events;
+    if (ys.length < 4) continue;
+    interval = controlled(xs, ys, known);
+    // One run's batches say too little about queues that are rarely long.
+    if (interval.halfWidth <= PRECISION * interval.mean && (again > 0 || known < 0.05 * interval.mean)) break;
+  }
+  return interval;
+}
+
+/** Returns the mean client latency of `users` closed-loop users, counting only the requests that succeed. */
+function cycleTime(subject: Subject, point: Point, users: number): number {
+  const arrivals = {
+    process: "closed",
+    clients: users,
+    think: { distribution: "deterministic", value: 0 },
+  } as const;
+  let [seconds, served] = [0, 0];
+  simulateRun(
+    subject.protocol,
+    systemAt(subject, point),
+    { ...workloadAt(subject, point), arrivals },
+    {
+      seed: subject.seed,
+      warmUp: 2 * users,
+      operations: users * Math.max(3, Math.ceil(600 / users)),
+      history: "off",
+      maxEvents: 2e7,
+      completion(_commit, client, _isRead, outcome) {
+        seconds += client;
+        served += outcome === OK ? 1 : 0;
+      },
+    },
+  );
+  return seconds / served;
+}
+
+/**
+ * Measures the highest throughput with enough closed-loop users to saturate the bottleneck. If the protocol
+ * batches, comparing two numbers of users cancels the cost per batch.
+ *
+ * @param budget the most messages to simulate
+ * @returns null if the run would exceed the budget or failed
+ */
+export function capacityOf(
+  { screened, finder, write }: Structure,
+  point: Point,
+  expected: Expected,
+  budget: number,
+): number | null {
+  const { subject } = screened;
+  const isBatched = write.alone !== write.saturated;
+  const wanted =
+    Math.ceil(3 * expected.capacity * expected.idleLatency) +
+    24 * (subject.workload.clients.length > 1 ? point.shape.nodes : 1);
+  const users = isBatched ? Math.max(wanted, 400) : wanted;
+  if (
+    users *
+      (isBatched ? 18 : 6) *
+      (finder.at(write.saturated.messages, point.shape) + point.shape.nodes / 4) >
+    budget
+  )
+    return null;
+  const capacity = ifAllowed(() => {
+    const cycle = cycleTime(subject, point, users);
+    // By Little's law, throughput is users per cycle time.
+    return isBatched ? users / (cycleTime(subject, point, 2 * users) - cycle) : users / cycle;
+  });
+  return capacity !== null && capacity > 0 && Number.isFinite(capacity) ? capacity : null;
+}

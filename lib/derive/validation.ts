@@ -1,0 +1,92 @@
+/** Tests a derived formula on points that its derivation did not use. */
+import { randomStreams } from "../core/random.ts";
+import type { Interval } from "../statistics/interval.ts";
+import type { Equations } from "./equations.ts";
+import { expectedAt, valuesAt } from "./evaluation.ts";
+import { affordableRate } from "./fitting.ts";
+import { inputsAt, type Values } from "./inputs.ts";
+import { pointNear } from "./samples.ts";
+import type { Structure } from "./structure.ts";
+import { capacityOf, meanLatency } from "./under-load.ts";
+
+/** Relative errors within which a derived formula counts as right. */
+export const LATENCY_TOLERANCE = 0.05;
+export const CAPACITY_TOLERANCE = 0.03;
+
+/** The formula and the simulation at one unseen point. */
+export interface CheckedPoint {
+  /** The model's inputs, in SI units. */
+  readonly inputs: Values;
+  readonly utilization: number;
+  readonly predicted: number;
+  /** The simulated mean commit latency, or null if most requests failed. */
+  readonly simulated: Interval | null;
+  /** (simulated − predicted)/predicted, or null if there is no simulated value. */
+  readonly error: number | null;
+  readonly within: boolean;
+}
+
+export interface CheckedCapacity {
+  readonly inputs: Values;
+  readonly predicted: number;
+  /** Throughput with enough closed-loop users to saturate the system. */
+  readonly simulated: number;
+  readonly error: number;
+  readonly within: boolean;
+}
+
+export interface Checks {
+  readonly latency: readonly CheckedPoint[];
+  readonly capacity: readonly CheckedCapacity[];
+}
+
+export const UTILIZATIONS = [0.01, 0.2, 0.4, 0.6, 0.8];
+const SHAPES = 8;
+/** The most messages to simulate for one capacity. */
+const CAPACITY_BUDGET = 6e5;
+/** Added to the numbers of runs, so that the validation shares no random numbers with the fit. */
+const FIRST_RUN = 1000;
+
+/**
+ * Simulates new costs at every utilization, mostly on cluster sizes that were never probed. The remaining
+ * points use probed sizes, because users care about small clusters too.
+ */
+export async function validate(structure: Structure, equations: Equations): Promise<Checks> {
+  const { screened, finder, unseen } = structure;
+  const { subject } = screened;
+  const random = randomStreams(subject.seed).stream("validation");
+  const spread = unseen.filter((_, i) => unseen.length < 7 || (i !== 1 && i !== unseen.length - 2));
+  const shapes = Array.from(
+    { length: SHAPES },
+    (_, i) => spread[i] ?? finder.shapes[(3 * (i - spread.length)) % finder.shapes.length],
+  );
+  const [latency, capacity]: [CheckedPoint[], CheckedCapacity[]] = [[], []];
+  for (const shape of shapes) {
+    for (const load of UTILIZATIONS) {
+      const point = pointNear(screened, shape, random);
+      const expected = expectedAt(structure, equations, point);
+      const rate = affordableRate(expected, load);
+      const predicted = valuesAt(structure, equations, point, rate)["commitLatency"];
+      const simulated = meanLatency(screened, point, rate, expected, FIRST_RUN + latency.length);
+      const error = simulated === null ? null : simulated.mean / predicted - 1;
+      const within = error !== null && Math.abs(error) <= LATENCY_TOLERANCE;
+      const inputs = inputsAt(point, subject.header, rate);
+      latency.push({ inputs, utilization: rate / expected.fullRate, predicted, simulated, error, within });
+      await subject.pause();
+    }
+    const point = pointNear(screened, shape, random);
+    const expected = expectedAt(structure, equations, point);
+    const simulated = capacityOf(structure, point, expected, CAPACITY_BUDGET);
+    if (simulated === null) continue;
+    const error = simulated / expected.capacity - 1;
+    const inputs = inputsAt(point, subject.header, 0);
+    capacity.push({
+      inputs,
+      predicted: expected.capacity,
+      simulated,
+      error,
+      within: Math.abs(error) <= CAPACITY_TOLERANCE,
+    });
+  }
+  return { latency, capacity };
+}

@@ -1,0 +1,171 @@
+/** Describes a derivation in sentences, for a terminal and for a notebook. */
+import { formatQuantity } from "../../core/units.ts";
+import type { Formula, LoadFormulas, PathFormula, RoleFormulas } from "../../derive/formulas.ts";
+import type { Typeset } from "../../derive/notation.ts";
+import type { Derivation, DerivedLatency } from "./derivation.ts";
+import { percent } from "./summary.ts";
+
+/** Returns the mean commit latency as one formula. */
+export function latencyFormula(
+  { write, read }: Pick<DerivedLatency, "write" | "read">,
+  mixesReads: boolean,
+): Formula {
+  if (!mixesReads || read === null)
+    return { text: `${write.text} + W`, latex: `${write.latex} + W`, exact: write.exact };
+  return {
+    text: `(1 − r)(${write.text}) + r·(${read.text}) + W`,
+    latex: `(1 - r)\\left(${write.latex}\\right) + r\\left(${read.latex}\\right) + W`,
+    exact: write.exact && read.exact,
+  };
+}
+
+/** How a summary writes its formulas and headings. */
+interface Style {
+  math(formula: Typeset): string;
+  heading(text: string): string;
+}
+
+const PLAIN: Style = { math: ({ text }) => text, heading: (text) => text };
+const MARKDOWN: Style = { math: ({ latex }) => `$${latex}$`, heading: (text) => `**${text}**` };
+
+const isZero = ({ text }: Typeset): boolean => text === "0";
+const about = (style: Style, formula: Formula): string =>
+  `${formula.exact ? "" : "≈ "}${style.math(formula)}`;
+
+function roleText(
+  style: Style,
+  { role, uniform, bytesSent, bytesReceived, cpuTime, workerTime, syncs }: RoleFormulas,
+): string {
+  const times = syncs.text === "1" ? "once" : syncs.text === "2" ? "twice" : `${about(style, syncs)} times`;
+  const parts = [
+    [bytesSent, `sends ${about(style, bytesSent)} bytes`],
+    [bytesReceived, `receives ${about(style, bytesReceived)} bytes`],
+    [cpuTime, `uses ${about(style, cpuTime)} of CPU time`],
+    [workerTime, `works for ${about(style, workerTime)}`],
+    [syncs, `syncs ${times}`],
+  ] as const;
+  const done = parts.flatMap(([formula, text]) => (isZero(formula) ? [] : [text]));
+  const isOne = role === "leader" || role === "entry node";
+  const list = new Intl.ListFormat("en").format(done);
+  return done.length === 0 ? "" : `${isOne ? "The" : uniform ? "Each" : "The busiest"} ${role} ${list}.`;
+}
+
+const loadSentences = (style: Style, { messages, roles }: LoadFormulas): string[] => [
+  isZero(messages)
+    ? "no messages between nodes."
+    : `${about(style, messages)} ${messages.text === "1" ? "message" : "messages"} between nodes.`,
+  ...roles.map((role) => roleText(style, role)).filter((text) => text !== ""),
+];
+
+/** Describes the work per request, as text and as a LaTeX `aligned` environment. */
+export function loadFormula(load: LoadFormulas): Typeset {
+  const row = (name: string, { latex, exact }: Formula): string =>
+    `\\text{${name}} &${exact ? "=" : "\\approx"} ${latex}`;
+  const rows = load.roles.flatMap(({ role, bytesSent, bytesReceived, cpuTime, workerTime, syncs }) =>
+    Object.entries({
+      "bytes sent": bytesSent,
+      "bytes received": bytesReceived,
+      "CPU time": cpuTime,
+      "worker time": workerTime,
+      fsyncs: syncs,
+    })
+      .filter(([, formula]) => !isZero(formula))
+      .map(([name, formula]) => row(`${role.replace(/[^\w -]|_/g, " ")}, ${name}`, formula)),
+  );
+  return {
+    text: loadSentences(PLAIN, load).join(" "),
+    latex: `\\begin{aligned}\n${[row("messages", load.messages), ...rows].join(" \\\\\n")}\n\\end{aligned}`,
+  };
+}
+
+/** A line of the summary, and the lines that are indented below it. */
+type Paragraph = readonly string[];
+
+function pathParagraph(style: Style, name: string, path: PathFormula, wait: boolean): Paragraph {
+  const withWait = ({ text, latex }: Typeset): string =>
+    style.math(wait ? { text: `${text} + W`, latex: `${latex} + W` } : { text, latex });
+  const line = (formula: Formula): string => `${formula.exact ? "=" : "≈"} ${withWait(formula)}`;
+  return [
+    `${style.heading(name)} ${line(path.critical)}`,
+    ...(path.text === path.critical.text
+      ? []
+      : [`That path is critical at your settings. For any costs, the latency ${line(path)}`]),
+  ];
+}
+
+function atSentence({ at }: Derivation): string[] {
+  const { commitLatency, simulated, rate, utilization } = at;
+  if (rate === null) return [];
+  const time = (seconds: number, digits = 3): string => formatQuantity(seconds, "time", digits);
+  const load = `${rateText(rate)}${at.capacity === null ? "" : ` (${percent(utilization as number)} utilization)`}`;
+  const formula =
+    commitLatency === null ? "has no steady state" : `gives a mean latency of ${time(commitLatency)}`;
+  const seen =
+    simulated === null
+      ? "has no steady state"
+      : `gives ${time(simulated.mean)} ± ${time(simulated.halfWidth, 2)}`;
+  return [`At ${load}, the formula ${formula}. The simulation ${seen}.`];
+}
+
+const rateText = (rate: number): string =>
+  `${Number(rate.toPrecision(3)).toLocaleString("en-US", { maximumSignificantDigits: 3 })}/s`;
+
+function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
+  const { request, latency, load, capacity, at } = result;
+  const loadParagraph = (name: string, own: LoadFormulas | null): Paragraph[] => {
+    if (own === null) return [];
+    const [first, ...rest] = loadSentences(style, own);
+    return [[`${style.heading(`${name}:`)} ${first}`, ...rest]];
+  };
+  const hasReads = result.symbols.some(({ name }) => name === "readShare");
+  const limit =
+    at.capacity === null
+      ? "nothing limits it"
+      : `${capacity.bottleneck} limits it to ${rateText(at.capacity)}`;
+  const [wait, ...terms] = latency.wait.map((equation) => style.math(equation));
+  const inputs = result.model
+    .symbols()
+    .filter(({ role }) => role === "input")
+    .map(({ name }) => name);
+  const symbols = result.symbols.filter(({ name }) => inputs.includes(name));
+  return [
+    pathParagraph(style, request === "write" ? "Write latency" : "Latency", latency.write, true),
+    ...(latency.slowPath === null
+      ? []
+      : [
+          [
+            ...pathParagraph(style, "Slow path", latency.slowPath, false),
+            "It is the idle latency of the slower of two simultaneous writes to one key at different nodes, for n ≥ 5.",
+          ],
+        ]),
+    ...(latency.read === null
+      ? []
+      : [pathParagraph(style, hasReads ? "Read latency" : "Idle read latency", latency.read, hasReads)]),
+    ...loadParagraph(`Per ${request}`, load.write),
+    ...loadParagraph(`Per ${request} in full batches`, load.batched),
+    ...loadParagraph("Per read", hasReads ? load.read : null),
+    [
+      `${style.heading("Capacity")} ${capacity.exact ? "=" : "≈"} ${style.math(capacity)}`,
+      `At your settings, ${limit}.`,
+    ],
+    [`${style.heading("Validation:")} ${result.validation.text}`, ...atSentence(result)],
+    [`${style.heading("Wait under load, with fitted factors:")} ${wait}`, ...terms],
+    [
+      `${style.heading("Symbols:")} ${symbols.map((symbol) => `${style.math(symbol)} ${symbol.meaning}`).join("; ")}.`,
+    ],
+    ...result.warnings.map(({ message }) => [`${style.heading("Warning:")} ${message}.`]),
+  ];
+}
+
+export const summaryOf = (result: Derivation): string =>
+  [
+    `${result.title}, derived from simulation`,
+    ...paragraphsOf(PLAIN, result).map((lines) => lines.join("\n  ")),
+  ].join("\n\n");
+
+export const markdownOf = (result: Derivation): string =>
+  paragraphsOf(MARKDOWN, result)
+    .map(([first, ...rest]) =>
+      [first, ...(rest.length === 0 ? [] : ["", ...rest.map((line) => `- ${line}`)])].join("\n"),
+    )
+    .join("\n\n");

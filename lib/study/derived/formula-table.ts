@@ -1,0 +1,125 @@
+/** The table that compares protocols by their formulas. */
+import { show, UsageError } from "../../core/errors.ts";
+import { latexText } from "../../core/latex-text.ts";
+import type { Formula } from "../../derive/formulas.ts";
+import { type TableColumn, type TableFileOptions, TextTable } from "../results/result-table.ts";
+import { Derivation } from "./derivation.ts";
+
+const HEADINGS = [
+  "message delays",
+  "messages",
+  "bytes sent by the busiest node",
+  "disk writes on the path",
+  "capacity",
+];
+const COLUMNS: readonly TableColumn[] = ["protocol", ...HEADINGS].map((heading) => ({
+  heading,
+  align: "left",
+}));
+/** Each column's fraction of the line in LaTeX. */
+const WIDTHS = [0.12, 0.09, 0.12, 0.17, 0.09, 0.41];
+
+type Row = readonly [name: string, formulas: readonly Formula[]];
+
+class FormulaTable extends TextTable {
+  readonly #rows: readonly Row[];
+  readonly #latexNote: string;
+
+  constructor(rows: readonly Row[], note: string, latexNote: string) {
+    super(
+      COLUMNS,
+      rows.map(([name, formulas]) => [
+        name,
+        ...formulas.map(({ text, exact }) => `${exact ? "" : "≈ "}${text}`),
+      ]),
+      rows.map(([protocol, [messageDelays, messages, bytes, diskWrites, capacity]]) => ({
+        protocol,
+        messageDelays,
+        messages,
+        bytes,
+        diskWrites,
+        capacity,
+      })),
+      [note],
+    );
+    this.#rows = rows;
+    this.#latexNote = latexNote;
+  }
+
+  /** Returns a booktabs table that fills the line. Long formulas wrap, so it takes no `width`. */
+  override latex({ note = true }: TableFileOptions = {}): string {
+    const math = ({ latex, exact }: Formula): string =>
+      `$${exact ? "" : "\\approx "}${latex.replaceAll(",\\; ", ",\\allowbreak\\; ")}$`;
+    const line = (cells: readonly string[]): string =>
+      `${cells.map((cell) => `\\raggedright ${cell}`).join(" & ")} \\tabularnewline`;
+    const columns = WIDTHS.map((share) => `p{\\dimexpr ${share}\\linewidth - 2\\tabcolsep\\relax}`).join("");
+    return [
+      `{\\small\\setlength{\\tabcolsep}{3pt}\\begin{tabular}{${columns}}`,
+      "\\toprule",
+      line(COLUMNS.map(({ heading }) => heading)),
+      "\\midrule",
+      ...this.#rows.map(([name, formulas]) => line([latexText(name), ...formulas.map(math)])),
+      "\\bottomrule",
+      ...(note
+        ? [
+            `\\multicolumn{${COLUMNS.length}}{p{\\dimexpr\\linewidth - 2\\tabcolsep\\relax}}{\\footnotesize ${this.#latexNote}}`,
+          ]
+        : []),
+      "\\end{tabular}}",
+    ].join("\n");
+  }
+}
+
+/**
+ * Returns the table that compares protocols per write: message delays, messages, bytes at the busiest node, disk
+ * writes, and capacity, as expressions in n. Its `latex`, `markdown`, and `save` methods format it for a paper.
+ *
+ * @param derivations results of `derive`, as a list or by the names to show
+ * @throws UsageError for anything else
+ * @example
+ * formulaTable([await study(scenario("zab")).derive()]).cells[0][2]; // => "3(n − 1)"
+ */
+export function formulaTable(
+  derivations: readonly Derivation[] | Readonly<Record<string, Derivation>>,
+): TextTable {
+  const named = Object.entries(derivations ?? {});
+  if (named.length === 0 || named.some(([, one]) => !(one instanceof Derivation)))
+    throw new UsageError(
+      `formulaTable: expected results of derive, such as [await study(scenario("raft")).derive()], got ${show(derivations)}`,
+    );
+  const rows = named.map(
+    ([name, { title, latency, load, capacity }]): Row => [
+      Array.isArray(derivations) ? title : name,
+      [
+        latency.write.messageDelays,
+        load.write.messages,
+        load.write.busiestBytes,
+        latency.write.syncs,
+        capacity,
+      ],
+    ],
+  );
+  const words = new Set(
+    rows.flatMap(([, formulas]) => formulas.flatMap(({ text }) => text.match(/[\p{L}_]+/gu) ?? [])),
+  );
+  const symbols = [
+    ...new Map(named.flatMap(([, one]) => one.symbols).map((symbol) => [symbol.text, symbol])).values(),
+  ].filter(({ text }) => words.has(text));
+  const unconfirmed = named.flatMap(([, { validation }], i) =>
+    validation.capacity.fits ? [] : [rows[i][0]],
+  );
+  const sentences = [
+    "Per write, derived from simulation. Messages to and from clients are not counted.",
+    ...(named.some(([, { load }]) => load.batched !== null)
+      ? ["Capacities assume full batches; the other columns do not."]
+      : []),
+    ...(unconfirmed.length === 0
+      ? []
+      : [`Simulation did not confirm the capacity of ${unconfirmed.join(", ")}.`]),
+  ].join(" ");
+  return new FormulaTable(
+    rows,
+    `${sentences} ${symbols.map(({ text, meaning }) => `${text}: ${meaning}`).join("; ")}.`,
+    `${latexText(sentences)} ${symbols.map(({ latex, meaning }) => `$${latex}$: ${latexText(meaning)}`).join("; ")}.`,
+  );
+}

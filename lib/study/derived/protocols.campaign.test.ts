@@ -1,0 +1,81 @@
+/** Derives shipped protocols, and compares their formulas with published counts and with the hand-written models. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { defaultModels } from "../../scenario/default-models.ts";
+import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
+import { predict } from "../estimation/comparison.ts";
+import { study } from "../study.ts";
+import type { Derivation } from "./derivation.ts";
+
+const derive = (name: string, settings: ScenarioSettings = {}): Promise<Derivation> =>
+  study(scenario(name, settings)).derive({ progress: false });
+
+/** Returns the derived idle latency relative to the hand-written model's, or null if that does not apply. */
+function againstHandWritten({ protocol, model }: Derivation, settings: ScenarioSettings): number | null {
+  const other = study(scenario(protocol, { ...settings, rate: "1/s" }));
+  const [system, workload] = [other.systemAt({}), other.workloadAt({})];
+  const [spec] = defaultModels([{ point: {}, system, workload }]);
+  const written = spec && predict(spec, { point: {}, system, workload }).outputs?.["commitLatency"];
+  return written === undefined
+    ? null
+    : model(model.fromSystem?.(system, workload) ?? {})["commitLatency"] / written;
+}
+
+const POINTS: readonly ScenarioSettings[] = [
+  { nodes: 5 },
+  { nodes: 9, rtt: "4 ms", fsync: "1 ms" },
+  { nodes: 7, payload: "16 KiB" },
+  { nodes: 15, cpuSend: "20 us" },
+];
+
+const WITH_MODELS = [
+  "raft",
+  "multi-paxos",
+  "flexible-paxos",
+  "fast-paxos",
+  "zab",
+  "mencius",
+  "epaxos",
+  "pig-paxos",
+  "chain",
+  "craq",
+  "primary-backup",
+  "abd",
+  "two-phase-commit",
+  "atomic-commit",
+];
+
+for (const name of WITH_MODELS)
+  test(`${name}: the derived capacity holds, and the idle latency is within 3% of the hand-written model's`, async () => {
+    const derived = await derive(name);
+    assert.ok(derived.validation.capacity.fits, derived.validation.text);
+    assert.ok(Math.abs(derived.at.error ?? 1) <= 0.05, String(derived));
+    const ratios = POINTS.map((settings) => againstHandWritten(derived, settings)).filter(
+      (ratio) => ratio !== null,
+    );
+    assert.ok(ratios.length > 0 && ratios.every((ratio) => Math.abs(ratio - 1) <= 0.03), `ratios: ${ratios}`);
+  });
+
+test("a stated quorum becomes a symbol", async () => {
+  const { latency } = await derive("flexible-paxos", { nodes: 7, quorum: 3 });
+  assert.match(latency.write.critical.text, /\(q − 1\)/);
+});
+
+test("PBFT sends n − 1 pre-prepares, (n − 1)² prepares, and n(n − 1) commits", async () => {
+  // Castro and Liskov, "Practical Byzantine Fault Tolerance," OSDI 1999, §4.2. The three counts sum to 2n(n − 1).
+  const { load, latency } = await derive("pbft");
+  assert.equal(load.write.messages.text, "2n·(n − 1)");
+  assert.equal(latency.write.messageDelays.text, "3");
+});
+
+test("the commit protocols send the published numbers of messages", async () => {
+  // Per participant other than the coordinator: prepare, vote, decision, and acknowledgment. Presumed commit
+  // omits the acknowledgment, and three-phase commit adds a round.
+  const published = {
+    "presumed-abort": "4(n − 1)",
+    "presumed-commit": "3(n − 1)",
+    "three-phase": "6(n − 1)",
+  };
+  for (const [variant, messages] of Object.entries(published))
+    assert.equal((await derive("atomic-commit", { variant })).load.write.messages.text, messages);
+});

@@ -1,0 +1,57 @@
+/** `protolab derive`: formulas for one protocol, or a table of them for several. */
+import { resolve } from "node:path";
+import { show, UsageError } from "../../lib/core/errors.ts";
+import { readSettings } from "../../lib/core/setting-texts.ts";
+import { scenario } from "../../lib/scenario/scenario.ts";
+import { checkModelFile, type Derivation } from "../../lib/study/derived/derivation.ts";
+import { formulaTable } from "../../lib/study/derived/formula-table.ts";
+import { checkOutputFile } from "./output-paths.ts";
+import { protocolArgument } from "./protocol-argument.ts";
+import { runMethod } from "./questions.ts";
+import type { ScenarioFlags } from "./shared-options.ts";
+import { print, type Terminal } from "./terminal.ts";
+
+export interface DeriveFlags extends ScenarioFlags {
+  readonly out?: string;
+  readonly diagram?: string;
+  readonly table?: string;
+}
+
+function checkFiles({ out, diagram, table }: DeriveFlags, systems: readonly string[]): void {
+  if (systems.length > 1 && (out ?? diagram) !== undefined)
+    throw new UsageError(`derive: --out and --diagram need one protocol, got ${systems.join(", ")}`);
+  if (out !== undefined) checkModelFile("derive: --out", out);
+  if (out !== undefined && systems.some((system) => resolve(system) === resolve(out)))
+    throw new UsageError(`derive: --out must not be the protocol's own file, got ${show(out)}`);
+  if (table !== undefined && !/\.(tex|md|csv)$/i.test(table))
+    throw new UsageError(`derive: --table must end with .tex, .md, or .csv, got ${show(table)}`);
+  for (const file of [out, diagram, table]) checkOutputFile(file);
+}
+
+export async function derive(terminal: Terminal, given: string, flags: DeriveFlags): Promise<number> {
+  const systems = given.split(",");
+  checkFiles(flags, systems);
+  const names: string[] = [];
+  for (const system of systems) names.push(await protocolArgument(system));
+  // Reject a setting that one of the systems lacks before any of them is derived.
+  if (names.length > 1) scenario(names, readSettings("derive", "--set", flags.set), flags.fault);
+  const results: Derivation[] = [];
+  for (const name of names) {
+    const result = await runMethod(terminal, name, flags, { method: "derive", options: {} });
+    if (result !== null) results.push(result);
+  }
+  if (results.length === 0) return 0;
+  const [first] = results;
+  const table = formulaTable(results);
+  const files = [
+    ...(flags.out === undefined ? [] : [await first.save(flags.out)]),
+    ...(flags.diagram === undefined ? [] : [await first.diagram().save(flags.diagram)]),
+    ...(flags.table === undefined ? [] : [await table.save(flags.table)]),
+  ];
+  const isOne = results.length === 1;
+  const findings = results.map(({ title, validation }) => `${title}: ${validation.text}`);
+  return print(terminal, flags, isOne ? first : results, () => [
+    ...(isOne ? [String(first)] : [String(table), "", ...findings]),
+    ...(files.length === 0 ? [] : ["", ...files]),
+  ]);
+}
