@@ -25,7 +25,9 @@ export const ring = defineProtocol({
   },
 });
 
-type TreeMessage = { readonly kind: "down" | "up"; readonly operation: Operation };
+type TreeMessage =
+  | { readonly kind: "down"; readonly operation: Operation }
+  | { readonly kind: "up"; readonly operation: Operation };
 
 /** The number of acknowledgments that a node still needs, by request. */
 interface TreeNode {
