@@ -120,6 +120,11 @@ export function waitTerms(structure: Structure, known: Equations): string[] {
     // A request that finds a round in progress waits for it, and rounds grow with the load.
     `${idle} * ${overlap(idle)}`,
     `${idle} * utilization / (1 - utilization)`,
+    ...["cpuDemand", "linkDemand"]
+      .filter(has)
+      .flatMap((demand) =>
+        ["", ` / (1 - rate * ${demand})`].map((growth) => `${idle} * rate * ${demand}${growth}`),
+      ),
     ...unbatched.flatMap((power) =>
       ["", " / (1 - utilization)"].map(
         (growth) => `unbatchedDemand * ${overlap("unbatchedDemand")}${power}${growth}`,

@@ -62,20 +62,22 @@ test("a stated quorum becomes a symbol", async () => {
 });
 
 test("PBFT sends n − 1 pre-prepares, (n − 1)² prepares, and n(n − 1) commits", async () => {
-  // Castro and Liskov, "Practical Byzantine Fault Tolerance," OSDI 1999, §4.2. The three counts sum to 2n(n − 1).
+  // The counts are those in data/published/bft_costs.csv. They sum to 2n(n − 1).
   const { load, latency } = await derive("pbft");
   assert.equal(load.write.messages.text, "2n·(n − 1)");
   assert.equal(latency.write.messageDelays.text, "3");
 });
 
 test("the commit protocols send the published numbers of messages", async () => {
-  // Per participant other than the coordinator: prepare, vote, decision, and acknowledgment. Presumed commit
-  // omits the acknowledgment, and three-phase commit adds a round.
-  const published = {
-    "presumed-abort": "4(n − 1)",
-    "presumed-commit": "3(n − 1)",
-    "three-phase": "6(n − 1)",
-  };
-  for (const [variant, messages] of Object.entries(published))
-    assert.equal((await derive("atomic-commit", { variant })).load.write.messages.text, messages);
+  // Gray and Lamport, "Consensus on Transaction Commit," TODS 2006, as in data/published/commit_costs.csv, with
+  // colocated acceptors and F = 1. The paper omits the n − 1 final acknowledgments, which only presumed commit saves.
+  const paxos = { toleratedFaults: 1, colocated: true, nodes: 5 };
+  const published: [ScenarioSettings, string][] = [
+    [{ variant: "presumed-commit" }, "3(n − 1)"],
+    [{ variant: "two-phase" }, "4(n − 1)"],
+    [{ variant: "paxos", ...paxos }, "4n − 3"],
+    [{ variant: "faster-paxos", ...paxos }, "5(n − 1)"],
+  ];
+  for (const [settings, messages] of published)
+    assert.equal((await derive("atomic-commit", settings)).load.write.messages.text, messages);
 });
