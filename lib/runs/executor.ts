@@ -53,6 +53,9 @@ const INLINE_BUDGET_MS = 2000;
  */
 const INLINE_MAX_EVENTS = 1e6;
 
+/** Milliseconds after which a task on the current thread is abandoned, however few events it has handled. */
+const INLINE_TIMEOUT_MS = 2 * INLINE_BUDGET_MS;
+
 /**
  * Returns an executor for work that is expected to be short.
  *
@@ -61,8 +64,12 @@ const INLINE_MAX_EVENTS = 1e6;
  * the other executor.
  *
  * @param later returns the other executor. It is called only when needed.
+ * @param withinTime runs a function, and returns undefined if it had to be terminated at the time limit
  */
-export function atFirstInThisThread(later: () => Executor): Executor {
+export function atFirstInThisThread(
+  later: () => Executor,
+  withinTime: <Result>(milliseconds: number, work: () => Result) => Result | undefined = (_, work) => work(),
+): Executor {
   let left = INLINE_BUDGET_MS;
   return {
     workers: 1,
@@ -72,11 +79,15 @@ export function atFirstInThisThread(later: () => Executor): Executor {
       if (left > 0) {
         const { maxEvents = INLINE_MAX_EVENTS } = task;
         const begun = performance.now();
-        const outcomes = work.run({ ...task, maxEvents: Math.min(maxEvents, INLINE_MAX_EVENTS) });
+        const outcomes = withinTime(INLINE_TIMEOUT_MS, () =>
+          work.run({ ...task, maxEvents: Math.min(maxEvents, INLINE_MAX_EVENTS) }),
+        );
         left -= performance.now() - begun;
-        const isLimited = outcomes[outcomes.length - 1].is === "limit";
-        if (!isLimited || maxEvents <= INLINE_MAX_EVENTS) return outcomes;
+        const isLimited = outcomes?.at(-1)?.is === "limit";
+        if (outcomes !== undefined && (!isLimited || maxEvents <= INLINE_MAX_EVENTS)) return outcomes;
         left = 0;
+        await nextTurn();
+        signal?.throwIfAborted();
       }
       return later().run(work, task, signal);
     },

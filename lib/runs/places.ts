@@ -11,6 +11,7 @@ import { readPlace, THREADS } from "./place-name.ts";
 import { onRedis, type RemoteExecutor } from "./redis.ts";
 import type { Work } from "./task.ts";
 import { codeOf, onThreads } from "./threads.ts";
+import { withinTime } from "./within-time.ts";
 
 /** The properties of a job that determine its backend. */
 export interface BackendOptions {
@@ -42,7 +43,7 @@ export interface Place {
  */
 function executorFor({ workers, isShort }: BackendOptions): Executor {
   const count = workers ?? (isShort ? 1 : processors());
-  return count === 1 && isShort ? atFirstInThisThread(() => onThreads(1)) : onThreads(count);
+  return count === 1 && isShort ? atFirstInThisThread(() => onThreads(1), withinTime) : onThreads(count);
 }
 
 /**

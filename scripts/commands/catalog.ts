@@ -2,7 +2,7 @@
 import { type Listing, lookUp } from "../../lib/catalog/listing.ts";
 import type { ModelQuery } from "../../lib/scenario/model-query.ts";
 import { checkOutputFile } from "./output-paths.ts";
-import { print, type Terminal } from "./terminal.ts";
+import { killable, print, type Terminal } from "./terminal.ts";
 
 type Flags = { readonly json?: boolean };
 
@@ -29,7 +29,7 @@ export async function list(
 export async function model(terminal: Terminal, name: string, flags: ModelQuery & Flags): Promise<number> {
   const { queryModel } = await import("../../lib/scenario/model-query.ts");
   checkOutputFile(flags.out);
-  const [data, lines] = await queryModel(name, flags, terminal.width);
+  const [data, lines] = await killable(terminal, () => queryModel(name, flags, terminal.width));
   return print(terminal, flags, data, () => lines);
 }
 
@@ -39,6 +39,7 @@ export async function fit(
   paths: readonly string[],
   flags: Flags,
 ): Promise<number> {
-  const [data, lines] = (await import("../../lib/scenario/fit.ts")).fitFiles(kind, paths);
+  const { fitFiles } = await import("../../lib/scenario/fit.ts");
+  const [data, lines] = await killable(terminal, () => fitFiles(kind, paths));
   return print(terminal, flags, data, () => lines);
 }

@@ -16,7 +16,7 @@ import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import { defined, readWorkers } from "./run-flags.ts";
 import type { ScenarioFlags } from "./shared-options.ts";
-import { print, type Terminal } from "./terminal.ts";
+import { killable, print, type Terminal } from "./terminal.ts";
 
 type StudyMethod = StudyQuestion["method"];
 type Texts<Name extends string> = Readonly<Partial<Record<Name, string>>>;
@@ -93,7 +93,7 @@ export interface SizeFlags extends ScenarioFlags, Texts<"during" | "machine" | "
 
 /** Runs `protolab size`. Returns exit code 1 if no candidate meets the targets. */
 export async function size(terminal: Terminal, given: string, flags: SizeFlags): Promise<number> {
-  const name = await protocolArgument(given);
+  const name = await killable(terminal, () => protocolArgument(given));
   const { survive, during, highest, machine } = flags;
   const meet = required("size", "--meet", flags.meet, 'the target, such as "clientLatency.p99 <= 100 ms"');
   const find = required("size", "--find", flags.find, "the setting to search, such as servers=1:200");
@@ -141,7 +141,7 @@ export async function sensitivity(
   given: string,
   flags: SensitivityFlags,
 ): Promise<number> {
-  const name = await protocolArgument(given);
+  const name = await killable(terminal, () => protocolArgument(given));
   const vary = required("sensitivity", "--vary", flags.vary, 'an uncertain setting, such as rate="±20%"');
   const ranges = Object.entries(readSettings("sensitivity", "--vary", vary)).map(([key, text]) => {
     const ends = text.split(":").map((end) => end.trim());
@@ -174,7 +174,7 @@ export async function difference(terminal: Terminal, given: string, flags: Diffe
     throw new UsageError(
       `difference: needs at least two designs, such as --design policy=random --design policy=d-choices, got ${flags.design.length}`,
     );
-  const name = await protocolArgument(given);
+  const name = await killable(terminal, () => protocolArgument(given));
   const subject: Record<string, PointShape> = {};
   for (const text of flags.design) {
     if (Object.hasOwn(subject, text))
@@ -201,7 +201,7 @@ export interface DayFlags
 }
 
 export async function day(terminal: Terminal, given: string, flags: DayFlags): Promise<number> {
-  const name = await protocolArgument(given);
+  const name = await killable(terminal, () => protocolArgument(given));
   const { within, piece, before, survive } = flags;
   const [requests, effort] = [
     numberOf("day: --requests", flags.requests),

@@ -2,6 +2,7 @@
  * `protolab simulate NAME key=value`: simulates one system under one workload and compares it with its model.
  */
 import { readSettings } from "../../lib/core/setting-texts.ts";
+import { withinTime } from "../../lib/runs/within-time.ts";
 import { withFewerRequests } from "../../lib/scenario/rare-requests.ts";
 import { simulateJson, simulateText } from "../../lib/scenario/simulation/report.ts";
 import { simulateOnce } from "../../lib/scenario/simulation/simulate.ts";
@@ -11,16 +12,19 @@ import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import { defined, readWorkers } from "./run-flags.ts";
 import type { ScenarioFlags } from "./shared-options.ts";
-import { print, type Terminal } from "./terminal.ts";
+import { killable, print, type Terminal } from "./terminal.ts";
 
 export interface SimulateFlags extends ScenarioFlags {
   readonly controlVariate?: true;
 }
 
+/** Milliseconds for which an interrupted simulation may keep running to complete its report. */
+const REPORT_WAIT_MS = 2000;
+
 export async function simulate(terminal: Terminal, given: string, flags: SimulateFlags): Promise<number> {
   const { set, fault, controlVariate } = flags;
-  const name = await protocolArgument(given);
-  const asked = withFewerRequests(readSystem("simulate", name, set, fault));
+  const name = await killable(terminal, () => protocolArgument(given));
+  const asked = await killable(terminal, () => withFewerRequests(readSystem("simulate", name, set, fault)));
   if (flags.printScript) {
     const described = { systems: [name], settings: readSettings("simulate", "--set", set), faults: fault };
     terminal.out(scriptOf(described, { method: "run", options: { seed: asked.seed, controlVariate } }));
@@ -35,6 +39,9 @@ export async function simulate(terminal: Terminal, given: string, flags: Simulat
     ...options,
     signal: terminal.signal,
     progress: progress.update,
+    // After a signal, the report of the finished runs is worth only a short wait.
+    blocking: async (work) =>
+      (terminal.signal.aborted ? withinTime(REPORT_WAIT_MS, work) : undefined) ?? killable(terminal, work),
   }).finally(progress.end);
   if (outcome !== null)
     return print(terminal, flags, simulateJson(input, outcome), () => simulateText(input, outcome));

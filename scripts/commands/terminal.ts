@@ -5,6 +5,7 @@
  */
 
 import { setMaxListeners } from "node:events";
+import { setImmediate as nextTurn } from "node:timers/promises";
 
 /** The output streams and abort signal of a command. */
 export interface Terminal {
@@ -69,6 +70,10 @@ export function processTerminal(): Terminal {
     width: process.stdout.columns || process.stderr.columns || 100,
     signal: controller.signal,
     endingAtOnce: async (work) => {
+      // Removing the handlers would drop a signal that has arrived but has not been handled yet. Signals are
+      // handled between two turns of the event loop.
+      await nextTurn();
+      await nextTurn();
       // With no handler installed, a signal takes its default action and kills the process.
       for (const name of names) process.off(name, onSignal);
       try {
@@ -79,6 +84,15 @@ export function processTerminal(): Terminal {
     },
     debug: (process.env["PROTOLAB_DEBUG"] ?? "") !== "",
   };
+}
+
+/** Runs work that has no partial results, so that a signal kills the process even if the work never yields. */
+export function killable<Result>(terminal: Terminal, work: () => Result | Promise<Result>): Promise<Result> {
+  const { endingAtOnce = (given) => given() } = terminal;
+  return endingAtOnce(async () => {
+    terminal.signal.throwIfAborted();
+    return work();
+  });
 }
 
 /** Exits with 0 on a closed pipe, as in `protolab models | head -1`, and with 1 on other write errors. */

@@ -90,6 +90,8 @@ export interface SimulateOptions extends Pick<RunOptions, "workers" | "controlVa
   readonly signal: AbortSignal;
   /** Receives the fraction completed and a status line. */
   readonly progress: (fraction: number, text: string) => void;
+  /** Wraps each long run on the calling thread, so that the caller can keep it interruptible. */
+  readonly blocking?: <Result>(work: () => Result) => Promise<Result>;
 }
 
 /**
@@ -108,9 +110,11 @@ export async function simulateOnce(
   );
 }
 
+const directly = async <Result>(work: () => Result): Promise<Result> => work();
+
 async function runSteady(
   input: SimulateInput,
-  { progress, ...given }: SimulateOptions,
+  { progress, blocking = directly, ...given }: SimulateOptions,
 ): Promise<SimulateOutcome | null> {
   const { system, workload, seed, replications, protocol, horizon } = input;
   const options: RunOptions = {
@@ -141,12 +145,14 @@ async function runSteady(
   const maxSeconds = withClients
     ? runTimeLimit({ system, workload, operations: row.operations }, row.warmUp)
     : horizonOf(system, moments, horizon);
-  const first = simulateRun(protocol, system, withClients ? workload : null, {
-    seed: replicationSeed(seed, KEY, 0),
-    ...(withClients ? { warmUp: row.warmUp, operations: row.operations } : {}),
-    moments,
-    ...(maxSeconds === null ? {} : { maxSeconds }),
-  });
+  const first = await blocking(() =>
+    simulateRun(protocol, system, withClients ? workload : null, {
+      seed: replicationSeed(seed, KEY, 0),
+      ...(withClients ? { warmUp: row.warmUp, operations: row.operations } : {}),
+      moments,
+      ...(maxSeconds === null ? {} : { maxSeconds }),
+    }),
+  );
   return {
     state: row.state,
     reason: row.reason,
@@ -211,12 +217,43 @@ const YIELD_INTERVAL = 25;
  */
 const MAX_EVENTS_PER_OPERATION = 1e5;
 
+/** After a decision with more events, the abort signal gets a chance to fire at once. */
+const LONG_DECISION_EVENTS = 1e4;
+
+/** A run that ends with a decision, its latencies, and the number of requests with each outcome. */
+interface Decision extends Readonly<Record<"commit" | "client" | "ends", number[]>> {
+  readonly run: RunResult;
+}
+
+function decideOnce(
+  { protocol, system, workload, seed }: SimulateInput,
+  i: number,
+  warmUp: number,
+  operations: number,
+): Decision {
+  const [commit, client]: [number[], number[]] = [[], []];
+  const ends = [0, 0, 0];
+  const run = simulateRun(protocol, system, workload, {
+    seed: replicationSeed(seed, KEY, i),
+    warmUp,
+    operations,
+    maxEvents: MAX_EVENTS_PER_OPERATION * (warmUp + operations),
+    completion: (commitLatency, clientLatency, _isRead, outcome) => {
+      ends[outcome]++;
+      if (outcome !== OK) return;
+      commit.push(commitLatency);
+      client.push(clientLatency);
+    },
+  });
+  return { run, commit, client, ends };
+}
+
 /** Simulates independent runs that each end with a decision. Returns null if fewer than two finished. */
 async function runDecisions(
   input: SimulateInput,
-  { progress, signal }: SimulateOptions,
+  { progress, signal, blocking = directly }: SimulateOptions,
 ): Promise<SimulateOutcome | null> {
-  const { protocol, system, workload, seed } = input;
+  const { protocol, system, workload } = input;
   const replications = input.replications ?? 1000;
   const operations = input.operations ?? system.network.placement.length;
   const warmUp = input.warmUp?.rule === "fixed" ? input.warmUp.operations : 0;
@@ -225,21 +262,12 @@ async function runDecisions(
   const ended: EndedRequests[] = [];
   const numbers = new Map<string, number[]>();
   let first: RunResult | undefined;
+  const decide = (i: number): Decision => decideOnce(input, i, warmUp, operations);
+  let isLong = true;
   for (let i = 0; i < replications && !signal.aborted; i++) {
-    const [commit, client]: [number[], number[]] = [[], []];
-    const ends = [0, 0, 0];
-    const run = simulateRun(protocol, system, workload, {
-      seed: replicationSeed(seed, KEY, i),
-      warmUp,
-      operations,
-      maxEvents: MAX_EVENTS_PER_OPERATION * (warmUp + operations),
-      completion: (commitLatency, clientLatency, _isRead, outcome) => {
-        ends[outcome]++;
-        if (outcome !== OK) return;
-        commit.push(commitLatency);
-        client.push(clientLatency);
-      },
-    });
+    const decision: Decision = isLong ? await blocking(() => decide(i)) : decide(i);
+    const { run, commit, client, ends } = decision;
+    isLong = run.events > LONG_DECISION_EVENTS;
     first ??= run;
     samples.commitLatency.push(commit);
     samples.clientLatency.push(client);
@@ -249,7 +277,7 @@ async function runDecisions(
     ended.push({ ok, failed, unknown, open: issued - ok - failed - unknown });
     for (const [key, value] of Object.entries(run.outcome))
       if (typeof value === "number") numbers.set(key, [...(numbers.get(key) ?? []), value]);
-    if (i % YIELD_INTERVAL === YIELD_INTERVAL - 1) await nextTurn();
+    if (isLong || i % YIELD_INTERVAL === YIELD_INTERVAL - 1) await nextTurn();
     progress((i + 1) / replications, `${protocol.name}: decision ${i + 1} of ${replications}`);
   }
   const done = messages.length;
