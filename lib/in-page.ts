@@ -71,6 +71,7 @@ export const spaceTimePage: typeof spaceTimePages.spaceTimePage = needsNode("spa
 export const fileExists: typeof scenarioFiles.fileExists = () => false;
 export const fileText: typeof scenarioFiles.fileText = needsNode("reading a file");
 export const measuredLatency: typeof scenarioFiles.measuredLatency = needsNode("reading a file");
+export const recordsIn: typeof scenarioFiles.recordsIn = needsNode("reading a file");
 export const rttNetwork: typeof scenarioFiles.rttNetwork = needsNode("rttMatrix");
 export const replayedLoad: typeof scenarioFiles.replayedLoad = needsNode("replay");
 export const scheduledLoad: typeof scenarioFiles.scheduledLoad = needsNode("schedule");

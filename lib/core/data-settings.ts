@@ -12,6 +12,7 @@ import {
   toDistribution,
 } from "./distributions.ts";
 import { DomainError, refuseUnknown, show } from "./errors.ts";
+import { LIMITS, rejectDeepJson } from "./limits.ts";
 import type { Parameter, ValueOf } from "./parameters.ts";
 import type { RandomStream } from "./random.ts";
 import type { Dimension } from "./units.ts";
@@ -43,6 +44,11 @@ export interface ListParameter {
 export interface TableParameter {
   readonly kind: "table";
   readonly fields: Readonly<Record<string, Parameter>>;
+  /**
+   * Makes the table a trace. Each key is a field that every record must have, and its value lists other names
+   * that the field's column may have in a file. A trace file may have further columns.
+   */
+  readonly columns?: Readonly<Record<string, readonly string[]>>;
   readonly meaning: string;
   readonly default?: readonly Readonly<Record<string, unknown>>[];
   readonly source?: string;
@@ -96,6 +102,7 @@ type Read = (where: string, name: string, given: unknown, p: Parameter) => unkno
 /** Parses a list or table that was given as a JSON string. Returns any other value unchanged. */
 function parseIfJson(where: string, name: string, given: unknown): unknown {
   if (typeof given !== "string") return given;
+  rejectDeepJson(`${where}: ${name}`, given);
   try {
     return JSON.parse(given);
   } catch {
@@ -114,6 +121,8 @@ export function readData(where: string, name: string, given: unknown, p: DataPar
     return toDistribution(`${where}: ${name}`, given as DistributionInput, p.dimension).spec;
   const items = parseIfJson(where, name, given);
   if (!Array.isArray(items)) throw new DomainError(`${where}: ${name} must be a list, got ${show(items)}`);
+  if (items.length > LIMITS.tableRows)
+    throw new DomainError(`${where}: ${name} must have <= ${LIMITS.tableRows} entries, got ${items.length}`);
   return items.map((item: unknown, i) => {
     const path = `${name}[${i}]`;
     return p.kind === "list" ? read(where, path, item, p.of) : readRecord(where, path, item, p, read);
@@ -124,7 +133,7 @@ function readRecord(
   where: string,
   path: string,
   item: unknown,
-  { fields }: TableParameter,
+  { fields, columns = {} }: TableParameter,
   read: Read,
 ): object {
   if (item === null || typeof item !== "object" || Array.isArray(item))
@@ -133,7 +142,13 @@ function readRecord(
     );
   refuseUnknown(where, `field of ${path}`, Object.keys(item), Object.keys(fields));
   const values = Object.entries(fields).flatMap(([field, p]) => {
-    const given = (item as Readonly<Record<string, unknown>>)[field] ?? p.default;
+    const stated = (item as Readonly<Record<string, unknown>>)[field];
+    // Exports write null for a value that was not recorded, so it must not select the default.
+    if (stated === null ? p.default !== undefined : stated === undefined && Object.hasOwn(columns, field))
+      throw new DomainError(
+        `${where}: ${path}.${field} must have a value, got ${stated === null ? "null" : "none"}`,
+      );
+    const given = stated ?? p.default;
     return given === undefined ? [] : [[field, read(where, `${path}.${field}`, given, p)]];
   });
   return Object.fromEntries(values);

@@ -5,6 +5,7 @@
  * strings, and combines distributions. To add a family, write its file, then add the family to `FAMILIES`, to
  * `DistributionSpec`, and to the list in `distributions.test.ts`.
  */
+
 import { deterministicFamily } from "./distributions/deterministic.ts";
 import type { Distribution, DistributionSpec } from "./distributions/distribution.ts";
 import { empiricalFamily } from "./distributions/empirical.ts";
@@ -22,6 +23,7 @@ import { looksLikeCall, parseCall } from "./distributions/text.ts";
 import { uniformFamily } from "./distributions/uniform.ts";
 import { weibullFamily } from "./distributions/weibull.ts";
 import { DomainError, show, UsageError, unknownName } from "./errors.ts";
+import { rejectDeepJson } from "./limits.ts";
 import { type Dimension, parseQuantity, type TimeInput } from "./units.ts";
 
 export { type DeterministicSpec, deterministic } from "./distributions/deterministic.ts";
@@ -123,6 +125,7 @@ function fromText(where: string, text: string, dimension: Dimension): Distributi
 
 /** Parses a distribution spec that is stored as a JSON string, as it is in settings. */
 function fromJson(where: string, text: string): Readonly<Record<string, unknown>> {
+  rejectDeepJson(where, text);
   try {
     return JSON.parse(text);
   } catch {

@@ -39,6 +39,17 @@ export class LimitError extends Error {
   override readonly name = "LimitError";
 }
 
+/** Thrown if a run reaches its limit on events. */
+export class EventLimitError extends LimitError {
+  /** The simulated time that the run had reached, in seconds. */
+  readonly reached: number;
+
+  constructor(message: string, reached: number) {
+    super(message);
+    this.reached = reached;
+  }
+}
+
 /**
  * Formats a value for an error message, as the user would write it.
  *

@@ -4,6 +4,7 @@
  * A round-trip time is split evenly into two one-way delays. Measured tables give only means, so any
  * variability is an explicit assumption: `jitter` makes each delay lognormal with the same mean.
  */
+
 import {
   type Distribution,
   type DistributionSpec,
@@ -13,6 +14,7 @@ import {
   toDistribution,
 } from "./distributions.ts";
 import { DomainError, refuseMisplaced, refuseStray, show, unknownName } from "./errors.ts";
+import { LIMITS } from "./limits.ts";
 import { checkNumber } from "./parameters.ts";
 import type { NetworkSpec } from "./system.ts";
 import { type BandwidthInput, parseQuantity, type SizeInput, type TimeInput } from "./units.ts";
@@ -137,7 +139,7 @@ function lan(options: LanOptions): NetworkSpec {
     dimension: "one",
     integer: true,
     min: 1,
-    max: 1_000_000,
+    max: LIMITS.nodes,
     meaning: "nodes",
   });
   if ((options.rtt === undefined) === (options.oneWay === undefined)) {

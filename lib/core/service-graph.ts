@@ -10,6 +10,7 @@ import {
   toDistribution,
 } from "./distributions.ts";
 import { DomainError, refuseStray, show, UsageError, unknownName } from "./errors.ts";
+import { LIMITS, rejectDeepJson } from "./limits.ts";
 import { type NumberParameter, readNumber } from "./numbers.ts";
 import type { TimeInput } from "./units.ts";
 
@@ -174,11 +175,11 @@ const SHARE: NumberParameter = { dimension: "one", min: 0, meaning: "share" };
 class ServiceParser {
   private calls = 0;
   private readonly where: string;
-  private readonly names: readonly string[];
+  private readonly indexes: ReadonlyMap<string, number>;
 
   constructor(where: string, names: readonly string[]) {
     this.where = where;
-    this.names = names;
+    this.indexes = new Map(names.map((name, i) => [name, i]));
   }
 
   service(name: string, given: ServiceInput | StoreInput): Service {
@@ -263,8 +264,9 @@ class ServiceParser {
 
   private call(path: string, given: CallInput): ServiceCall {
     refuseStray(this.where, path, given, CALL);
-    const to = this.names.indexOf(given.call);
-    if (to < 0) throw unknownName(this.where, `service of ${path}`, String(given.call), this.names);
+    const to = this.indexes.get(given.call);
+    if (to === undefined)
+      throw unknownName(this.where, `service of ${path}`, String(given.call), [...this.indexes.keys()]);
     const { breaker, retries, timeout } = given;
     if (breaker !== undefined) refuseStray(this.where, `${path}.breaker`, breaker, ["after", "for"]);
     const limit = Number.POSITIVE_INFINITY;
@@ -305,26 +307,20 @@ export const callsOf = ({ steps }: Service): readonly ServiceCall[] =>
  * Parses and validates a service graph, given as an object or a JSON string.
  *
  * @throws UsageError if a name is unknown, a service is unreachable, or the calls form a cycle
- * @throws DomainError if a value is invalid
+ * @throws DomainError if a value is invalid, or the graph is too deep or causes too many calls
  */
 export function readServices(where: string, given: ServicesInput | string): readonly Service[] {
   const input = typeof given === "string" ? fromJson(where, given) : given;
   if (input === null || typeof input !== "object" || Array.isArray(input) || Object.keys(input).length === 0)
     throw new DomainError(`${where}: services must be { NAME: { steps: [...] } }, got ${show(input)}`);
   const names = Object.keys(input);
+  if (names.length > LIMITS.fleetNodes)
+    throw new DomainError(
+      `${where}: a graph must have <= ${LIMITS.fleetNodes} services, got ${names.length}`,
+    );
   const reader = new ServiceParser(where, names);
   const services = names.map((name) => reader.service(name, input[name]));
-  const called = new Set<number>();
-  const visit = (at: number, path: readonly number[]): void => {
-    if (path.includes(at))
-      throw new UsageError(
-        `${where}: services must not call each other in a cycle, got ${[...path, at].map((i) => names[i]).join(" → ")}`,
-      );
-    if (called.has(at)) return;
-    for (const { to } of callsOf(services[at])) visit(to, [...path, at]);
-    called.add(at);
-  };
-  visit(0, []);
+  const called = reachableServices(where, services);
   const unreachable = names.find((_, i) => !called.has(i));
   if (unreachable !== undefined)
     throw new UsageError(
@@ -333,7 +329,45 @@ export function readServices(where: string, given: ServicesInput | string): read
   return services;
 }
 
+/** The size of the call tree below a service. */
+interface CallTree {
+  /** Number of services in the longest chain, including this one. */
+  readonly depth: number;
+  readonly calls: number;
+}
+
+/** Finds the services that the first one reaches. Rejects cycles, and call trees that exceed the limits. */
+function reachableServices(where: string, services: readonly Service[]): ReadonlyMap<number, CallTree> {
+  const trees = new Map<number, CallTree>();
+  const visit = (at: number, path: readonly number[]): CallTree => {
+    if (path.includes(at))
+      throw new UsageError(
+        `${where}: services must not call each other in a cycle, got ${[...path, at].map((i) => services[i].name).join(" → ")}`,
+      );
+    const known = trees.get(at);
+    if (path.length + (known?.depth ?? 1) > LIMITS.callDepth)
+      throw new DomainError(
+        `${where}: a chain of calls must have <= ${LIMITS.callDepth} services, got more from ${services[0].name} through ${services[at].name}`,
+      );
+    if (known !== undefined) return known;
+    const below = callsOf(services[at]).map(({ to }) => visit(to, [...path, at]));
+    const tree = {
+      depth: 1 + below.reduce((most, { depth }) => Math.max(most, depth), 0),
+      calls: below.reduce((sum, { calls }) => sum + 1 + calls, 0),
+    };
+    trees.set(at, tree);
+    return tree;
+  };
+  const { calls } = visit(0, []);
+  if (calls > LIMITS.callsPerRequest)
+    throw new DomainError(
+      `${where}: a request must cause <= ${LIMITS.callsPerRequest} calls, got ${calls < 1e7 ? calls : `about ${calls.toExponential(0)}`}; reduce the fan-out`,
+    );
+  return trees;
+}
+
 function fromJson(where: string, text: string): ServicesInput {
+  rejectDeepJson(`${where}: services`, text);
   try {
     return JSON.parse(text);
   } catch (error) {

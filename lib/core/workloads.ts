@@ -3,6 +3,7 @@ import { builders } from "./builder-family.ts";
 import { type Distribution, type DistributionSpec, toDistribution } from "./distributions.ts";
 import { DomainError, refuseMisplaced, refuseStray, show } from "./errors.ts";
 import { checkedPopularity, keysOf, type PopularitySpec } from "./key-popularity.ts";
+import { LIMITS } from "./limits.ts";
 import { roleLoad } from "./load-roles.ts";
 import { LoadSchedule } from "./load-schedule.ts";
 import { checkNumber } from "./parameters.ts";
@@ -222,17 +223,13 @@ function scheduleOf(
   return { process: "schedule", rate: wanted, points: scaled, every: cycle };
 }
 
-/**
- * Maximum number of arrivals in a recording. It is limited because the workload is copied to every worker
- * thread.
- */
-const MAX_INSTANTS = 5e6;
-
 function replayOf(given: readonly TimeInput[], speed: number): ReplaySpec {
   const where = "workload.replay";
   checkNumber(where, "speed", speed, { dimension: "one", above: 0, meaning: "speed" });
-  if (given.length < 2 || given.length > MAX_INSTANTS)
-    throw new DomainError(`${where}: instants must have 2 to ${MAX_INSTANTS} entries, got ${given.length}`);
+  if (given.length < 2 || given.length > LIMITS.arrivals)
+    throw new DomainError(
+      `${where}: instants must have 2 to ${LIMITS.arrivals} entries, got ${given.length}`,
+    );
   // Skip `parseQuantity` for plain numbers, because there may be millions of them.
   const secondsAt = (i: number): number => {
     const time = given[i];

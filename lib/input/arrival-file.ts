@@ -18,7 +18,7 @@ import {
 import { isGap } from "./numerals.ts";
 import { requestRows, rowsNamed } from "./row-groups.ts";
 import type { Sheet, SheetRow } from "./sheet.ts";
-import { openText } from "./text-source.ts";
+import { openText, rejectLongFile } from "./text-source.ts";
 import { toolTable } from "./tool-tables.ts";
 
 /** Selects the column and unit of the arrival times in a file. */
@@ -46,19 +46,26 @@ export function arrivalInstants(path: string, options: ArrivalOptions = {}): Flo
   return recordedArrivals(path, options).instants;
 }
 
-/** Like `arrivalInstants`, but also returns notes on the assumptions made about the file. */
+/**
+ * Like `arrivalInstants`, but also returns notes on the assumptions made about the file.
+ *
+ * @param maxRows if given, a longer file is rejected before it is parsed
+ */
 export function recordedArrivals(
   path: string,
   options: ArrivalOptions = {},
+  maxRows?: number,
 ): { readonly instants: Float64Array; readonly notes: readonly string[] } {
   const where = "arrivalInstants";
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), ["column", "unit"]);
   const [file, chosen] = withChoice(path, options);
   const given = chosen.unit === undefined ? undefined : unitNamed(where, chosen.unit);
-  const sheet = sheetIn(timesOfLog(openText(file)));
+  const source = openText(file);
+  const sheet = sheetIn(timesOfLog(source));
   const { table: whole, kind } = arrivalTable(sheet);
   const named = chosen.column === undefined ? requestRows(whole) : rowsNamed(whole, chosen.column);
   const { table, notes: rows } = named ?? { table: whole, notes: [] };
+  if (maxRows !== undefined && table === whole) rejectLongFile(source, maxRows);
   const column = instantColumn(table, kind, named === undefined ? chosen.column : undefined);
   const { times, notes } = kind === undefined ? numbersOf(table, column, given) : kind.read(table, column);
   if (times.length < 2)

@@ -18,6 +18,9 @@ export function noteFile(numbers: object, path: string, guessed: readonly string
   );
 }
 
+/** Returns the notes attached to an object, each prefixed with its file's path. */
+export const fileNotes = (numbers: object): readonly string[] => notes.get(numbers) ?? [];
+
 /** Yields the notes attached to a value or to anything nested in it. Skips the elements of numeric arrays. */
 function* notesWithin(value: unknown, seen: Set<object>): Generator<string, void, undefined> {
   if (value === null || typeof value !== "object" || seen.has(value)) return;

@@ -1,14 +1,9 @@
 /** Reads a user's file as text, detecting its encoding. */
 import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { DataError, show } from "../core/errors.ts";
+import { LIMITS, rejectDeepJson } from "../core/limits.ts";
 import { reasonOf } from "../runs/file-error.ts";
 import { projectFile } from "./project-file.ts";
-
-/**
- * Maximum file size in bytes. Larger files are rejected without being read, because their rows would not fit
- * in memory.
- */
-const MAX_BYTES = 64e6;
 
 /** Magic numbers of binary formats, each with a description and advice for the user. */
 const BINARY_FORMATS: readonly (readonly [start: readonly number[], kind: string, help: string])[] = [
@@ -40,7 +35,8 @@ export const kindOfFile = (bytes: Uint8Array): string | undefined => binaryForma
 /**
  * Reads a file in UTF-8, with or without a byte order mark, or in UTF-16 of either byte order.
  *
- * @throws DataError if the file is missing, empty, larger than 64 MB, binary, or in a legacy encoding
+ * @throws DataError if the file is missing, empty, larger than 64 MB, binary, in a legacy encoding, or JSON
+ *   that is nested too deeply
  */
 export function readFileText(path: string): string {
   const bytes = readBytes(path);
@@ -48,11 +44,14 @@ export function readFileText(path: string): string {
   const other = binaryFormatOf(bytes);
   if (other !== undefined) throw new DataError(`${path}: file must be text, got ${other[1]}: ${other[2]}`);
   const encoding = encodingOf(bytes);
+  let text: string;
   try {
-    return stripPasteArtifacts(new TextDecoder(encoding, { fatal: true }).decode(bytes));
+    text = stripPasteArtifacts(new TextDecoder(encoding, { fatal: true }).decode(bytes));
   } catch {
     throw new DataError(encodingErrorMessage(path, encoding, bytes));
   }
+  rejectDeepJson(path, text);
+  return text;
 }
 
 const ESCAPE = "\u001b";
@@ -82,11 +81,11 @@ function readBytes(path: string): Uint8Array {
   const file = projectFile(path);
   try {
     const { size } = statSync(file);
-    if (size <= MAX_BYTES) return readFileSync(file);
+    if (size <= LIMITS.fileBytes) return readFileSync(file);
     const start = binaryFormatOf(startOf(file, 16));
     if (start !== undefined) throw new DataError(`${path}: file must be text, got ${start[1]}: ${start[2]}`);
     throw new DataError(
-      `${path}: file must be <= ${MAX_BYTES / 1e6} MB, got ${Math.ceil(size / 1e6)} MB; keep only the rows and columns that you need`,
+      `${path}: file must be <= ${LIMITS.fileBytes / 1e6} MB, got ${Math.ceil(size / 1e6)} MB; keep only the rows and columns that you need`,
     );
   } catch (error) {
     if (error instanceof DataError) throw error;
@@ -114,6 +113,9 @@ function encodingErrorMessage(path: string, encoding: string, bytes: Uint8Array,
   return `${path}:${linesBefore + line + 1}: file must be UTF-8, got ${show(lines[line])}; save it as "CSV UTF-8"`;
 }
 
+/** The selector that accepts a benchmark regardless of its failed requests. */
+export const WITH_ERRORS = "with-errors";
+
 /** The column and unit to read from a file. */
 interface Choice {
   readonly column?: string;
@@ -134,9 +136,9 @@ export function choicesIn(path: string): readonly [path: string, choices: readon
  */
 export function withChoice(path: string, options: Choice): readonly [path: string, choice: Choice] {
   const [file, choices] = choicesIn(path);
-  const found = choices.map((choice) =>
-    /^(?:s|ms|us|µs|ns)$/.test(choice) ? { unit: choice } : { column: choice },
-  );
+  const found = choices
+    .filter((choice) => choice !== WITH_ERRORS)
+    .map((choice) => (/^(?:s|ms|us|µs|ns)$/.test(choice) ? { unit: choice } : { column: choice }));
   return [file, Object.assign({}, ...found, options) as Choice];
 }
 

@@ -1,5 +1,6 @@
 /** Streams the elements of a JSON array or the lines of a JSON Lines file, without loading the whole file. */
 import { DataError } from "../core/errors.ts";
+import { rejectDeepJson } from "../core/limits.ts";
 
 /** A parsed value and the line on which it starts. */
 export interface JsonRecord {
@@ -71,6 +72,7 @@ export function jsonValue(text: string): unknown {
 
 /** Like `jsonValue`, but throws a `DataError` with the path and line number of any syntax error. */
 export function parseJson(path: string, text: string, firstLine = 1): unknown {
+  rejectDeepJson(`${path}:${firstLine}`, text);
   try {
     return jsonValue(text);
   } catch (error) {

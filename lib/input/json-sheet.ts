@@ -26,7 +26,7 @@ export function sheetIn(source: TextSource): Sheet {
   // Web server logs also start with a bracket: [25/Dec/2026:09:00:00 +0000].
   const isList = /^\s*\[(?!\d+\/)/.test(start);
   if (!isList && !/^\s*\{/.test(start) && !/\.json$/i.test(path)) return sheetOf(source);
-  if (isList || isJsonLines(start))
+  if (isList || isJsonLines(start) || /\.(?:jsonl|ndjson)$/i.test(path))
     return listSheet(path, "value", () => jsonRecords(path, source.pieces(), isList));
   const value = parseJson(path, start);
   const sites = siteRows(value, sharesNames);

@@ -2,13 +2,14 @@
 import { empirical } from "../core/distributions.ts";
 import { DataError, refuseUnknown } from "../core/errors.ts";
 import { unitNamed } from "./column-names.ts";
+import { failureNotes } from "./failed-requests.ts";
 import { noteFile } from "./file-notes.ts";
 import { readFileText, withChoice } from "./file-text.ts";
 import { sheetIn } from "./json-sheet.ts";
 import { toolOutput } from "./latency-formats.ts";
 import { chosenMeasurement, type ToolOutput } from "./latency-output.ts";
 import { fromSummary, meanNote } from "./latency-summary.ts";
-import { latencyTable, type MeasuredLatency } from "./latency-table.ts";
+import { latencyTable, type MeasuredLatency, type ParsedLatency } from "./latency-table.ts";
 import { quantileTable } from "./quantile-table.ts";
 import type { Sheet } from "./sheet.ts";
 import { openText } from "./text-source.ts";
@@ -31,17 +32,22 @@ export interface LatencyOptions {
  *
  * @param path file to look up in the working directory and then in the project. `FILE#COLUMN` and `FILE#us`
  *   are alternatives to the options.
- * @throws DataError if the file has no latencies, or several columns could hold them
+ * @throws DataError if the file has no latencies, several columns could hold them, or most requests failed
  * @example
  * measuredLatency("data/published/epaxos_wan_rtts.csv", { column: "value_ms" }).distribution.maximum; // => 0.341
  */
 export function measuredLatency(path: string, options: LatencyOptions = {}): MeasuredLatency {
-  const measured = read(path, options);
+  const { failures, ...parsed } = read(path, options);
+  const failed = failures === undefined ? [] : failureNotes(path, failures, MAX_FAILED_FRACTION);
+  const measured = { ...parsed, notes: [...parsed.notes, ...failed] };
   noteFile(measured.distribution.spec, path, measured.notes);
   return measured;
 }
 
-function read(path: string, options: LatencyOptions): MeasuredLatency {
+/** If a larger fraction of requests failed, even the median describes errors. */
+const MAX_FAILED_FRACTION = 0.5;
+
+function read(path: string, options: LatencyOptions): ParsedLatency {
   const where = "measuredLatency";
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), ["column", "unit"]);
   const [file, chosen] = withChoice(path, options);
@@ -65,13 +71,20 @@ const isColumn = ({ rows }: Sheet, { measurements }: ToolOutput, name: string | 
   !measurements.some((row) => row.name === name) &&
   rows.slice(0, 20).some(({ cells }) => cells.includes(name));
 
-function fromOutput(path: string, output: ToolOutput, wanted: string | undefined): MeasuredLatency {
-  const { values, weights, summary, notes } = chosenMeasurement(path, output, wanted);
+function fromOutput(path: string, output: ToolOutput, wanted: string | undefined): ParsedLatency {
+  const {
+    values,
+    weights,
+    summary,
+    notes,
+    failures = output.failures,
+  } = chosenMeasurement(path, output, wanted);
   if (values !== undefined)
     return {
       distribution: empirical(weights === undefined ? values : { values, weights }),
       count: weights === undefined ? values.length : weights.reduce((sum, weight) => sum + weight, 0),
       notes,
+      failures,
     };
   const distribution = summary === undefined ? undefined : fromSummary(summary);
   if (summary === undefined || distribution === undefined)
@@ -82,5 +95,6 @@ function fromOutput(path: string, output: ToolOutput, wanted: string | undefined
     distribution,
     count: summary.count ?? null,
     notes: [notes[0], ...meanNote(summary, distribution), ...notes.slice(1)],
+    failures,
   };
 }

@@ -1,6 +1,7 @@
 /** The registry of supported latency formats, and parsers for the output of common HTTP load generators. */
 import { DataError } from "../core/errors.ts";
 import { DURATION, secondsIn } from "./durations.ts";
+import { failuresInText } from "./failed-requests.ts";
 import { fioLog } from "./fio-log.ts";
 import { histogramLog, percentileTable } from "./histogram-formats.ts";
 import { type Format, numbered, type Recorded } from "./latency-output.ts";
@@ -36,7 +37,7 @@ export const toolOutput: Format = (path, text, unit) => {
   if (other !== undefined) throw new DataError(`${path}: ${other[1]} is not supported; ${other[2]}`);
   for (const format of FORMATS) {
     const found = format(path, text, unit);
-    if (found !== undefined) return found;
+    if (found !== undefined) return { ...found, failures: found.failures ?? failuresInText(text) };
   }
   return undefined;
 };
@@ -56,14 +57,19 @@ const loadGenerator: Format = (_path, text) => {
     starts.length < 2 ? [text] : starts.map(({ index }, i) => text.slice(index, starts[i + 1]?.index));
   const found = runs.flatMap((run, i) => {
     const recorded = wrkRun(run) ?? heyRun(run);
-    return recorded === undefined ? [] : [{ ...recorded, name: starts[i]?.[1] ?? starts[i]?.[2] ?? "" }];
+    return recorded === undefined
+      ? []
+      : [{ ...recorded, failures: failuresInText(run), name: starts[i]?.[1] ?? starts[i]?.[2] ?? "" }];
   });
   if (found.length === 0) return undefined;
   const names = numbered(found.map(({ name }) => name));
   return {
     tool: found[0].tool,
     kind: "run",
-    measurements: found.map(({ recorded }, i) => ({ name: names[i], read: () => recorded })),
+    measurements: found.map(({ recorded, failures }, i) => ({
+      name: names[i],
+      read: () => ({ ...recorded, failures }),
+    })),
   };
 };
 

@@ -1,6 +1,7 @@
 /** Types for parsed tool output, which holds one measurement or several to choose from. */
 import { DataError, show, unknownName } from "../core/errors.ts";
 import { wordsOf } from "./column-names.ts";
+import type { Failures } from "./failed-requests.ts";
 import type { LatencySummary } from "./latency-summary.ts";
 import { cellsText } from "./sheet.ts";
 
@@ -10,6 +11,8 @@ export interface Recorded {
   /** Number of occurrences of each value. Defaults to 1. */
   readonly weights?: readonly number[];
   readonly summary?: LatencySummary;
+  /** The failures of this run, if the output has several runs. */
+  readonly failures?: Failures;
   readonly notes: readonly string[];
 }
 
@@ -31,6 +34,8 @@ export interface ToolOutput {
    * latencies corrected for coordinated omission.
    */
   readonly usual?: string;
+  /** The failures in the whole output. */
+  readonly failures?: Failures;
 }
 
 /**

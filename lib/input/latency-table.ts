@@ -2,16 +2,18 @@
 import { type Distribution, empirical } from "../core/distributions.ts";
 import { DataError, show } from "../core/errors.ts";
 import { bareName, timeColumns, unitIn, wordsOf } from "./column-names.ts";
+import { type Failures, failedRowTest } from "./failed-requests.ts";
 import {
   chooseColumn,
   columnNamed,
   columnsOf,
+  leftOut,
   NumberColumn,
   type NumberTable,
   nameOf,
   numberTable,
 } from "./number-columns.ts";
-import { numberIn } from "./numerals.ts";
+import { isGap, numberIn } from "./numerals.ts";
 import { type ChosenRows, rowsNamed, singleSeries } from "./row-groups.ts";
 import type { Sheet, SheetRow } from "./sheet.ts";
 import { toolTable } from "./tool-tables.ts";
@@ -24,6 +26,11 @@ export interface MeasuredLatency {
   readonly count: number | null;
   /** The detected file format and any assumptions made while reading it. */
   readonly notes: readonly string[];
+}
+
+/** Latencies, and the failed requests that their file reports. */
+export interface ParsedLatency extends MeasuredLatency {
+  readonly failures: Failures | undefined;
 }
 
 const MS = 1000;
@@ -45,7 +52,7 @@ export function latencyTable(
   sheet: Sheet,
   wanted: string | undefined,
   given: number | undefined,
-): MeasuredLatency {
+): ParsedLatency {
   const whole = numberTable(sheet);
   const chosen = wanted === undefined ? undefined : rowsNamed(whole, wanted);
   const isColumn = wanted !== undefined && chosen === undefined;
@@ -63,9 +70,12 @@ export function latencyTable(
   const numbers = new NumberColumn(table, column);
   const counts = countColumn(table, column);
   const unit = numbers.inSeconds ? 1 : (stated ?? MS);
-  const sample = counts === undefined ? new Sample() : new Histogram(table.names[counts], counts);
+  const sample = counts === undefined ? new Sample() : new Histogram(table, counts);
+  const hasFailed = counts === undefined ? failedRowTest(table) : undefined;
+  let failed = 0;
   numbers.forEach((value, row) => {
     sample.add(value / unit, row);
+    if (hasFailed?.(row.cells)) failed++;
   });
   const { distribution, count } = sample;
   const isGuessed = !numbers.inSeconds && stated === undefined;
@@ -76,6 +86,7 @@ export function latencyTable(
   return {
     distribution,
     count,
+    failures: { failed, total: count },
     notes: [
       ...(table.width === 1 ? [] : [`column ${show(name)}`]),
       ...notes,
@@ -163,20 +174,35 @@ class Sample {
 /** Accumulates values with their counts, which may be cumulative. */
 class Histogram {
   count = 0;
-  readonly notes: readonly string[];
+  private readonly table: NumberTable;
+  private gaps = 0;
   private readonly column: number;
   private readonly isCumulative: boolean;
   private readonly values: number[] = [];
   private readonly weights: number[] = [];
 
-  constructor(name: string, column: number) {
-    this.column = column;
-    this.isCumulative = /cum/i.test(name);
-    this.notes = [`counts from column ${show(name)}`];
+  constructor(table: NumberTable, column: number) {
+    [this.table, this.column] = [table, column];
+    this.isCumulative = /cum/i.test(table.names[column]);
   }
 
-  add(value: number, { cells }: SheetRow): void {
-    const count = numberIn((cells[this.column] ?? "").replace(/[ ,'’](?=\d{3}\b)/g, "")) ?? 0;
+  get notes(): readonly string[] {
+    const { table, column, gaps } = this;
+    return [`counts from column ${show(table.names[column])}`, ...(gaps === 0 ? [] : [leftOut(gaps)])];
+  }
+
+  add(value: number, { cells, line }: SheetRow): void {
+    const { table, column } = this;
+    const text = cells[column] ?? "";
+    if (isGap(text)) {
+      this.gaps++;
+      return;
+    }
+    const count = numberIn(text.replace(/[ ,'’](?=\d{3}\b)/g, "").replace(",", "."));
+    if (count === undefined || count < 0)
+      throw new DataError(
+        `${table.sheet.path}:${line}: column ${show(table.names[column])} must be a number >= 0, got ${show(text)}`,
+      );
     const weight = this.isCumulative ? count - this.count : count;
     this.count += weight;
     if (weight <= 0) return;

@@ -6,7 +6,9 @@ import { DataError, show } from "../core/errors.ts";
 import { unitIn, wordsOf } from "./column-names.ts";
 import { jsonValue } from "./json-records.ts";
 import type { Format, Measurement, Recorded, ToolOutput } from "./latency-output.ts";
+import type { Sheet } from "./sheet.ts";
 import { type Entry, summaryOf } from "./statistics-by-name.ts";
+import type { TextSource } from "./text-source.ts";
 
 interface Sample {
   readonly labels: Readonly<Record<string, string>>;
@@ -20,6 +22,7 @@ interface QueryResponse {
     readonly result: readonly {
       readonly metric: Readonly<Record<string, string>>;
       readonly value?: readonly [number, string];
+      readonly values?: readonly (readonly [number, string])[];
       readonly histogram?: readonly [
         number,
         { readonly buckets?: readonly (readonly [number, string, string, string])[] },
@@ -28,8 +31,8 @@ interface QueryResponse {
   };
 }
 
-/** Parses the JSON response to an instant query. */
-export const prometheusResponse: Format = (path, text, unit) => {
+/** Parses the JSON response to a query. Returns undefined for other text, and throws if the query failed. */
+function responseIn(path: string, text: string): QueryResponse["data"] | undefined {
   const [, reason] = /^\s*\{\s*"status":\s*"error"[\s\S]*"error":\s*("(?:[^"\\]|\\.)*")/.exec(text) ?? [];
   if (reason !== undefined)
     throw new DataError(`${path}: Prometheus response must have a result, got the error ${reason}`);
@@ -40,15 +43,43 @@ export const prometheusResponse: Format = (path, text, unit) => {
   } catch {
     return undefined;
   }
-  const { resultType, result } = response.data;
+  return Array.isArray(response.data?.result) ? response.data : undefined;
+}
+
+const noResult = (path: string): DataError =>
+  new DataError(`${path}: Prometheus response must have a result, got none: no series matches the query`);
+
+/**
+ * Converts the response to a range query to a table with the columns `series`, `time`, and `value`. Each row's
+ * line is its number. Returns undefined for any other text.
+ */
+export function rangeSheet({ path, start }: TextSource): Sheet | undefined {
+  const data = responseIn(path, start);
+  if (data === undefined) return undefined;
+  if (data.resultType !== "matrix")
+    throw new DataError(
+      `${path}: Prometheus response must be a matrix, got a ${data.resultType}; use /api/v1/query_range`,
+    );
+  if (data.result.length === 0) throw noResult(path);
+  const samples = data.result.flatMap(({ metric = {}, values = [] }) => {
+    const series = Object.values(metric).join(" ");
+    return values.map(([time, value]) => [series, String(time), String(value)]);
+  });
+  const rows = [["series", "time", "value"], ...samples].map((cells, line) => ({ line, cells }));
+  const notes = ["Prometheus response, with samples counted as lines"];
+  return { path, rows, every: () => rows, separator: "json", notes, comments: [], totals: [] };
+}
+
+/** Parses the JSON response to an instant query. */
+export const prometheusResponse: Format = (path, text, unit) => {
+  const data = responseIn(path, text);
+  if (data === undefined) return undefined;
+  const { resultType, result } = data;
   if (resultType !== "vector")
     throw new DataError(
       `${path}: Prometheus response must be an instant vector, got a ${resultType}; use /api/v1/query instead of query_range, with rate(…_bucket[1h]) to cover an hour`,
     );
-  if (result.length === 0)
-    throw new DataError(
-      `${path}: Prometheus response must have a result, got none: no series matches the query`,
-    );
+  if (result.length === 0) throw noResult(path);
   const samples = result.flatMap(({ metric, value, histogram }): Sample[] => {
     if (histogram !== undefined) return nativeBuckets(metric, histogram[1].buckets ?? []);
     return value === undefined ? [] : [{ labels: metric, value: Number(value[1]) }];

@@ -1,5 +1,6 @@
 /** Extends the workload builders to read files, as in `workload.replay("sent.txt")`. */
 import { builders } from "../core/builder-family.ts";
+import { LIMITS } from "../core/limits.ts";
 import type { WorkloadSpec } from "../core/system.ts";
 import type { RateInput, TimeInput } from "../core/units.ts";
 import { type WorkloadOptions, workload as workloads } from "../core/workloads.ts";
@@ -25,7 +26,7 @@ const members = {
     options: WorkloadOptions & { readonly speed?: number } = {},
   ): WorkloadSpec => {
     if (typeof source !== "string") return workloads.replay(source, options);
-    const { instants, notes } = recordedArrivals(source);
+    const { instants, notes } = recordedArrivals(source, {}, LIMITS.arrivals);
     const load = workloads.replay([...instants], options);
     noteFile(load.arrivals, source, notes);
     return load;
@@ -36,8 +37,8 @@ const members = {
    *
    * With `rate`, all rates are scaled to have that mean.
    *
-   * @param source points between which the rate is interpolated linearly, or a file of request counts per
-   *   interval, which is repeated
+   * @param source points between which the rate is interpolated linearly, or a file of rates, counts per
+   *   interval, or counter values, which is repeated
    * @throws DataError if the file cannot be read
    * @example
    * workload.schedule("load_llm_day#chat").arrivals.rate.toFixed(1); // => "55.3"

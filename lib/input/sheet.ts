@@ -129,7 +129,8 @@ const nameOfRow = (cells: readonly string[]): string => cells.find((cell) => cel
 function takeTotals(rows: SheetRow[]): SheetRow[] {
   let end = rows.length;
   while (end > 2 && TOTAL.test(nameOfRow(rows[end - 1].cells))) end--;
-  return rows.splice(end);
+  // If every row has such a name, it is the name of a series.
+  return end === 2 && TOTAL.test(nameOfRow(rows[1].cells)) ? [] : rows.splice(end);
 }
 
 const timeUnit = (cell: string): string | undefined => {
@@ -141,9 +142,11 @@ const timeUnit = (cell: string): string | undefined => {
 const OTHER_UNIT =
   /^(?:[-–—%#]?|[([]?(?:count|text|bytes|[kmg]?i?b(?:\/s)?|(?:1|ops|req|requests)\/s)[)\]]?)$/i;
 
+const REQUEST_RATE = /(?:1|ops|req|requests)\/s/i;
+
 /**
- * Removes a row of units below the header. If all columns share one unit, returns that unit as a comment.
- * Otherwise, appends each column's unit to its name.
+ * Removes a row of units below the header. If all times share one unit, returns that unit as a comment.
+ * Otherwise, appends each column's unit to its name. A request rate's unit is always appended.
  */
 function takeUnits(rows: SheetRow[]): string[] {
   const at = rows
@@ -158,11 +161,14 @@ function takeUnits(rows: SheetRow[]): string[] {
   const [{ cells }] = rows.splice(at, 1);
   const units = cells.map(timeUnit);
   const different = [...new Set(units.filter((unit) => unit !== undefined))];
-  if (different.length === 1) return [`in ${different[0]}`];
+  const isShared = different.length === 1;
   const header = rows[at - 1];
-  const names = header.cells.map((name, i) => (units[i] === undefined ? name : `${name} (${units[i]})`));
+  const names = header.cells.map((name, i) => {
+    if (REQUEST_RATE.test(cells[i] ?? "")) return `${name} (${cells[i].replace(/[()[\]]/g, "")})`;
+    return isShared || units[i] === undefined ? name : `${name} (${units[i]})`;
+  });
   rows[at - 1] = { line: header.line, cells: names };
-  return [];
+  return isShared ? [`in ${different[0]}`] : [];
 }
 
 const isSeparator = (text: string): text is Separator => Object.hasOwn(SEPARATORS, text);

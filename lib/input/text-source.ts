@@ -1,5 +1,7 @@
 /** Reads small text files whole and streams large ones, so that memory use does not grow with file size. */
 import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { DataError } from "../core/errors.ts";
+import { rejectDeepJson, scanJson } from "../core/limits.ts";
 import { encodingError, isPlainText, readFileText, startOf, stripPasteArtifacts } from "./file-text.ts";
 import { projectFile } from "./project-file.ts";
 
@@ -41,6 +43,7 @@ export function openText(path: string): TextSource {
   const file = projectFile(path);
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
   const first = size < STREAMING_THRESHOLD ? "" : decodePrefix(startOf(file, CHUNK_BYTES));
+  rejectDeepJson(path, first);
   // JSON arrays and JSON Lines can be streamed, but a single JSON object must be read whole.
   const end = first.lastIndexOf("\n") + 1;
   const isJsonList = /^\s*\[/.test(first);
@@ -52,6 +55,30 @@ export function openText(path: string): TextSource {
     isWhole: false,
     pieces: () => piecesOf(path, file),
   };
+}
+
+/** Returns the error for a table with more than `limit` rows. */
+export const tooManyRows = (path: string, limit: number): DataError =>
+  new DataError(`${path}: table must have <= ${limit} rows, got more; keep only the part that you need`);
+
+/** Lines that a file may have in addition to its rows, for titles, comments, and headers. */
+const EXTRA_LINES = 1000;
+
+/**
+ * Rejects a file that has far more than `limit` rows by counting its lines or the entries of its JSON list,
+ * which is much faster than parsing them.
+ */
+export function rejectLongFile({ path, start, pieces }: TextSource, limit: number): void {
+  // Web server logs also start with a bracket: [25/Dec/2026:09:00:00 +0000].
+  if (/^\s*(?:\[(?!\d+\/)|\{)/.test(start) && !isJsonLines(start)) {
+    if (scanJson(path, pieces(), limit + EXTRA_LINES) > limit + EXTRA_LINES) throw tooManyRows(path, limit);
+    return;
+  }
+  let lines = 0;
+  for (const piece of pieces()) {
+    lines += linesIn(piece);
+    if (lines > limit + EXTRA_LINES) throw tooManyRows(path, limit);
+  }
 }
 
 /** Decodes a UTF-8 prefix that may end mid-character. Returns "" for other encodings and binary data. */

@@ -1,6 +1,8 @@
 /** Extracts latency quantiles from the JSON output of benchmark tools, at any nesting depth. */
 import { DataError, show } from "../core/errors.ts";
+import { rejectDeepJson } from "../core/limits.ts";
 import { unitIn, wordsOf } from "./column-names.ts";
+import { failuresInJson } from "./failed-requests.ts";
 import { jsonValue } from "./json-records.ts";
 import { type Format, numbered } from "./latency-output.ts";
 import type { LatencySummary } from "./latency-summary.ts";
@@ -28,6 +30,8 @@ interface Tool {
   readonly help: string;
   /** An assumption to report with the result. */
   readonly note?: string;
+  /** The top-level fields that hold latencies, if others hold quantiles of something else. */
+  readonly only?: RegExp;
 }
 
 const totals = (names: readonly string[]): string | undefined => names.find((name) => name === "Totals");
@@ -42,6 +46,16 @@ const GATLING = {
 };
 
 const TOOLS: readonly Tool[] = [
+  // oha comes before k6, because newer versions also have a field `metrics`.
+  {
+    name: "oha",
+    fields: ["latencyPercentiles"],
+    unit: 1,
+    kind: "measurement",
+    help: "--json",
+    only: /^(?:latency|firstByte)Percentiles/,
+    usual: () => "latencyPercentiles",
+  },
   {
     name: "fio",
     fields: ["fio version", "jobs"],
@@ -72,11 +86,18 @@ const TOOLS: readonly Tool[] = [
     usual: totals,
     help: "--print-percentiles",
   },
-  { name: "autocannon", fields: ["latency", "non2xx"], unit: 1e3, kind: "measurement", help: "--json" },
+  {
+    name: "autocannon",
+    fields: ["latency", "non2xx"],
+    unit: 1e3,
+    kind: "measurement",
+    help: "--json",
+    only: /^latency$/,
+  },
   { ...GATLING, fields: ["numberOfRequests", "percentiles1"] },
   { ...GATLING, fields: ["stats", "contents"] },
   { name: "artillery", fields: ["aggregate", "intermediate"], unit: 1e3, kind: "metric", help: "--output" },
-  { name: "oha", fields: ["latencyPercentiles"], unit: 1, kind: "measurement", help: "--json" },
+  { name: "bombardier", fields: ["spec", "result"], unit: 1e6, kind: "measurement", help: "--latencies" },
 ];
 
 interface Found {
@@ -87,6 +108,15 @@ interface Found {
 /** Matches the keys of nested objects that hold quantiles. */
 const LISTS = /percentile|quantile|distribution/i;
 const isPart = (key: string): boolean => LISTS.test(key) || key === "values";
+
+/** Returns true if a key names a rate or a size, such as `rps` or `bytesPerSecond`, and not a latency. */
+function isOtherQuantity(key: string): boolean {
+  const words = wordsOf(key).join(" ");
+  return (
+    /\b(?:[rqt]ps|iops|bw|bandwidth|throughput|rate|bytes|size|per (?:s|sec|second))\b/.test(words) &&
+    !/\b(?:c?lat|latency|latencies|duration|time)\b/.test(words)
+  );
+}
 
 /**
  * Maps Gatling's names for its statistics to standard names. Gatling reports each statistic separately for
@@ -130,12 +160,16 @@ function findQuantiles(value: unknown, path: readonly string[]): Found[] {
     });
   if (!isFields(value)) return [];
   const inner = Object.entries(value).filter((entry): entry is [string, Fields] => isFields(entry[1]));
-  const parts = inner.filter(([key]) => isPart(key));
+  const lists = inner.filter(([key]) => isPart(key) && !isOtherQuantity(key));
+  const hasQuantiles = (entries: readonly Entry[]): boolean => entries.some(([name]) => name.endsWith("%"));
+  // Several lists of quantiles in one object are separate measurements, and must not be merged.
+  const isMixed = lists.filter(([key, part]) => hasQuantiles(numbersOf(part, LISTS.test(key)))).length > 1;
+  const parts = isMixed ? [] : lists;
   const entries = [
     ...numbersOf(value, LISTS.test(path.at(-1) ?? "")),
     ...parts.flatMap(([key, part]) => numbersOf(part, LISTS.test(key))),
   ];
-  if (entries.some(([name]) => name.endsWith("%"))) return [{ path, entries }];
+  if (hasQuantiles(entries)) return [{ path, entries }];
   return Object.entries(value).flatMap(([key, item]) =>
     /^time-?series?$/i.test(key) ? [] : findQuantiles(item, [...path, key]),
   );
@@ -143,21 +177,43 @@ function findQuantiles(value: unknown, path: readonly string[]): Found[] {
 
 /** Parses the quantiles in a tool's JSON output, skipping any text that precedes the JSON. */
 export const toolJson: Format = (path, text, given) => {
-  const value = jsonIn(text);
+  const value = jsonIn(path, text);
   if (!isFields(value)) return undefined;
   const tool = TOOLS.find(({ fields }) => fields.every((field) => Object.hasOwn(value, field)));
-  const all = findQuantiles(value, []).filter(({ entries }) => entries.some(([, number]) => number > 0));
+  const only = tool?.only;
+  const found =
+    only === undefined
+      ? findQuantiles(value, [])
+      : Object.entries(value).flatMap(([key, item]) => (only.test(key) ? findQuantiles(item, [key]) : []));
+  const all = found.filter(
+    ({ path: keys, entries }) =>
+      entries.some(([, number]) => number > 0) && !isOtherQuantity(keys.at(-1) ?? ""),
+  );
+  const failures = failuresInJson(value);
   if (all.length === 0) {
+    if (tool !== undefined && failures.failed > 0 && failures.failed >= failures.total)
+      throw new DataError(
+        `${path}: benchmark must have a successful request, got ${failures.failed} failed ones`,
+      );
+    if (
+      found.length > 0 &&
+      tool === undefined &&
+      found.every((one) => isOtherQuantity(one.path.at(-1) ?? ""))
+    )
+      throw new DataError(
+        `${path}: JSON must have quantiles of latency, got only ${show(found[0].path.join("."))}`,
+      );
     if (tool === undefined || (tool.name === "k6" && value.root_group === undefined)) return undefined;
     throw new DataError(
       `${path}: JSON of ${tool.name} must have quantiles, got none; run it with ${tool.help}`,
     );
   }
   const names = numbered(shortNames(all.map((one) => one.path)));
-  const usual = tool?.usual?.(names);
+  const usual = names.length > 1 ? tool?.usual?.(names) : undefined;
   return {
     tool: tool?.name ?? "quantiles in JSON",
     kind: tool?.kind ?? "measurement",
+    failures,
     measurements: all.map(({ path: keys, entries }, i) => ({
       name: names[i],
       read: () => {
@@ -186,9 +242,11 @@ function scaled(entries: readonly Entry[], unit: number): LatencySummary {
 const withCount = (summary: LatencySummary, { requests }: Fields): LatencySummary =>
   summary.count === undefined && typeof requests === "number" ? { ...summary, count: requests } : summary;
 
-function jsonIn(text: string): unknown {
+/** Parses the JSON object in a tool's output. Returns undefined if there is none. */
+export function jsonIn(path: string, text: string): unknown {
   const start = /^\s*\{/m.exec(text);
   if (start === null) return undefined;
+  rejectDeepJson(path, text.slice(start.index));
   // fio can print warnings before the JSON and a text report after it.
   const end = text.lastIndexOf("\n}");
   for (const part of [text.slice(start.index), text.slice(start.index, end + 2)])

@@ -95,6 +95,6 @@ test("the command line reads table and list settings as JSON and displays them a
   const run = simulateRun(shop.protocol, input.system, workload.closed(1), { seed: 1, operations: 3 });
   assert.equal(run.operations.ok, 3);
   assert.throws(() => readSimulateInput(shop.protocol, ["steps=none.json"]), {
-    message: 'shop: steps must be a JSON list, such as [1, 2], got "none.json"',
+    message: "none.json: cannot be read (ENOENT: no such file or directory)",
   });
 });

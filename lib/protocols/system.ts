@@ -17,6 +17,7 @@ import {
 } from "../simulation/protocol.ts";
 import { checkFaults } from "../simulation/timed/faults/fault-check.ts";
 import { recordGiven } from "./given-settings.ts";
+import { rejectTooManyGroups, rejectTooManyNodes } from "./node-limits.ts";
 import { expandRoleFaults, type MachinesGiven, readMachines } from "./node-machines.ts";
 
 /** The hardware that a protocol runs on, and the faults to inject. */
@@ -84,10 +85,12 @@ export function buildSystem(
   const settings: Record<string, unknown> = { ...settingsGiven };
   if (leaderIn !== undefined) settings.initialLeader = firstNodeAt(where, network, leaderIn);
   const nodes = network.placement.length;
+  rejectTooManyNodes(where, nodes);
   const read = readParameters(where, parameters, settings, { text });
   const filled = protocol.derive?.(read as ValuesOf<ParameterTable>, factsOf(network, disk ?? null)) ?? read;
   recordGiven(filled, { settings: read });
   protocol.check?.(filled as ValuesOf<ParameterTable>, nodes);
+  rejectTooManyGroups(where, protocol.timerSets?.(filled as ValuesOf<ParameterTable>) ?? 1, nodes);
   const group = { network, cpu: cpu ?? FREE_CPU, disk: disk ?? null };
   const others = readMachines(protocol, own, {
     nodes,

@@ -6,6 +6,7 @@ import { workload } from "../input/recorded-load.ts";
 import { network } from "../input/rtt-matrix.ts";
 
 export { measuredLatency } from "../input/latency-file.ts";
+export { recordsIn } from "../input/record-file.ts";
 
 /** Whether a file exists in the working directory or among the files that ship with Protolab. */
 export const fileExists = (path: string): boolean => existsSync(projectFile(path));

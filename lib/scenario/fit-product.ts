@@ -4,7 +4,12 @@
 import { DomainError, UsageError } from "../core/errors.ts";
 import { columns } from "../core/text-table.ts";
 import { formatQuantity } from "../core/units.ts";
-import { measuredThroughput, typicalLatency, typicalWrite } from "../input/benchmark-output.ts";
+import {
+  benchmarkFailures,
+  measuredThroughput,
+  typicalLatency,
+  typicalWrite,
+} from "../input/benchmark-output.ts";
 import type { Product } from "../products/product.ts";
 
 const READERS = { latency: typicalLatency, write: typicalWrite, throughput: measuredThroughput } as const;
@@ -37,12 +42,14 @@ export function fitProduct(
     `  ${measurements[i].of}`,
     formatQuantity(value, measurements[i].what === "throughput" ? "rate" : "time"),
   ]);
+  const notes = files.flatMap((file) => benchmarkFailures(file).map((note) => `${file}: ${note}`));
   const options = Object.entries(settings).map(([key, text]) => `--set ${key}="${text}"`);
   return [
     { product: name, measured, settings },
     [
       `${name} on your machine`,
       ...columns(rows),
+      ...notes.map((note) => `  ${note}`),
       "",
       `npx protolab simulate ${name} \\`,
       `  ${options.join(" ")}`,

@@ -7,18 +7,19 @@ import { readParameter } from "../core/parameters.ts";
 import { preferredName, preferredNames, withStoredKeys } from "../core/preferred-names.ts";
 import { readSettings, type Settings, without } from "../core/setting-texts.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import { fileNotes, noteFile } from "../input/file-notes.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { usualOf } from "../simulation/usual-settings.ts";
 import { MAX_OPERATIONS, type RunOptions, type WarmUp } from "../study/options.ts";
 import { readFaults } from "./fault-text.ts";
-import { fileExists, fileText } from "./files.ts";
+import { fileExists, fileText, recordsIn } from "./files.ts";
 import { readLoad } from "./load.ts";
 import { readCpu, readDisk, readMachineOverrides, readNetwork } from "./machines.ts";
 import { SHARED_KEYS, type SharedKey } from "./names.ts";
 import { nodesFor } from "./nodes.ts";
 import { readPrices } from "./prices.ts";
-import { SettingReader, type UsedSetting } from "./setting-reader.ts";
+import { isFile, SettingReader, type UsedSetting } from "./setting-reader.ts";
 import { settingText } from "./value-text.ts";
 
 /** The seed, length, and number of runs. */
@@ -83,7 +84,10 @@ export function readSimulateInput(
     ...preferredNames(parameters),
     ...SHARED_KEYS,
   ]);
-  const own = withFiles(protocol, withStoredKeys(where, parameters, without(settings, SHARED_KEYS)));
+  const { own, tables } = withFiles(
+    protocol,
+    withStoredKeys(where, parameters, without(settings, SHARED_KEYS)),
+  );
   const reader = new SettingReader(where, usualOf(protocol, { ...settings, ...own }), settings);
   const network = readNetwork(reader, (usual) => nodesFor(protocol, own, usual));
   const machines = { network, cpu: readCpu(reader), disk: readDisk(reader) };
@@ -100,6 +104,11 @@ export function readSimulateInput(
     },
     true,
   );
+  for (const { key, path, notes } of tables) {
+    const records: object = Object(built.settings[key]);
+    noteFile(records, path, notes);
+    reader.notes.push(...fileNotes(records));
+  }
   const system = readPrices(reader, built);
   const workload = readLoad(reader, system);
   const decidesOnce = protocol.answers === "decision";
@@ -136,18 +145,33 @@ export function readRunSettings(where: string, settings: Settings): Partial<RunO
   return precision === undefined || !("precision" in settings) ? options : { ...options, precision };
 }
 
+/** A table setting that was read from a file, and the notes on how it was read. */
+interface TableFile {
+  readonly key: string;
+  readonly path: string;
+  readonly notes: readonly string[];
+}
+
 /**
- * Replaces file names in a protocol's settings with the contents of those files. This applies to list and
- * table settings, and to string settings whose value ends in `.json`.
+ * Replaces file names in a protocol's settings with the contents of those files, as JSON. This applies to list
+ * and table settings, and to string settings whose value ends in `.json`.
  */
-function withFiles({ parameters }: AnyProtocol, given: Settings): Settings {
+function withFiles(
+  { parameters }: AnyProtocol,
+  given: Settings,
+): { readonly own: Settings; readonly tables: readonly TableFile[] } {
+  const tables: TableFile[] = [];
   const read = ([key, text]: readonly [string, string]): [string, string] => {
     const p = parameters[key];
     const mayBeFile =
       p?.kind === "list" || p?.kind === "table" || (p?.kind === "text" && text.endsWith(".json"));
-    return [key, mayBeFile && fileExists(text) ? fileText(text) : text];
+    if (!mayBeFile || !(fileExists(text) || (p.kind === "table" && isFile(text)))) return [key, text];
+    if (p.kind !== "table") return [key, fileText(text)];
+    const table = recordsIn(text, p);
+    tables.push({ key, path: text, notes: table.notes });
+    return [key, table.json];
   };
-  return Object.fromEntries(Object.entries(given).map(read));
+  return { own: Object.fromEntries(Object.entries(given).map(read)), tables };
 }
 
 /**

@@ -7,6 +7,7 @@ import { readParameter } from "../core/parameters.ts";
 import { readSettings } from "../core/setting-texts.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { type WorkloadOptions, workload } from "../core/workloads.ts";
+import { fileNotes } from "../input/file-notes.ts";
 import { replayedLoad, scheduledLoad } from "./files.ts";
 import { LOAD_SETTINGS, type LoadKey } from "./names.ts";
 import type { SettingReader } from "./setting-reader.ts";
@@ -58,10 +59,14 @@ function readVaryingLoad(
     replayed ? "with replay" : "with schedule",
   );
   const options = readWorkloadOptions(reader, system, clients);
+  const noted = (load: WorkloadSpec): WorkloadSpec => {
+    reader.notes.push(...fileNotes(load.arrivals));
+    return load;
+  };
   if (replayed) {
     const path = reader.text("replay") ?? "";
     const speed = reader.number("speed", { dimension: "one", above: 0 }) ?? 1;
-    return replayedLoad(path, { ...options, speed });
+    return noted(replayedLoad(path, { ...options, speed }));
   }
   const text = reader.text("schedule") ?? "";
   const every = reader.number("every", PERIOD);
@@ -71,7 +76,7 @@ function readVaryingLoad(
     ...(every === undefined ? {} : { every }),
     ...(rate === undefined ? {} : { rate }),
   };
-  if (!text.includes("=")) return scheduledLoad(text, given);
+  if (!/^[^#]*=/.test(text)) return noted(scheduledLoad(text, given));
   const parts = text.split(",").map((part) => part.trim());
   const rates = readSettings(`${where}: schedule`, "each entry", parts);
   return scheduledLoad(

@@ -1,5 +1,6 @@
 /** Builds the network, CPUs, and disks of a simulation from settings. */
 import { refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
+import { LIMITS } from "../core/limits.ts";
 import { type CpuOptions, cpu, disk } from "../core/machines.ts";
 import { namesIn } from "../core/names-in.ts";
 import { networks, type PortOptions } from "../core/networks.ts";
@@ -11,7 +12,7 @@ import type { MachinesGiven } from "../protocols/node-machines.ts";
 import { rttNetwork } from "./files.ts";
 import type { SettingReader } from "./setting-reader.ts";
 
-const NODES = { dimension: "one", integer: true, min: 1, max: 10_000_000 } as const;
+const NODES = { dimension: "one", integer: true, min: 1, max: LIMITS.nodes } as const;
 const JITTER = { dimension: "one", min: 0, max: 10 } as const;
 const BANDWIDTH = { dimension: "bandwidth", above: 0 } as const;
 

@@ -2,6 +2,7 @@
 
 import { toDistribution } from "../core/distributions.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
+import { rejectDeepJson } from "../core/limits.ts";
 import { disk } from "../core/machines.ts";
 import { readParameter } from "../core/parameters.ts";
 import { readSettings } from "../core/setting-texts.ts";
@@ -106,6 +107,7 @@ function linkOf(rtt: number): { readonly out: number; readonly back: number } {
 }
 
 function parseJson(where: string, key: string, text: string): unknown {
+  rejectDeepJson(`${where}: ${key}`, text);
   try {
     return JSON.parse(text);
   } catch {

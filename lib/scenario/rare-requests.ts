@@ -2,7 +2,7 @@
  * Shortens runs whose request rate is so low that nearly all events are heartbeats. Requests do not queue at
  * such rates, so fewer samples are enough.
  */
-import { UsageError } from "../core/errors.ts";
+import { EventLimitError, UsageError } from "../core/errors.ts";
 import { changes } from "../core/features.ts";
 import { hasClients } from "../core/no-clients.ts";
 import { formatQuantity } from "../core/units.ts";
@@ -20,6 +20,19 @@ const DEFAULT_REQUESTS = 6000;
 const MIN_REQUESTS = 50;
 /** Length in seconds of the client-free probe run that counts background events. */
 const PROBE_SECONDS = 10;
+/** Maximum number of events in the probe run, which blocks the calling thread. */
+const PROBE_EVENTS = 1e6;
+
+/** Measures the events per simulated second without clients. */
+function backgroundRateOf({ protocol, system, seed }: SimulateInput): number {
+  try {
+    const options = { seed, maxSeconds: PROBE_SECONDS, maxEvents: PROBE_EVENTS };
+    return simulateRun(protocol, { ...system, faults: [] }, null, options).events / PROBE_SECONDS;
+  } catch (error) {
+    if (error instanceof EventLimitError) return PROBE_EVENTS / error.reached;
+    throw error;
+  }
+}
 
 /**
  * Reduces the number of requests per run if the default would take minutes to simulate.
@@ -27,17 +40,13 @@ const PROBE_SECONDS = 10;
  * @throws UsageError if even the minimum number of requests exceeds the event budget
  */
 export function withFewerRequests(input: SimulateInput): SimulateInput {
-  const { protocol, system, workload, seed, used, decidesOnce, notes } = input;
+  const { protocol, workload, used, decidesOnce, notes } = input;
   const { arrivals } = workload;
   const isExplicit = used.some(({ key, default: isDefault }) => key === "operations" && !isDefault);
   if (isExplicit || decidesOnce || !hasClients(workload)) return input;
   if (arrivals.process === "closed" || arrivals.process === "replay" || changes(workload)) return input;
   if (arrivals.rate >= 1) return input;
-  const { events } = simulateRun(protocol, { ...system, faults: [] }, null, {
-    seed,
-    maxSeconds: PROBE_SECONDS,
-  });
-  const backgroundRate = events / PROBE_SECONDS;
+  const backgroundRate = backgroundRateOf(input);
   const eventsPerRequest = backgroundRate / arrivals.rate;
   if (INITIAL_RUNS * DEFAULT_REQUESTS * eventsPerRequest <= MAX_EVENTS) return input;
   const why = `the nodes handle ${Number(eventsPerRequest.toPrecision(2))} background messages and timers per request`;

@@ -19,6 +19,7 @@ import { MAX_OPERATIONS, MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } 
 import { pointText } from "./point-function.ts";
 import { type PointShape, type PointValue, pointKey, valuesOfParameter } from "./points.ts";
 import { isPermanent } from "./requests.ts";
+import { rejectTimerFlood } from "./timer-flood.ts";
 
 /** A point of the sweep, ready to simulate. */
 export interface PointPlan {
@@ -97,6 +98,12 @@ export function* planPoints(
     const operations = settings.operations ?? lengths.operations;
     const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);
     rejectOverlongRun(operations + (warmUp ?? 0), system, workload, point);
+    const { arrivals } = workload;
+    // A run that waits for a recovery condition or for closed-loop clients has no known duration.
+    if (!hasClients(workload)) {
+      if (moments.length === 0) rejectTimerFlood(system, settings.horizon ?? 0);
+    } else if (arrivals.process !== "closed")
+      rejectTimerFlood(system, (operations + (warmUp ?? 0)) / arrivals.rate);
     plans.push({
       index,
       point,

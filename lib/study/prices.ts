@@ -3,6 +3,7 @@ import { DomainError, show, UsageError, unknownName } from "../core/errors.ts";
 import type { PriceSpec } from "../core/prices.ts";
 import type { SystemSpec } from "../core/system.ts";
 import { sheetIn } from "../input/json-sheet.ts";
+import { pricedMachine, priceList } from "../input/price-list.ts";
 import { openText } from "../input/text-source.ts";
 
 /** A machine type from a price table. */
@@ -49,45 +50,31 @@ function rowsOf(path: string): Row[] {
   return body.map((cells) => Object.fromEntries(header.map((name, i) => [name.trim(), cells[i] ?? ""])));
 }
 
-function numberIn(path: string, row: Row, column: string): number {
-  const value = Number(row[column]);
-  if (row[column] === undefined || row[column] === "" || !(value >= 0))
-    throw new DomainError(
-      `${WHERE}: ${path} must have a number >= 0 in column ${column}, got ${show(row[column])}`,
-    );
-  return value;
-}
-
 /**
  * Lists the machines in the built-in price table, or in a CSV file of your own.
  *
- * A file needs the columns `machine` and `usd_h`. The columns `cloud`, `region`, `vcpu`, `memory_gib`, and
- * `date` are optional.
+ * A file needs a column of names, such as `machine`, and one of prices, such as `usd_h`. The columns `cloud`,
+ * `region`, `vcpu`, `memory_gib`, and `date` are optional.
  *
  * @example rentedMachines().find(({ name }) => name === "aws/c7g.large@us-east-1")?.perHour; // => 0.0725
  */
 export function rentedMachines(path: string = MACHINES): RentedMachine[] {
-  return rowsOf(path).map((row) => ({
-    name: `${row.cloud ? `${row.cloud}/` : ""}${row.machine}${row.region ? `@${row.region}` : ""}`,
-    vcpu: Number(row.vcpu ?? Number.NaN),
-    memoryGiB: Number(row.memory_gib ?? Number.NaN),
-    perHour: numberIn(path, row, "usd_h"),
-    date: row.date ?? "",
-  }));
+  return priceList(path).map(({ machine }) => machine());
 }
 
 /**
  * Looks up a machine by name, such as `aws/c7g.large@eu-central-1`, or `prices.csv#ours` for a file of your
- * own.
+ * own. Further selectors choose among several rows or price columns, as in `prices.csv#ours#Linux`.
  *
  * @throws UsageError if the machine is unknown; the message suggests the closest name
+ * @throws DataError if several rows give the machine different prices
  * @example rentedMachine("aws/c7g.large@us-east-1").vcpu; // => 2
  */
 export function rentedMachine(name: string): RentedMachine {
-  const [, path, own] = /^(.+\.\w+)#(.+)$/.exec(name) ?? [];
-  const all = rentedMachines(path);
-  const wanted = own ?? name;
-  const found = all.find((machine) => machine.name === wanted);
+  const [, path, own] = /^(.+?\.\w+)#(.+)$/.exec(name) ?? [name, MACHINES, name];
+  const [wanted, ...selectors] = own.split("#");
+  const all = priceList(path, selectors);
+  const found = pricedMachine(path, all, wanted);
   if (found !== undefined) return found;
   // If the machine type exists in other regions, suggest those.
   const model = wanted.split("@")[0];
@@ -132,7 +119,7 @@ function regionRates(
     );
     if (row === undefined) throw new DomainError(`${WHERE}: ${TRAFFIC} has no price from ${from} to ${to}`);
     return {
-      dollars: numberIn(TRAFFIC, row, "usd_per_GB"),
+      dollars: Number(row.usd_per_GB),
       unit: BILLS_PER_GIB.has(row.cloud) ? "GiB" : "GB",
     };
   };

@@ -5,6 +5,7 @@
 import { readServices, type Service } from "../../core/service-graph.ts";
 import type { Requirement } from "../../simulation/conditions.ts";
 import type { llmServing } from "../services/llm-serving/llm-serving.ts";
+import { truncatedFraction } from "../services/llm-serving/request-lengths.ts";
 import type { monitoring } from "../services/monitoring/monitoring.ts";
 import type { serviceNetwork } from "../services/services.ts";
 import { anyOf, type ConditionsOf, clientLinks, given, workElsewhere } from "./common.ts";
@@ -47,6 +48,16 @@ const llmServingConditions: ConditionsOf<typeof llmServing> = {
         settings.routing === "prefix" && settings.prefixes === 0
           ? "routing=prefix finds no shared prefix, because prefixes is 0; set prefixes and prefixTokens"
           : null,
+    },
+  ],
+  memory: [
+    {
+      shortfall({ settings }) {
+        const percent = 100 * truncatedFraction(settings);
+        return percent < 0.1
+          ? null
+          : `about ${Number(percent.toPrecision(2))}% of requests exceed kvCacheTokens and are truncated to fit`;
+      },
     },
   ],
   prompt: [drawn],

@@ -9,6 +9,7 @@
  *             the same peer twice in a round.
  * Leaves out  Stopping rules (by counter, coin, or age) and multiple rumors.
  */
+import { LIMITS } from "../../core/limits.ts";
 import type { ValuesOf } from "../../core/parameters.ts";
 import { meanOfNodes, timeUntil } from "../../simulation/own-measures.ts";
 import type { Context, Protocol } from "../../simulation/protocol.ts";
@@ -24,7 +25,10 @@ const parameters = {
     meaning:
       "direction of gossip: informed nodes send the rumor (push), uninformed nodes request it (pull), or both (push-pull)",
   },
-  fanout: countSetting("number of peers that a node contacts per round", 1, 1),
+  fanout: {
+    ...countSetting("number of peers that a node contacts per round", 1, 1),
+    max: LIMITS.gossipFanOut,
+  },
   round: { dimension: "time", above: 0, default: 1, meaning: "interval between a node's gossip rounds" },
   aligned: {
     kind: "boolean",

@@ -5,6 +5,7 @@
  * The parts' messages, timers, and invariants keep their names, so the enclosing protocol must use different
  * names for its own.
  */
+
 import { DomainError } from "../../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../../core/parameters.ts";
 import { storedKey } from "../../core/preferred-names.ts";
@@ -17,6 +18,7 @@ import type {
   Protocol,
   SystemFacts,
 } from "../../simulation/protocol.ts";
+import { rejectTooManyNodes } from "../node-limits.ts";
 import {
   type DeferredSend,
   GroupMessage,
@@ -89,6 +91,7 @@ export function settingsOfPart(
   given: Readonly<Record<string, unknown>>,
   facts: SystemFacts,
 ): ValuesOf<ParameterTable> {
+  rejectTooManyNodes(protocol.name, facts.nodes);
   const shared = Object.entries(given).filter(
     ([name]) => storedKey(protocol.parameters, name) in protocol.parameters,
   );

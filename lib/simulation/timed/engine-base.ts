@@ -1,6 +1,6 @@
 /** Base layer of the timed engine: the state of a run, utilization accounting, and periodic checks. */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
-import { DomainError, LimitError } from "../../core/errors.ts";
+import { DomainError, EventLimitError, LimitError } from "../../core/errors.ts";
 import { EventQueue } from "../../core/event-queue.ts";
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import { RandomStream, type RandomStreams } from "../../core/random.ts";
@@ -372,7 +372,10 @@ export abstract class EngineBase {
 
   protected failEventLimit(maxEvents: number): never {
     const reached = `but had reached only ${this.now.toPrecision(4)} s with ${this.clients?.inFlight ?? 0} operations in flight`;
-    throw new LimitError(`${this.protocol.name}: run must end within ${maxEvents} events, ${reached}`);
+    throw new EventLimitError(
+      `${this.protocol.name}: run must end within ${maxEvents} events, ${reached}`,
+      this.now,
+    );
   }
 
   /** Fails a severely overloaded run, which would exhaust memory before its measured operations finished. */

@@ -20,6 +20,7 @@ import { factsSince, withOrigin } from "../results/origin.ts";
 import { billingSentence, isAutoscaled } from "../run-cost.ts";
 import { NO_FAILURE, readFailures, type Scenario } from "../sizing/scenarios.ts";
 import { type Staged, stage } from "../sizing/staging.ts";
+import { rejectTimerFlood } from "../timer-flood.ts";
 import { buildDayAnswer, type DayAnswer, type DayPartAnswer, type DayPoint } from "./day-answer.ts";
 import { DayEstimator } from "./day-estimates.ts";
 import { type Bias, meanLatency, measuresOf, withoutBiasedBounds } from "./day-measures.ts";
@@ -46,6 +47,8 @@ export type { DayOptions } from "./day-setup.ts";
 
 /** Maximum number of attempts. The day is replanned whenever a sampled piece has an unexpected backlog. */
 const MAX_ATTEMPTS = 3;
+/** Simulated time for which a sampled day is checked against the limit on timer events. */
+const SAMPLED_SECONDS = 600;
 
 /**
  * Simulates a day of changing load, and estimates its latency, losses, and cost.
@@ -111,6 +114,7 @@ export async function simulateStaged(
   const started = new Date();
   const options = { ...given, system, workload };
   const setup = setupOf(options);
+  rejectTimerFlood(system, Math.min(setup.day.length, SAMPLED_SECONDS));
   const notes: Warning[] = [
     ...lateFaultWarnings(system, setup.day.length),
     ...settingWarnings(system, workload),

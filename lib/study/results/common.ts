@@ -6,6 +6,7 @@ import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { dotsFigure } from "../../charts/dots-figure.ts";
 import { DomainError, refuseUnknown } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
+import { measuredNotes } from "../../input/file-notes.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
 import { warningMessages } from "../diagnosis/warning-text.ts";
 import { type FigureWords, WORD_KEYS } from "./figure-text.ts";
@@ -54,7 +55,7 @@ export abstract class BaseResult {
 
   get assumptions(): readonly string[] {
     const { added = [], cases } = originOf(this);
-    return [...added, ...freeResources(cases)];
+    return [...added, ...freeResources(cases), ...measuredNotes(cases)];
   }
 
   export(folder: string, options: RowExportOptions = {}): Promise<ExportedFiles> {

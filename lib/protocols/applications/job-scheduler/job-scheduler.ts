@@ -19,6 +19,7 @@
 
 import { distributionFrom, exponential } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
+import { LIMITS } from "../../../core/limits.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import { knownAs } from "../../../core/preferred-names.ts";
 import { type Counts, observed, perOther } from "../../../simulation/own-measures.ts";
@@ -178,6 +179,11 @@ function check({ stages, heartbeat, deadAfter }: JobSchedulerSettings, nodes: nu
   if (nodes < 2)
     throw new DomainError(
       `job-scheduler: nodes must be >= 2 (a scheduler and at least one worker), got ${nodes}`,
+    );
+  const tasks = stages.reduce((sum, stage) => sum + stage.tasks, 0);
+  if (tasks > LIMITS.tasksPerJob)
+    throw new DomainError(
+      `job-scheduler: stages must have <= ${LIMITS.tasksPerJob} tasks in total, got ${tasks}`,
     );
   for (const [i, { after, duration }] of stages.entries()) {
     const wrong = after.find((one) => one > i);

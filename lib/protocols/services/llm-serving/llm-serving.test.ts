@@ -72,9 +72,8 @@ test("a full KV cache preempts requests, and all of them still complete", () => 
   });
   assert.equal(latencies.length, 20);
   assert.ok(own.evictions > 0);
-  // A request that is too long for the KV cache is truncated.
-  const long = { ...STEPS, requests: [{ prompt: 900, answer: 200 }], memory: 1000 };
-  near(run(1, workload.replay([0, 100]), 2, long).own.tokenRate, 2, 0.05);
+  const exact = { ...STEPS, requests: [{ prompt: 900, answer: 100 }], memory: 1000 };
+  near(run(1, workload.replay([0, 100]), 2, exact).own.tokenRate, 2, 0.05);
 });
 
 test("prefix routing raises the prefix cache hit rate and lowers TTFT", () => {

@@ -26,6 +26,7 @@ import { headerBytesSetting } from "../../consensus/settings.ts";
 import { countSetting, type SettingWithDefault, timeSetting } from "../../setting-shapes.ts";
 import { gpuDemand } from "./demands.ts";
 import type { SharedPart } from "./prefix-memory.ts";
+import { rejectOversizedRequests, TRACE_COLUMNS } from "./request-lengths.ts";
 import { type LlmRequest, LlmServer } from "./server.ts";
 
 const FIT = "fitted to measured steps of Llama-3.1-8B on an RTX PRO 6000, vLLM 0.19";
@@ -60,6 +61,7 @@ const parameters = {
       prompt: countSetting("prompt length in tokens", 1, 1),
       answer: countSetting("output length in tokens", 1, 1),
     },
+    columns: TRACE_COLUMNS,
     default: [],
     meaning:
       "trace of request lengths, which is replayed in a loop; if given, the trace replaces the distributions in the `prompt` and `answer` settings",
@@ -144,7 +146,7 @@ function sampleRequest(router: Router, asked: Operation, context: LlmContext): R
   const prefix = settings.prefixes === 0 ? -1 : random.integer(settings.prefixes);
   const parts = prefix < 0 ? [] : sharedParts(router, prefix, prompt, context);
   const shared = parts.reduce((sum, part) => sum + part.tokens, 0);
-  // Truncate a request that exceeds the KV cache, as a model does at its maximum context length.
+  // Truncate a random request that exceeds the KV cache, as a model does at its maximum context length.
   const whole = Math.min(parts.length > 1 ? shared + 1 : prompt + shared, memory - 1);
   const length = Math.min(answer, memory - whole);
   const progress = { read: 0, answered: 0, now: 0, first: 0, wasEvicted: false };
@@ -224,7 +226,9 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   answers: "none",
   commits: false,
   derive: (given, { nodes }) => ({ ...given, servers: given.servers || nodes - 1 }),
-  check({ servers }, nodes) {
+  check(settings, nodes) {
+    const { servers } = settings;
+    rejectOversizedRequests(settings);
     if (servers < 1 || nodes !== servers + 1)
       throw new DomainError(
         `llm-serving: nodes must be ${Math.max(1, servers) + 1} (a router and ${Math.max(1, servers)} server${servers > 1 ? "s" : ""}), got ${nodes}`,

@@ -1,0 +1,83 @@
+/**
+ * Limits on the size of inputs. Each is far above real use and is checked before a simulation starts, so that
+ * a typo gets an error instead of exhausting time or memory. The manual lists them in `docs/files.md`.
+ */
+import { DataError } from "./errors.ts";
+
+export const LIMITS = {
+  /** Bytes in a file that must be read whole. */
+  fileBytes: 64e6,
+  /** Rows in a schedule, a price list, or a table setting, such as a trace of LLM requests. */
+  tableRows: 2e6,
+  /** Characters in the first line of such a table, unless it is JSON. */
+  lineLength: 1e6,
+  /** Arrivals in a replayed recording, which is copied to every worker thread. */
+  arrivals: 5e6,
+  /** Levels of nested JSON arrays and objects. */
+  jsonDepth: 100,
+  /** Nodes in any system. */
+  nodes: 1e6,
+  /** Nodes in a service graph, a partitioned store, a cluster of workers, or a peer-to-peer network. */
+  fleetNodes: 1e5,
+  /** Nodes in a group whose members all exchange messages. One round among them takes 4 million messages. */
+  groupNodes: 2000,
+  /** Replication groups or partitions in one system. */
+  groups: 1e5,
+  /** Nodes times groups. Every node has timers for every group. */
+  nodesTimesGroups: 2e6,
+  /** Peers that a node contacts in one round of gossip. */
+  gossipFanOut: 1000,
+  /** Services in one chain of calls. */
+  callDepth: 200,
+  /** Calls that one request causes in a service graph, without retries. */
+  callsPerRequest: 1e5,
+  /** Tasks in all stages of one job. */
+  tasksPerJob: 1e6,
+  /** Estimated events that periodic timers cause in one run. */
+  timerEvents: 1e9,
+} as const;
+
+const [QUOTE, BACKSLASH, COMMA, OPEN_LIST, OPEN_OBJECT, CLOSE_LIST, CLOSE_OBJECT] = [...'"\\,[{]}'].map(
+  (sign) => sign.charCodeAt(0),
+);
+
+/**
+ * Scans the JSON array or object at the start of a text without parsing it, and returns its number of entries.
+ *
+ * @param where the file or setting, for the error
+ * @param maxEntries the scan stops once it has seen more entries
+ * @throws DataError if the value is nested so deeply that a recursive walk could overflow the stack
+ */
+export function scanJson(
+  where: string,
+  pieces: Iterable<string>,
+  maxEntries = Number.POSITIVE_INFINITY,
+): number {
+  let depth = 0;
+  let entries = 1;
+  let inString = false;
+  let i = 0;
+  for (const text of pieces) {
+    for (; i < text.length; i++) {
+      const code = text.charCodeAt(i);
+      if (inString) {
+        if (code === BACKSLASH) i++;
+        else if (code === QUOTE) inString = false;
+      } else if (code === QUOTE) inString = true;
+      else if (code === COMMA) {
+        if (depth === 1 && ++entries > maxEntries) return entries;
+      } else if (code === CLOSE_LIST || code === CLOSE_OBJECT) {
+        if (--depth === 0) return entries;
+      } else if ((code === OPEN_LIST || code === OPEN_OBJECT) && ++depth > LIMITS.jsonDepth)
+        throw new DataError(`${where}: JSON must be nested <= ${LIMITS.jsonDepth} levels deep, got more`);
+    }
+    // An escape at the end of a piece skips the first character of the next one.
+    i -= text.length;
+  }
+  return entries;
+}
+
+/** Rejects a text that starts with JSON that is nested too deeply. Ignores any other text. */
+export function rejectDeepJson(where: string, text: string): void {
+  if (text.length > LIMITS.jsonDepth && /^\s*[[{]/.test(text)) scanJson(where, [text]);
+}

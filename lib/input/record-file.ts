@@ -1,0 +1,128 @@
+/** Reads a table setting, such as a trace of LLM requests, from CSV, JSON, or JSON Lines. */
+import type { TableParameter } from "../core/data-settings.ts";
+import { DataError, refuseUnknown, show } from "../core/errors.ts";
+import { readParameter } from "../core/parameters.ts";
+import { readFileText } from "./file-text.ts";
+import { parseJson } from "./json-records.ts";
+import { sheetIn } from "./json-sheet.ts";
+import { type NamedTable, namedTable, nameKey, openTable } from "./named-table.ts";
+import { isGap, Numerals } from "./numerals.ts";
+import { cellsText, type Sheet } from "./sheet.ts";
+
+/** The records of a file as a JSON list, and notes on how they were read. */
+export interface FileRecords {
+  readonly json: string;
+  readonly notes: readonly string[];
+}
+
+/**
+ * Reads the records of a table setting.
+ *
+ * @throws DataError if a column or a value is missing, or several columns could hold a field
+ */
+export function recordsIn(path: string, setting: TableParameter): FileRecords {
+  const source = openTable(path);
+  // A JSON list of settings may have nested values, which a table cannot hold.
+  if ((setting.columns === undefined ? /^\s*\[/ : /^\s*\[\s*\]/).test(source.start))
+    return { json: readFileText(path), notes: [] };
+  const sheet = sheetIn(source);
+  return setting.columns === undefined ? plainRecords(sheet, setting) : traceRecords(sheet, setting);
+}
+
+/** Reads a table whose columns are named like the fields. Empty cells take the field's default. */
+function plainRecords(sheet: Sheet, { fields }: TableParameter): FileRecords {
+  const { path } = sheet;
+  const fieldOf = (name: string): string =>
+    Object.keys(fields).find((field) => nameKey(field) === nameKey(name)) ?? name;
+  const { header, rows } = namedTable(sheet, {
+    [`named ${Object.keys(fields).join(" or ")}`]: (name) => Object.hasOwn(fields, fieldOf(name)),
+  });
+  const names = header.cells.map(fieldOf);
+  refuseUnknown(`${path}:${header.line}`, "column", names, Object.keys(fields));
+  const empty = new Map<string, number>();
+  const records = rows.map(({ cells, line }) => {
+    const entries = names.flatMap((name, i) => {
+      const text = cells[i] ?? "";
+      if (text === "") empty.set(name, empty.get(name) ?? line);
+      if (text === "") return [];
+      const given = /^[[{]/.test(text) ? parseJson(path, text, line) : text;
+      const isList = fields[name].kind === "list" && !Array.isArray(given);
+      const value = isList ? parseJson(path, `[${text}]`, line) : given;
+      return [[name, readParameter(`${path}:${line}`, name, value, fields[name], true)]];
+    });
+    return Object.fromEntries(entries);
+  });
+  const notes = [...empty].map(
+    ([name, line]) => `empty cells in column ${show(name)}, first on line ${line}, take the default`,
+  );
+  return { json: JSON.stringify(records), notes: [...sheet.notes, ...notes] };
+}
+
+/** Reads the numeric columns of a trace. Requests with a length of 0 failed, and are left out. */
+function traceRecords(sheet: Sheet, { fields, columns = {} }: TableParameter): FileRecords {
+  const { path } = sheet;
+  const names = Object.keys(columns);
+  const matches = (field: string) => (name: string) =>
+    [field, ...columns[field]].some((known) => nameKey(known) === nameKey(name));
+  const table = namedTable(
+    sheet,
+    Object.fromEntries(names.map((field) => [`named ${field} or ${columns[field][0]}`, matches(field)])),
+  );
+  const { header, rows } = table;
+  const used = names.map((field) => columnFor(path, table, field, matches(field)));
+  const numerals = new Numerals(sheet);
+  for (const { cells, line } of rows)
+    for (const i of used) numerals.see(cells[i] ?? "", line, header.cells[i]);
+  const records = rows.flatMap(({ cells, line }, row) => {
+    const values = used.map((i) => {
+      const text = cells[i] ?? "";
+      const value = numerals.read(text);
+      if (value !== undefined) return value;
+      const got = isGap(text)
+        ? `${text === "" ? "none" : show(text)}; fill it in or remove the row`
+        : show(text);
+      throw new DataError(
+        `${path}:${line}: column ${show(header.cells[i])} of row ${row + 1} must be a number, got ${got}`,
+      );
+    });
+    if (values.includes(0)) return [];
+    const entries = names.map((field, i) => [
+      field,
+      readParameter(`${path}:${line}`, header.cells[used[i]], values[i], fields[field]),
+    ]);
+    return [Object.fromEntries(entries)];
+  });
+  if (records.length === 0) throw new DataError(`${path}: table must have a row without a 0, got none`);
+  const ignored = header.cells.filter((name, i) => !used.includes(i) && name !== "");
+  const hasTimes = ignored.some((name) => /time_?stamp|arriv/i.test(name));
+  const left = rows.length - records.length;
+  return {
+    json: JSON.stringify(records),
+    notes: [
+      ...names.flatMap((field, i) =>
+        header.cells[used[i]] === field ? [] : [`${field} from column ${show(header.cells[used[i]])}`],
+      ),
+      ...(left === 0 ? [] : [`${left} of ${rows.length} rows left out, because they have a length of 0`]),
+      ...(ignored.length === 0
+        ? []
+        : [`ignored ${cellsText(ignored)}${hasTimes ? " (the replay setting reads arrival times)" : ""}`]),
+    ],
+  };
+}
+
+/** Picks a field's column. A trace may have both the text of a prompt and its length, so numbers win. */
+function columnFor(
+  path: string,
+  { header, rows }: NamedTable,
+  field: string,
+  matches: (name: string) => boolean,
+): number {
+  const named = header.cells.flatMap((name, i) => (matches(name) ? [i] : []));
+  const numeric = named.filter((i) =>
+    rows.slice(0, 100).every(({ cells }) => !/\p{L}{2}/u.test(isGap(cells[i] ?? "") ? "" : cells[i])),
+  );
+  if (numeric.length < 2) return numeric[0] ?? named[0];
+  throw new DataError(
+    `${path}:${header.line}: one column must hold ${field}, got ${cellsText(numeric.map((i) => header.cells[i]))}; remove or rename the others`,
+  );
+}
