@@ -5,12 +5,39 @@ export interface SourceLocation {
   readonly file: string;
   readonly line: number;
   readonly column: number;
+  /** If set, `line` and `column` refer to this JavaScript, which was compiled from the file. */
+  readonly compiled?: string;
 }
 
-/** Matches a stack frame, capturing the function name, file, line, and column. */
-export const STACK_FRAME = /^ +at (?:(?:async )?(.*) \()?(.*?):(\d+):(\d+)\)?$/;
+/** Matches a stack frame, capturing the function name, file, line, and column. A path may contain " (". */
+export const STACK_FRAME = /^ +at (?:async )?(?:(.*?) \((?=.*\)$))?(.*?):(\d+):(\d+)\)?$/;
 /** Matches the module loader's frames. Any frames beyond them belong to the importer. */
 const LOADER = /node:internal|Module\._compile|evalmachine/;
+/**
+ * Matches the URL from which tsx loads a CommonJS file that an ES module imports on Node 20. It captures the
+ * compiled code and the file's path. The code has no source map.
+ */
+const DATA_URL = /^data:text\/javascript,([^?]*)\?(?:.*&)?filePath=([^&]+)/;
+
+/** Returns the file that a stack frame belongs to, given the path or URL in the frame. */
+export function fileOfFrame(address: string): string {
+  const [, , path] = DATA_URL.exec(address) ?? [];
+  return path === undefined ? address : decodeURIComponent(path);
+}
+
+/** Returns a frame's location, or undefined unless the frame is in a source file. */
+function locationOf(frame: string): SourceLocation | undefined {
+  const [, , address = "", line, column] = STACK_FRAME.exec(frame) ?? [];
+  const place = { file: fileOfFrame(address), line: Number(line), column: Number(column) };
+  if (!/^(?:file:\/\/|\/|[A-Za-z]:[\\/])/.test(place.file)) return undefined;
+  const [, code] = DATA_URL.exec(address) ?? [];
+  if (code === undefined) return place;
+  // The first and last lines wrap the module in a function and call it.
+  const body = decodeURIComponent(code).trimEnd().split("\n").slice(1, -1);
+  return place.line - 1 > body.length
+    ? undefined
+    : { ...place, line: place.line - 1, compiled: body.join("\n") };
+}
 
 /**
  * Returns the location of the outermost call in the module being loaded, which is a top-level statement.
@@ -22,9 +49,8 @@ export function definedAt(stack = ""): SourceLocation | undefined {
   let place: SourceLocation | undefined;
   for (const frame of stack.split("\n").slice(1)) {
     if (LOADER.test(frame)) return /evalmachine/.test(frame) ? undefined : place;
-    const [, , file = "", line, column] = STACK_FRAME.exec(frame) ?? [];
-    if (/^(?:file:\/\/|\/|[A-Za-z]:[\\/])/.test(file) && !/[\\/]define-protocol\.[jt]s$/.test(file))
-      place = { file, line: Number(line), column: Number(column) };
+    const found = locationOf(frame);
+    if (found !== undefined && !/[\\/]define-protocol\.[jt]s$/.test(found.file)) place = found;
   }
   return place;
 }

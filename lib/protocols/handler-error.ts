@@ -1,7 +1,7 @@
 /** Annotates errors thrown by a user-defined protocol with the file, line, and handler. */
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { STACK_FRAME } from "./defined-at.ts";
+import { fileOfFrame, STACK_FRAME } from "./defined-at.ts";
 
 /** The file name that stack traces show for a protocol loaded from a string of code. */
 export const CODE_NAME = "protolab-own-protocol.js";
@@ -22,15 +22,18 @@ function locateError(
   let found = false;
   for (const frame of (error.stack ?? "").split("\n")) {
     const [, functionName = "", path = "", line, column] = STACK_FRAME.exec(frame) ?? [];
-    const isOwn = path !== "" && path.endsWith(file ?? CODE_NAME);
+    const source = fileOfFrame(path);
+    const isOwn = path !== "" && source.endsWith(file ?? CODE_NAME);
     if (!isOwn && found) break;
     if (!isOwn) continue;
     // Among the stack frames in the user's code, the innermost gives the error's location, and the outermost
     // identifies the handler.
+    // A line of compiled code would mislead, so it is omitted.
+    const at = source === path ? `:${line}` : "";
     const own =
       file === null
         ? `${CODE_NAME}:${Number(line) - FUNCTION_HEADER_LINES}:${column}`
-        : `${file.split(/[\\/]/).at(-1)}:${line}`;
+        : `${file.split(/[\\/]/).at(-1)}${at}`;
     if (!found) place = own;
     found = true;
     called = functionName;

@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { disk } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
-import type { OwnSystemBuilder } from "../../protocols/define-protocol.ts";
+import { makeProtocol, type OwnSystemBuilder } from "../../protocols/define-protocol.ts";
+import { definedAt } from "../../protocols/defined-at.ts";
 import { ownProtocol } from "../../protocols/registry.ts";
 import { study } from "../../study/study.ts";
 import { loadUserModule } from "../../study/study-file.ts";
@@ -113,6 +115,40 @@ export const counts = defineProtocol({
   const warmUp = { rule: "fixed", operations: 10 } as const;
   const { rows } = await load.run({ seed: 7, operations: 100, warmUp, workers: 1, progress: false });
   assert.equal(rows[0].replications, 5);
+});
+
+test("a protocol in a CommonJS file that an ES module imports can be bundled", async () => {
+  const project = join(folder, "50% (common)");
+  const library = join(project, "node_modules", "protolab");
+  mkdirSync(library, { recursive: true });
+  // This stand-in for the library loads quickly. It prints the stack that `defineProtocol` would see.
+  writeFileSync(join(library, "package.json"), '{ "main": "define-protocol.js" }');
+  writeFileSync(
+    join(library, "define-protocol.js"),
+    "exports.defineProtocol = () => console.log(JSON.stringify(new Error().stack));",
+  );
+  const head = 'import { defineProtocol } from "protolab";\nconst text = `a\nb?`;\n';
+  const call =
+    "defineProtocol({ name: 'common', title: text, boot: () => ({}), request() {}, messages: {} })";
+  const files = {
+    "package.json": "{}",
+    "named.ts": `${head}export const store = ${call};`,
+    "unnamed.ts": `${head}export default ${call};`,
+    "made.ts": `${head}const make = () => ${call};\nexport const store = make();`,
+    "main.mts": `import { store } from "./named.ts";
+      import other, * as all from "./unnamed.ts";
+      import { store as made } from "./made.ts";
+      export const used = [store, other, all, made];`,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(project, name), text);
+  const printed = execFileSync(process.execPath, ["--import", "tsx", join(project, "main.mts")]);
+  const stacks = `${printed}`.trim().split("\n");
+  assert.equal(stacks.length, 3);
+  for (const stack of stacks) {
+    const definition = { name: "common", boot: () => ({}), request() {}, messages: {} };
+    const made = await protocolCode(makeProtocol(definition, definedAt(JSON.parse(stack))));
+    assert.ok("text" in made, `${JSON.stringify(made)} for ${stack}`);
+  }
 });
 
 test("a protocol that is not in a top-level constant runs on this thread, with a warning", async () => {

@@ -17,7 +17,7 @@ import { type OwnProtocol, ownProtocol } from "../../protocols/registry.ts";
 import { loadCompiler } from "./compiler.ts";
 import { leaveLibraryOut, loadEsbuild, type PluginBuild } from "./esbuild.ts";
 import { cellModules, sourceText } from "./notebook-cells.ts";
-import { changesOf, declaredAt, keepsState, parse, pureModule, withValues } from "./pure-module.ts";
+import { changesOf, DEFAULT, declaredAt, keepsState, parse, pureModule, withValues } from "./pure-module.ts";
 
 /** The bundled code of a user-defined protocol. */
 export interface ProtocolCode {
@@ -49,13 +49,16 @@ export function protocolCode(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
 
 async function bundleFromFile(
   own: OwnProtocol,
-  { file: path, line, column }: SourceLocation,
+  { file: path, line, column, compiled }: SourceLocation,
 ): Promise<ProtocolCode | NoCode> {
   const file = path.startsWith("file:") ? fileURLToPath(path) : path;
   const compiler = loadCompiler();
-  const source = parse(compiler, basename(file), sourceText(file));
-  const name = declaredAt(compiler, source, line, column);
-  const where = `${basename(file)}:${line}`;
+  const source = parse(compiler, basename(file), compiled ?? sourceText(file));
+  const declared = declaredAt(compiler, source, line, column);
+  // The compiler turns `export default` into a variable that it names after the file.
+  const name =
+    compiled?.includes(`default:()=>${declared}`) && declared?.endsWith("_default") ? DEFAULT : declared;
+  const where = compiled === undefined ? `${basename(file)}:${line}` : basename(file);
   if (name === undefined) return { reason: `${where} does not assign the protocol to a top-level constant` };
   const code = await bundled(`export { protocol } from ${JSON.stringify(file)};`, dirname(file), (build) =>
     loadDeclarationsOnly(build, compiler, { file, name }),
