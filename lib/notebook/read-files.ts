@@ -7,7 +7,7 @@
  */
 import { createHash } from "node:crypto";
 import fs from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
+import nodeModule from "node:module";
 import { isAbsolute, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -40,7 +40,8 @@ export function watchReads(onRead: (path: string) => void): void {
   };
   watch(fs, "readFileSync", "readFile", "openSync", "open", "createReadStream");
   watch(fs.promises, "readFile", "open");
-  syncBuiltinESMExports();
+  // Deno lacks this function, so a named import of it would keep the whole library from loading.
+  nodeModule.syncBuiltinESMExports?.();
 }
 
 /** Returns a fingerprint of a file's content, or `none` if it is not a readable regular file. */

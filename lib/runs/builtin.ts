@@ -13,10 +13,14 @@ export function builtin<Name extends keyof Builtins>(name: Name): Builtins[Name]
   return globalThis.process?.getBuiltinModule?.(name) as Builtins[Name] | undefined;
 }
 
-/** Sets V8 flags. Does nothing in a browser. The flags affect only speed, never results. */
+/** Sets V8 flags where the runtime allows it. The flags affect only speed, never results. */
 export function setEngineFlags(...flags: readonly string[]): void {
   const v8 = builtin("node:v8");
-  for (const flag of flags) v8?.setFlagsFromString(flag);
+  try {
+    for (const flag of flags) v8?.setFlagsFromString(flag);
+  } catch {
+    // Bun has `node:v8` but another engine, so the call throws.
+  }
 }
 
 /** Lifts the listener limit on a signal. Otherwise, Node warns of a leak once more than ten tasks listen. */
