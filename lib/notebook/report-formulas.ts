@@ -58,17 +58,28 @@ const BY_CLASS: readonly (readonly [RegExp, string])[] = [
   [/\bmathfrak\b/, "Fraktur-Regular"],
 ];
 
+/** The terms of KaTeX's fonts, which differ from those of its code. Each font's name table also states them. */
+const FONT_NOTICE =
+  "KaTeX's fonts are copyright 2009-2010 Design Science, Inc. and 2014-2018 Khan Academy. They are licensed " +
+  "under the SIL Open Font License, Version 1.1 (scripts.sil.org/OFL), with their names as Reserved Font Names.";
+
 /**
- * Returns KaTeX's CSS with the fonts that the page uses inlined, or an empty string if the page has no math.
+ * Returns KaTeX's CSS with its license notices and the fonts that the page uses, or an empty string if the
+ * page has no math.
  */
 export function formulaStyle(html: string): string {
   if (!html.includes('class="katex"')) return "";
   const folder = dirname(createRequire(import.meta.url).resolve("katex/dist/katex.min.css"));
   const fonts = [...BASE_FONTS, ...BY_CLASS.filter(([used]) => used.test(html)).map(([, font]) => font)];
-  return readFileSync(join(folder, "katex.min.css"), "utf8").replace(/@font-face\{[^}]*\}/g, (face) => {
-    const file = /url\(fonts\/KaTeX_([\w-]+)\.woff2\)/.exec(face)?.[1];
-    if (file === undefined || !fonts.includes(file)) return "";
-    const data = readFileSync(join(folder, "fonts", `KaTeX_${file}.woff2`)).toString("base64");
-    return face.replace(/src:[^;}]*/, `src:url(data:font/woff2;base64,${data}) format("woff2")`);
-  });
+  const license = readFileSync(join(folder, "..", "LICENSE"), "utf8").trim();
+  const style = readFileSync(join(folder, "katex.min.css"), "utf8").replace(
+    /@font-face\{[^}]*\}/g,
+    (face) => {
+      const file = /url\(fonts\/KaTeX_([\w-]+)\.woff2\)/.exec(face)?.[1];
+      if (file === undefined || !fonts.includes(file)) return "";
+      const data = readFileSync(join(folder, "fonts", `KaTeX_${file}.woff2`)).toString("base64");
+      return face.replace(/src:[^;}]*/, `src:url(data:font/woff2;base64,${data}) format("woff2")`);
+    },
+  );
+  return `/*! KaTeX ${katex.version}\n\n${license}\n\n${FONT_NOTICE}\n*/\n${style}`;
 }

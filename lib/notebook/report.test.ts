@@ -68,6 +68,13 @@ test("typesets formulas with MathML, and leaves dollar amounts alone", () => {
   assert.doesNotMatch(html, /[\ue000\ue001]/);
 });
 
+test("a page with math has the licenses of KaTeX and its fonts", () => {
+  const notice =
+    /<style>\/\*! KaTeX \d[^*]+Khan Academy[^*]+Permission is hereby[^*]+Open Font License[^*]+\*\//;
+  assert.match(report([text("$x$")]), notice);
+  assert.doesNotMatch(report([text("no formula")]), /Khan Academy/);
+});
+
 test("embeds only the math fonts that the page uses", () => {
   const fonts = (source: string): string[] =>
     [
