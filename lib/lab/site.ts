@@ -8,7 +8,6 @@ import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { DataError, UsageError } from "../core/errors.ts";
 import { publishFile, readNotebook } from "../notebook/notebook-file.ts";
-import { projectRoot } from "../notebook/project-root.ts";
 import { provenance } from "../notebook/provenance.ts";
 import { notebookReport, provenanceSection } from "../notebook/report.ts";
 import { formulaStyle } from "../notebook/report-formulas.ts";
@@ -97,7 +96,7 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
     // Import the bundler lazily, because it loads all models. A site without notebooks does not need the
     // models.
     const { bundleNotebook } = await import("./app/bundle-notebook.ts");
-    const { script } = await bundleNotebook(cells, parameters, projectRoot(dirname(resolve(file))));
+    const { script } = await bundleNotebook(cells, parameters, resolve(file));
     const body = appBody(notebook, dirname(file), { command, after: provenanceSection(from) });
     const style = `${formulaStyle(body)}${pages["lab.css"]}`;
     const page = htmlDocument(

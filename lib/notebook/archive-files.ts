@@ -35,7 +35,10 @@ function codeOf(file: string): readonly string[] {
 }
 
 /** Returns the user's files and the packages that the code imports, directly or transitively. */
-async function importsOf(code: string, file: string): Promise<{ files: string[]; packages: string[] }> {
+export async function importsOf(
+  code: string,
+  file: string,
+): Promise<{ files: string[]; packages: string[] }> {
   const folder = dirname(file);
   const { metafile } = (await loadEsbuild().build({
     stdin: { contents: code, resolveDir: folder, loader: "ts", sourcefile: file },

@@ -1,17 +1,20 @@
 /**
  * Bundles a notebook's cells, and the parts of Protolab that they use, into one web worker script.
  *
- * The bundle includes only the protocols and models that the cells mention. Including all of them would
- * triple its size.
+ * The bundle includes only the protocols and models that the cells or their imported files mention. Including
+ * all of them would triple its size.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { builtinModules, createRequire } from "node:module";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AnyDefinition } from "../../formula/model-program.ts";
 import { preparedSource } from "../../formula/prepared-source.ts";
 import { projectFile } from "../../input/project-file.ts";
 import { modelIndex } from "../../models/index.ts";
+import { importsOf } from "../../notebook/archive-files.ts";
+import { isRelative, isUserFile } from "../../notebook/imported-files.ts";
+import { projectRoot } from "../../notebook/project-root.ts";
 import { type Esbuild, loadEsbuild, type PluginBuild } from "../../runs/code/esbuild.ts";
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import { type BundleOutput, withNotices } from "../license-notices.ts";
@@ -83,6 +86,8 @@ function setUpBrowserPlugin(build: PluginBuild, code: string, models: ReadonlySe
     path: createRequire(import.meta.url).resolve("csv-parse/browser/esm/sync"),
     sideEffects: false,
   }));
+  // The cells and the user's files share this copy of Protolab, wherever the notebook is.
+  build.onResolve({ filter: /^protolab$/ }, () => ({ path: join(HERE, "..", "..", `index.${EXTENSION}`) }));
   build.onResolve({ filter: /^[^./]/ }, ({ path }) => {
     const name = path.replace(/^node:/, "");
     return BUILT_IN.has(name) || ONLY_IN_NODE.test(path) ? { path: name, namespace: "node" } : undefined;
@@ -91,12 +96,12 @@ function setUpBrowserPlugin(build: PluginBuild, code: string, models: ReadonlySe
   build.onResolve({ filter: /[\\/]prices\.[jt]s$/ }, ({ path, resolveDir }) => ({
     path: join(resolveDir, path),
   }));
-  // Only `lib/index` has side effects. Declaring this lets esbuild drop modules that the notebook does not
-  // use.
+  // Within Protolab, only `lib/index` has side effects. Declaring this lets esbuild drop modules that the
+  // notebook does not use.
   build.onResolve({ filter: /^\.\.?\// }, async ({ path, ...from }) => {
     if (from.pluginData === RESOLVED) return undefined;
     const found = await build.resolve(path, { ...from, pluginData: RESOLVED });
-    return { ...found, sideEffects: /lib[\\/]index\.[jt]s$/.test(found.path) };
+    return { ...found, sideEffects: isUserFile(found.path) || /lib[\\/]index\.[jt]s$/.test(found.path) };
   });
   build.onLoad({ filter: /.*/, namespace: "node" }, ({ path }) => ({
     contents: `module.exports = require(${module("./node-in-page")}).nodeModule(${JSON.stringify(path)});`,
@@ -109,6 +114,27 @@ function setUpBrowserPlugin(build: PluginBuild, code: string, models: ReadonlySe
     text.replace(/^(export const \w+ = )(?=define\w*\()/gm, "$1/* @__PURE__ */ "),
   );
   replace(/formula[\\/]prepared-formulas\.[jt]s$/, () => formulas(models));
+}
+
+/** A file that a cell imports by a relative path. */
+interface OwnImport {
+  readonly path: string;
+  /** The file and the user's files that it imports, directly or transitively. */
+  readonly files: readonly string[];
+}
+
+/** Resolves a relative import as the kernel does: from the notebook's folder, and then from the project root. */
+async function resolveOwnImport(specifier: string, notebook: string): Promise<OwnImport> {
+  const importFrom = async (folder: string): Promise<OwnImport> => {
+    const path = join(folder, specifier);
+    const { files } = await importsOf(`import ${JSON.stringify(path)};`, notebook);
+    return { path, files };
+  };
+  return importFrom(dirname(notebook))
+    .catch(() => importFrom(projectRoot(dirname(notebook))))
+    .catch(() =>
+      Promise.reject(new Error(`a cell imports ${specifier}, which is missing or does not compile`)),
+    );
 }
 
 /** A notebook bundled to run in a browser. */
@@ -124,14 +150,15 @@ export interface PageNotebook {
  *
  * @param cells the code cells, in notebook order
  * @param parameters the id of the cell that declares the parameters
- * @param folder the kernel's working directory
+ * @param notebook the absolute path of the notebook
  * @throws Error with a one-line reason if the cells require Node
  */
 export async function bundleNotebook(
   cells: readonly WrittenCode[],
   parameters: string | undefined,
-  folder: string,
+  notebook: string,
 ): Promise<PageNotebook> {
+  const folder = projectRoot(dirname(notebook));
   const given = cells.map((cell) => (cell.id === parameters ? withParameterOverrides(cell) : cell));
   const { functions, imports } = pageCells(given);
   for (const [module, names] of imports) {
@@ -140,19 +167,30 @@ export async function bundleNotebook(
     if (BUILT_IN.has(own) && (missing !== undefined || !["fs", "path"].includes(own)))
       throw new Error(`a cell imports ${missing ?? "everything"} from ${module}`);
   }
-  const code = cells.map(({ source }) => source).join("\n");
-  const [, call] = NEEDS_NODE.exec(code) ?? [];
-  if (call !== undefined) throw new Error(`a cell calls ${call}`);
+  const own = new Map<string, OwnImport>();
+  for (const name of [...imports.keys()].filter(isRelative))
+    own.set(name, await resolveOwnImport(name, notebook));
+  const sources = [
+    ...cells.map(({ source }) => ["a cell", source]),
+    ...[...own.values()].flatMap(({ files }) =>
+      files.map((file) => [basename(file), readFileSync(file, "utf8")]),
+    ),
+  ];
+  for (const [where, source] of sources) {
+    const [, call] = NEEDS_NODE.exec(source) ?? [];
+    if (call !== undefined) throw new Error(`${where} calls ${call}`);
+  }
+  const code = sources.map(([, source]) => source).join("\n");
   const files = readDataFiles(code, folder);
   const modules = [...imports].map(([name, names], i) => {
-    const from = name === "protolab" ? module("../../index") : JSON.stringify(name);
+    const from = JSON.stringify(own.get(name)?.path ?? name);
     const parts =
       names === null ? `m${i}` : `{ ${[...names].map((one) => `${one}: m${i}.${one}`).join(", ")} }`;
     return { line: `import * as m${i} from ${from};`, entry: `${JSON.stringify(name)}: ${parts}` };
   });
   const entry = [
     `import { startCells } from ${module(join(HERE, "cell-runtime").replaceAll("\\", "/"))};`,
-    ...modules.map(({ line }) => line.replace('"../../index', `"${HERE.replaceAll("\\", "/")}../../index`)),
+    ...modules.map(({ line }) => line),
     `startCells({ ${[...functions].map(([id, text]) => `${JSON.stringify(id)}: ${text}`).join(",\n")} },`,
     `{ ${modules.map(({ entry }) => entry).join(", ")} });`,
   ].join("\n");
