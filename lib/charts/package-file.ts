@@ -1,15 +1,16 @@
-/** Locates the files of other packages that image export needs. */
+/** Locates the files of other packages that image export and new models need. */
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 
-/** Files that Protolab's package includes, by their own package. Installing those packages would add 7 MB more. */
+/** Files that Protolab's package includes, by their own package. Installing those packages would add 18 MB more. */
 export const INCLUDED_FILES: Readonly<Record<string, readonly string[]>> = {
   "@expo-google-fonts/arimo": [
     "400Regular/Arimo_400Regular.ttf",
     "700Bold/Arimo_700Bold.ttf",
     "LICENSE_FONT",
   ],
+  mathjs: ["lib/browser/math.js", "lib/browser/math.js.LICENSE.txt", "LICENSE", "NOTICE"],
   "svg-to-pdfkit": ["source.js", "LICENSE"],
 };
 

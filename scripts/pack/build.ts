@@ -13,7 +13,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import ts from "typescript";
-import { INCLUDED_FILES, includedPath, packageFile } from "../../lib/charts/package-file.ts";
+import { INCLUDED_FILES, includedPath } from "../../lib/charts/package-file.ts";
 import { makePages } from "../../lib/lab/build-pages.ts";
 import { licenseNotices } from "../../lib/lab/license-notices.ts";
 import { WORK_MODULES } from "../../lib/runs/work-modules.ts";
@@ -61,6 +61,13 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
   writeFormulas(folder);
   for (const path of COPIED) cpSync(join(ROOT, path), join(folder, path), { recursive: true });
   const bundledFiles: string[] = [];
+  for (const [name, files] of Object.entries(INCLUDED_FILES))
+    for (const specifier of files.map((file) => `${name}/${file}`)) {
+      // Join the path, because a package's `exports` may hide its license files.
+      const source = join(ROOT, "node_modules", specifier);
+      cpSync(source, join(folder, includedPath(specifier)));
+      bundledFiles.push(source);
+    }
   for (const source of BUNDLED) {
     const { contents, inputs } = bundle(join(ROOT, source));
     writeFileSync(join(folder, source.replace(/ts$/, "cjs")), contents);
@@ -71,11 +78,6 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
   const { pages, inputs } = await makePages();
   writeFileSync(join(folder, "lib", "lab", "pages.json"), JSON.stringify(pages));
   const plotly = dirname(createRequire(import.meta.url).resolve("plotly.js/package.json"));
-  for (const [name, files] of Object.entries(INCLUDED_FILES))
-    for (const specifier of files.map((file) => `${name}/${file}`)) {
-      cpSync(packageFile(specifier), join(folder, includedPath(specifier)));
-      bundledFiles.push(packageFile(specifier));
-    }
   bundledFiles.push(...program.packaged, ...inputs, plotly);
   writeFileSync(join(folder, "THIRD-PARTY-NOTICES.txt"), `${licenseNotices(bundledFiles)}\n`);
   mkdirSync(join(folder, "plotly", "dist"), { recursive: true });

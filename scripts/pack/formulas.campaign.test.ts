@@ -4,14 +4,14 @@
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import type { defineModel as DefineModel } from "../../lib/formula/model.ts";
 import type { models as Models } from "../../lib/models/index.ts";
-import { writeFormulas } from "./formulas.ts";
+import { INCLUDED_MATHJS, writeFormulas } from "./formulas.ts";
 import { modelAnswers } from "./model-answers.fixture.ts";
 
 // Build outside the checkout, so that its `node_modules` cannot be resolved.
@@ -66,9 +66,9 @@ test("a changed definition is recompiled, and mathjs is loaded only then", async
     ...same,
     equations: equations.map((line) => line.replace("1 - utilisation", "2 - utilisation")),
   };
-  assert.throws(() => defineModel(changed as never), /Cannot find module 'mathjs/);
+  assert.throws(() => defineModel(changed as never), /Cannot find module '.*mathjs/);
 
-  symlinkSync(resolve("node_modules"), join(folder, "node_modules"), "junction");
+  cpSync(resolve("node_modules/mathjs/lib/browser/math.js"), join(folder, INCLUDED_MATHJS));
   assert.notEqual(defineModel(changed as never)(given as never).waitingTime, mm1(given).waitingTime);
   const dimension = { ...inputs, serviceTime: { ...inputs.serviceTime, dimension: "size" } };
   assert.throws(() => defineModel({ ...same, inputs: dimension } as never), /mm1: equation .* gives/);

@@ -8,9 +8,13 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { includedPath } from "../../lib/charts/package-file.ts";
 import type { AnyDefinition } from "../../lib/formula/model-program.ts";
 import { preparedSource } from "../../lib/formula/prepared-source.ts";
 import { modelIndex } from "../../lib/models/index.ts";
+
+/** The path of the package's copy of mathjs, within the build folder. */
+export const INCLUDED_MATHJS = includedPath("mathjs/lib/browser/math.js");
 
 /**
  * Lazy replacement for `lib/formula/mathjs.ts`. Browser bundles have no `require`, so they keep the original.
@@ -18,7 +22,7 @@ import { modelIndex } from "../../lib/models/index.ts";
 const LAZY_MATHJS = `/** Loads mathjs on first use. */
 let loaded;
 export function loadMathjs() {
-  loaded ??= process.getBuiltinModule("node:module").createRequire(import.meta.url)("mathjs/lib/browser/math.js");
+  loaded ??= process.getBuiltinModule("node:module").createRequire(import.meta.url)("../../${INCLUDED_MATHJS}");
   return loaded;
 }
 `;
