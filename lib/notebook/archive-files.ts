@@ -69,6 +69,32 @@ const fileNamesIn = (code: string): string[] =>
     .map(([, , text]) => text.split("#")[0])
     .filter((text) => /\.\w+$/.test(text) && text.length < 200);
 
+/** The LaTeX commands that read a file, with the extensions that each one tries. */
+const TEX_COMMANDS: Readonly<Record<string, readonly string[]>> = {
+  input: [".tex"],
+  include: [".tex"],
+  includegraphics: [".pdf", ".png", ".jpg"],
+  bibliography: [".bib"],
+  addbibresource: [],
+  bibliographystyle: [".bst"],
+  documentclass: [".cls"],
+  usepackage: [".sty"],
+};
+
+/** Adds the files that a LaTeX source reads, directly or transitively. Their paths are relative to `folder`. */
+function addTexInputs(file: string, folder: string, files: Set<string>): void {
+  const source = readFileSync(file, "utf8").replace(/(?<!\\)%.*/g, "");
+  for (const [, command, names] of source.matchAll(/\\([a-z]+)\*?(?:\[[^\]]*\])?\{([^{}]+)\}/g)) {
+    if (!Object.hasOwn(TEX_COMMANDS, command)) continue;
+    for (const name of names.split(",").map((part) => part.trim())) {
+      const path = [...TEX_COMMANDS[command], ""].map((end) => resolve(folder, name + end)).find(isFile);
+      if (path === undefined || isAbsolute(name) || files.has(path)) continue;
+      files.add(path);
+      if (extname(path) === ".tex") addTexInputs(path, folder, files);
+    }
+  }
+}
+
 /**
  * Returns the version of a package as resolved from `file`, or undefined for built-in and missing packages.
  */
@@ -80,7 +106,7 @@ function versionOf(name: string, file: string): string | undefined {
 
 /**
  * Finds the modules and packages that a study, notebook, or protocol imports, and the data files that it
- * mentions.
+ * mentions. For a LaTeX file among them, it also finds the files that LaTeX reads.
  *
  * @throws DataError if the file does not exist or its imports cannot be resolved
  */
@@ -111,6 +137,7 @@ export async function neededBy(file: string): Promise<Needed> {
       collectDataFiles(readFileSync(path, "utf8"), dirname(path));
     }
   }
+  for (const path of [...files]) if (extname(path) === ".tex") addTexInputs(path, dirname(path), files);
   packages.delete("protolab");
   const versions = [...packages].sort(byCodeUnit).flatMap((name) => {
     const version = versionOf(name, start);

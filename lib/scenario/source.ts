@@ -127,7 +127,8 @@ export function scriptOf(described: Described, question: StudyQuestion): string 
   return `${lines}const result = await ${study}.${method}(${given.map(literal).join(", ")});\nconsole.log(result);\n`;
 }
 
-const quoted = (word: string): string =>
+/** Quotes a word for a POSIX shell, if necessary. */
+export const quoted = (word: string): string =>
   /^[\w@%+=:,./-]+$/.test(word)
     ? word
     : /["$`\\!]/.test(word)

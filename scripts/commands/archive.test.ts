@@ -66,6 +66,25 @@ test("an archive includes a study's transitive imports and the tables that it re
   assert.ok(err.includes(`skipping ${outside}`));
 });
 
+test("a script's archive runs it with tsx, and includes the files that its paper reads", async () => {
+  const script = put("p/build.mts", 'const paper = "paper.tex";\nawait Promise.resolve(paper);');
+  const lines = [
+    "\\documentclass[10pt]{venue}\\usepackage{booktabs, own}",
+    "% \\input{draft}",
+    "5\\% \\input{parts/intro}\\bibliography{mine,missing}",
+  ];
+  put("p/paper.tex", lines.join("\n"));
+  put("p/parts/intro.tex", "\\includegraphics[width=3in]{plot}\\input{paper}");
+  const inputs = ["venue.cls", "own.sty", "mine.bib", "plot.pdf", "my results/rows.csv"];
+  for (const name of [...inputs, "draft.tex"]) put(`p/${name}`, "");
+  put("p/my results/provenance.json", '{"seed":9}');
+  const { names, readme } = await archived(script, [join(folder, "p/my results")]);
+  const others = ["build.mts", "paper.tex", "parts/intro.tex", "my results/provenance.json"];
+  assert.deepEqual(new Set(names.slice(3)), new Set([...inputs, ...others]));
+  const rows = '"my results/rows.csv"';
+  assert.ok(readme.includes(`cp ${rows} archived-1.csv\nnpx tsx build.mts\ndiff archived-1.csv ${rows}\n`));
+});
+
 test("missing inputs and a bad output name are rejected before packing", async () => {
   const terminal = recordingTerminal();
   const study = put("t/study.ts", "export default 1;");

@@ -9,6 +9,7 @@ import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { DataError, UsageError } from "../../lib/core/errors.ts";
 import { neededBy } from "../../lib/notebook/archive-files.ts";
 import { reasonOf } from "../../lib/runs/file-error.ts";
+import { quoted } from "../../lib/scenario/source.ts";
 import { PROVENANCE } from "../../lib/study/results/result-folder.ts";
 import { protolabVersion } from "../../lib/study/version.ts";
 import { checkOutputFile } from "./output-paths.ts";
@@ -40,24 +41,42 @@ function commonFolder(paths: readonly string[]): string {
 
 const slashed = (path: string): string => path.split(sep).join("/");
 
+/** Returns how a file is run. A script runs its studies itself, whereas `sweep` needs an exported study. */
+function kindOf(file: string): "notebook" | "study" | "script" {
+  if (extname(file) === ".ipynb") return "notebook";
+  return /^\s*export\b|\bexports\s*[.=]/m.test(readFileSync(file, "utf8")) ? "study" : "script";
+}
+
+/** Returns the shell commands that run a file again and compare its results with the archived ones. */
+function commandsFor(
+  kind: ReturnType<typeof kindOf>,
+  path: string,
+  results: readonly string[],
+  seeds: readonly number[],
+): string[] {
+  const file = quoted(path);
+  const rows = (folder: string): string => quoted(`${folder}/rows.csv`);
+  if (kind === "notebook") return [`npx protolab notebook ${file} --report again`];
+  if (kind === "script")
+    return [
+      ...results.map((folder, i) => `cp ${rows(folder)} archived-${i + 1}.csv`),
+      `npx tsx ${file}`,
+      ...results.map((folder, i) => `diff archived-${i + 1}.csv ${rows(folder)}`),
+    ];
+  if (results.length === 0) return [`npx protolab sweep ${file} --out again`];
+  return results.flatMap((folder, i) => {
+    const again = `again/${basename(folder)}`;
+    return [
+      `npx protolab sweep ${file} --seed ${seeds[i]} --out ${quoted(again)}`,
+      `diff ${rows(folder)} ${rows(again)}`,
+    ];
+  });
+}
+
 /**
  * Generates the archive's README. `workingFolder` is the folder within the archive to run the commands in.
  */
-function readme(
-  workingFolder: string,
-  file: string,
-  results: readonly string[],
-  seeds: readonly number[],
-): string {
-  const isNotebook = extname(file) === ".ipynb";
-  const runs = isNotebook
-    ? [`npx protolab notebook ${file} --report again`]
-    : results.length === 0
-      ? [`npx protolab sweep ${file} --out again`]
-      : results.flatMap((folder, i) => [
-          `npx protolab sweep ${file} --seed ${seeds[i]} --out again/${basename(folder)}`,
-          `diff ${folder}/rows.csv again/${basename(folder)}/rows.csv`,
-        ]);
+function readme(workingFolder: string, file: string, runs: readonly string[]): string {
   return [
     `# Reproduce ${basename(file)}`,
     "",
@@ -65,11 +84,11 @@ function readme(
     "",
     "```sh",
     "npm install",
-    ...(workingFolder === "" ? [] : [`cd ${workingFolder}`]),
+    ...(workingFolder === "" ? [] : [`cd ${quoted(workingFolder)}`]),
     ...runs,
     "```",
     "",
-    ...(isNotebook || results.length === 0
+    ...(!runs.some((line) => line.startsWith("diff "))
       ? []
       : [
           "`diff` should print nothing, because the same seed produces identical output on any number of cores.",
@@ -113,8 +132,9 @@ export async function archive(
     type: "module",
     dependencies: { protolab: `file:./${name}`, ...packages },
   };
+  const runs = commandsFor(kindOf(file), fromHere(file), results.map(fromHere), seeds);
   const contents: Zippable = {
-    "README.md": Buffer.from(readme(inside(here), fromHere(file), results.map(fromHere), seeds)),
+    "README.md": Buffer.from(readme(inside(here), file, runs)),
     "package.json": Buffer.from(`${JSON.stringify(project, null, 2)}\n`),
     // The tarball is already compressed.
     [name]: [bytes, { level: 0 }],

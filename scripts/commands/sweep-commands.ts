@@ -101,7 +101,7 @@ export function addSweeps(add: Add, choose: Choose): void {
     );
   add(
     "archive <file> [results...]",
-    "package a study or notebook with its data, its results, and Protolab, so that others can reproduce it",
+    "package a study, script, or notebook with its data, its results, and Protolab, so that others can reproduce it",
     "archive my-study.ts report/my-study",
   )
     .option("--out <file>", "zip file to write (default: the study's name with .zip)")
