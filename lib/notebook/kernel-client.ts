@@ -9,6 +9,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { DataError } from "../core/errors.ts";
 import {
   type Channel,
   channelAddress,
@@ -24,6 +25,14 @@ import { loadZeroMq, OrderedSender, type ZmqSocket, type ZmqSubscriber } from ".
 
 /** Path of the script that starts the kernel. The kernelspec also refers to it. */
 export const KERNEL_LAUNCHER = fileURLToPath(new URL("./kernel-launcher.cjs", import.meta.url));
+
+/** Throws a DataError under Yarn's Plug'n'Play, because the kernel's compiler needs a `node_modules` folder. */
+export function rejectPlugAndPlay(): void {
+  if (process.versions["pnp"] !== undefined)
+    throw new DataError(
+      "notebooks cannot run under Yarn's Plug'n'Play; run yarn config set nodeLinker node-modules && yarn install",
+    );
+}
 
 /** Thrown when the kernel process exits unexpectedly. */
 export class KernelDied extends Error {
@@ -139,6 +148,7 @@ export class KernelClient {
    * @throws Error if startup times out
    */
   static async start(options: KernelOptions): Promise<KernelClient> {
+    rejectPlugAndPlay();
     for (let attempt = 1; ; attempt++) {
       const kernel = new KernelClient(await freeConnection(), options);
       try {

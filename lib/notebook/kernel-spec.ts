@@ -9,7 +9,7 @@ import { existsSync, lstatSync, readFileSync, realpathSync, rmdirSync, rmSync } 
 import { homedir } from "node:os";
 import { basename, delimiter, isAbsolute, join } from "node:path";
 import { DataError } from "../core/errors.ts";
-import { KERNEL_LAUNCHER } from "./kernel-client.ts";
+import { KERNEL_LAUNCHER, rejectPlugAndPlay } from "./kernel-client.ts";
 import { publishFile } from "./notebook-file.ts";
 
 /** The kernel's name in a notebook's `metadata.kernelspec.name`. */
@@ -38,6 +38,7 @@ export interface KernelEnvironment {
  * @example kernelSpec().language; // => "typescript"
  */
 export function kernelSpec(_platform: NodeJS.Platform = process.platform): KernelSpec {
+  rejectPlugAndPlay();
   return {
     argv: [lastingPath(process.execPath), KERNEL_LAUNCHER, "{connection_file}"],
     display_name: "Protolab (TypeScript)",
