@@ -258,7 +258,7 @@ function addMcp(add: Add, choose: Choose): void {
 function addNew(add: Add, choose: Choose): void {
   add(
     "new <folder>",
-    "create a starter project with two studies, a notebook, and a protocol",
+    "create a starter project with a protocol, its model, a notebook, and a paper",
     "new my-study",
   ).action((folder: string) =>
     choose(async (t) => (await import("./commands/new.ts")).newProject(t, folder)),

@@ -1,8 +1,9 @@
-/** `protolab new FOLDER`: creates a starter project with ready-to-run studies, a notebook, and a protocol. */
+/** `protolab new FOLDER`: creates a starter project with a protocol, its model, studies, and a paper. */
 import { cpSync, existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { DataError } from "../../lib/core/errors.ts";
+import { quoted } from "../../lib/scenario/source.ts";
 import { checkOutputFolder, makeFolder } from "./output-paths.ts";
 import type { Terminal } from "./terminal.ts";
 
@@ -22,12 +23,13 @@ export async function newProject(terminal: Terminal, folder: string): Promise<nu
   }
   makeFolder(folder);
   cpSync(PROJECT, folder, { recursive: true });
-  const run = (command: string, file: string): string => `npx protolab ${command} ${join(folder, file)}`;
+  const path = (file: string): string => quoted(join(folder, file));
   terminal.out(
     `${folder}: ${readdirSync(folder).join(", ")}\n\n` +
-      `Run the study:         ${run("sweep", "study.ts")}\n` +
-      `Run the notebook:      ${run("notebook", "latency.ipynb")} --report ${join(folder, "report")}\n` +
-      `Run your own protocol: ${run("sweep", "store-study.ts")}\n`,
+      `Build the paper:       npx tsx ${path("build.mts")}\n` +
+      `Run the study:         npx protolab sweep ${path("study.ts")}\n` +
+      `Run the notebook:      npx protolab notebook ${path("latency.ipynb")} --report ${path("report")}\n` +
+      `Run your own protocol: npx protolab sweep ${path("store-study.ts")}\n`,
   );
   return 0;
 }

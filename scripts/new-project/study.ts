@@ -1,22 +1,28 @@
-/**
- * Measures Raft's latency across three regions as the write rate grows, and compares it with an analytical
- * model.
- */
-import { disk, KiB, Mbps, models, ms, network, perSecond, raft, study, workload } from "protolab";
+/** Compares my store with Raft as the write rate grows, and compares each with its analytical model. */
+import { disk, KiB, Mbps, models, ms, network, raft, study, workload } from "protolab";
+import { myModel } from "./my-model.ts";
+import { myStore } from "./my-store.ts";
 
-// To use your own round-trip times, replace the table name with the path of a CSV file that has the columns
-// from, to, and rtt_ms.
-const regions = network.fromRttMatrix("ibm-cloud-regions-2026", {
-  place: { Frankfurt: 1, London: 1, "Washington DC": 1 },
-  egress: Mbps(100),
-});
+const rtts = [ms(4), ms(12), ms(20), ms(30)]; // Round-trip times from the leader to the other nodes.
+const bandwidth = Mbps(100);
+const fsync = ms(1);
+const payload = KiB(10);
+const copies = 2;
+
+const machines = { network: network.star({ rtts, egress: bandwidth }), disk: disk.fsync(fsync) };
+const inputs = { nodes: rtts.length + 1, rtt: rtts[copies - 2], copies, payload, bandwidth, fsync };
 
 export const writes = study({
-  title: "Writes across three regions",
-  system: raft({ network: regions, leaderIn: "Frankfurt", disk: disk.fsync(ms(1)) }),
-  workload: (point) => workload.poisson(point.rate, { payload: KiB(10) }),
+  title: "My store against Raft",
+  system: ({ protocol }) => (protocol === "Raft" ? raft(machines) : myStore({ ...machines, copies })),
+  workload: ({ rate }) => workload.poisson(rate, { payload }),
 })
-  .sweep({ rate: perSecond.linspace(50, 550, 6) })
-  .compareWith(models.leaderCommitLatency, { tolerance: 0.05 });
+  .sweep({ protocol: ["My store", "Raft"], rate: [50, 100, 150, 200, 250] })
+  .compareWith(myModel, {
+    where: { protocol: "My store" },
+    inputs: ({ rate }) => ({ ...inputs, rate }),
+    tolerance: 0.05,
+  })
+  .compareWith(models.leaderCommitLatency, { where: { protocol: "Raft" }, tolerance: 0.05 });
 
-export const run = { seed: 7 };
+export const run = { seed: 7, precision: 0.025 };
