@@ -1,54 +1,18 @@
 /** Tests the package as users get it: packed, installed into an empty folder, and run from there. */
 import assert from "node:assert/strict";
-import { type SpawnSyncReturns, spawn, spawnSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { spawn } from "node:child_process";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { after, before, test } from "node:test";
-import { pathToFileURL } from "node:url";
+import { before, test } from "node:test";
 import { unzipSync } from "fflate";
+import { environment, tarball, userProject } from "./user-project.fixture.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "protolab-installed-"));
-const app = join(folder, "app");
-after(() => rmSync(folder, { recursive: true, force: true }));
-
-/** This process's environment without the npm and Node variables, which a user's shell would not have. */
-const environment = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_)/i.test(name)),
-);
-
-function run(cwd: string, program: string, ...words: string[]): SpawnSyncReturns<string> {
-  return spawnSync(program, words, { cwd, env: environment, encoding: "utf8", timeout: 600_000 });
-}
-
-const output = (program: string, ...words: string[]): string => outputIn(app, program, ...words);
+const { folder: app, run, output } = userProject("app");
 
 const protolab = (...words: string[]): string => output("npx", "--no-install", "protolab", ...words);
 
-/** Runs a command in `cwd`, asserts that it succeeds, and returns its output. */
-function outputIn(cwd: string, program: string, ...words: string[]): string {
-  const { status, stdout, stderr } = run(cwd, program, ...words);
-  assert.equal(status, 0, `${program} ${words.join(" ")}: ${stderr}${stdout}`);
-  return stdout;
-}
-
-const tarball = (): string => join(folder, readdirSync(folder).find((file) => file.endsWith(".tgz")) ?? "");
-
-before(() => {
-  const packed = run(resolve("."), "npm", "pack", "--pack-destination", folder);
-  assert.equal(packed.status, 0, packed.stderr);
-  mkdirSync(app);
-  output("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", tarball(), "typescript@5");
+before(async () => {
+  output("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", await tarball(), "typescript@5");
 });
 
 test("no dependency of Protolab shadows the user's tsc", () => {
@@ -58,39 +22,13 @@ test("no dependency of Protolab shadows the user's tsc", () => {
   assert.equal(output("npx", "--no-install", "tsc", "--version"), `Version ${version}\n`);
 });
 
-test("the package has JavaScript and declarations, no tests, and is under 200 MB with dependencies", () => {
+test("the package has JavaScript and declarations, and no tests", () => {
   const installed = join(app, "node_modules", "protolab");
   const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
   assert.deepEqual(
     files.filter((file) => /[.-]test\.|fixture|node_modules|(?<!\.d|new-project.[\w-]+)\.ts$/.test(file)),
     [],
   );
-  const all = readdirSync(join(app, "node_modules"), { recursive: true, withFileTypes: true });
-  const users = join(app, "node_modules", "typescript");
-  const bytes = all
-    .filter((entry) => entry.isFile() && !entry.parentPath.startsWith(users))
-    .reduce((sum, entry) => sum + statSync(join(entry.parentPath, entry.name)).size, 0);
-  assert.ok(bytes < 200e6, `${(bytes / 1e6).toFixed(0)} MB`);
-});
-
-test("it installs from a git URL as the README describes", () => {
-  const other = join(folder, "by-git");
-  mkdirSync(other);
-  const command = /`npm (install [^`]*)git\+ADDRESS`/.exec(readFileSync("README.md", "utf8"))?.[1] ?? "";
-  const words = [...command.trim().split(" "), `git+${pathToFileURL(resolve("."))}`, "--prefer-offline"];
-  const { status, stderr } = run(other, "npm", ...words);
-  assert.equal(status, 0, stderr);
-  const simulated = run(
-    other,
-    "npx",
-    "--no-install",
-    "protolab",
-    "model",
-    "mm1",
-    "--set",
-    "arrivalRate=800 1/s",
-  );
-  assert.match(`${simulated.stdout}${simulated.stderr}`, /serviceTime/);
 });
 
 test("an archive reproduces the same bytes in another folder", () => {
@@ -98,13 +36,13 @@ test("an archive reproduces the same bytes in another folder", () => {
   const study = "for-others/store-study.ts";
   protolab("sweep", study, "--seed", "5", "--out", "for-others/report");
   protolab("archive", study, "for-others/report", "--out", "for-others.zip");
-  const other = join(folder, "other");
+  const { folder: other, run: runInOther } = userProject("other");
   for (const [path, bytes] of Object.entries(unzipSync(readFileSync(join(app, "for-others.zip"))))) {
     mkdirSync(dirname(join(other, path)), { recursive: true });
     writeFileSync(join(other, path), bytes);
   }
   const steps = /```sh\n([^`]*)```/.exec(readFileSync(join(other, "README.md"), "utf8"))?.[1] ?? "";
-  const { status, stdout, stderr } = run(other, "sh", "-ec", steps);
+  const { status, stdout, stderr } = runInOther("sh", "-ec", steps);
   assert.equal(status, 0, `${stdout}\n${stderr}`);
   assert.match(steps, /\ndiff /);
 });
@@ -124,17 +62,17 @@ test("the README's study runs in a CommonJS project, under the name that the REA
   assert.match(output("npx", "--no-install", "tsx", file), /agrees/);
 });
 
-test("an ES module can run a protocol from a CommonJS file", () => {
+test("an ES module can run a protocol from a CommonJS file on two threads", () => {
   cpSync(resolve("scripts/new-project/my-store.ts"), join(app, "common-store.ts"));
   const lines = [
     'import { myStore } from "./common-store.ts";',
     'import { ms, network, study, workload } from "protolab";',
     "const system = myStore({ network: network.lan({ nodes: 3, rtt: ms(1) }) });",
     "const result = await study({ system, workload: workload.poisson(100) }).run({ seed: 1, workers: 2 });",
-    "console.log(result.rows.length);",
+    "console.log(result.rows.length, result.facts.workers);",
   ];
   writeFileSync(join(app, "mixed.mts"), lines.join("\n"));
-  assert.equal(output("npx", "--no-install", "tsx", "mixed.mts"), "1\n");
+  assert.equal(output("npx", "--no-install", "tsx", "mixed.mts"), "1 2\n");
 });
 
 test("the package has every file that the README and the manual link to", () => {
@@ -154,26 +92,11 @@ test("the package has every file that the README and the manual link to", () => 
 
 test("the package and a published site have the licenses of bundled code", () => {
   const notices = readFileSync(join(app, "node_modules/protolab/build/THIRD-PARTY-NOTICES.txt"), "utf8");
-  for (const name of ["@codemirror/view", "commander", "gifenc", "plotly.js"])
+  for (const name of ["@codemirror/view", "commander", "gifenc", "mathjs", "plotly.js"])
     assert.ok(notices.includes(`== ${name} `), name);
   protolab("site", "public");
   assert.match(readFileSync(join(app, "public", "explore.html"), "utf8"), /== gifenc [^=]+==\s+.*MIT/);
 });
-
-for (const manager of ["npm@10", "pnpm@10"])
-  test(`${manager} installs the packed file, and a new project runs and can be archived`, () => {
-    const project = join(folder, manager);
-    mkdirSync(project);
-    writeFileSync(join(project, "package.json"), "{}");
-    // Within `npx --package`, this manager is first on the PATH, also for any command that Protolab starts.
-    const inProject = (...words: string[]): string =>
-      outputIn(project, "npx", "--yes", "--package", manager, "--", ...words);
-    inProject(manager.split("@")[0], "add", tarball(), "--prefer-offline");
-    const command = join("node_modules", ".bin", "protolab");
-    inProject(command, "new", "mine");
-    assert.match(inProject(command, "notebook", "mine/latency.ipynb"), /holds: the model/);
-    assert.match(inProject(command, "archive", "mine/store-study.ts"), /^store-study\.zip: /);
-  });
 
 test("every command is available except bench", () => {
   assert.match(protolab("--version"), /^\d+\.\d+\.\d+\n$/);
@@ -188,7 +111,7 @@ test("every command is available except bench", () => {
   assert.match(protolab("reproduce", "queue_erlang_c", "leader_nic_bound"), /agree/);
   assert.match(protolab("policies", "random", "--servers", "2", "--loads", "0.5"), /random/);
   assert.match(protolab("kernel", "install", "--folder", "kernels"), /kernel\.json/);
-  const { status, stderr } = run(app, "npx", "--no-install", "protolab", "bench");
+  const { status, stderr } = run("npx", "--no-install", "protolab", "bench");
   assert.equal(status, 2);
   assert.equal(
     stderr,
@@ -197,7 +120,7 @@ test("every command is available except bench", () => {
 });
 
 test("the worker command names the extra packages that Redis needs", () => {
-  const { status, stderr } = run(app, "npx", "protolab", "worker", "--redis", "redis://127.0.0.1:1");
+  const { status, stderr } = run("npx", "protolab", "worker", "--redis", "redis://127.0.0.1:1");
   assert.equal(status, 1);
   assert.equal(
     stderr,
@@ -286,7 +209,7 @@ test("a new project runs without changes", () => {
   assert.match(protolab("simulate", "mine/my-store.ts", "nodes=3", "rate=100 1/s", "--seed", "1"), /copies/);
   assert.match(protolab("check", "mine/my-store.ts", "--walks", "2000", "--schedules", "5"), /0 violations/);
   assert.match(protolab("notebook", "mine/latency.ipynb", "--report", "mine/page"), /holds: the model/);
-  const again = run(app, "npx", "--no-install", "protolab", "new", "mine");
+  const again = run("npx", "--no-install", "protolab", "new", "mine");
   assert.equal(again.status, 1);
   assert.match(again.stderr, /^protolab: mine: must be a new or empty folder, but it contains README\.md\n$/);
 });
