@@ -17,6 +17,8 @@ const QUANTUM = 2 ** -50;
 const SMALLEST = 2 ** -36;
 /** Number of bits between the smallest and the largest cost of a probe. */
 const RANGE = 24;
+/** A cost that is this many bits smaller than the largest has no visible effect. */
+const NEGLIGIBLE_BITS = 15;
 
 const quantized = (seconds: number): number => Math.max(1, Math.round(seconds / QUANTUM)) * QUANTUM;
 const powerOfTwoAbove = (value: number): number => 2 ** Math.ceil(Math.log2(value));
@@ -29,15 +31,18 @@ export const variableCosts = ({ costs }: Subject): Cost[] => costs.filter(({ nam
 
 export const probePayload = (payload: number): number => Math.min(4096, Math.max(256, payload));
 
-/** Scales all costs by one factor, so that the smallest one is tiny. Costs of 0 become the smallest. */
+/** Scales all costs by one factor, so that the smallest one is tiny. Costs of 0 become negligible. */
 export function shrunk(subject: Subject, point: Point): Point {
   const costs = variableCosts(subject);
   const weights = costs.map((cost) => weightOf(subject, point, cost));
   const largest = Math.max(...weights);
-  const floor = largest * 2 ** -RANGE;
+  const floor = largest * 2 ** -NEGLIGIBLE_BITS;
   const bytes = point.payload + subject.header;
-  const smallest = SMALLEST * Math.max(1, bytes / 1024);
-  const factor = smallest / Math.max(floor, Math.min(...weights));
+  // A cost per byte is about a thousandth of its weight, or less with large payloads.
+  const sizes = costs.map(
+    ({ perByte }, i) => Math.max(floor, weights[i]) / (perByte ? Math.max(1, bytes / 1024) : 1),
+  );
+  const factor = SMALLEST / Math.min(...sizes);
   const values = costs.map(({ name, perByte }, i) => [
     name,
     quantized((Math.max(floor, weights[i]) * factor) / (perByte ? bytes : 1)),

@@ -95,10 +95,13 @@ function diskTerms({ write }: Structure, has: (name: string) => boolean): string
   if (!has("syncWait")) return [];
   const onPath = write.paths[0]["fsync"];
   const visits = onPath?.parts.some(({ term }) => term !== "1") ? countText(onPath) : "1";
-  const waits = [
+  const once = [
     ...["syncWait", "pacedSyncWait"].filter(has),
     ...[1, 4].map((half) => `fsync * syncLoad / (syncLoad + ${half})`),
-  ].map((wait) => product(visits, wait));
+  ];
+  // The first disk of a chain spaces the records out. At the others, only the records of one group collide.
+  const later = visits === "1" ? [] : [...once, "fsync * (syncLoad / (syncLoad + 1)) ^ 2"];
+  const waits = [...once, ...later.map((wait) => product(visits, wait))];
   // One fsync releases many messages at once, and they then queue.
   const loads = ["cpuDemand", "linkDemand", "receiveDemand"].filter(has).map((demand) => `rate * ${demand}`);
   return [

@@ -11,7 +11,9 @@ const PAGE_WIDTH = 98;
 
 test("every code block in the manual names its language and fits the page width", () => {
   const all = snippets();
-  const odd = all.filter(({ language }) => !["sh", "ts", "text", "json", "mermaid"].includes(language));
+  const odd = all.filter(
+    ({ language }) => !["sh", "ts", "text", "json", "latex", "csv", "mermaid"].includes(language),
+  );
   assert.deepEqual(odd, []);
   const wide = all.filter(
     ({ language, code }) =>
