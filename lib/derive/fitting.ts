@@ -53,6 +53,8 @@ const UTILIZATIONS = [0.8, 0.35, 0.65, 0.1, 0.75, 0.5];
 const SAMPLES = 84;
 /** After this many events, half of the samples are enough. */
 const EVENT_BUDGET = 6e6;
+/** The fit averages over many samples, so each of them can be less precise. */
+const ROUGH_PRECISION = 0.03;
 const OWN_WEIGHT = 2;
 /** Above this utilization, runs would have to be very long. */
 const HIGHEST_UTILIZATION = 0.9;
@@ -82,7 +84,14 @@ async function waitOf(structure: Structure, known: Equations, ownRate: number): 
     if (!(utilization > 0 && utilization <= HIGHEST_UTILIZATION)) continue;
     const expected = expectedAt(structure, known, point);
     const rate = affordableRate(expected, utilization);
-    const latency = meanLatency(screened, point, rate, expected, run);
+    const latency = meanLatency(
+      screened,
+      point,
+      rate,
+      expected,
+      run,
+      weight === 1 ? ROUGH_PRECISION : undefined,
+    );
     await subject.pause();
     if (latency === null || !(latency.mean > 0)) continue;
     const values = valuesAt(structure, known, point, rate);

@@ -82,6 +82,7 @@ function batchesOf(
  * Estimates the mean commit latency under Poisson arrivals, from batch means. The same arrivals also pass
  * through an M/D/1 queue, whose mean wait is known, and that removes most of the sampling noise.
  *
+ * @param precision the half-width to aim for, as a fraction of the mean
  * @returns null if most requests failed or got no reply
  */
 export function meanLatency(
@@ -90,6 +91,7 @@ export function meanLatency(
   rate: number,
   expected: Expected,
   run: number,
+  precision = PRECISION,
 ): Interval | null {
   const isTimed = behavior === "timed";
   const service = 1 / expected.fullRate;
@@ -115,7 +117,11 @@ export function meanLatency(
     if (ys.length < 4) continue;
     interval = controlled(xs, ys, known);
     // One run's batches say too little about queues that are rarely long.
-    if (interval.halfWidth <= PRECISION * interval.mean && (again > 0 || known < 0.05 * interval.mean)) break;
+    if (
+      interval.halfWidth <= precision * interval.mean &&
+      (again > 0 || precision > PRECISION || known < 0.05 * interval.mean)
+    )
+      break;
   }
   return interval;
 }

@@ -18,7 +18,7 @@ export const AUDIENCES: Readonly<Record<string, readonly string[]>> = {
   "Protocols, and parts for writing one": ["protocols", "products", "semantics", "simulation"],
   "Special studies and their results": ["scenario", "study", "runs"],
   "Machines, workloads, distributions, and files": ["core", "input"],
-  "Analytical models, and parts for writing one": ["models", "formula"],
+  "Analytical models, and parts for writing one": ["models", "formula", "derive"],
   "Charts and notebooks": ["charts", "notebook"],
   "Checking correctness": ["checkers", "campaign"],
   "Statistics and evidence": ["statistics", "evidence"],
