@@ -222,7 +222,7 @@ function addModelCommands(add: Add, choose: Choose): void {
 }
 
 function addLab(add: Add, choose: Choose): void {
-  add("lab [folder]", "open the browser workbench, with interactive models, notebooks, and reports", "lab")
+  add("lab [folder]", "open the browser workbench for a folder, a notebook, or your own protocol file", "lab")
     .option("--port <number>", "local port (default: a fixed port for each folder)")
     .option("--no-open", "print the address without opening a browser")
     .option(
@@ -234,6 +234,7 @@ function addLab(add: Add, choose: Choose): void {
     );
   add("site <folder>", "export the workbench's Explore page and notebooks as a static website", "site public")
     .option("--notebook <file>", "also publish this notebook, with its outputs; repeatable", collect, [])
+    .option("--protocol <file>", "also offer this file's protocol in Explore; repeatable", collect, [])
     .action((folder: string, options: SiteFlags) =>
       choose(async (t) => (await import("./commands/site.ts")).site(t, folder, options)),
     );

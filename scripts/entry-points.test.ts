@@ -19,9 +19,11 @@ import {
   study,
   workload,
 } from "../lib/index.ts";
-import { protocolName, settingsOf } from "../lib/lab/explore-settings.ts";
+import { systemNamed } from "../lib/lab/explore-catalog.ts";
+import { PRESETS } from "../lib/lab/explore-presets.ts";
+import { settingsOf } from "../lib/lab/explore-settings.ts";
 import { Explored } from "../lib/lab/explore-study.ts";
-import { EXPLORED, readState } from "../lib/lab/explore-table.ts";
+import { readState } from "../lib/lab/explore-table.ts";
 import { productIndex } from "../lib/products/index.ts";
 import { wordsOf } from "../lib/runs/slurm.ts";
 import { runCli } from "./cli.ts";
@@ -96,10 +98,10 @@ test("each product's typed builder gives the same settings and CPU costs as its 
 });
 
 test("Explore builds the same system as the equivalent command, and accepts old slider names", async () => {
-  for (const explored of EXPLORED) {
+  for (const explored of [...Object.keys(PRESETS), "pbft", "etcd"].map(systemNamed)) {
     const state = readState(`system=${explored.id}`);
     const set = Object.entries(settingsOf(explored, state.values)).map((pair) => pair.join("="));
-    const script = await printed(["simulate", protocolName(explored), ...set, "rate=50/s", "--print-script"]);
+    const script = await printed(["simulate", explored.scenario, ...set, "rate=50/s", "--print-script"]);
     const page = new Explored(state);
     assert.equal(
       describedBy(await evaluated(script, "described")),

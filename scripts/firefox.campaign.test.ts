@@ -58,8 +58,8 @@ test("the site runs its simulations in Firefox", {
   const server = createServer((request, response) => {
     if (request.method === "POST") void text(request).then(tell);
     const path = new URL(request.url ?? "/", "http://host").pathname;
-    const isPage = /^\/[\w/-]+\.html$/.test(path);
-    response.setHeader("content-type", "text/html");
+    const isPage = /^(?:\/\w[\w.-]*)+\.(?:html|js)$/.test(path);
+    response.setHeader("content-type", path.endsWith(".js") ? "text/javascript" : "text/html");
     response.end(path === "/test" ? HARNESS : isPage ? readFileSync(join(site, path)) : "");
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

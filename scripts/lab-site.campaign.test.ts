@@ -11,10 +11,11 @@ import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { findBrowser } from "../lib/charts/browser.ts";
+import { readState } from "../lib/lab/explore-table.ts";
 import { writeSite } from "../lib/lab/site.ts";
-import { STORIES } from "../lib/lab/stories.ts";
+import { queryOf, STORIES, subjectOf } from "../lib/lab/stories.ts";
 import { writeNotebook } from "../lib/notebook/notebook-file.ts";
-import { madePages } from "./commands/site.ts";
+import { pagesWith } from "./commands/site.ts";
 
 const found = findBrowser();
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
@@ -43,13 +44,16 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
 
   before(async () => {
     await writeSite(folder, {
-      pages: await madePages(),
+      pages: await (await pagesWith(["scripts/lab-protocol.fixture.ts"], ".")).build(),
       notebooks: ["notebooks/start-here.ipynb", needsNode(folder)],
     });
     server = createServer((request, response) => {
       const path = new URL(request.url ?? "/", "http://host").pathname;
       if (!path.startsWith("/some/where/")) response.writeHead(404).end();
-      else response.setHeader("content-type", "text/html").end(readFileSync(join(folder, path.slice(12))));
+      else
+        response
+          .setHeader("content-type", path.endsWith(".js") ? "text/javascript" : "text/html")
+          .end(readFileSync(join(folder, path.slice(12))));
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     host = `http://127.0.0.1:${(server.address() as AddressInfo).port}/some/where/`;
@@ -65,8 +69,8 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     assert.deepEqual(wrong, []);
   });
 
-  async function open(address: string): Promise<Page> {
-    const page = await browser.newPage({ viewport: { width: 1000, height: 900 } });
+  async function open(address: string, width = 1000): Promise<Page> {
+    const page = await browser.newPage({ viewport: { width, height: 900 } });
     page.setDefaultTimeout(60_000);
     page.on("pageerror", ({ message }) => wrong.push(message));
     page.on("request", (request) => {
@@ -144,8 +148,8 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     await says(/link 1 – 2 is cut/);
     // Node 1 is on the right of the ring and node 2 is at the bottom. Clicking between them restores the
     // link.
-    const across = late.width / 2 - 57.6;
-    await canvas.click({ position: { x: late.width / 2 + across / 2, y: 210 + 81 } });
+    const across = late.width / 2 - 90;
+    await canvas.click({ position: { x: late.width / 2 + across / 2, y: 210 + 75 } });
     await says(/^Node [12] is the leader, node 0 is down\./);
     const saved = async (button: string, start: string): Promise<void> => {
       const [download] = await Promise.all([page.waitForEvent("download"), page.click(`text="${button}"`)]);
@@ -181,6 +185,43 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     assert.match((await page.textContent(".storm [role=status]")) ?? "", /at 25% load or more/);
     assert.match(page.url(), /&load=30&retries=3&/);
     assert.deepEqual(await complaints(page), []);
+    await page.close();
+  });
+
+  test("at 1440 x 900, every story shows its subject without scrolling", async () => {
+    const subjects = {
+      curve: [".curve svg"],
+      crash: [".motion canvas", ".time-line svg", '.motion button:text-is("Pause")'],
+      storm: [".storm svg"],
+      size: [".sizing svg"],
+    };
+    const page = await open(`${host}index.html`, 1440);
+    assert.equal(await page.locator(".card img").count(), STORIES.length);
+    for (const story of STORIES) {
+      await page.goto(`${host}explore.html?${queryOf(story)}`);
+      const selectors = subjects[subjectOf(readState(story.state))];
+      for (const selector of selectors) await page.waitForSelector(selector);
+      for (const selector of selectors) {
+        const bottom = Number(
+          await page.locator(selector).evaluate((one) => one.getBoundingClientRect().bottom),
+        );
+        assert.ok(bottom > 300 && bottom <= 900, `${story.id}: ${selector} ends at ${bottom} px`);
+      }
+      if (story.id === "dead-leader") assert.deepEqual(await complaints(page), []);
+    }
+    await page.close();
+  });
+
+  test("from disk, a user's protocol has its sliders, its model, and the animation", async () => {
+    const page = await open(pathToFileURL(join(folder, "index.html")).href);
+    await page.click("text=Mirror:");
+    await page.waitForSelector('.verdict:has-text("simulation agree at")');
+    assert.equal(await page.inputValue("#rounds"), "2");
+    assert.match((await page.textContent(".points tbody tr")) ?? "", /20\.0 ms.*agrees/);
+    await page.click("text=Watch the messages");
+    await page.waitForSelector('.legend:has-text("ping")');
+    await page.selectOption("#system", "mmc");
+    await page.waitForSelector('h1:has-text("servers share a queue")');
     await page.close();
   });
 

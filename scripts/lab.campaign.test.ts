@@ -51,6 +51,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await page.waitForSelector(".questions li");
       await page.waitForSelector(".figure svg");
       assert.equal(page.url(), `${lab.origin}/`, "the token is removed from the URL");
+      await page.waitForSelector('.stories a:has-text("What happens when the leader dies?") img');
       await page.fill("#filter", "two choices");
       assert.match(await textOf(page, ".questions"), /Why does round robin beat random/);
       assert.doesNotMatch(await textOf(page, ".questions"), /rumour/);
@@ -134,6 +135,9 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await page.keyboard.type("\nlet mine = 6 * 7;\nmine");
       await page.click("text=Run all");
       await ran(page);
+      await page.setViewportSize({ width: 1440, height: 900 });
+      const bar = await page.locator(".bar").boundingBox();
+      assert.ok(bar !== null && bar.height < 60, `the toolbar is ${bar?.height} px high`);
       assert.match(await textOf(page, '[data-cell="parameters"] .outputs'), /42/);
       assert.match(await textOf(page, '[data-cell="study"] table'), /agrees/);
       await page.waitForSelector('[data-cell="picture"] img');

@@ -6,6 +6,9 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { gzipSync } from "node:zlib";
 import type { CDPSession, Page } from "playwright-core";
+import { FIRST_SYSTEM } from "../lib/lab/explore-table.ts";
+import { SYSTEM_LIST } from "../lib/lab/messages.ts";
+import { systemScripts, workerScript } from "../lib/lab/worker-script.ts";
 import { LabInBrowser, skip } from "./lab.fixture.ts";
 import { slide } from "./workbench-times.fixture.ts";
 
@@ -37,8 +40,14 @@ describe("workbench responsiveness", { skip }, () => {
   };
 
   test("Explore's code is within its size limit", (t) => {
-    const sizes = ["explore.js", "explore-worker.js"].map((name) => gzipSync(lab.pages[name]).length / 1000);
-    const size = Math.round(sizes[0] + sizes[1]);
+    // Count every script that the page loads when it opens on its default system.
+    const described = systemScripts(lab.pages, false);
+    const scripts = [
+      lab.pages["explore.js"],
+      ...[SYSTEM_LIST, FIRST_SYSTEM].map((name) => described[`systems/${name}.js`]),
+      workerScript(lab.pages, [FIRST_SYSTEM]),
+    ];
+    const size = Math.round(scripts.reduce((sum, script) => sum + gzipSync(script).length / 1000, 0));
     t.diagnostic(`${size} kB compressed`);
     assert.ok(size < MOST.size, `${size} kB`);
   });

@@ -105,6 +105,17 @@ function fixedSettings(
 /** Above this utilization, a protocol that can batch does so, and a formula for lone requests no longer applies. */
 const UNBATCHED_LIMIT = 0.9;
 
+function ignoredBy(structure: Structure): Feature[] {
+  const { system, workload } = structure.screened.subject;
+  const used = unrepresented({ id: "derive", ignores: KEPT_FROM_SYSTEM }, system, workload);
+  const hasReads = mixesReads(structure) || (structure.read === null && workload.reads > 0);
+  return [
+      ...ALWAYS_IGNORED,
+      ...KEPT_FROM_SYSTEM.filter((feature) => !used.includes(feature)),
+      ...(hasReads ? [] : ["reads" as const]),
+    ];
+}
+
 /** @param evidence a sentence on how the model fared in its validation */
 export function definitionOf(
   structure: Structure,
@@ -112,7 +123,7 @@ export function definitionOf(
   evidence: string,
 ): DerivedDefinition {
   const { subject } = structure.screened;
-  const { protocol, system, workload } = subject;
+  const { protocol, system } = subject;
   const symbols = symbolsFor(subject);
   const outputs = OUTPUTS.filter((name) => name in equations);
   const needed = neededFor(equations, ["nodes", ...outputs]);
@@ -132,8 +143,6 @@ export function definitionOf(
   };
   const isRead = (name: string): boolean =>
     name === "header" ? system.settings["headerBytes"] === subject.header : name !== FIXED_DELAY;
-  const used = unrepresented({ id: "derive", ignores: KEPT_FROM_SYSTEM }, system, workload);
-  const hasReads = mixesReads(structure) || (structure.read === null && workload.reads > 0);
   const words = protocol.name
     .split(/[^A-Za-z0-9]+/)
     .map((word) => word.charAt(0).toUpperCase() + word.slice(1));
@@ -151,11 +160,7 @@ export function definitionOf(
         : []),
       evidence,
     ],
-    ignores: [
-      ...ALWAYS_IGNORED,
-      ...KEPT_FROM_SYSTEM.filter((feature) => !used.includes(feature)),
-      ...(hasReads ? [] : ["reads" as const]),
-    ],
+    ignores: ignoredBy(structure),
     inputs: mapValues(quantities(inputs), (input, name) => ({
       ...(input as NumberInput),
       ...(name === "nodes"

@@ -3,11 +3,19 @@
  * use this conversion.
  */
 import type { PointShape } from "../study/points.ts";
-import { DISK_SCV, type ExploredSystem, placement, REGIONS_TABLE, type Values } from "./explore-table.ts";
+import {
+  DISK_SCV,
+  type ExploredSystem,
+  type Knob,
+  placement,
+  REGIONS_TABLE,
+  type Values,
+} from "./explore-knobs.ts";
+import { statedKnobs } from "./explore-table.ts";
 
-/** Converts a builder name to a protocol name, such as `multiPaxos` to `multi-paxos`. */
-export const protocolName = ({ builder }: ExploredSystem): string =>
-  builder.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+/** Whether the disk write time varies around the slider's value, which it does in the presets. */
+export const hasVaryingDisk = ({ knobs }: ExploredSystem): boolean =>
+  knobs.some(({ name, optional }) => name === "fsync" && !optional);
 
 /**
  * Returns the scenario settings for the given slider values.
@@ -16,30 +24,21 @@ export const protocolName = ({ builder }: ExploredSystem): string =>
  *   placeholder for the matching notebook parameter.
  */
 export function settingsOf(
-  { builder }: ExploredSystem,
+  system: ExploredSystem,
   values: Values,
   textOf = (name: string): string => values[name],
 ): PointShape {
-  const sliders = (...names: readonly string[]): PointShape =>
-    Object.fromEntries(names.map((name) => [name, textOf(name)]));
-  if (builder === "station") return sliders("servers", "serviceTime");
-  if (builder === "balancer")
-    return {
-      ...sliders("servers", "serviceTime"),
-      serviceScv: values["serviceScv"],
-      policy: values["policy"],
-      ...FREE_NETWORK,
-    };
   const place = placement(values);
+  const isSetting = ({ name }: Knob): boolean =>
+    !["place", "shows", system.axis, ...(place === null ? [] : ["nodes", "rtt"])].includes(name);
+  const stated = statedKnobs(system, values)
+    .filter(isSetting)
+    .map(({ name, choices }) => [name, choices === undefined ? textOf(name) : values[name]]);
   const regions = Object.entries(place ?? {}).map((pair) => pair.join("="));
   return {
-    ...(place === null
-      ? sliders("nodes", "rtt")
-      : { rttMatrix: REGIONS_TABLE, place: regions.join(), within: textOf("rtt") }),
-    ...sliders("bandwidth", "payload", "cpuReceive"),
-    cpuSend: "0 s",
-    fsync: `lognormal(mean=${textOf("fsync")}, scv=${DISK_SCV})`,
+    ...(place === null ? {} : { rttMatrix: REGIONS_TABLE, place: regions.join(), within: textOf("rtt") }),
+    ...Object.fromEntries(stated),
+    ...system.fixed,
+    ...(hasVaryingDisk(system) ? { fsync: `lognormal(mean=${textOf("fsync")}, scv=${DISK_SCV})` } : {}),
   };
 }
-
-const FREE_NETWORK = { rtt: "0 s", bandwidth: "none", cpuReceive: "0 s", cpuSend: "0 s", payload: "0 B" };

@@ -2,13 +2,15 @@
  * Builds the study behind the Explore page: the model's latency curve, the saturation rate, and the rates to
  * simulate.
  */
+import { DomainError, UsageError } from "../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { coarsely } from "../models/consensus/atoms.ts";
 import { atOnce } from "../runs/turns.ts";
 import type { PointShape } from "../study/points.ts";
 import { type Study, study } from "../study/study.ts";
-import { type ModeledSystem, modeledSystem } from "./explore-systems.ts";
-import { type ExploreState, TOLERANCE } from "./explore-table.ts";
+import { TOLERANCE } from "./explore-knobs.ts";
+import { type Comparison, type ModeledSystem, modeledSystem } from "./explore-systems.ts";
+import { type ExploreState, metricOf } from "./explore-table.ts";
 import { smoothCurve } from "./smooth-curve.ts";
 
 /** The model's prediction at one request rate. */
@@ -24,31 +26,88 @@ export interface Prediction {
 /** A request rate, per second, at which almost no system has queueing. */
 const LIGHT_RATE = 1;
 
+/** A model that is still stable at this rate, per second, has no saturation point. */
+const UNBOUNDED_RATE = 1e9;
+/**
+ * The multiples of the scenario's default rate that are simulated if no model predicts a saturation rate. The
+ * page stops at the first one that overloads the system.
+ */
+const RATE_FACTORS = [0.1, 0.3, 1, 2, 4, 8, 16, 32, 64, 128];
+/** The smallest number of nodes that is simulated when the x-axis is the node count. */
+const MIN_NODES = 3;
+
 /** The system that the sliders describe, with its analytical model. */
 export class Explored {
   readonly system: SystemSpec;
-  readonly #modeled: ModeledSystem;
-  readonly #load: WorkloadSpec;
-  readonly #seed: number;
+  /** The scenario's workload, at its default rate. */
+  readonly workload: WorkloadSpec;
   /** The metric that is plotted and that the precision target applies to. */
-  readonly measure: "commitLatency" | "commitLatency.p99";
+  readonly measure: string;
+  /** Why the system's model does not apply to these values, or null if it does or there is no model. */
+  readonly inapplicable: string | null = null;
+  readonly #modeled: ModeledSystem;
+  readonly #comparison: Comparison | null;
+  readonly #seed: number;
+  readonly #axis: "rate" | "nodes";
 
   constructor({ system, values, seed }: ExploreState) {
     this.#modeled = modeledSystem(system, values);
     this.system = this.#modeled.system;
-    this.#load = study(this.#modeled.described).workloadAt({});
+    this.#axis = system.axis;
+    const point = system.axis === "nodes" ? { nodes: Number(values["nodes"]) } : {};
+    this.workload = study(this.#modeled.described).workloadAt(point);
     this.#seed = seed;
-    this.measure = values["shows"] === "p99" ? "commitLatency.p99" : "commitLatency";
+    this.measure = metricOf(values);
+    this.#comparison = this.#modeled.comparison;
+    try {
+      coarsely(() => this.predict(LIGHT_RATE));
+    } catch (error) {
+      if (!(error instanceof DomainError)) throw error;
+      this.inapplicable = error.message;
+      this.#comparison = null;
+    }
+  }
+
+  get hasModel(): boolean {
+    return this.#comparison !== null;
+  }
+
+  /** The scenario's default rate per second, or 0 if its clients have no arrival rate. */
+  get usualRate(): number {
+    const { arrivals } = this.workload;
+    return "rate" in arrivals ? arrivals.rate : 0;
   }
 
   /**
-   * Returns a study with one point per request rate. Each point has its own random stream, so a point gives
-   * the same result whether it runs alone or in a sweep.
+   * Returns a study with one point per request rate or node count. Each point has its own random stream, so a
+   * point gives the same result whether it runs alone or in a sweep.
    */
-  study(rates: readonly number[]): Study<PointShape> {
-    return study(this.#modeled.described)
-      .sweep({ rate: [...rates] })
-      .compareWith(this.#modeled.model, this.#modeled.options);
+  study(steps: readonly number[]): Study<PointShape> {
+    const swept = study(this.#modeled.described).sweep({ [this.#axis]: [...steps] });
+    return this.#comparison === null
+      ? swept
+      : swept.compareWith(this.#comparison.model, this.#comparison.options);
+  }
+
+  /** Returns the request rates or node counts to simulate, in ascending order. */
+  steps(limit = this.limit()): number[] {
+    if (Number.isFinite(limit)) return ratesUpTo(limit);
+    if (this.#axis === "rate") return RATE_FACTORS.map((factor) => rounded(factor * this.usualRate));
+    const nodes = this.system.network.placement.length;
+    const factors = nodes >= 4 * MIN_NODES ? [0.125, 0.25, 0.5, 1] : [1, 1.5, 2, 3];
+    const counts = factors.map((factor) => Math.max(Math.min(nodes, MIN_NODES), Math.round(factor * nodes)));
+    return [...new Set(counts)].filter((count) => this.#accepts(count));
+  }
+
+  /** Whether the protocol's other settings are valid with this many nodes. */
+  #accepts(nodes: number): boolean {
+    try {
+      study(this.#modeled.described).systemAt({ nodes });
+      return true;
+    } catch (error) {
+      if (error instanceof DomainError || error instanceof UsageError) return false;
+      throw error;
+    }
   }
 
   /** The options for running the study. The generated notebook uses the same ones. */
@@ -58,7 +117,9 @@ export class Explored {
   }
 
   predict(rate: number): Prediction {
-    const { model, options, output, capacity } = this.#modeled;
+    if (this.#comparison === null) return { rate, latency: null, reason: "no model", utilization: 0 };
+    const { model, options, output } = this.#comparison;
+    const { capacity } = this.#modeled;
     const load = this.load(rate);
     const inputs = options.inputs?.({ rate }, this.system, load) ?? model.fromSystem?.(this.system, load);
     const answer = model.evaluate(inputs as never);
@@ -80,8 +141,9 @@ export class Explored {
     return this.#modeled.capacity ?? 1 / light.utilization;
   }
 
-  /** Returns the saturation rate, above which the model has no steady state. */
+  /** Returns the rate above which the model has no steady state, or Infinity if no model predicts one. */
   limit(): number {
+    if (!this.hasModel) return Number.POSITIVE_INFINITY;
     // Stability depends only on mean times, so the model can use coarse approximations of its distributions.
     return coarsely(() => this.#limit());
   }
@@ -90,7 +152,8 @@ export class Explored {
     const isSteady = (rate: number): boolean => this.predict(rate).latency !== null;
     const guess = this.guess();
     if (Number.isFinite(guess) && isSteady(0.995 * guess) && !isSteady(1.005 * guess)) return guess;
-    let [low, high] = [1e-3, 1e9];
+    if (isSteady(UNBOUNDED_RATE)) return Number.POSITIVE_INFINITY;
+    let [low, high] = [1e-3, UNBOUNDED_RATE];
     while (high / low > 1.002) {
       const middle = Math.sqrt(low * high);
       if (isSteady(middle)) low = middle;
@@ -101,7 +164,7 @@ export class Explored {
 
   /** Returns the workload with Poisson arrivals at the given rate. */
   load(rate: number): WorkloadSpec {
-    return { ...this.#load, arrivals: { process: "poisson", rate } };
+    return { ...this.workload, arrivals: { process: "poisson", rate } };
   }
 }
 
@@ -125,7 +188,7 @@ const rounded = (rate: number): number => Number(rate.toPrecision(2));
 /** Returns the rates to simulate for a system that saturates at `limit`. */
 export const ratesUpTo = (limit: number): number[] => SIMULATED_LOADS.map((share) => rounded(share * limit));
 
-/** The model's latency curve, up to the saturation rate `limit`. */
+/** The model's latency curve, up to the saturation rate `limit`. It has no points if there is no model. */
 export interface Curve {
   readonly limit: number;
   readonly points: readonly Prediction[];
@@ -134,8 +197,10 @@ export interface Curve {
 /** Computes the curve. Yields after each point, so that the caller can abandon it when a slider moves. */
 export function* curveOf(explored: Explored, limit = explored.limit()): Generator<void, Curve> {
   const points: Prediction[] = [];
-  for (const share of CURVE_LOADS) {
-    points.push(explored.predict(share * limit));
+  if (!explored.hasModel) return { limit, points };
+  const rates = Number.isFinite(limit) ? CURVE_LOADS.map((share) => share * limit) : explored.steps(limit);
+  for (const rate of rates) {
+    points.push(explored.predict(rate));
     yield;
   }
   return { limit, points };
@@ -156,6 +221,7 @@ export function sketchOf(explored: Explored): Curve {
   return coarsely(() => {
     const light = explored.predict(LIGHT_RATE);
     const limit = explored.guess(light);
+    if (!explored.hasModel || !Number.isFinite(limit)) return atOnce(curveOf(explored));
     const samples = [light, ...SKETCH_LOADS.map((share) => explored.predict(share * limit))].filter(isSteady);
     // Tolerate one load at which the model is unstable, because the estimated saturation rate may be slightly
     // too high.

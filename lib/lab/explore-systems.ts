@@ -1,50 +1,35 @@
-/** Builds a system and selects its model from the slider values. */
+/** Builds a system from the slider values, and sets up the comparison with its model. */
 
 import type { SystemSpec } from "../core/system.ts";
-import { balancedLatency } from "../models/balancing/balanced-latency.ts";
-import { retryThreshold } from "../models/balancing/retry-threshold.ts";
-import { fastPaxosCommitLatency } from "../models/consensus/fast-paxos-commit-latency.ts";
-import { leaderCommitLatency } from "../models/consensus/leader-commit-latency.ts";
-import { leaderlessCommitLatency } from "../models/consensus/leaderless-commit-latency.ts";
-import { menciusCommitLatency } from "../models/consensus/mencius-commit-latency.ts";
-import { pigPaxosCommitLatency } from "../models/consensus/pig-paxos-commit-latency.ts";
-import { zabCommitLatency } from "../models/consensus/zab-commit-latency.ts";
-import { mmc } from "../models/queueing/mmc.ts";
-import { abdCommitLatency } from "../models/replication/abd-commit-latency.ts";
-import { chainCommitLatency, craqCommitLatency } from "../models/replication/chain-commit-latency.ts";
-import { primaryBackupLatency } from "../models/replication/primary-backup-latency.ts";
 import { scenario } from "../scenario/scenario.ts";
 import type { ComparableModel, CompareOptions } from "../study/estimation/comparison.ts";
 import type { PointShape } from "../study/points.ts";
 import { type StudyDefinition, study } from "../study/study.ts";
-import { protocolName, settingsOf } from "./explore-settings.ts";
-import { type ExploredSystem, TOLERANCE, type Values } from "./explore-table.ts";
+import { modelNamed } from "./explore-catalog.ts";
+import {
+  type ExploredModel,
+  type ExploredSystem,
+  type Knob,
+  numberOf,
+  TOLERANCE,
+  type Values,
+} from "./explore-knobs.ts";
+import { settingsOf } from "./explore-settings.ts";
+import { metricOf } from "./explore-table.ts";
 
-/** The models that are precompiled into Explore's web worker. The worker cannot compile other models. */
-export const EXPLORED_MODELS: readonly ComparableModel[] = [
-  leaderCommitLatency,
-  leaderlessCommitLatency,
-  fastPaxosCommitLatency,
-  menciusCommitLatency,
-  pigPaxosCommitLatency,
-  zabCommitLatency,
-  mmc,
-  abdCommitLatency,
-  chainCommitLatency,
-  craqCommitLatency,
-  primaryBackupLatency,
-  balancedLatency,
-  retryThreshold,
-];
-
-/** A system, its model, and the options for comparing the two. */
-export interface ModeledSystem {
-  readonly described: StudyDefinition<PointShape>;
-  readonly system: SystemSpec;
+/** A model, and the options for comparing a system with it. */
+export interface Comparison {
   readonly model: ComparableModel;
   readonly options: CompareOptions<PointShape>;
   /** The name of the model output to plot. */
   readonly output: string;
+}
+
+export interface ModeledSystem {
+  readonly described: StudyDefinition<PointShape>;
+  readonly system: SystemSpec;
+  /** Null if the system has no model. */
+  readonly comparison: Comparison | null;
   /**
    * Capacity in requests per second, if the capacity follows directly from the settings. Null if the model
    * must compute the capacity.
@@ -52,25 +37,56 @@ export interface ModeledSystem {
   readonly capacity: number | null;
 }
 
+/**
+ * Returns the `map` option of the comparison. Returns null if outputs and metrics have the same names, and so
+ * need no map.
+ */
+export function outputMap(
+  { output }: ExploredModel,
+  values: Values,
+): Readonly<Record<string, string>> | null {
+  if (values["shows"] === "p99") return { [metricOf(values)]: "commitLatencyQuantile" };
+  return output === "commitLatency" ? null : { commitLatency: output };
+}
+
+function comparisonOf(explored: ExploredSystem, stated: ExploredModel, values: Values): Comparison {
+  const map = outputMap(stated, values);
+  const sliderValue = (name: string): unknown => {
+    const knob = explored.knobs.find((one) => one.name === name) as Knob;
+    // The sizing search tries values beyond the slider's range.
+    return knob.choices === undefined
+      ? numberOf(explored, { ...knob, domain: {} }, values[name])
+      : values[name];
+  };
+  const inputs = ({ rate }: PointShape): object =>
+    Object.fromEntries(
+      Object.entries(stated.inputs ?? {}).map(([input, name]) => [
+        input,
+        name === "rate" ? rate : sliderValue(name),
+      ]),
+    );
+  return {
+    model: modelNamed(stated.id),
+    options: {
+      tolerance: TOLERANCE,
+      ...(map === null ? {} : { map }),
+      ...(stated.inputs === null ? {} : { inputs }),
+    },
+    output: map?.[metricOf(values)] ?? stated.output,
+  };
+}
+
 /** Returns the system that the sliders describe, and how it is compared with its model. */
 export function modeledSystem(explored: ExploredSystem, values: Values): ModeledSystem {
-  const described = scenario(protocolName(explored), settingsOf(explored, values));
-  const system = study(described).systemAt({});
-  const model = EXPLORED_MODELS.find(({ id }) => id === explored.model) as ComparableModel;
-  const tolerance = TOLERANCE;
-  if (values["servers"] === undefined)
-    return { described, system, model, options: { tolerance }, output: "commitLatency", capacity: null };
-  const [servers, serviceTime] = [Number(values["servers"]), Number(system.settings["serviceTime"])];
-  const known = { described, system, model, capacity: servers / serviceTime };
-  if (explored.builder === "station") {
-    const inputs = ({ rate }: PointShape) => ({ arrivalRate: rate, serviceTime, servers });
-    return {
-      ...known,
-      options: { tolerance, map: { commitLatency: "responseTime" }, inputs },
-      output: "responseTime",
-    };
-  }
-  if (values["shows"] !== "p99") return { ...known, options: { tolerance }, output: "commitLatency" };
-  const output = "commitLatencyQuantile";
-  return { ...known, options: { tolerance, map: { "commitLatency.p99": output } }, output };
+  const described = scenario(explored.scenario, settingsOf(explored, values));
+  const system = study(described).systemAt(
+    explored.axis === "nodes" ? { nodes: Number(values["nodes"]) } : {},
+  );
+  const isQueue = ["mmc", "balancer"].includes(explored.id);
+  return {
+    described,
+    system,
+    comparison: explored.model === null ? null : comparisonOf(explored, explored.model, values),
+    capacity: isQueue ? Number(values["servers"]) / Number(system.settings["serviceTime"]) : null,
+  };
 }

@@ -1,170 +1,52 @@
 /**
- * Defines the systems that Explore offers, their sliders, and the URL encoding of the page's state. The page,
- * the worker, and the server all use this module.
- *
- * Slider values are strings with units, such as "0.5 ms". The same strings appear in the URL and in generated
- * notebooks, and Protolab accepts them wherever it takes a quantity.
+ * The state of the Explore page, and its encoding in the URL. The page, the worker, and the server all use this
+ * module.
  */
-import { DomainError, refuseUnknown, show, unknownName } from "../core/errors.ts";
+import { refuseUnknown, UsageError } from "../core/errors.ts";
 import { checkNumber } from "../core/parameters.ts";
-import { type Dimension, parseQuantity } from "../core/units.ts";
+import { parseQuantity } from "../core/units.ts";
+import { systemNamed } from "./explore-catalog.ts";
+import {
+  capitalized,
+  choiceKnob,
+  type ExploredSystem,
+  type Knob,
+  readValue,
+  spaced,
+  type Values,
+  valueLabel,
+} from "./explore-knobs.ts";
 
-export interface Knob {
-  /** The parameter name in the URL and in generated notebooks. */
-  readonly name: string;
-  readonly label: string;
-  readonly dimension: Dimension;
-  /** The slider's range, in SI units. Values that the user types must also be within this range. */
-  readonly min: number;
-  readonly max: number;
-  readonly start: string;
-  /** If present, the control is a drop-down list. Maps each value to its label. */
-  readonly choices?: Readonly<Record<string, string>>;
-  /** True for integers, which get a linear slider. Other sliders are logarithmic. */
-  readonly whole?: true;
+/** The system that Explore shows if the URL names none. */
+export const FIRST_SYSTEM = "raft";
+/** The largest number of alternatives in one chart. */
+export const MAX_VERSUS = 4;
+
+/** Returns the title of the plotted metric. */
+export function measureOf({ system, values: { shows } }: Pick<ExploreState, "system" | "values">): string {
+  if (shows === undefined || shows === "mean") return system.measure;
+  if (shows === "p99") return `99th percentile of ${system.measure}`;
+  const title = system.knobs.find(({ name }) => name === "shows")?.choices?.[shows] ?? shows;
+  return title.replace(/^[A-Z](?![A-Z])/, (letter) => letter.toLowerCase());
 }
 
-/** Slider values, keyed by slider name. */
-export type Values = Readonly<Record<string, string>>;
-
-export interface ExploredSystem {
-  readonly id: string;
-  readonly title: string;
-  readonly question: string;
-  readonly knobs: readonly Knob[];
-  /** The name of the metric, used as the y-axis label. */
-  readonly measure: string;
-  /** The id of the analytical model. */
-  readonly model: string;
-  /** The name of the function that builds the system, such as `multiPaxos`. */
-  readonly builder: string;
+/** Returns the name of the plotted metric, as a study accepts it. */
+export function metricOf({ shows = "mean" }: Values): string {
+  if (shows === "mean") return "commitLatency";
+  return shows === "p99" ? "commitLatency.p99" : shows;
 }
 
-/**
- * The largest relative error at which the model counts as agreeing with the simulation. This tolerance is
- * fixed before any run.
- */
-export const TOLERANCE = 0.1;
-/** Squared coefficient of variation of the disk write time. */
-export const DISK_SCV = 0.25;
-
-/** The name of the table of measured round-trip times in `data/rtt`. */
-export const REGIONS_TABLE = "ibm-cloud-regions-2026";
-
-/** The choices of the Location control. Nodes are assigned to the regions round-robin. */
-export const LOCATIONS = {
-  here: { label: "One site", regions: [] },
-  europe: { label: "Frankfurt, London, Madrid", regions: ["Frankfurt", "London", "Madrid"] },
-  world: { label: "Frankfurt, Washington DC, Tokyo", regions: ["Frankfurt", "Washington DC", "Tokyo"] },
-  five: {
-    label: "Five regions, three in Europe",
-    regions: ["Frankfurt", "London", "Madrid", "Washington DC", "Tokyo"],
-  },
-} as const satisfies Readonly<
-  Record<string, { readonly label: string; readonly regions: readonly string[] }>
->;
-
-/** Returns the number of nodes in each region, or null if all nodes are at one site. */
-export function placement({ place, nodes }: Values): Readonly<Record<string, number>> | null {
-  const { regions } = LOCATIONS[place as keyof typeof LOCATIONS];
-  if (regions.length === 0) return null;
-  const count = (i: number): number => Math.ceil((Number(nodes) - i) / regions.length);
-  return Object.fromEntries(regions.slice(0, Number(nodes)).map((region, i) => [region, count(i)]));
-}
-
-const CLUSTER_KNOBS: readonly Knob[] = [
-  {
-    name: "place",
-    label: "Location",
-    dimension: "one",
-    min: 0,
-    max: 0,
-    start: "here",
-    choices: Object.fromEntries(Object.entries(LOCATIONS).map(([id, { label }]) => [id, label])),
-  },
-  { name: "nodes", label: "Nodes", dimension: "one", min: 3, max: 15, start: "5", whole: true },
-  { name: "rtt", label: "Round trip within a site", dimension: "time", min: 1e-5, max: 0.3, start: "0.5 ms" },
-  { name: "bandwidth", label: "Bandwidth", dimension: "bandwidth", min: 1e7, max: 1e11, start: "1 Gbit/s" },
-  { name: "payload", label: "Payload", dimension: "size", min: 1, max: 1e6, start: "1 kB" },
-  { name: "fsync", label: "Disk write time", dimension: "time", min: 1e-5, max: 0.03, start: "1 ms" },
-  {
-    name: "cpuReceive",
-    label: "CPU time per message",
-    dimension: "time",
-    min: 1e-6,
-    max: 1e-3,
-    start: "5 us",
-  },
-];
-
-const QUEUE: readonly Knob[] = [
-  { name: "servers", label: "Servers", dimension: "one", min: 1, max: 32, start: "4", whole: true },
-  { name: "serviceTime", label: "Mean service time", dimension: "time", min: 1e-5, max: 1, start: "10 ms" },
-];
-
-const [SERVERS, SERVICE] = QUEUE;
-const BALANCER: readonly Knob[] = [
-  {
-    name: "policy",
-    label: "Policy",
-    dimension: "one",
-    min: 0,
-    max: 0,
-    start: "d-choices",
-    choices: {
-      random: "Random",
-      "round-robin": "Round robin",
-      "d-choices": "Power of two choices",
-      "least-connections": "Least connections",
-    },
-  },
-  { ...SERVERS, min: 2 },
-  SERVICE,
-  {
-    name: "serviceScv",
-    label: "Service time distribution",
-    dimension: "one",
-    min: 0,
-    max: 0,
-    start: "1",
-    choices: {
-      0: "Constant",
-      1: "Exponential",
-      10: "Long-tailed (lognormal)",
-    },
-  },
-  {
-    name: "shows",
-    label: "Response time",
-    dimension: "one",
-    min: 0,
-    max: 0,
-    start: "mean",
-    choices: { mean: "Mean", p99: "99th percentile" },
-  },
-];
-
-/** Returns the name of the plotted metric. */
-export const measureOf = ({ system, values }: Pick<ExploreState, "system" | "values">): string =>
-  values["shows"] === "p99" ? `99th percentile of ${system.measure}` : system.measure;
-
-/**
- * Returns the kind of component that can crash (node or server) and the id of the first such component.
- * Returns null if nothing can crash.
- */
-export function crashTarget({
-  builder,
-}: ExploredSystem): { readonly what: string; readonly node: number } | null {
-  if (builder === "station") return null;
-  return builder === "balancer" ? { what: "server", node: 1 } : { what: "node", node: 0 };
-}
+/** Returns the slider that sets the number of machines, which is `nodes` or `servers`, if there is one. */
+export const sizeKnob = ({ knobs }: ExploredSystem): Knob | undefined =>
+  knobs.find(({ name }) => name === "nodes") ?? knobs.find(({ name }) => name === "servers");
 
 /** Returns the maximum number of nodes or servers that may crash at once, which is all but one. */
-export const maxDown = ({ nodes, servers }: Values): number => Number(nodes ?? servers) - 1;
+export const maxDown = ({ nodes, servers = "2" }: Values): number =>
+  Math.max(1, Number(nodes ?? servers) - 1);
 
 /** Returns the ids of the nodes that crash in the timeline, starting from the lowest. */
 export function crashedNodes({ system, values, down }: ExploreState): number[] {
-  const first = crashTarget(system)?.node ?? 0;
+  const first = system.crashes?.node ?? 0;
   return Array.from({ length: Math.min(down, maxDown(values)) }, (_, i) => first + i);
 }
 
@@ -172,72 +54,22 @@ export function crashedNodes({ system, values, down }: ExploreState): number[] {
 export const STORM: readonly Knob[] = [
   { name: "load", label: "Load (%)", dimension: "one", min: 10, max: 95, start: "30", whole: true },
   { name: "retries", label: "Retries", dimension: "one", min: 0, max: 5, start: "2", whole: true },
-  {
-    name: "budget",
-    label: "Retry budget",
-    dimension: "one",
-    min: 0,
-    max: 0,
-    start: "none",
-    choices: { none: "No limit", "0.1": "One retry per ten requests" },
-  },
+  choiceKnob("budget", "Retry budget", "none", { none: "No limit", "0.1": "One retry per ten requests" }),
 ];
 
-export const canStorm = ({ builder }: ExploredSystem): boolean => builder === "balancer";
+export const canStorm = ({ id }: ExploredSystem): boolean => id === "balancer";
 
 /**
  * Returns the health check and retry settings for a load balancer, or no settings for other systems. The
  * timeout is far longer than a normal service time. Otherwise, retries would overload the servers even
  * without a crash.
  */
-export function healthChecks(values: Values): Readonly<Record<string, number>> {
-  if (values["policy"] === undefined) return {};
+export function healthChecks({ system, values }: ExploreState): Readonly<Record<string, number>> {
+  if (!canStorm(system)) return {};
   const service = parseQuantity("explore: service", values["serviceTime"], "time");
   const times = (factor: number): number => Number((factor * service).toPrecision(3));
   return { checkInterval: times(20), tryTimeout: times(100), retries: 3 };
 }
-
-const replicated = (id: string, title: string, builder: string, model: string): ExploredSystem => ({
-  id,
-  title,
-  builder,
-  model,
-  knobs: CLUSTER_KNOBS,
-  measure: "commit latency",
-  question: `How long does a write take in ${title}?`,
-});
-
-export const EXPLORED: readonly ExploredSystem[] = [
-  replicated("raft", "Raft", "raft", "leaderCommitLatency"),
-  {
-    id: "mmc",
-    title: "M/M/c queue",
-    builder: "station",
-    model: "mmc",
-    knobs: QUEUE,
-    question: "How long does a request take when servers share a queue?",
-    measure: "response time",
-  },
-  {
-    id: "balancer",
-    title: "load balancer",
-    builder: "balancer",
-    model: "balancedLatency",
-    question: "How long does a request take behind a load balancer?",
-    measure: "response time",
-    knobs: BALANCER,
-  },
-  replicated("multi-paxos", "Multi-Paxos", "multiPaxos", "leaderCommitLatency"),
-  replicated("zab", "Zab", "zab", "zabCommitLatency"),
-  replicated("epaxos", "EPaxos", "epaxos", "leaderlessCommitLatency"),
-  replicated("fast-paxos", "Fast Paxos", "fastPaxos", "fastPaxosCommitLatency"),
-  replicated("mencius", "Mencius", "mencius", "menciusCommitLatency"),
-  replicated("pig-paxos", "PigPaxos", "pigPaxos", "pigPaxosCommitLatency"),
-  replicated("primary-backup", "primary-backup replication", "primaryBackup", "primaryBackupLatency"),
-  replicated("chain", "chain replication", "chain", "chainCommitLatency"),
-  replicated("craq", "CRAQ", "craq", "craqCommitLatency"),
-  replicated("abd", "an ABD register", "abd", "abdCommitLatency"),
-];
 
 /** Maps former slider names to current ones, so that existing links keep working. */
 const OLD_NAMES = new Map([
@@ -269,6 +101,14 @@ export interface ExploreState {
   readonly storm: Values | null;
   /** The sizing target, or null if the user has not set one. */
   readonly need: SizingTarget | null;
+  /** The alternatives that share the chart with the current values, or null if there are none. */
+  readonly versus: Versus | null;
+}
+
+/** Other values of one slider, or other systems if `name` is `system`. */
+export interface Versus {
+  readonly name: string;
+  readonly values: readonly string[];
 }
 
 /** A sizing target: a response time limit to meet at a given number of requests per second. */
@@ -297,64 +137,35 @@ export function parseTarget(text: string): SizingTarget {
   return { rate: perSecond, limit, isTail: statistic === "p99", survives: survives === "1" };
 }
 
-/**
- * Parses and validates a slider value, and returns it in SI units.
- *
- * @throws DomainError or UsageError that names the slider
- */
-export function numberOf(system: ExploredSystem, knob: Knob, text: string): number {
-  const { dimension, min, max, label } = knob;
-  if (knob.whole && !/^\d+$/.test(text.trim()))
-    throw new DomainError(
-      `${system.title}: ${label} must be an integer from ${min} to ${max}, got ${show(text)}`,
-    );
-  // Round, because "10 us" parses to slightly less than the minimum of 1e-5.
-  const value = Number(parseQuantity(`${system.title}: ${label}`, text, dimension).toPrecision(12));
-  const rule = { dimension, min, max, meaning: label, ...(knob.whole ? { integer: true } : {}) };
-  return checkNumber(system.title, label, value, rule);
+/** Splits the parameter `vs`, such as `policy:random,round-robin`. */
+function splitVersus(text: string): Versus {
+  const [name, values = ""] = text.split(/:(.*)/);
+  return { name, values: values.split(",") };
 }
 
-/** The units in which sliders display values, largest first. */
-const DISPLAY_UNITS: Readonly<Partial<Record<Dimension, readonly (readonly [string, number])[]>>> = {
-  time: [
-    ["s", 1],
-    ["ms", 1e-3],
-    ["us", 1e-6],
-  ],
-  size: [
-    ["MB", 1e6],
-    ["kB", 1e3],
-    ["B", 1],
-  ],
-  bandwidth: [
-    ["Gbit/s", 1e9],
-    ["Mbit/s", 1e6],
-  ],
-};
-/** The number of steps of a logarithmic slider. */
-export const SLIDER_STEPS = 200;
-
-/** Returns the value at a slider position, with two significant digits and a unit. */
-export function textAt(knob: Knob, position: number): string {
-  const { min, max, dimension, whole } = knob;
-  if (whole) return String(position);
-  const value = Number((min * (max / min) ** (position / SLIDER_STEPS)).toPrecision(2));
-  const units = DISPLAY_UNITS[dimension] ?? [["", 1]];
-  const [unit, factor] = units.find(([, size]) => value >= 0.9999 * size) ?? units[units.length - 1];
-  return `${Number((value / factor).toPrecision(2))} ${unit}`.trimEnd();
+/** Returns the ids of the systems that a page must load before it can parse a URL query string. */
+export function systemsIn(query: string): string[] {
+  const given = new URLSearchParams(query);
+  const { name, values } = splitVersus(given.get("vs") ?? "");
+  return [...new Set([given.get("system") ?? FIRST_SYSTEM, ...(name === "system" ? values : [])])];
 }
 
-/** Returns the slider position for a value in SI units. */
-export function positionOf({ min, max, whole }: Knob, value: number): number {
-  return whole ? value : Math.round((SLIDER_STEPS * Math.log(value / min)) / Math.log(max / min));
-}
+/** Returns the sliders whose values a chart can compare. */
+export const comparableKnobs = ({ knobs, axis }: ExploredSystem): Knob[] =>
+  knobs.filter(({ name }) => name !== "shows" && name !== axis);
 
-/** Inserts a space before the unit: `0.5ms` becomes `0.5 ms`. */
-const spaced = (text: string): string =>
-  text
-    .trim()
-    .replace(/^([\d._]+(?:e[+-]?\d+)?)\s*(?=[^\d\s._])/i, "$1 ")
-    .trimEnd();
+function readVersus(system: ExploredSystem, text: string): Versus {
+  const { name, values } = splitVersus(text);
+  if (values.length > MAX_VERSUS)
+    throw new UsageError(`address: vs must list at most ${MAX_VERSUS} values, got ${values.length}`);
+  const knobs = comparableKnobs(system);
+  refuseUnknown("address", "slider in vs", [name], ["system", ...knobs.map((knob) => knob.name)]);
+  const knob = knobs.find((one) => one.name === name);
+  if (knob !== undefined) return { name, values: values.map((value) => readValue(system, knob, value)) };
+  if ([system, ...values.map(systemNamed)].some(({ axis }) => axis !== "rate"))
+    throw new UsageError("address: vs can compare only systems that have a request rate");
+  return { name, values };
+}
 
 /**
  * Parses the page's state from a URL query string. Missing parameters take their defaults.
@@ -362,18 +173,10 @@ const spaced = (text: string): string =>
  * @throws DomainError or UsageError for an unknown system or parameter, or an invalid value
  */
 export function readState(query: string): ExploreState {
-  const given = new Map(
-    [...new URLSearchParams(query)].map(([name, text]) => [OLD_NAMES.get(name) ?? name, text]),
-  );
-  const id = given.get("system") ?? EXPLORED[0].id;
-  const system = EXPLORED.find((one) => one.id === id);
-  if (system === undefined)
-    throw unknownName(
-      "address",
-      "system",
-      id,
-      EXPLORED.map((one) => one.id),
-    );
+  const system = systemNamed(systemsIn(query)[0]);
+  const names = [...system.knobs, ...(canStorm(system) ? STORM : [])].map(({ name }) => name);
+  const current = (name: string): string => (names.includes(name) ? name : (OLD_NAMES.get(name) ?? name));
+  const given = new Map([...new URLSearchParams(query)].map(([name, text]) => [current(name), text]));
   const seed = Number(given.get("seed") ?? 7);
   checkNumber("address", "seed", seed, SEED);
   const crash = given.has("crash") ? spaced(given.get("crash") as string) : null;
@@ -381,45 +184,104 @@ export function readState(query: string): ExploreState {
     checkNumber("address", "crash", parseQuantity("address: crash", crash, "time"), CRASH_TIME);
   const need = given.has("need") ? parseTarget(given.get("need") as string) : null;
   const down = checkNumber("address", "down", Number(given.get("down") ?? 1), DOWN);
-  for (const name of ["system", "seed", "crash", "down", "need", "v"]) given.delete(name);
-  refuseUnknown(
-    "address",
-    "value",
-    [...given.keys()],
-    [...system.knobs, ...(canStorm(system) ? STORM : [])].map(({ name }) => name),
-  );
-  const storm = STORM.some(({ name }) => given.has(name)) ? readKnobs(system, STORM, given) : null;
-  return { system, values: readKnobs(system, system.knobs, given), seed, crash, down, storm, need };
+  const versus = given.has("vs") ? readVersus(system, given.get("vs") as string) : null;
+  for (const name of ["system", "seed", "crash", "down", "need", "vs", "v"]) given.delete(name);
+  refuseUnknown("address", "value", [...given.keys()], names);
+  const read = (knobs: readonly Knob[]): Values =>
+    Object.fromEntries(
+      knobs.map((knob) => [knob.name, readValue(system, knob, given.get(knob.name) ?? knob.start)]),
+    );
+  const storm = canStorm(system) && STORM.some(({ name }) => given.has(name)) ? read(STORM) : null;
+  return { system, values: read(system.knobs), seed, crash, down, storm, need, versus };
 }
 
-function readKnobs(
-  system: ExploredSystem,
-  knobs: readonly Knob[],
-  given: ReadonlyMap<string, string>,
-): Values {
-  const values = knobs.map((knob) => {
-    const text = spaced(given.get(knob.name) ?? knob.start);
-    if (knob.choices === undefined) numberOf(system, knob, text);
-    else refuseUnknown("address", knob.name, [text], Object.keys(knob.choices));
-    return [knob.name, text] as const;
+/** Returns the sliders whose values the scenario receives. */
+export const statedKnobs = ({ knobs }: ExploredSystem, values: Values): Knob[] =>
+  knobs.filter(({ name, optional, start }) => !optional || values[name] !== start);
+
+/** One line of the chart. */
+export interface Variant {
+  /** The name in the legend, or "" if the chart has only one line. */
+  readonly label: string;
+  readonly state: ExploreState;
+}
+
+/** The sliders whose values two compared systems share. Each keeps its own protocol settings. */
+const SHARED = [
+  "place",
+  "nodes",
+  "servers",
+  "serviceTime",
+  "rtt",
+  "bandwidth",
+  "payload",
+  "fsync",
+  "cpuReceive",
+  "readShare",
+  "keys",
+];
+
+/** Returns a state in which another system has the current machines, workload, and metric. */
+function onSameMachines(state: ExploreState, other: ExploredSystem): ExploreState {
+  const { system, values } = state;
+  // A queue and a cluster have too little in common to share their machines.
+  const isAlike = sizeKnob(system)?.name === sizeKnob(other)?.name;
+  const shared = system.knobs.filter(({ name }) => isAlike && SHARED.includes(name));
+  const knobs = other.knobs.map((knob) => {
+    const own = shared.find(({ name }) => name === knob.name);
+    if (own === undefined) return knob;
+    // The other system's default may differ, so the value must be stated even if the slider has not moved.
+    return { ...own, start: knob.optional ? knob.start : "" };
   });
-  return Object.fromEntries(values);
+  const taken = knobs.map(({ name, start }) => [
+    name,
+    shared.some((one) => one.name === name) ? values[name] : start,
+  ]);
+  const shows = values["shows"] === "p99" ? { shows: "p99" } : {};
+  const fixed = isAlike && "nodes" in values ? system.fixed : other.fixed;
+  return { ...state, system: { ...other, knobs, fixed }, values: { ...Object.fromEntries(taken), ...shows } };
+}
+
+/** Returns the lines of the chart: the current values first, and then each different alternative. */
+export function variantsOf(state: ExploreState): Variant[] {
+  const { system, values, versus } = state;
+  if (versus === null) return [{ label: "", state }];
+  const knob = system.knobs.find(({ name }) => name === versus.name);
+  const own = knob === undefined ? system.id : values[knob.name];
+  return [...new Set([own, ...versus.values])].map((value) => {
+    if (knob !== undefined)
+      return {
+        label: valueLabel(knob, value),
+        state: { ...state, values: { ...values, [knob.name]: value } },
+      };
+    const other = systemNamed(value);
+    return {
+      label: capitalized(other.title),
+      state: other === system ? state : onSameMachines(state, other),
+    };
+  });
 }
 
 /**
  * Encodes the state as a query string such as `system=raft&nodes=5&rtt=0.5ms`. The inverse of `readState`.
  */
-export function stateText({ system, values, seed, crash, down, storm, need }: ExploreState): string {
-  const written = system.knobs.map(
-    ({ name }) => `${name}=${encodeURIComponent(values[name].replaceAll(" ", "")).replaceAll("%2F", "/")}`,
-  );
-  const faults = [
+export function stateText({ system, values, seed, crash, down, storm, need, versus }: ExploreState): string {
+  const encoded = (name: string, text: string): string => {
+    const isChoice = system.knobs.some((knob) => knob.name === name && knob.choices !== undefined);
+    const short = isChoice ? text : text.replace(/ 1\/s$/, "/s").replaceAll(" ", "");
+    return encodeURIComponent(short).replaceAll("%2F", "/");
+  };
+  const written = statedKnobs(system, values).map(({ name }) => `${name}=${encoded(name, values[name])}`);
+  const sections = [
     ...(crash === null ? [] : [`crash=${crash.replaceAll(" ", "")}`]),
     ...(down === 1 ? [] : [`down=${down}`]),
     ...Object.entries(storm ?? {}).map(([name, value]) => `${name}=${value}`),
+    ...(need === null ? [] : [`need=${targetText(need)}`]),
+    ...(versus === null
+      ? []
+      : [`vs=${versus.name}:${versus.values.map((text) => encoded(versus.name, text))}`]),
   ];
-  const target = need === null ? [] : [`need=${targetText(need)}`];
-  return [`system=${system.id}`, ...written, `seed=${seed}`, ...faults, ...target, "v=1"].join("&");
+  return [`system=${system.id}`, ...written, `seed=${seed}`, ...sections, "v=1"].join("&");
 }
 
 const targetText = ({ rate, limit, isTail, survives }: SizingTarget): string =>

@@ -6,18 +6,16 @@ import { few } from "../cases.fixture.ts";
 import * as library from "../index.ts";
 import { mmc } from "../models/queueing/mmc.ts";
 import { joined } from "../notebook/notebook-file.ts";
+import { productIndex } from "../products/index.ts";
+import { protocolIndex } from "../protocols/index.ts";
 import { atOnce } from "../runs/turns.ts";
+import { crashSummary } from "./crash-summary.ts";
+import { SHIPPED, systemNamed } from "./explore-catalog.ts";
+import { countsInOnes, numberOf, positionOf, SLIDER_STEPS, textAt } from "./explore-knobs.ts";
+import { PRESETS } from "./explore-presets.ts";
 import { findSmallestSize } from "./explore-sizing.ts";
 import { curveOf, Explored, ratesUpTo, sketchOf } from "./explore-study.ts";
-import {
-  EXPLORED,
-  numberOf,
-  positionOf,
-  readState,
-  SLIDER_STEPS,
-  stateText,
-  textAt,
-} from "./explore-table.ts";
+import { readState, stateText, variantsOf } from "./explore-table.ts";
 import { exploredNotebook, studyCode } from "./explored-notebook.ts";
 import { timeLine } from "./single-run.ts";
 import { storm, successRates } from "./storm.ts";
@@ -31,7 +29,7 @@ test("the full state round-trips through the URL", () => {
   const broken = readState("system=balancer&crash=2s&down=3&retries=1");
   assert.deepEqual([broken.down, broken.storm], [3, { load: "30", retries: "1", budget: "none" }]);
   assert.deepEqual(readState(stateText(broken)), broken);
-  for (const { id } of EXPLORED) {
+  for (const id of SHIPPED) {
     const begun = stateText(readState(`system=${id}`));
     assert.equal(stateText(readState(begun)), begun);
   }
@@ -48,23 +46,72 @@ test("an invalid URL is rejected with a message that lists the valid choices", (
     ["down=0", /down must be/],
     ["system=balancer&retries=9", /Retries must be/],
     ["system=raft&retries=2", /unknown value "retries"/],
+    ["vs=nodez:3", /unknown slider in vs "nodez"/],
+    ["vs=nodes:2", /Nodes must be/],
+    ["vs=system:gossip", /vs can compare only systems that have a request rate/],
     ["seed=-1", /seed must be/],
   ];
   for (const [query, message] of refused) assert.throws(() => readState(query), message, query);
 });
 
 test("a slider's displayed value maps back to its position", () => {
-  for (const knob of EXPLORED.flatMap(({ knobs }) => knobs)) {
+  const all = SHIPPED.map(systemNamed).flatMap((system) => system.knobs.map((knob) => ({ system, knob })));
+  for (const { system, knob } of all) {
     if (knob.choices !== undefined) continue;
-    const system = EXPLORED.find(({ knobs }) => knobs.includes(knob)) as (typeof EXPLORED)[number];
-    const ends = knob.whole ? [knob.min, knob.max] : [0, SLIDER_STEPS];
+    const ends = countsInOnes(knob) ? [knob.min, knob.max] : [0, SLIDER_STEPS];
     for (const place of [ends[0], Math.round((ends[0] + ends[1]) / 2), ends[1]]) {
       const text = textAt(knob, place);
       const again = positionOf(knob, numberOf(system, knob, text));
       // Rounding to two digits can shift the slider by up to two positions.
-      assert.ok(Math.abs(again - place) <= 2, `${knob.name}: ${text} is at ${again}, not ${place}`);
+      assert.ok(
+        Math.abs(again - place) <= 2,
+        `${system.id} ${knob.name}: ${text} is at ${again}, not ${place}`,
+      );
     }
   }
+});
+
+test("every protocol and product is offered, with sliders from its table of settings", () => {
+  for (const name of [...protocolIndex.keys(), ...productIndex.keys()]) {
+    const { knobs } = systemNamed(name);
+    assert.equal(new Set(knobs.map((knob) => knob.name)).size, knobs.length, name);
+    assert.ok(knobs.length >= 4, name);
+  }
+  const asDefault = library.study(library.scenario("tendermint")).systemAt({});
+  assert.deepEqual(new Explored(readState("system=tendermint")).system, asDefault);
+  const state = readState("system=raft&preVote=false&electionTimeoutMin=120ms");
+  const { preVote, electionTimeoutMin } = new Explored(state).system.settings;
+  assert.deepEqual([preVote, electionTimeoutMin], [false, 0.12]);
+  assert.deepEqual(readState(stateText(state)), state);
+  assert.deepEqual(new Explored(readState("system=gossip&nodes=80")).steps(), [10, 20, 40, 80]);
+});
+
+test("a comparison has one line for the current values and one for each different alternative", () => {
+  const state = readState("system=chain&nodes=7&vs=system:raft,chain");
+  const lines = variantsOf(state).map(({ label, state: { system, values } }) => [
+    label,
+    system.id,
+    values["nodes"],
+  ]);
+  assert.deepEqual(lines, [
+    ["Chain replication", "chain", "7"],
+    ["Raft", "raft", "7"],
+  ]);
+  for (const query of ["system=saga&vs=system:raft", "system=raft&vs=system:pbft"]) {
+    const [a, b] = variantsOf(readState(query)).map((line) => new Explored(line.state).system);
+    assert.deepEqual([b.network, b.cpu, b.disk], [a.network, a.cpu, a.disk], query);
+  }
+  assert.deepEqual(readState(stateText(state)), state);
+});
+
+test("an operation that times out is reported as a failure, not as a latency", () => {
+  const line = timeLine(readState("system=abd&crash=3s"), 800);
+  assert.ok(line.operations.timedOut > 0);
+  assert.ok(line.worst !== null && line.worst < line.run.lasts, `${line.worst} s`);
+  assert.match(
+    crashSummary(line),
+    /slowest successful operation took [\d.]+ ms\. Of \d+ operations, \d+ timed out after 10 s/,
+  );
 });
 
 test("the M/M/c curve ends at the servers' capacity and matches published values", () => {
@@ -98,7 +145,7 @@ test("the sketched curve is within 3% of the exact curve", () => {
   }
 });
 
-for (const { id } of few(EXPLORED, 3))
+for (const id of few(["raft", "mmc", "balancer", ...Object.keys(PRESETS).slice(1, -2)], 3))
   test(`${id}: the model agrees with the simulation at light load`, async () => {
     const explored = new Explored(readState(`system=${id}`));
     const limit = explored.limit();
@@ -116,13 +163,15 @@ for (const query of few(
     "system=balancer&policy=least-connections&serviceScv=0&shows=p99",
     "system=raft&place=world",
     "system=mmc&servers=2",
+    "system=etcd&heartbeat-interval=50ms&place=europe",
+    "system=saga&nodes=4",
   ],
   2,
 ))
   test(`${query}: the generated notebook reproduces the page's study exactly`, async () => {
     const state = readState(query);
     const explored = new Explored(state);
-    const rates = [ratesUpTo(explored.limit())[1]];
+    const rates = [explored.steps()[1]];
     const run = { ...explored.run, histories: false, workers: 1, progress: false };
     const [page] = (await explored.study(rates).run(run)).rows;
     const [notebook] = (await runCells(studyCells(state, rates))).rows as (typeof page)[];
@@ -133,8 +182,8 @@ for (const query of few(
 for (const query of few(
   [
     "system=raft&crash=4s&payload=20kB",
+    "system=abd&crash=3s",
     "system=balancer&crash=3s&down=2",
-    "system=abd&crash=3.1s",
     "system=chain&place=europe&crash=2s",
   ],
   2,
@@ -146,8 +195,7 @@ for (const query of few(
     const [imports, parameters, study, , crash] = cells.flatMap(({ cell_type, source }) =>
       cell_type === "code" ? [joined(source)] : [],
     );
-    for (const name of ["fault", "simulateRun", "workload"])
-      assert.match(imports, new RegExp(`\\b${name}\\b`));
+    for (const name of ["fault", "simulateRun"]) assert.match(imports, new RegExp(`\\b${name}\\b`));
     const system = study.slice(0, study.indexOf("const result"));
     const shown = crash
       .replace(/\nseriesFigure[\s\S]*$/, "\nreturn { rows: slowest };")

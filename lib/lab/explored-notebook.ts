@@ -1,97 +1,146 @@
 /** Generates a notebook that reproduces the study shown in Explore. */
 
 import type { Cell, Notebook } from "../notebook/notebook-file.ts";
-import { protocolName, settingsOf } from "./explore-settings.ts";
+import { type Knob, placement, TOLERANCE } from "./explore-knobs.ts";
+import { settingsOf } from "./explore-settings.ts";
+import { Explored } from "./explore-study.ts";
+import { outputMap } from "./explore-systems.ts";
 import {
   crashedNodes,
   type ExploreState,
   healthChecks,
-  type Knob,
   measureOf,
-  placement,
-  TOLERANCE,
+  metricOf,
+  statedKnobs,
 } from "./explore-table.ts";
 import type { CrashRun } from "./messages.ts";
 import { stormRun } from "./storm.ts";
 
-/** Generates the parameters cell. Integers are written as numbers, and other values as strings with units. */
+/** Names that a slider's variable must avoid, because the generated cells or JavaScript use them. */
+const TAKEN =
+  /^(?:described|system|result|study|scenario|models?|protocol|fault|faults|workload|history|options|clients|crashes|slowest|pauses|own|rate|default|new|in|for|do|case|class|delete|switch|static|public|interface)$/;
+
+/** Returns the name of a slider's variable, such as `heartbeatInterval` for `heartbeat-interval`. */
+function variableOf(name: string): string {
+  const camel = name.replace(/[^A-Za-z0-9_]+(.?)/g, (_, letter: string) => letter.toUpperCase());
+  return TAKEN.test(camel) ? `${camel}Setting` : camel;
+}
+
+/** Generates an object's field whose value is a variable. */
+function field(key: string, variable: string): string {
+  if (key === variable) return key;
+  return `${/^\w+$/.test(key) ? key : JSON.stringify(key)}: ${variable}`;
+}
+
+/** Generates the parameters cell. Plain numbers are written as numbers, and other values as strings with units. */
 function parameters({ system, values, seed, crash }: ExploreState): string {
-  // Drop-down choices are hard-coded in the study instead of becoming notebook parameters. If nodes are
-  // spread over regions, the node count is hard-coded too.
-  const hardCoded = [
-    "place",
-    "policy",
-    "serviceScv",
-    "shows",
-    ...(values["place"] === undefined || placement(values) === null ? [] : ["nodes"]),
+  const isSpread = placement(values) !== null;
+  const used = [
+    ...statedKnobs(system, values).map(({ name }) => name),
+    ...Object.values(system.model?.inputs ?? {}),
+    ...(isSpread ? ["rtt"] : []),
   ];
-  const line = ({ name, whole }: Knob): string =>
-    `let ${name} = ${whole ? values[name] : JSON.stringify(values[name])};`;
-  const lines = [
-    ...system.knobs.filter(({ name }) => !hardCoded.includes(name)).map(line),
-    `let seed = ${seed};`,
-  ];
+  // Drop-down choices are hard-coded in the study instead of becoming notebook parameters. The node count is
+  // hard-coded too if it is swept, or if nodes are spread over regions.
+  const isParameter = ({ name, choices }: Knob): boolean =>
+    used.includes(name) && choices === undefined && name !== system.axis && !(isSpread && name === "nodes");
+  const line = ({ name, dimension }: Knob): string =>
+    `let ${variableOf(name)} = ${dimension === "one" ? Number(values[name]) : JSON.stringify(values[name])};`;
+  const lines = [...system.knobs.filter(isParameter).map(line), `let seed = ${seed};`];
   return [...lines, ...(crash === null ? [] : [`let crash = ${JSON.stringify(crash)};`])].join("\n");
 }
 
 /** Generates an object literal of the settings, with the notebook's parameters in place of slider values. */
 function settingsCode({ system, values }: ExploreState): string {
-  const fields = Object.entries(settingsOf(system, values, (name) => `<${name}>`)).map(([key, value]) => {
+  const settings = settingsOf(system, values, (name) => `<${variableOf(name)}>`);
+  const fields = Object.entries(settings).map(([key, value]) => {
     const text = String(value);
     const [, name] = /^<(\w+)>$/.exec(text) ?? [];
-    if (name !== undefined) return name === key ? key : `${key}: ${name}`;
-    return `${key}: ${text.includes("<") ? `\`${text.replace(/<(\w+)>/, (_, slider) => `\${${slider}}`)}\`` : JSON.stringify(text)}`;
+    const template = `\`${text.replace(/<(\w+)>/, (_, slider) => `\${${slider}}`)}\``;
+    return field(key, name ?? (text.includes("<") ? template : JSON.stringify(text)));
   });
-  return `{\n${fields.map((field) => `  ${field},\n`).join("")}}`;
+  return fields.length === 0 ? "{}" : `{\n${fields.map((one) => `  ${one},\n`).join("")}}`;
 }
 
-function comparisonCode({ system, values }: ExploreState): string {
-  const tolerance = `tolerance: ${TOLERANCE}`;
-  if (system.builder === "station")
-    return `{
-    ${tolerance},
-    map: { commitLatency: "responseTime" },
-    inputs: ({ rate }) => ({ arrivalRate: rate, serviceTime, servers }),
-  }`;
-  return `{ ${tolerance}${values["shows"] === "p99" ? ', map: { "commitLatency.p99": "commitLatencyQuantile" }' : ""} }`;
+/** Generates the call of `compareWith`, or nothing if no model applies. */
+function comparisonCode(state: ExploreState): string {
+  const { system, values } = state;
+  if (system.model === null || !new Explored(state).hasModel) return "";
+  const input = ([key, name]: readonly [string, string]): string => {
+    const knob = system.knobs.find((one) => one.name === name);
+    if (knob === undefined) return field(key, name);
+    if (knob.choices !== undefined) return field(key, JSON.stringify(values[name]));
+    if (values[name] === knob.off) return field(key, "0");
+    return field(key, name === "nodes" && placement(values) !== null ? values[name] : variableOf(name));
+  };
+  const map = Object.entries(outputMap(system.model, values) ?? {}).map(([key, to]) => field(key, `"${to}"`));
+  const inputs = Object.entries(system.model.inputs ?? {}).map(input);
+  const options = [
+    `tolerance: ${TOLERANCE}`,
+    ...(map.length === 0 ? [] : [`map: { ${map.join(", ")} }`]),
+    ...(system.model.inputs === null ? [] : [`inputs: ({ rate }) => ({ ${inputs.join(", ")} })`]),
+  ];
+  const literal =
+    options.length === 1 ? `{ ${options[0]} }` : `{\n${options.map((one) => `    ${one},\n`).join("")}  }`;
+  return `\n  .compareWith(${system.file?.model == null ? `models.${system.model.id}` : "model"}, ${literal})`;
 }
 
 /** Generates the cell that runs the study. A test checks that it gives the same numbers as the page. */
-export function studyCode(state: ExploreState, rates: readonly number[]): string {
-  const { model, question } = state.system;
-  const measure = state.values["shows"] === "p99" ? "commitLatency.p99" : "commitLatency";
+export function studyCode(state: ExploreState, steps: readonly number[]): string {
+  const { question, axis, file, scenario } = state.system;
+  const measure = metricOf(state.values);
   const precise = measure === "commitLatency" ? "" : `, measure: "${measure}"`;
-  return `const described = scenario("${protocolName(state.system)}", ${settingsCode(state)});
-const system = study(described).systemAt({});
+  return `const described = scenario(${file === undefined ? `"${scenario}"` : "protocol"}, ${settingsCode(state)});
+const system = study(described).systemAt({${axis === "nodes" ? ` nodes: ${state.values["nodes"]} ` : ""}});
 const result = await study({ ...described, title: ${JSON.stringify(question)} })
-  .sweep({ rate: [${rates.join(", ")}] })
-  .compareWith(models.${model}, ${comparisonCode(state)})
+  .sweep({ ${axis}: [${steps.join(", ")}] })${comparisonCode(state)}
   .run({ seed, precision: ${TOLERANCE / 2}${precise} });
 result.table({ measures: ["${measure}"] })`;
 }
 
+/** Generates the import of a user's protocol and model, or nothing for a shipped system. */
+function fileImport({ system: { file } }: ExploreState): string {
+  if (file === undefined) return "";
+  const names = [`${file.protocol} as protocol`, ...(file.model === null ? [] : [`${file.model} as model`])];
+  return `\nimport { ${names.join(", ")} } from ${JSON.stringify(file.path)};`;
+}
+
+function pictureCode(state: ExploreState): string {
+  const { axis } = state.system;
+  const metric = metricOf(state.values);
+  const shown =
+    metric === "commitLatency.p99"
+      ? ' quantiles: ["p99"],'
+      : metric === "commitLatency"
+        ? ""
+        : ` y: "${metric}",`;
+  const title = `The ${measureOf(state)} at each ${axis === "rate" ? "request rate" : "node count"}`;
+  return `result.plot({ x: "${axis}",${shown} title: ${JSON.stringify(title)} })`;
+}
+
 /** The number of time buckets in the crash chart. Each shows its slowest operation. */
 const BUCKETS = 60;
-const RUN_NAMES = ["fault", "protocolNamed", "simulateRun", "workload"];
+const RUN_NAMES = ["fault", "protocolNamed", "simulateRun"];
 
 /** Generates a cell that crashes some nodes for a while and plots the maximum latency over time. */
 export function crashCode(state: ExploreState, { seconds, rate, lasts, retry }: CrashRun): string {
-  const checks = Object.entries(healthChecks(state.values)).map(([name, value]) => `${name}: ${value}`);
+  const checks = Object.entries(healthChecks(state)).map(([name, value]) => `${name}: ${value}`);
   const settings = checks.length === 0 ? "" : `settings: { ...system.settings, ${checks.join(", ")} }, `;
-  const payload = state.values["payload"] === undefined ? "" : "payload, ";
   const retryOption = retry === null ? "" : `, retry: ${retry}`;
   return `const crashes = [${crashedNodes(state).join(", ")}].map((node) => fault.crash({ node, at: crash, lasts: ${lasts} }));
 const withCrashes = { ...system, ${settings}faults: crashes };
-const clients = workload.poisson(${rate}, { ${payload}timeout: ${seconds}${retryOption} });
+const clients = { ...study(described).workloadAt({ rate: ${rate} }), timeout: ${seconds}${retryOption} };
 const options = { seed, operations: ${Math.ceil(rate * seconds)}, history: "keep" } as const;
 const { history, faults } = simulateRun(protocolNamed(system.protocol), withCrashes, clients, options);
 const slowest = Array.from({ length: ${BUCKETS} }, (_, part) => {
   const started = history.filter((one) => Math.floor((one.invoked / ${seconds}) * ${BUCKETS}) === part);
-  const latencies = started.map((one) => one.completed - one.invoked).filter(Number.isFinite);
+  // An operation that timed out or was rejected has no latency.
+  const latencies = started.filter((one) => one.outcome === "ok").map((one) => one.completed - one.invoked);
   return { x: ((part + 0.5) * ${seconds}) / ${BUCKETS}, y: Math.max(0, ...latencies) };
 }).filter(({ y }) => y > 0);
 seriesFigure({
   title: "Maximum latency around a crash",
+  subtitle: "Failed operations: " + history.filter((one) => one.outcome !== "ok" && Number.isFinite(one.completed)).length,
   x: { name: "time", dimension: "time" },
   y: { name: "client latency", dimension: "time", scale: "log" },
   series: [{ simulated: slowest }],
@@ -128,7 +177,7 @@ export const newNotebook = (cells: readonly Cell[]): Notebook => ({
 /**
  * Generates the notebook for a state of Explore.
  *
- * @param rates the rates that the page simulated, in operations per second
+ * @param rates the request rates or node counts that the page simulated
  * @param crash the parameters of the crash timeline, if the page shows one
  */
 export function exploredNotebook(
@@ -137,7 +186,6 @@ export function exploredNotebook(
   crash: CrashRun | null = null,
 ): Notebook {
   const { question } = state.system;
-  const measure = measureOf(state);
   const text = (id: string, source: string): Cell => ({ cell_type: "markdown", id, metadata: {}, source });
   const code = (id: string, source: string, tags?: readonly string[]): Cell => ({
     cell_type: "code",
@@ -148,11 +196,12 @@ export function exploredNotebook(
     outputs: [],
   });
   const names = [
-    "models",
+    ...(studyCode(state, rates).includes("models.") ? ["models"] : []),
     "scenario",
     "study",
     ...(crash === null && state.storm === null ? [] : RUN_NAMES),
     ...(crash === null ? [] : ["seriesFigure"]),
+    ...(state.storm === null ? [] : ["workload"]),
   ];
   names.sort((a, b) => (a.toLowerCase() < b.toLowerCase() ? -1 : 1));
   const crashed =
@@ -166,15 +215,12 @@ export function exploredNotebook(
   return newNotebook([
     text(
       "question",
-      `# ${question}\n\n**Answer.** Run all cells. The table shows the simulated results, the model's predictions, and whether they agree.`,
+      `# ${question}\n\n**Answer.** Run all cells. The table shows the simulated results. If the system has a model, it also shows the predictions and whether they agree.`,
     ),
-    code("import", `import { ${names.join(", ")} } from "protolab";`),
+    code("import", `import { ${names.join(", ")} } from "protolab";${fileImport(state)}`),
     code("parameters", parameters(crash === null ? { ...state, crash } : state), ["parameters"]),
     code("study", studyCode(state, rates)),
-    code(
-      "picture",
-      `result.plot({ x: "rate",${state.values["shows"] === "p99" ? ' quantiles: ["p99"],' : ""} title: ${JSON.stringify(`The ${measure} at each request rate`)} })`,
-    ),
+    code("picture", pictureCode(state)),
     ...crashed,
     ...stormed,
   ]);

@@ -3,7 +3,7 @@
  * file system, so `build-pages.ts` replaces this module with a precomputed table.
  */
 import { network } from "../input/rtt-matrix.ts";
-import { LOCATIONS, REGIONS_TABLE } from "./explore-table.ts";
+import { LOCATIONS, REGIONS_TABLE } from "./explore-knobs.ts";
 
 /** The round-trip time between each pair of sites, in seconds. */
 export interface RoundTripTable {

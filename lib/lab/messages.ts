@@ -1,8 +1,25 @@
 /** Types of the messages exchanged between the workbench's pages, their workers, and the server. */
 
 import type { SpaceTime } from "../core/trace.ts";
+import type { Dimension } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
 import type { Verdict } from "../statistics/verdict.ts";
+import type { ExploredSystem, ListedSystem } from "./explore-knobs.ts";
+
+/** The names of the two parts that are not systems. A system's name cannot contain a dot. */
+export const [TOOLS, SYSTEM_LIST] = ["worker.tools", "all.systems"];
+/** The global function that a script in `systems/` calls with its name and its `LoadedPart`. */
+export const PART_CALLBACK = "protolabLoaded";
+/** The heading under which a user's own protocols are listed. */
+export const OWN_TOPIC = "Your protocols";
+
+/** The contents of a script in `systems/`. */
+export interface LoadedPart {
+  /** The code to append to the worker's core. Empty in the workbench, whose server assembles the worker. */
+  readonly code: readonly string[];
+  readonly system?: ExploredSystem;
+  readonly list?: readonly ListedSystem[];
+}
 
 /** A fault in the message animation. Times are in seconds from the start of the run. */
 export interface AnimationFault {
@@ -13,11 +30,38 @@ export interface AnimationFault {
   readonly until: number | null;
 }
 
-/** The simulated and predicted latency at one rate. Units are seconds and operations per second. */
+/** A node's state, from `time` until the node's next snapshot. */
+export interface NodeSnapshot {
+  readonly time: number;
+  /** The protocol's summary of the node, one fact per entry, such as `leader of term 2`. */
+  readonly facts: readonly string[];
+  /** The number of jobs in the protocol's own queues at this node. */
+  readonly queued: number;
+  /** The running timers, with the times at which they were set and are due. */
+  readonly timers: readonly { readonly name: string; readonly from: number; readonly to: number }[];
+}
+
+/** A recorded run for the message animation. */
+export interface Motion {
+  readonly trace: SpaceTime;
+  /** For each node, its snapshots in time order. Empty for systems that are too large to draw in detail. */
+  readonly nodes: readonly (readonly NodeSnapshot[])[];
+  readonly faults: readonly AnimationFault[];
+  /** The typical latency of a request, in seconds. It sets the pace if messages take no time. */
+  readonly latency: number;
+}
+
+/** The simulated and predicted metric at one point of the chart, in SI units. */
 export interface ExploredPoint {
   readonly warnings?: readonly Warning[];
-  readonly rate: number;
-  /** The estimate and its confidence interval, or null if the system is overloaded. */
+  /** The index of the point's line in `variantsOf`. */
+  readonly variant: number;
+  /** The request rate or the node count. */
+  readonly x: number;
+  readonly dimension: Dimension;
+  /** Whether the point comes from a short first run, and will be replaced. */
+  readonly isPreview: boolean;
+  /** The estimate and its confidence interval, or null if the system is overloaded or gave no value. */
   readonly simulated: { readonly mean: number; readonly low: number; readonly high: number } | null;
   readonly model: number | null;
   readonly error: number | null;
@@ -61,8 +105,10 @@ export interface TimeLine {
     readonly from: number;
     readonly to: number;
   };
-  /** The latency of the slowest operation, in seconds. */
-  readonly worst: number;
+  /** The latency of the slowest successful operation, in seconds, or null if none succeeded. */
+  readonly worst: number | null;
+  /** The number of operations that were sent, that timed out, and that were rejected. */
+  readonly operations: { readonly sent: number; readonly timedOut: number; readonly rejected: number };
   /** Seconds from the crash until a new leader served requests, or null if no new leader did. */
   readonly successor: number | null;
 }
@@ -118,12 +164,13 @@ export type Question =
       readonly ask: "motion";
       readonly id: number;
       readonly state: string;
-      readonly faults: readonly AnimationFault[];
+      /** Null selects the crash in `state`, if there is one. */
+      readonly faults: readonly AnimationFault[] | null;
     }
   /** Generates the contents of a notebook file. */
   | { readonly ask: "notebook"; readonly id: number; readonly study: ExploredStudy }
   /** Finds the smallest system that meets the performance target in the page's settings (`state`). */
-  | { readonly ask: "size"; readonly id: number; readonly state: string }
+  | { readonly ask: "size"; readonly id: number; readonly state: string; readonly width: number }
   | {
       readonly ask: "timeLine" | "storm";
       readonly id: number;
@@ -139,9 +186,12 @@ export type Question =
     };
 
 export type Answer =
-  /** The rates that will be simulated. */
-  | { readonly is: "rates"; readonly id: number; readonly rates: readonly number[] }
-  | { readonly is: "curve"; readonly id: number; readonly svg: string }
+  /** The rates or node counts that will be simulated for the current values, and the number of all points. */
+  | { readonly is: "rates"; readonly id: number; readonly rates: readonly number[]; readonly count: number }
+  /** `noModel` explains why the current values have no curve. It is null if they have one. */
+  | { readonly is: "curve"; readonly id: number; readonly svg: string; readonly noModel: string | null }
+  /** The chart of the sizing section. It is sent before the search and again after it. */
+  | { readonly is: "sizeChart"; readonly id: number; readonly svg: string }
   | { readonly is: "drawn"; readonly id: number; readonly svg: string; readonly titled: boolean }
   | { readonly is: "point"; readonly id: number; readonly point: ExploredPoint }
   | { readonly is: "done"; readonly id: number }
@@ -154,9 +204,18 @@ export type Answer =
   | { readonly is: "timeLine"; readonly id: number; readonly line: TimeLine }
   | { readonly is: "storm"; readonly id: number; readonly storm: Storm }
   | { readonly is: "messages"; readonly id: number; readonly svg: string }
-  | { readonly is: "motion"; readonly id: number; readonly trace: SpaceTime }
+  | { readonly is: "motion"; readonly id: number; readonly motion: Motion }
   | { readonly is: "notebook"; readonly id: number; readonly text: string }
   | { readonly is: "wrong"; readonly id: number; readonly message: string };
+
+/** A story's card on a home page. */
+export interface StoryCard {
+  readonly question: string;
+  /** The query string that opens the story in Explore. */
+  readonly query: string;
+  /** A small version of the story's main chart, as a data URL. */
+  readonly picture: string;
+}
 
 /**
  * A request from a notebook app (a notebook shown as a page with sliders) to the worker that runs its cells.

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, extname, join } from "node:path";
 import type { Duplex } from "node:stream";
 import { DataError, DomainError, UsageError } from "../core/errors.ts";
 import { publishFile, readNotebook, writeNotebook } from "../notebook/notebook-file.ts";
@@ -17,8 +17,6 @@ import { notebookReport } from "../notebook/report.ts";
 import { escapeHtml } from "../notebook/sanitize-html.ts";
 import { inTurns } from "../runs/turns.ts";
 import { appBody } from "./app/app-page.ts";
-import { readState } from "./explore-table.ts";
-import { exploredNotebook } from "./explored-notebook.ts";
 import { Folder } from "./folder.ts";
 import { Guard, securityHeaders } from "./guard.ts";
 import { HttpError } from "./http-error.ts";
@@ -27,6 +25,7 @@ import { isShipped, listNotebooks, shippedNotebook } from "./notebook-list.ts";
 import { formulasStyle, viewOf } from "./notebook-view.ts";
 import { OpenNotebooks } from "./open-notebooks.ts";
 import type { Pages } from "./pages.ts";
+import { systemScripts, workerScript } from "./worker-script.ts";
 
 export interface LabOptions {
   /** The folder in which notebooks are listed and saved. */
@@ -179,7 +178,7 @@ interface Reply {
 }
 
 const json = (value: unknown): Reply => ({ type: "application/json", content: JSON.stringify(value) });
-const TYPES = { js: "text/javascript", css: "text/css" } as const;
+const TYPES = { js: "text/javascript", css: "text/css", json: "application/json" } as const;
 const PAGES: Readonly<Record<string, string>> = {
   "/": "home",
   "/explore": "explore",
@@ -236,7 +235,7 @@ class Routes {
       case "PUT /api/notebook":
         return json(this.#save(path, await bodyOf(request)));
       case "POST /api/explored":
-        return json(this.#explored(await bodyOf(request)));
+        return json(await this.#explored(await bodyOf(request)));
       case "POST /api/copy":
         return json(this.#copy(await bodyOf(request)));
       case "POST /api/report":
@@ -245,14 +244,21 @@ class Routes {
         return { type: "text/html; charset=utf-8", content: this.#page(path), policy: REPORT_POLICY };
       case "GET /app":
         return shell("app", this.#app(path));
+      case "GET /worker.js":
+        return {
+          type: TYPES.js,
+          content: workerScript(await this.#pages(), url.searchParams.getAll("part")),
+        };
       case "GET /formulas.css":
         return { type: TYPES.css, content: formulasStyle() };
     }
     if (request.method === "GET" && Object.hasOwn(PAGES, pathname)) return shell(PAGES[pathname]);
     const name = pathname.slice(1);
-    const pages = request.method === "GET" ? await this.#pages() : {};
+    const assets = request.method === "GET" ? await this.#pages() : {};
+    const pages =
+      name.startsWith("systems/") && "parts.json" in assets ? systemScripts(assets, false) : assets;
     if (!Object.hasOwn(pages, name)) throw new HttpError(404, "no such page");
-    return { type: name.endsWith(".css") ? TYPES.css : TYPES.js, content: pages[name] };
+    return { type: TYPES[extname(name).slice(1) as keyof typeof TYPES], content: pages[name] };
   }
 
   #open(path: string | null): OpenedNotebook {
@@ -281,7 +287,10 @@ class Routes {
   }
 
   /** Saves a state of Explore as a new notebook in the folder. */
-  #explored(body: unknown): object {
+  async #explored(body: unknown): Promise<object> {
+    // Import these lazily, because they load all protocols and models.
+    const { readState } = await import("./explore-table.ts");
+    const { exploredNotebook } = await import("./explored-notebook.ts");
     const { state, rates, crash = null } = body as ExploredStudy;
     const explored = readState(state);
     const arePositive = (numbers: readonly unknown[]): boolean =>

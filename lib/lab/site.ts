@@ -1,8 +1,8 @@
 /**
  * Publishes Explore and notebooks as a static site.
  *
- * Each page is a self-contained file, so it works on any web host, in a subdirectory, or from disk. Each page
- * also embeds its own Content Security Policy.
+ * The site works on any web host, in a subdirectory, or from disk. Explore loads each system from a script in
+ * `systems/`, and the other pages are self-contained. Each page embeds its own Content Security Policy.
  */
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
@@ -17,9 +17,10 @@ import { appBody, codeCells } from "./app/app-page.ts";
 import { exploreFigure } from "./explore-figure.ts";
 import { curveOf, Explored } from "./explore-study.ts";
 import { readState } from "./explore-table.ts";
+import type { StoryCard } from "./messages.ts";
 import { summarize } from "./notebook-list.ts";
 import type { Pages } from "./pages.ts";
-import { STORIES, type Story } from "./stories.ts";
+import { partsOf, systemScripts } from "./worker-script.ts";
 
 export interface SiteOptions {
   /** The paths of the notebooks to publish, with their saved outputs. */
@@ -29,7 +30,7 @@ export interface SiteOptions {
 
 const POLICY = [
   "default-src 'none'",
-  "script-src 'unsafe-inline' blob:",
+  "script-src 'self' file: 'unsafe-inline' blob:",
   "worker-src blob:",
   "style-src 'unsafe-inline'",
   "img-src data: blob:",
@@ -58,11 +59,12 @@ export async function writeSite(
   if (twice !== undefined)
     throw new UsageError(`site: two notebooks would be written to ${twice.name}; rename one of them`);
   const files: Readonly<Record<string, string>> = {
-    "index.html": indexPage(pages["lab.css"], reports),
+    "index.html": indexPage(pages, reports),
     "explore.html": explorePage(pages),
     ...Object.fromEntries(reports.map(({ name, page }) => [name, page])),
   };
-  for (const [name, content] of Object.entries(files)) publishFile(join(folder, name), content);
+  for (const [name, content] of Object.entries({ ...files, ...systemScripts(pages, true) }))
+    publishFile(join(folder, name), content);
   return { files: Object.keys(files), fixed: reports.flatMap(({ fixed }) => fixed ?? []) };
 }
 
@@ -147,7 +149,9 @@ const FIRST_WIDTH = 860;
  */
 function firstView(): string {
   const state = readState("");
-  const svg = exploreFigure({ state, curve: atOnce(curveOf(new Explored(state))) }, [], FIRST_WIDTH);
+  const svg = exploreFigure({ state, curves: [atOnce(curveOf(new Explored(state)))] }, [], {
+    width: FIRST_WIDTH,
+  });
   return `<div id="first">${navigationBar("")}
 <main class="explore"><div class="answer"><h1>${escapeHtml(state.system.question)}</h1><p class="verdict"></p><div class="figure">${svg}</div></div></main></div>
 <script>if (location.hash.length > 1) document.getElementById("first").remove();</script>`;
@@ -169,42 +173,29 @@ const navigationBar = (root: string, isHome = false): string =>
   `<header class="top"><a class="name" href="${root}index.html">Protolab</a>
 <nav aria-label="Pages"><a href="${root}index.html"${isHome ? ' aria-current="page"' : ""}>Home</a> <a href="${root}explore.html">Explore</a></nav></header>`;
 
-function indexPage(style: string, reports: readonly Report[]): string {
+function indexPage(pages: Pages, reports: readonly Report[]): string {
+  const own = partsOf(pages)
+    .systems.filter(({ file }) => file !== undefined)
+    .map(({ id, question }) => `<li><a href="explore.html#system=${id}">${escapeHtml(question)}</a></li>`);
   const notebooks = reports.map(
     ({ name, title, answer }) =>
       `<li><a href="${encodeURI(name)}">${escapeHtml(title)}</a><p>${escapeHtml(answer)}</p></li>`,
   );
   return htmlDocument(
     "Protolab: how fast is this distributed system?",
-    style,
+    pages["lab.css"],
     `${navigationBar("", true)}
 <main class="gallery">
 <h1>How fast is this distributed system, and how well does a model predict it?</h1>
-<p>Each question opens a system with sliders. The curve is the model's prediction. The points and their confidence intervals are simulated in your browser.</p>
+<p>Each question opens its chart with sliders. Dashed curves are a model's predictions. Everything else is simulated in your browser.</p>
+${own.length === 0 ? "" : `<h2>Protocols of this project</h2>\n<ul>\n${own.join("\n")}\n</ul>\n<h2>Stories</h2>`}
 <ul class="stories">
-${STORIES.map(card).join("\n")}
+${(JSON.parse(pages["stories.json"]) as StoryCard[]).map(card).join("\n")}
 </ul>
 ${notebooks.length === 0 ? "" : `<h2>Notebooks</h2>\n<ul>\n${notebooks.join("\n")}\n</ul>`}
 </main>`,
   );
 }
 
-const card = (story: Story): string =>
-  `<li><a class="card" href="explore.html#${escapeHtml(`${story.state}&story=${story.id}`)}">${thumbnail(story)}<strong>${escapeHtml(story.question)}</strong></a></li>`;
-
-const [WIDTH, HEIGHT, MARGIN] = [160, 60, 4];
-/** The latency at the top of a thumbnail, as a multiple of the latency at idle. Higher values are clipped. */
-const MAX_LATENCY_RATIO = 6;
-
-/** Draws a thumbnail of the model's latency curve. */
-function thumbnail({ state }: Story): string {
-  const { limit, points } = atOnce(curveOf(new Explored(readState(state))));
-  const steady = points.flatMap(({ rate, latency }) => (latency === null ? [] : [{ rate, latency }]));
-  const idle = steady[0].latency;
-  const coordinates = steady.map(({ rate, latency }) => {
-    const x = MARGIN + (WIDTH - 2 * MARGIN) * (rate / limit);
-    const y = HEIGHT - MARGIN - (HEIGHT - 2 * MARGIN) * (latency / idle / MAX_LATENCY_RATIO);
-    return `${x.toFixed(1)},${y.toFixed(1)}`;
-  });
-  return `<svg class="card-curve" viewBox="0 0 ${WIDTH} ${HEIGHT}" aria-hidden="true"><polyline points="${coordinates.join(" ")}"/></svg>`;
-}
+const card = ({ question, query, picture }: StoryCard): string =>
+  `<li><a class="card" href="explore.html#${escapeHtml(query)}"><strong>${escapeHtml(question)}</strong><img class="card-picture" src="${picture}" alt=""></a></li>`;

@@ -5,8 +5,9 @@ import { Explored, sketchOf } from "./explore-study.ts";
 import { type ExploreState, readState, stateText } from "./explore-table.ts";
 import { measuredRoundTrips } from "./measured-regions.ts";
 import { timeLine } from "./single-run.ts";
-import { STORIES } from "./stories.ts";
+import { STORIES, type Story } from "./stories.ts";
 import { storm } from "./storm.ts";
+import { storyPicture } from "./story-cards.ts";
 
 const explored = (state: string): Explored => new Explored(readState(state));
 const latency = (of: Explored, load: number): number => of.predict(load * of.limit()).latency ?? Number.NaN;
@@ -42,22 +43,50 @@ test("the numbers in the stories match the models", () => {
   ])
     near(latency(queue, load), said, 1e-6);
   near(story("load", { servers: "4" }).limit(), 4 * queue.limit(), 1e-6);
+  near(latency(story("load", { servers: "4" }), 0.8), 0.017, 0.03);
   const service = 0.01;
-  const [random, shorter] = ["random", "d-choices"].map(
+  const [random, shorter, least] = ["random", "d-choices", "least-connections"].map(
     (policy) => latency(story("two-choices", { policy }), 0.9) - service,
   );
   assert.ok(shorter < random / 4, `${shorter} of ${random}`);
+  assert.ok(least < shorter && shorter - least < (random - shorter) / 5);
+  const [many, few] = ["32", "10"].map((servers) =>
+    story("two-choices", { servers, policy: "least-connections" }),
+  );
+  assert.ok(latency(many, 0.9) < latency(few, 0.9));
+  near(latency(story("two-choices", { servers: "32", policy: "random" }), 0.9), random + service, 1e-6);
+  assert.ok(latency(story("tail", { policy: "least-connections" }), 0.5) < latency(story("tail"), 0.5));
   near(latency(story("tail"), 0.9) / latency(story("tail", { serviceScv: "0" }), 0.9), 10, 0.1);
-  assert.ok(story("more-nodes").limit() < story("more-nodes", { nodes: "3" }).limit() / 2);
+  near(story("more-nodes", { nodes: "3" }).limit() / story("more-nodes").limit(), 4, 0.02);
+  near(story("full-port", { bandwidth: "10Gbit/s" }).limit(), 3100, 0.02);
   near(story("full-port").limit(), 310, 0.02);
   const [slow, fast] = ["10ms", "0.1ms"].map((fsync) => story("slow-disk", { fsync }));
   near(slow.limit(), fast.limit(), 0.01);
   assert.ok(latency(slow, 0.5) > 10 * latency(fast, 0.5));
   const leader = story("chain", { system: "raft" });
   assert.ok(
-    story("chain").limit() > 2 * leader.limit() && latency(story("chain"), 0.1) > 2 * latency(leader, 0.1),
+    story("chain").limit() > 3.5 * leader.limit() && latency(story("chain"), 0.1) > 2 * latency(leader, 0.1),
   );
+  near(story("slow-disk", { payload: "2kB" }).limit() / slow.limit(), 0.5, 0.1);
+  near(latency(story("distance", { fsync: "0.1ms" }), 0.1), latency(story("distance"), 0.1), 0.05);
+  near(latency(story("no-leader"), 0.1), latency(story("no-leader", { system: "raft" }), 0.1), 0.1);
   assert.ok(latency(story("distance", { place: "europe" }), 0.1) < latency(story("distance"), 0.1) / 4);
+});
+
+test("a story's picture shows its subject, with one line for each alternative that it compares", () => {
+  const picture = (id: string): string => storyPicture(STORIES.find((one) => one.id === id) as Story);
+  for (const policy of ["Random", "Power of two choices", "Least connections"])
+    assert.ok(picture("two-choices").includes(policy), policy);
+  assert.match(picture("regions"), /crash: 8 s/);
+  assert.match(picture("machines"), /target 60 ms/);
+  assert.match(picture("retries"), /pause starts/);
+});
+
+test("no request fails when a server or the leader dies, but some are slow", () => {
+  const [server, leader] = ["dead-server", "dead-leader"].map((id) => timeLine(stateOf(id), 800));
+  for (const { operations } of [server, leader]) assert.equal(operations.timedOut + operations.rejected, 0);
+  assert.ok(server.worst !== null && server.worst > 1 && server.worst < 2.5, `${server.worst} s`);
+  assert.ok(leader.successor !== null && leader.worst !== null && leader.worst > 0.8 * leader.successor);
 });
 
 test("one retry too many keeps the service down, and a retry budget lets it recover", () => {
@@ -73,7 +102,7 @@ test("one retry too many keeps the service down, and a retry budget lets it reco
 
 test("three of five regions elect a leader and wait for Tokyo, but two of five must wait for a recovery", () => {
   const [two, three] = ["2", "3"].map((down) => timeLine(stateOf("regions", { down }), 800));
-  assert.ok(two.successor !== null && two.worst < two.run.lasts, `${two.worst} s`);
+  assert.ok(two.successor !== null && two.worst !== null && two.worst < two.run.lasts, `${two.worst} s`);
   assert.ok(three.successor !== null && three.successor > three.run.lasts, `${three.successor} s`);
   // Madrid, Washington DC, and Tokyo remain, so any leader needs both other nodes.
   const { sites, rtt } = measuredRoundTrips();

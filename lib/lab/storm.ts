@@ -52,7 +52,7 @@ export function stormRun({ values, storm }: ExploreState): StormRun {
  * Simulates one retry storm. Also uses the model to predict the lowest load at which retries keep the system
  * overloaded.
  */
-export function storm(state: ExploreState, width: number): Storm {
+export function storm(state: ExploreState, width: number, height = 340): Storm {
   const explored = new Explored(state);
   const { settings, at, lasts, seconds, rate, operations } = stormRun(state);
   const faults = Array.from({ length: Number(state.values["servers"]) }, (_, i) =>
@@ -65,10 +65,10 @@ export function storm(state: ExploreState, width: number): Storm {
     title: false,
     x: { name: "time", dimension: "time" },
     y: { name: "successful requests [%]" },
-    series: [{ measure: "answered", simulated: successRates(run.history, seconds) }],
+    series: [{ measure: "successful", simulated: successRates(run.history, seconds) }],
     knees: [{ x: at, label: "pause starts" }],
     width,
-    height: 300,
+    height,
   });
   const { retries, retryBudget: budget } = settings;
   return {

@@ -11,11 +11,13 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-lab-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
 test("lab prints its address immediately, serves it, and stops on Ctrl-C", async () => {
+  writeFileSync(join(folder, "store.ts"), 'defineProtocol({ name: "store" });');
   const child = startCommand(["lab", folder, "--no-open"]);
   const said = await new Promise<string>((resolve) =>
     child.stdout?.once("data", (text) => resolve(`${text}`)),
   );
   const address = /^Workbench: (http:\/\/127\.0\.0\.1:\d+\/\?token=[\w-]+)\n/.exec(said)?.[1] ?? "";
+  assert.match(said, /To explore your own protocol, run: npx protolab lab .*store\.ts\n/);
   const { status, headers } = await fetch(address);
   assert.equal(status, 200);
   assert.match(headers.get("set-cookie") ?? "", /HttpOnly/);
@@ -29,6 +31,7 @@ test("an invalid port or folder is rejected with a one-line error", async () => 
   writeFileSync(file, "");
   const refused: readonly (readonly [readonly string[], string])[] = [
     [["lab", "--port", "http"], "protolab: lab: --port must be an integer from 0 to 65535, got http\n"],
+    [["lab", "gone.ts"], "protolab: gone.ts: cannot be read (ENOENT: no such file or directory)\n"],
     [["lab", file], `protolab: lab: FOLDER must be a folder that can be read, got ${file} (a file)\n`],
   ];
   for (const [words, message] of refused) {

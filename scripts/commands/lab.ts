@@ -1,11 +1,11 @@
 /** `protolab lab`: serves the browser workbench until Ctrl-C. */
 import { spawn } from "node:child_process";
-import { existsSync } from "node:fs";
-import { basename, dirname } from "node:path";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { DomainError, UsageError } from "../../lib/core/errors.ts";
 import type { Pages } from "../../lib/lab/pages.ts";
 import { startLab } from "../../lib/lab/server.ts";
-import { madePages } from "./site.ts";
+import { pagesWith } from "./site.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface LabFlags {
@@ -16,6 +16,30 @@ export interface LabFlags {
   readonly app?: true;
 }
 
+const SOURCE_FILE = /\.[cm]?[jt]s$/;
+
+/** Whether an argument names a source file instead of a folder or a notebook. */
+const isSourceFile = (given: string): boolean =>
+  SOURCE_FILE.test(given) && !statSync(given, { throwIfNoEntry: false })?.isDirectory();
+
+/**
+ * Returns a line for each file in the folder that defines a protocol. The files are not loaded, because the
+ * workbench runs no code without being asked.
+ */
+function protocolHints(folder: string): string[] {
+  const definesProtocol = (file: string): boolean => {
+    try {
+      return /\bdefineProtocol[(<]/.test(readFileSync(file, "utf8"));
+    } catch {
+      return false;
+    }
+  };
+  return readdirSync(folder)
+    .map((name) => join(folder, name))
+    .filter((file) => SOURCE_FILE.test(file) && definesProtocol(file))
+    .map((file) => `To explore your own protocol, run: npx protolab lab ${file}\n`);
+}
+
 /** Returns the folder to serve and, if `given` is a notebook, the page to open first. */
 function resolveTarget(given: string, isApp: boolean): { readonly folder: string; readonly first?: string } {
   if (!given.endsWith(".ipynb") || !existsSync(given)) {
@@ -23,25 +47,31 @@ function resolveTarget(given: string, isApp: boolean): { readonly folder: string
       throw new UsageError(
         `lab: --app needs a notebook, got ${given}; run npx protolab lab FILE.ipynb --app`,
       );
-    return { folder: given };
+    return { folder: isSourceFile(given) ? dirname(given) : given };
   }
   const page = isApp ? "app" : "notebook";
   return { folder: dirname(given), first: `/${page}?path=${encodeURIComponent(basename(given))}` };
 }
 
-/** Serves the workbench. `given` is a folder of notebooks, or one notebook to open first. */
+/** Serves the workbench. `given` is a folder of notebooks, or a notebook or protocol file to open first. */
 export async function lab(terminal: Terminal, given: string, flags: LabFlags): Promise<number> {
   const port = flags.port === undefined ? {} : { port: readPort(flags.port) };
+  const target = resolveTarget(given, flags.app === true);
+  const { names, build } = await pagesWith(isSourceFile(given) ? [given] : [], target.folder);
+  const first = names.length === 0 ? {} : { first: `/explore?system=${names[0]}` };
   let pages: Promise<Pages> | undefined;
   const getPages = (): Promise<Pages> => {
-    pages ??= madePages().catch((error: unknown) => {
+    pages ??= build().catch((error: unknown) => {
       pages = undefined;
       throw error;
     });
     return pages;
   };
-  const server = await startLab({ ...resolveTarget(given, flags.app === true), ...port, pages: getPages });
-  terminal.out(`Workbench: ${server.address}\nPress Ctrl-C to stop.\n`);
+  // Bundle a user's file before the server starts, so that a failure ends the command.
+  if (names.length > 0) await getPages();
+  const server = await startLab({ ...target, ...first, ...port, pages: getPages });
+  const hints = names.length === 0 ? protocolHints(target.folder) : [];
+  terminal.out(`Workbench: ${server.address}\n${hints.join("")}Press Ctrl-C to stop.\n`);
   if (flags.open) openBrowser(server.address);
   getPages().catch((error: Error) => terminal.err(`protolab: ${error.message}\n`));
   await new Promise<void>((resolve) => {

@@ -83,6 +83,7 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
     "models",
     "simulation",
     "protocols",
+    "products",
     "statistics",
     "charts",
     "runs",

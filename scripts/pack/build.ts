@@ -31,7 +31,12 @@ const { bundleProgram } = createRequire(import.meta.url)("../../lib/runs/program
 /** Worker-thread modules. Each is bundled into one file, which makes the thread start and simulate faster. */
 const BUNDLED = WORK_MODULES.map((module) => `${module}.ts`);
 /** Other modules that are loaded by path instead of being imported. */
-const LOADED = ["lib/notebook/kernel-entry.ts", "lib/lab/app/cell-runtime.ts", "lib/lab/app/node-in-page.ts"];
+const LOADED = [
+  "lib/notebook/kernel-entry.ts",
+  "lib/lab/app/cell-runtime.ts",
+  "lib/lab/app/node-in-page.ts",
+  ...["explore-worker", "explore-tools", "page-catalog", "page-files"].map((name) => `lib/lab/${name}.ts`),
+];
 /** The compiler's entry points. */
 const ENTRIES = ["lib/index.ts", "scripts/cli.ts", ...BUNDLED, ...LOADED];
 /** Matches the benchmarks, which need C++ and Python sources that the package does not include. */

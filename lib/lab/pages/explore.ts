@@ -1,21 +1,26 @@
 /**
  * The Explore page. The model's curve follows the sliders immediately, and simulated points appear as they
- * finish.
+ * finish. A story opens on the section that it is about.
  */
 
+import type { ListedSystem } from "../explore-knobs.ts";
+import { hasVaryingDisk } from "../explore-settings.ts";
 import {
   crashedNodes,
-  crashTarget,
   type ExploreState,
+  FIRST_SYSTEM,
   maxDown,
   measureOf,
   readState,
+  sizeKnob,
   stateText,
+  systemsIn,
+  variantsOf,
 } from "../explore-table.ts";
-import type { Answer, ExploredPoint } from "../messages.ts";
-import { STORIES } from "../stories.ts";
+import type { Answer, ExploredPoint, Question } from "../messages.ts";
+import { STORIES, subjectOf } from "../stories.ts";
 import { actions } from "./actions.ts";
-import { fillControls } from "./controls.ts";
+import { controlPanel, restoreFocus } from "./controls.ts";
 import { CurveScheduler } from "./curve-scheduler.ts";
 import { element, keyboardScrollable, reasonOf, showDrawing, widthOf, withScrollAnchor } from "./dom.ts";
 import { exploreUrl, navigationBar, storeInUrl, urlState } from "./hosting.ts";
@@ -26,7 +31,10 @@ import { sizingForm } from "./sizing-form.ts";
 import { StormView } from "./storm.ts";
 import { storyText } from "./story.ts";
 import { TimeLineView } from "./time-line.ts";
-import { startWorker } from "./workers.ts";
+import { loadSystems, startWorker } from "./workers.ts";
+
+// On a published site, a link to another story or system changes only the fragment, which loads nothing.
+addEventListener("hashchange", () => location.reload());
 
 /** The URL parameters. `story` and `embed` are removed below, because they are not part of `ExploreState`. */
 const given = new URLSearchParams(urlState());
@@ -36,79 +44,96 @@ const isEmbedded = given.has("embed");
 given.delete("story");
 given.delete("embed");
 
-const controls = element("form", { class: "controls", "aria-label": "System" });
-const question = element("h1");
-const status = element("p", { role: "status", class: "verdict" });
-const figure = element("div", { class: "figure" });
-const table = keyboardScrollable(element("div", { class: "points" }));
 const problem = element("p", { class: "problem", role: "alert", hidden: true });
-const messageTitle = element("h2");
-const messages = keyboardScrollable(element("div", { class: "figure wide" }));
-const messagePart = element("section", { hidden: true }, messageTitle, messages);
-const timeLine = new TimeLineView(
-  (crash) => changeCrash({ crash }),
-  (down) => changeCrash({ down }),
-);
-
-function changeCrash(changed: Partial<ExploreState>): void {
-  state = { ...state, ...changed };
-  updateUrl();
-  requestTimeLine();
-}
-
-const storm = new StormView((values) => {
-  state = { ...state, storm: values };
-  updateUrl();
-  storm.follow(state);
-});
-
-/**
- * The id of the latest request for the message animation. Animation requests are numbered separately from
- * requests for the model's curve, so that redrawing the curve does not cancel the animation.
- */
-let animationId = 0;
-const animation = new MotionView((faults) =>
-  draw({ ask: "motion", id: ++animationId, state: stateText(state), faults }),
-);
-
-const sizingView = sizingForm((need) => {
-  state = { ...state, need };
-  updateUrl();
-  requestSizing();
-});
-
-let state: ExploreState = initialState();
-let points: ExploredPoint[] = [];
-let rates: readonly number[] = [];
-let simulator: ReturnType<typeof startWorker> | undefined;
-let isTimeLinePending = false;
-let isTimeLineStale = false;
-
-/**
- * Reads the initial state from the URL. If the URL is invalid, shows the error and uses the default state.
- */
-function initialState(): ExploreState {
-  try {
-    return readState(given.toString());
-  } catch (error) {
-    complain(reasonOf(error));
-    return readState("");
-  }
-}
 
 function complain(text: string): void {
   problem.textContent = text;
   problem.hidden = text === "";
 }
 
-const updateUrl = (): void => {
+/** Loads the systems that a query string names, and parses it. */
+async function stateIn(query: string): Promise<[readonly ListedSystem[], ExploreState]> {
+  return [await loadSystems(systemsIn(query)), readState(query)];
+}
+
+// If the URL is invalid, show the error and use the default state.
+const [systems, initial] = await stateIn(given.toString()).catch((error) => {
+  complain(reasonOf(error));
+  return stateIn(`system=${FIRST_SYSTEM}`).catch((second) => {
+    document.body.append(problem);
+    throw second;
+  });
+});
+const { system } = initial;
+let state = initial;
+let points: ExploredPoint[] = [];
+/** The rates or node counts that are simulated for the current values, and the number of all points. */
+let planned: { readonly rates: readonly number[]; readonly count: number } = { rates: [], count: 0 };
+let noModel: string | null = null;
+let simulator: ReturnType<typeof startWorker> | undefined;
+let isTimeLinePending = false;
+let isTimeLineStale = false;
+/** The state and width of the latest request for the timeline, or "" if its result has been discarded. */
+let timeLineKey = "";
+
+const status = element("p", { role: "status", class: "verdict" });
+const figure = element("div", { class: "figure" });
+const table = keyboardScrollable(element("div", { class: "points" }));
+const messageTitle = element("h2");
+const messages = keyboardScrollable(element("div", { class: "figure wide" }));
+const messagePart = element("section", { hidden: true }, messageTitle, messages);
+
+function update(changed: Partial<ExploreState>): void {
+  state = { ...state, ...changed };
   const words = [
     stateText(state),
     ...(story === undefined ? [] : [`story=${story.id}`]),
     ...(isEmbedded ? ["embed"] : []),
   ];
   storeInUrl(words.join("&"));
-};
+}
+
+const timeLine = new TimeLineView(
+  (crash) => changeCrash({ crash }),
+  (down) => changeCrash({ down }),
+);
+
+function changeCrash(changed: Partial<ExploreState>): void {
+  update(changed);
+  stopAnimation();
+  requestTimeLine();
+}
+
+const storm = new StormView((values) => {
+  update({ storm: values });
+  storm.follow(state);
+});
+
+/** The id of the latest request for the animation, or 0 if the animation is not running. */
+let animationId = 0;
+let animationCount = 0;
+const animation = new MotionView({
+  canCrash: system.crashes !== null,
+  requestRun(faults) {
+    animationId = ++animationCount;
+    draw({ ask: "motion", id: animationId, state: stateText(state), faults });
+  },
+  onTime: (time) => timeLine.markTime(time),
+});
+
+function stopAnimation(): void {
+  animationId = 0;
+  timeLineKey = "";
+  animation.hide();
+}
+
+/** The timeline and the animation, which are side by side while a crash is shown. */
+const faultPart = element("div", { class: "faults" }, timeLine.box, animation.box);
+
+const sizingView = sizingForm((need) => {
+  update({ need });
+  requestSizing();
+});
 
 const draw = startWorker((answer) => {
   if (answer.is === "wrong") {
@@ -119,14 +144,26 @@ const draw = startWorker((answer) => {
   else if (answer.is === "drawn" && answer.titled) save.saveChart(answer.svg);
   else if (answer.is === "drawn" && answer.id === curve.id) showDrawing(figure, answer.svg, chartLabel());
   else if (answer.is === "timeLine") handleTimeLine(answer);
-  else if (answer.is === "motion") {
-    if (answer.id === animationId) animation.show(answer.trace);
-  } else if (answer.is === "notebook") download(new Blob([answer.text]), `${state.system.id}.ipynb`);
-  else if (answer.is === "messages") {
-    showDrawing(messages, answer.svg, messageTitle.textContent ?? "");
-    messagePart.scrollIntoView({ behavior: "smooth", block: "nearest" });
-  }
+  else if (answer.is === "motion" && answer.id === animationId) animation.show(answer.motion);
 });
+
+/** The worker for diagrams and notebooks. It starts, and loads its code, on first use. */
+let toolWorker: ReturnType<typeof startWorker> | undefined;
+
+function useTool(request: Question): void {
+  toolWorker ??= startWorker(
+    (answer) => {
+      if (answer.is === "wrong") complain(answer.message);
+      else if (answer.is === "notebook") download(new Blob([answer.text]), `${system.id}.ipynb`);
+      else if (answer.is === "messages") {
+        showDrawing(messages, answer.svg, messageTitle.textContent ?? "");
+        messagePart.scrollIntoView({ behavior: "smooth", block: "nearest" });
+      }
+    },
+    { tools: true },
+  );
+  toolWorker(request);
+}
 
 /**
  * The web worker that searches for the smallest system that meets a target. The search has its own worker so
@@ -137,12 +174,16 @@ let sizing = 0;
 
 function requestSizing(): void {
   if (state.need === null) return;
-  sizer ??= startWorker((answer) => {
-    if (answer.id !== sizing) return;
-    if (answer.is === "wrong") sizingView.answer("", [answer.message]);
-    else if (answer.is === "sized") sizingView.answer(answer.headline, answer.reasons);
-  });
-  sizer({ ask: "size", id: ++sizing, state: stateText(state) });
+  sizer ??= startWorker(
+    (answer) => {
+      if (answer.id !== sizing && answer.id >= 0) return;
+      if (answer.is === "wrong") sizingView.answer("", [answer.message]);
+      else if (answer.is === "sizeChart") sizingView.chart(answer.svg);
+      else if (answer.is === "sized") sizingView.answer(answer.headline, answer.reasons);
+    },
+    { tools: true },
+  );
+  sizer({ ask: "size", id: ++sizing, state: stateText(state), width: widthOf(sizingView.box) });
 }
 
 const curve = new CurveScheduler((kind, id) => {
@@ -156,15 +197,18 @@ const curve = new CurveScheduler((kind, id) => {
 });
 
 function handleSimulatorReply(answer: Answer): void {
-  if (answer.is === "wrong" && (answer.id === curve.id || answer.id < 0)) complain(answer.message);
-  else if (answer.id !== curve.id) return;
-  else if (answer.is === "rates") ({ rates } = answer);
+  if (answer.is === "wrong" && (answer.id === curve.id || answer.id < 0)) {
+    complain(answer.message);
+    status.textContent = "The simulation has stopped.";
+  } else if (answer.id !== curve.id) return;
+  else if (answer.is === "rates") planned = answer;
   else if (answer.is === "point") addPoint(answer.point);
 }
 
 function addPoint(point: ExploredPoint): void {
-  // A second result for the same request rate replaces the first result, which was only a preview.
-  points = [...points.filter(({ rate }) => rate < point.rate), point];
+  points = [...points.filter(({ isPreview }) => !isPreview), point].sort(
+    (a, b) => a.variant - b.variant || a.x - b.x,
+  );
   drawPoints();
   updateResults();
 }
@@ -172,148 +216,146 @@ function addPoint(point: ExploredPoint): void {
 const drawPoints = (): void =>
   draw({ ask: "draw", id: curve.id, points, width: widthOf(figure), titled: false });
 
+const hasCrash = (): boolean => state.crash !== null && system.crashes !== null;
+
 const save = actions({
   requestChart: () => draw({ ask: "draw", id: curve.id, points, width: 860, titled: true }),
-  name: () => `${state.system.id}-${measureOf(state).replaceAll(" ", "-")}`,
+  name: () => `${system.id}-${measureOf(state).replaceAll(" ", "-")}`,
   study: () => {
-    const isReady = rates.length > 0 && (state.crash === null || !canCrash() || timeLine.run !== null);
-    return isReady ? { state: stateText(state), rates, crash: timeLine.run } : null;
+    // Without a model, the rates are known only once the simulation has found the overload.
+    const hasRates = planned.count > 0 && (noModel === null || points.length >= planned.count);
+    const isReady = hasRates && (!hasCrash() || timeLine.run !== null);
+    return isReady ? { state: stateText(state), rates: planned.rates, crash: timeLine.run } : null;
   },
-  notebook: (study) => draw({ ask: "notebook", id: curve.id, study }),
+  notebook: (study) => useTool({ ask: "notebook", id: curve.id, study }),
   complain,
 });
 
+const subject = story === undefined ? "curve" : subjectOf(state);
+
 /**
- * Applies a new state: updates the URL and draws a quick approximation of the model's curve. The simulation
- * starts once the sliders stop moving.
+ * Applies new slider values: updates the URL and draws a quick approximation of the model's curve. The
+ * simulation starts once the sliders stop moving.
  */
 function change(next: ExploreState): void {
-  const isNewSystem = next.system !== state.system;
-  // Clear the result of the search for the smallest sufficient system, because that result does not apply to
-  // the new values.
-  state = { ...next, need: null };
+  // The result of a sizing search does not apply to the new values. A story about sizing searches again.
+  update({ ...next, need: subject === "size" ? next.need : null });
   sizing++;
   sizingView.show(state);
   complain("");
-  updateUrl();
   points = [];
-  rates = [];
+  planned = { rates: [], count: 0 };
   simulator?.({ ask: "simulate", id: 0, state: null });
   messagePart.hidden = true;
-  animationId++;
-  animation.hide();
+  stopAnimation();
   storm.markOutOfDate();
-  if (isNewSystem) fill();
   curve.request("sketch");
 }
 
-function handleCurve({ svg }: Extract<Answer, { is: "curve" }>): void {
+function handleCurve(answer: Extract<Answer, { is: "curve" }>): void {
+  ({ noModel } = answer);
   updateResults();
   if (points.length > 0) drawPoints();
-  else showDrawing(figure, svg, chartLabel());
+  else showDrawing(figure, answer.svg, chartLabel());
   if (!curve.drawn()) return;
   requestTimeLine();
   storm.follow(state);
+  requestSizing();
 }
 
-/** Returns true for replicated systems, whose nodes exchange messages. */
-const hasNodes = (): boolean => state.values["nodes"] !== undefined;
-const canCrash = (): boolean => crashTarget(state.system) !== null;
-
 function requestTimeLine(): void {
-  timeLine.box.hidden = !canCrash();
+  faultPart.classList.toggle("paired", hasCrash());
   timeLine.setCrashCounts(maxDown(state.values), crashedNodes(state).length);
-  if (state.crash === null || !canCrash()) timeLine.show(undefined);
+  const key = `${stateText(state)} ${widthOf(timeLine.box)}`;
+  if (!hasCrash()) timeLine.show(undefined);
+  else if (key === timeLineKey) return;
   else if (isTimeLinePending) isTimeLineStale = true;
   else {
+    timeLineKey = key;
     isTimeLinePending = true;
-    draw({ ask: "timeLine", id: curve.id, state: stateText(state), width: widthOf(figure) });
+    draw({ ask: "timeLine", id: curve.id, state: stateText(state), width: widthOf(timeLine.box) });
   }
 }
 
 function handleTimeLine({ line }: Extract<Answer, { is: "timeLine" }>): void {
   isTimeLinePending = false;
-  if (state.crash !== null) timeLine.show(line);
+  if (hasCrash()) timeLine.show(line);
   if (isTimeLineStale) requestTimeLine();
+  else if (hasCrash() && animationId === 0) animation.restart();
   isTimeLineStale = false;
 }
 
-function showMessages(rate: number): void {
+function showMessages(rate: number, variant: number): void {
   messageTitle.textContent = `Messages at ${rateText(rate)}`;
   messagePart.hidden = false;
-  draw({ ask: "messages", id: curve.id, state: stateText(state), rate, width: widthOf(messages) });
+  const shown = stateText({ ...variantsOf(state)[variant].state, versus: null });
+  useTool({ ask: "messages", id: curve.id, state: shown, rate, width: widthOf(messages) });
 }
 
-const chartLabel = (): string => `Chart of ${measureOf(state)} against request rate. ${status.textContent}`;
+const axisName = system.axis === "rate" ? "request rate" : "node count";
+const chartLabel = (): string => `Chart of ${measureOf(state)} against ${axisName}. ${status.textContent}`;
+/** Whether the system has several nodes, which exchange messages. */
+const hasMessages = system.scenario !== "station";
 
 function updateResults(): void {
   // The table gains a row with each simulated point, which pushes later sections down. Keep the section under
   // the mouse pointer from moving.
   withScrollAnchor(document.querySelector(".points ~ :hover"), () => {
-    status.textContent = verdictLine(points, rates.length);
-    table.replaceChildren(pointTable(state, points, hasNodes() ? showMessages : undefined));
+    status.textContent = verdictLine(state, points, planned.count, noModel);
+    const canDraw = hasMessages && system.axis === "rate" && "nodes" in state.values;
+    table.replaceChildren(pointTable(state, points, canDraw ? showMessages : undefined));
   });
 }
 
-function fill(): void {
-  question.textContent = story?.question ?? state.system.question;
-  document.title = `${state.system.title} · Protolab`;
-  diskNote.hidden = !hasNodes();
-  animation.box.hidden = !canCrash();
-  timeLine.name(crashTarget(state.system)?.what ?? "node");
-  storm.fill(state);
-  fillControls(controls, () => state, change, complain);
-}
-
-const diskNote = element("span", {}, "Disk write times vary, with a standard deviation of half the mean. ");
 const note = element(
   "p",
   { class: "note" },
-  diskNote,
+  hasVaryingDisk(system) ? "Disk write times vary, with a standard deviation of half the mean. " : null,
   "Browser results can differ from Node's in the last digits. To compute numbers for publication, use a notebook or ",
   element("code", {}, "npx protolab sweep"),
   ".",
 );
 
-fill();
-const more = element(
-  "div",
-  { class: "more" },
-  save.bar,
-  table,
-  sizingView.box,
-  messagePart,
-  timeLine.box,
-  storm.box,
-  animation.box,
-  note,
-);
-// If the page shows a guided example (`story`) with a crash, move the section with the crash timeline to the
-// top.
-if (story !== undefined && state.crash !== null) more.prepend(timeLine.box);
-else if (story !== undefined && state.storm !== null) more.prepend(storm.box);
-else if (story !== undefined && state.need !== null) more.prepend(sizingView.box);
-// A published page includes a prerendered chart. Show it until the worker draws a new one.
-const first = document.getElementById("first");
-figure.append(...(first?.querySelectorAll(".figure svg") ?? []));
-first?.remove();
-const answer = element("div", { class: "answer" }, question, storyText(story), status, problem, figure);
-if (isEmbedded) {
-  const whole = element(
-    "a",
-    { href: exploreUrl(stateText(state)), target: "_blank" },
-    "Change the values in Protolab",
-  );
-  document.body.append(element("main", { class: "embedded" }, answer, whole));
-} else
+/** Lays out the page. The section that a story is about goes first, and the others follow. */
+function layOut(): void {
+  const curvePart = element("div", { class: "curve" }, status, figure);
+  const key = { curve: curvePart, crash: faultPart, storm: storm.box, size: sizingView.box }[subject];
+  const heading = element("h1", {}, story?.question ?? system.question);
+  const answer = element("div", { class: "answer" }, heading, storyText(story), problem, key);
+  if (isEmbedded) {
+    const link = { href: exploreUrl(stateText(state)), target: "_blank" };
+    document.body.append(
+      element("main", { class: "embedded" }, answer, element("a", link, "Change the values in Protolab")),
+    );
+    return;
+  }
+  if (key !== curvePart) curvePart.prepend(element("h2", {}, system.question));
+  const sections = [curvePart, save.bar, table, sizingView.box, messagePart, storm.box, faultPart, note];
+  const more = element("div", { class: "more" }, ...sections.filter((section) => section !== key));
+  const controls = controlPanel(systems, { state: () => state, change, complain });
   document.body.append(
     navigationBar("explore"),
     element("main", { class: "explore" }, answer, controls, more),
   );
+  restoreFocus();
+}
+
+document.title = `${system.title} · Protolab`;
+animation.box.hidden = !hasMessages;
+timeLine.box.hidden = system.crashes === null;
+sizingView.box.hidden = system.axis !== "rate" || sizeKnob(system) === undefined;
+timeLine.name(system.crashes?.what ?? "node");
+storm.fill(state);
+// A published page includes a prerendered chart. Show it until the worker draws a new one.
+const first = document.getElementById("first");
+figure.append(...(first?.querySelectorAll(".figure svg") ?? []));
+first?.remove();
+layOut();
+// A crash is shown first, because the full curve can take seconds.
+requestTimeLine();
 curve.request("sketch");
 curve.request("curve");
 sizingView.show(state);
-requestSizing();
 addEventListener("resize", () => {
   drawPoints();
   requestTimeLine();

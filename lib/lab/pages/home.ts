@@ -1,13 +1,14 @@
-/** The Home page: an interactive chart, and a searchable list of notebooks with one-sentence summaries. */
+/** The Home page: an interactive chart, the stories, and a searchable list of notebooks with one-sentence summaries. */
 
-import { EXPLORED, numberOf, readState, stateText } from "../explore-table.ts";
-import type { ListedNotebook } from "../messages.ts";
+import { capitalized, numberOf } from "../explore-knobs.ts";
+import { FIRST_SYSTEM, readState, stateText } from "../explore-table.ts";
+import { type ListedNotebook, OWN_TOPIC, type StoryCard } from "../messages.ts";
 import { CurveScheduler } from "./curve-scheduler.ts";
 import { element, fetchJson, reasonOf, showDrawing } from "./dom.ts";
 import { navigationBar } from "./hosting.ts";
 import { knobRow } from "./knob.ts";
 import { trust } from "./trust.ts";
-import { startWorker } from "./workers.ts";
+import { loadSystems, startWorker } from "./workers.ts";
 
 const questions = element("div", { class: "questions" });
 const problem = element("p", { class: "problem", role: "alert", hidden: true });
@@ -78,6 +79,8 @@ function list(): void {
   questions.replaceChildren(...(groups.length === 0 ? [none] : groups));
 }
 
+const systems = await loadSystems([FIRST_SYSTEM]);
+
 /**
  * The state of the interactive chart. The link to the Explore page includes this state, so that Explore opens
  * with the same values.
@@ -109,9 +112,33 @@ const sliders = first.knobs
     }),
   );
 
-const others = EXPLORED.slice(1).map(({ id, title }) =>
-  element("li", {}, element("a", { href: `/explore?system=${id}` }, title[0].toUpperCase() + title.slice(1))),
-);
+/** Lists links to the user's own systems, or to the shipped ones. */
+function systemList(isOwn: boolean): HTMLElement {
+  const items = systems
+    .filter(({ topic }) => (topic === OWN_TOPIC) === isOwn)
+    .map(({ id, title }) =>
+      element("li", {}, element("a", { href: `/explore?system=${id}` }, capitalized(title))),
+    );
+  return element("ul", { class: "systems" }, ...items);
+}
+const own = systems.some(({ topic }) => topic === OWN_TOPIC)
+  ? [element("h2", {}, OWN_TOPIC), systemList(true)]
+  : [];
+
+const card = ({ question, query, picture }: StoryCard): HTMLElement =>
+  element(
+    "li",
+    {},
+    element(
+      "a",
+      { class: "card", href: `/explore?${query}` },
+      element("strong", {}, question),
+      element("img", { class: "card-picture", src: picture, alt: "" }),
+    ),
+  );
+const stories = element("ul", { class: "stories" });
+fetchJson<StoryCard[]>("GET", "/stories.json").then((cards) => stories.append(...cards.map(card)), complain);
+
 document.title = "Protolab";
 document.body.append(
   navigationBar("home"),
@@ -131,8 +158,11 @@ document.body.append(
       figure,
       element("div", { class: "controls" }, ...sliders),
       element("p", {}, explore),
-      element("h2", {}, "Other systems"),
-      element("ul", { class: "systems" }, ...others),
+      ...own,
+      element("h2", {}, "Stories"),
+      stories,
+      element("h2", {}, "All systems"),
+      systemList(false),
     ),
     element(
       "section",

@@ -1,9 +1,8 @@
 /**
  * Hides the differences between the workbench, which has a server, and a published site, which does not.
  *
- * A published page is a single file with its worker code inlined, because the page must work from a `file:`
- * URL. Browsers do not let such a page load scripts, start workers from files, or change any part of its URL
- * except the fragment.
+ * A published page has its worker code inlined, because the page must work from a `file:` URL. Browsers do not
+ * let such a page fetch files, start workers from files, or change any part of its URL except the fragment.
  */
 import { element } from "./dom.ts";
 
@@ -13,10 +12,9 @@ export const WORKER_CODE = "worker-code";
 const code = document.getElementById(WORKER_CODE)?.textContent ?? null;
 export const isPublished = code !== null;
 
-const workerUrl =
-  code === null ? "/explore-worker.js" : URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
-
-export const newWorker = (): Worker => new Worker(workerUrl);
+/** Starts a worker of a published page, from the inlined code followed by `more`. */
+export const newWorker = (more: readonly string[] = []): Worker =>
+  new Worker(URL.createObjectURL(new Blob([code ?? "", ...more], { type: "text/javascript" })));
 
 /** Returns the URL's fragment or, if that is empty, its query string, without the leading `#` or `?`. */
 export const urlState = (): string => (location.hash.length > 1 ? location.hash : location.search).slice(1);

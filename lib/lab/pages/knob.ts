@@ -1,7 +1,7 @@
 /** Input controls for one setting: a slider with a text field for exact values, or a drop-down list. */
 
 import { parseQuantity } from "../../core/units.ts";
-import { type Knob, positionOf, SLIDER_STEPS, textAt } from "../explore-table.ts";
+import { countsInOnes, type Knob, positionOf, SLIDER_STEPS, textAt } from "../explore-knobs.ts";
 import { element, reasonOf } from "./dom.ts";
 
 /**
@@ -10,9 +10,12 @@ import { element, reasonOf } from "./dom.ts";
  * @param onChange called with each new value. If it throws, the error is shown below the field.
  */
 export function knobRow(knob: Knob, text: string, onChange: (text: string) => void): HTMLElement {
-  const { name, label, whole, min, max, dimension } = knob;
-  const position = (value: string): string => String(positionOf(knob, parseQuantity(name, value, dimension)));
-  const ends = whole ? { min: String(min), max: String(max) } : { min: "0", max: String(SLIDER_STEPS) };
+  const { name, label, whole, min, max, dimension, meaning } = knob;
+  const position = (value: string): string =>
+    String(positionOf(knob, value === knob.off ? 0 : parseQuantity(name, value, dimension)));
+  const ends = countsInOnes(knob)
+    ? { min: String(min), max: String(max) }
+    : { min: "0", max: String(SLIDER_STEPS) };
   const field = element("input", {
     type: "text",
     id: name,
@@ -44,12 +47,19 @@ export function knobRow(knob: Knob, text: string, onChange: (text: string) => vo
     commit(field.value.trim());
     if (errorText.textContent === "") slider.value = position(field.value);
   });
-  return element("div", { class: "knob" }, element("label", { for: name }, label), field, slider, errorText);
+  return element(
+    "div",
+    { class: "knob", title: meaning },
+    element("label", { for: name }, label),
+    field,
+    slider,
+    errorText,
+  );
 }
 
 /** Creates a drop-down list. */
 export function choiceRow(
-  { name, label, choices = {} }: Knob,
+  { name, label, meaning, choices = {} }: Knob,
   chosen: string,
   onChange: (id: string) => void,
 ): HTMLElement {
@@ -58,5 +68,10 @@ export function choiceRow(
   );
   const select = element("select", { id: name }, ...options);
   select.addEventListener("change", () => onChange(select.value));
-  return element("div", { class: "choice-row" }, element("label", { for: name }, label), select);
+  return element(
+    "div",
+    { class: "choice-row", title: meaning },
+    element("label", { for: name }, label),
+    select,
+  );
 }

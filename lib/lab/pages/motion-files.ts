@@ -1,6 +1,7 @@
 /** Exports the message animation as a WebM video, a GIF, or a PNG of the current frame. */
 import { gif } from "../gif.ts";
-import { drawScene, type Scene } from "./motion-scene.ts";
+import { drawScene } from "./motion-drawing.ts";
+import type { Scene } from "./motion-scene.ts";
 import { download } from "./save-figure.ts";
 
 const VIDEO_TYPE = "video/webm";

@@ -1,25 +1,39 @@
 /** The player for the message animation. The user can pause, step, seek, and click to inject faults. */
-import type { SpaceTime } from "../../core/trace.ts";
 import { formatQuantity } from "../../core/units.ts";
-import type { AnimationFault } from "../messages.ts";
+import type { AnimationFault, Motion } from "../messages.ts";
 import { linkOf, toggleFault } from "../motion-faults.ts";
 import { element } from "./dom.ts";
+import { drawScene } from "./motion-drawing.ts";
 import { canRecordVideo, recordVideo, saveFrame, saveGif } from "./motion-files.ts";
-import { drawScene, isClient, Scene, shortName } from "./motion-scene.ts";
+import { isClient, Scene, shortName } from "./motion-scene.ts";
 
 /** How long a typical message takes to cross the screen at normal speed, in seconds. */
 const FLIGHT_SECONDS = 0.8;
 /** The factor by which playback speeds up while no messages are in flight. */
 const IDLE_SPEEDUP = 30;
+/** The longest that playback stays without a message, in seconds. */
+const MAX_IDLE_SECONDS = 2;
+/** The speed at which a run with a crash starts, so that an election takes seconds rather than minutes. */
+const CRASH_SPEED = "4";
 const HEIGHT = 420;
 const SEEK_STEPS = 1000;
+const MAX_LISTED_LINKS = 200;
 
 const button = (text: string, act: () => void): HTMLButtonElement =>
   element("button", { type: "button", on: { click: act } }, text);
 
+export interface MotionOwner {
+  /** Whether the protocol can recover from a crash. Links can be cut in any case. */
+  readonly canCrash: boolean;
+  /** Requests a run with the given faults, or with the page's own if null. The page passes the result to `show`. */
+  requestRun(faults: readonly AnimationFault[] | null): void;
+  /** Called with the current time, or with null if the animation is not playing the page's own run. */
+  onTime(time: number | null): void;
+}
+
 export class MotionView {
   readonly box: HTMLElement;
-  readonly #requestRun: (faults: readonly AnimationFault[]) => void;
+  readonly #owner: MotionOwner;
   readonly #canvas = element("canvas", { role: "img", "aria-label": "Nodes and the messages between them" });
   readonly #legend = element("p", { class: "legend" });
   readonly #clock = element("span", { class: "clock" });
@@ -40,7 +54,7 @@ export class MotionView {
   readonly #begin = element(
     "div",
     {},
-    button("Watch the messages", () => this.#restart()),
+    button("Watch the messages", () => this.restart()),
   );
   readonly #play = button("Play", () => this.#setPlaying(!this.#isPlaying));
   readonly #recordButton = button("Record video", () => this.#record());
@@ -49,21 +63,21 @@ export class MotionView {
   readonly #player: HTMLElement;
   #scene: Scene | undefined;
   #faults: readonly AnimationFault[] = [];
+  /** Whether the user has added or removed a fault. */
+  #isEdited = false;
   #time = 0;
   #isPlaying = false;
   #last = 0;
   #stopRecording: (() => void) | undefined;
 
-  /**
-   * @param requestRun requests a run with the given faults. The page passes the resulting trace to `show`.
-   */
-  constructor(requestRun: (faults: readonly AnimationFault[]) => void) {
-    this.#requestRun = requestRun;
+  constructor(owner: MotionOwner) {
+    this.#owner = owner;
     this.#play.className = "main";
     this.#canvas.addEventListener("click", (event) => this.#click(event));
     this.#seek.addEventListener("input", () => {
       this.#setPlaying(false);
-      this.#jump((Number(this.#seek.value) / SEEK_STEPS) * (this.#scene?.trace.to ?? 0));
+      const { from = 0, to = 0 } = this.#scene?.trace ?? {};
+      this.#jump(from + (Number(this.#seek.value) / SEEK_STEPS) * (to - from));
     });
     const row = (...parts: readonly HTMLElement[]): HTMLElement =>
       element("div", { class: "actions" }, ...parts);
@@ -77,7 +91,7 @@ export class MotionView {
         this.#play,
         button("Step", () => this.#step()),
         button("Next change", () => this.#nextChange()),
-        button("Restart", () => this.#restart()),
+        button("Restart", () => this.restart()),
         this.#speed,
         this.#clock,
       ),
@@ -85,7 +99,7 @@ export class MotionView {
       row(
         this.#faultTargets,
         button("Fail or restore", () =>
-          this.#toggle(JSON.parse(this.#faultTargets.value) as AnimationFault["what"]),
+          this.#toggle(JSON.parse(this.#faultTargets.value || "null") as AnimationFault["what"] | null),
         ),
         ...(canRecordVideo() ? [this.#recordButton] : []),
         button("Save GIF", () => void this.#saveGif()),
@@ -107,10 +121,13 @@ export class MotionView {
     this.#scene = undefined;
     this.#player.hidden = true;
     this.#begin.hidden = false;
+    this.#owner.onTime(null);
   }
 
-  show(trace: SpaceTime): void {
-    const scene = new Scene(trace);
+  show(motion: Motion): void {
+    const scene = new Scene(motion);
+    if (this.#scene === undefined) this.#speed.value = motion.faults.length > 0 ? CRASH_SPEED : "1";
+    this.#faults = motion.faults;
     this.#scene = scene;
     this.#begin.hidden = true;
     this.#player.hidden = false;
@@ -126,24 +143,27 @@ export class MotionView {
   }
 
   #fillFaultTargets({ trace: { processes }, links }: Scene): void {
-    const nodes = processes.flatMap((name, i) => (isClient(name) ? [] : [[i, shortName(name)] as const]));
+    const nodes = processes.flatMap((name, i) =>
+      isClient(name) || !this.#owner.canCrash ? [] : [[i, shortName(name)] as const],
+    );
     const option = (target: AnimationFault["what"], text: string): HTMLElement =>
       element("option", { value: JSON.stringify(target) }, text);
     const chosen = this.#faultTargets.value;
     this.#faultTargets.replaceChildren(
       ...nodes.map(([i, name]) => option(i, /^\d/.test(name) ? `Node ${name}` : name)),
-      ...links.map(([a, b]) =>
-        option([a, b], `Link ${shortName(processes[a])} – ${shortName(processes[b])}`),
-      ),
+      ...links
+        .slice(0, MAX_LISTED_LINKS)
+        .map(([a, b]) => option([a, b], `Link ${shortName(processes[a])} – ${shortName(processes[b])}`)),
     );
     if ([...this.#faultTargets.options].some(({ value }) => value === chosen))
       this.#faultTargets.value = chosen;
   }
 
-  #restart(): void {
+  /** Plays the page's own run from its start. */
+  restart(): void {
     this.#time = 0;
-    this.#faults = [];
-    this.#requestRun([]);
+    this.#isEdited = false;
+    this.#owner.requestRun(null);
     this.#setPlaying(!matchMedia("(prefers-reduced-motion: reduce)").matches);
   }
 
@@ -164,9 +184,9 @@ export class MotionView {
   /** Returns the simulated time after `seconds` of playback from `time`. */
   #advance(scene: Scene, time: number, seconds: number): number {
     const passed = seconds * (scene.flight / FLIGHT_SECONDS) * Number(this.#speed.value);
-    return scene.nextEnd(time) < Number.POSITIVE_INFINITY
-      ? time + passed
-      : Math.min(time + IDLE_SPEEDUP * passed, scene.nextSent(time));
+    if (scene.nextEnd(time) < Number.POSITIVE_INFINITY) return time + passed;
+    const idle = Math.max(IDLE_SPEEDUP * passed, (seconds * scene.gapAt(time)) / MAX_IDLE_SECONDS);
+    return Math.min(time + idle, scene.nextSent(time));
   }
 
   #frame(now: number): void {
@@ -185,9 +205,11 @@ export class MotionView {
   #jump(time: number): void {
     const scene = this.#scene;
     if (scene === undefined) return;
-    this.#time = Math.max(0, Math.min(scene.trace.to, time));
-    this.#seek.value = String(Math.round((SEEK_STEPS * this.#time) / scene.trace.to));
-    this.#clock.textContent = formatQuantity(this.#time, "time");
+    const { from, to } = scene.trace;
+    this.#time = Math.max(from, Math.min(to, time));
+    this.#seek.value = String(Math.round((SEEK_STEPS * (this.#time - from)) / (to - from)));
+    this.#owner.onTime(this.#isEdited ? null : this.#time);
+    this.#clock.textContent = formatQuantity(this.#time, "time", 4);
     this.#draw(scene);
     const text = this.#statusText(scene);
     if (this.#status.textContent !== text) this.#status.textContent = text;
@@ -233,7 +255,7 @@ export class MotionView {
     ].filter((part) => part !== "");
     const text = parts.join(", ");
     const first = text === "" ? "" : `${text[0].toUpperCase()}${text.slice(1)}. `;
-    return `${first}Click a node to crash it or a link to cut it. Click again to restore it.`;
+    return `${first}Click ${this.#owner.canCrash ? "a node to crash it or " : ""}a link to cut it. Click again to restore it.`;
   }
 
   /** Advances to the next time at which a message is sent or handled. */
@@ -252,16 +274,18 @@ export class MotionView {
   #click({ clientX, clientY }: MouseEvent): void {
     const { left, top, width, height } = this.#canvas.getBoundingClientRect();
     const target = this.#scene?.at({ x: clientX - left, y: clientY - top }, width, height) ?? null;
-    if (target !== null) this.#toggle(target);
+    this.#toggle(target);
   }
 
-  #toggle(target: AnimationFault["what"]): void {
+  #toggle(target: AnimationFault["what"] | null): void {
+    if (target === null || (typeof target === "number" && !this.#owner.canCrash)) return;
+    this.#isEdited = true;
     this.#faults = toggleFault(
       this.#faults,
       typeof target === "number" ? target : linkOf(...target),
       this.#time,
     );
-    this.#requestRun(this.#faults);
+    this.#owner.requestRun(this.#faults);
   }
 
   /** Records a video until the user pauses or the run ends. */

@@ -1,27 +1,52 @@
 /** Presents the simulated points as a summary sentence and a table. The table also serves screen readers. */
 import { formatQuantity } from "../../core/units.ts";
 import { mergeWarnings, warningSentences } from "../../study/diagnosis/warning-text.ts";
-import { type ExploreState, measureOf, TOLERANCE } from "../explore-table.ts";
+import { TOLERANCE } from "../explore-knobs.ts";
+import { type ExploreState, measureOf, variantsOf } from "../explore-table.ts";
 import type { ExploredPoint } from "../messages.ts";
 import { element } from "./dom.ts";
 
-/** Returns a summary such as "Model and simulation agree at 7 of 8 rates, within 10%." */
-export function verdictLine(points: readonly ExploredPoint[], count: number): string {
-  const within = `within ${100 * TOLERANCE}%`;
-  if (points.length === 0) return "Showing the model's prediction. Simulating…";
-  const agreeing = points.filter(({ verdict }) => verdict === "agrees").length;
-  const others = (["differs", "undecided"] as const).flatMap((verdict) => {
-    const found = points.filter((point) => point.verdict === verdict).length;
-    return found === 0 ? [] : [`${verdict} at ${found}`];
-  });
-  const rest = others.length === 0 ? "" : `; ${others.join(", ")}`;
-  const pending = points.length < count ? `, ${count - points.length} still running` : "";
-  const labeled = points.map(({ rate, warnings = [] }) => ({ label: rateText(rate), warnings }));
-  const warnings = ["", ...warningSentences(mergeWarnings(labeled), 1)].join(" ");
-  return `Model and simulation agree at ${agreeing} of ${points.length} rates, ${within}${rest}${pending}.${warnings}`;
+export const rateText = (rate: number): string => `${rate.toLocaleString("en")}/s`;
+
+/** Returns the name of a point, such as "2,000/s", "Random, 900/s", or "5 nodes". */
+function pointName(state: ExploreState, { variant, x }: ExploredPoint): string {
+  const { label } = variantsOf(state)[variant];
+  const at = state.system.axis === "rate" ? rateText(x) : `${x} nodes`;
+  return label === "" ? at : `${label}, ${at}`;
 }
 
-export const rateText = (rate: number): string => `${rate.toLocaleString("en")} 1/s`;
+/**
+ * Returns a summary such as "Model and simulation agree at 7 of 8 rates, within 10%."
+ *
+ * @param count the number of points that will be simulated
+ * @param noModel the reason why the chart has no curve, or null if it has one
+ */
+export function verdictLine(
+  state: ExploreState,
+  points: readonly ExploredPoint[],
+  count: number,
+  noModel: string | null,
+): string {
+  if (points.length === 0) return `${noModel ?? "Showing the model's prediction."} Simulating…`;
+  const labeled = points.map((point) => ({ label: pointName(state, point), warnings: point.warnings ?? [] }));
+  const warnings = ["", ...warningSentences(mergeWarnings(labeled), 1)].join(" ");
+  const isRunning = points.length < count;
+  if (noModel !== null) {
+    const isEmpty = !isRunning && points.every(({ simulated }) => simulated === null);
+    const shown = isEmpty
+      ? "The simulation gave no value for this metric."
+      : "The chart shows only the simulation.";
+    return `${noModel} ${isRunning ? "Simulating…" : shown}${warnings}`;
+  }
+  const counted = (wanted: string): number => points.filter(({ verdict }) => verdict === wanted).length;
+  const others = ["differs", "undecided"]
+    .filter(counted)
+    .map((verdict) => `${verdict} at ${counted(verdict)}`);
+  const rest = others.length === 0 ? "" : `; ${others.join(", ")}`;
+  const pending = isRunning ? `, ${count - points.length} still running` : "";
+  const unit = state.versus === null ? "rates" : "points";
+  return `Model and simulation agree at ${counted("agrees")} of ${points.length} ${unit}, within ${100 * TOLERANCE}%${rest}${pending}.${warnings}`;
+}
 
 function percent(fraction: number): string {
   const rounded = Math.round(1000 * fraction) / 10;
@@ -36,24 +61,42 @@ function percent(fraction: number): string {
 export function pointTable(
   state: ExploreState,
   points: readonly ExploredPoint[],
-  messages?: (rate: number) => void,
+  messages?: (rate: number, variant: number) => void,
 ): HTMLElement {
   if (points.length === 0) return element("div");
-  const head = ["rate", "simulated", "model", "error", "verdict", "95% confidence interval"];
+  const { axis } = state.system;
+  const hasModel = points.some(({ verdict }) => verdict !== null);
+  const head = [
+    axis,
+    "simulated",
+    ...(hasModel ? ["model", "error", "verdict"] : []),
+    "95% confidence interval",
+  ];
   // Use three significant digits, so that the numbers line up.
-  const time = (value: number): string =>
-    formatQuantity(value, "time").replace(/^\S+/, (number) => Number(number).toPrecision(3));
-  const rows = points.map(({ rate, simulated, model, error, verdict }) => {
-    const at = rateText(rate);
-    const texts = [
-      simulated === null ? "no steady state reached" : time(simulated.mean),
-      model === null ? "no steady state" : time(model),
+  const shown = (value: number): string =>
+    formatQuantity(value, points[0].dimension).replace(/^\S+/, (number) =>
+      Number(number) < 1000 ? Number(number).toPrecision(3) : number,
+    );
+  const rows = points.map((point) => {
+    const { x, variant, simulated, model, error, verdict } = point;
+    const at = pointName(state, point);
+    const compared = [
+      model === null ? "no steady state" : shown(model),
       error === null ? "" : percent(error),
       verdict ?? "",
-      simulated === null ? "" : `${time(simulated.low)} to ${time(simulated.high)}`,
     ];
-    const press = { click: () => messages?.(rate) };
-    const label = `Messages at ${at}`;
+    const texts = [
+      simulated === null ? (axis === "rate" ? "no steady state reached" : "no value") : shown(simulated.mean),
+      ...(hasModel ? compared : []),
+      simulated === null ? "" : `${shown(simulated.low)} to ${shown(simulated.high)}`,
+    ];
+    const press = { click: () => messages?.(x, variant) };
+    const button = element(
+      "button",
+      { type: "button", "aria-label": `Messages at ${at}`, on: press },
+      "Messages",
+    );
+    const isOwnSystem = variant === 0 || state.versus?.name !== "system";
     return element(
       "tr",
       {},
@@ -62,13 +105,7 @@ export function pointTable(
       ...texts.map((text, i) =>
         element("td", { "data-name": head[i + 1], class: text === verdict ? text : undefined }, text),
       ),
-      messages === undefined
-        ? null
-        : element(
-            "td",
-            {},
-            element("button", { type: "button", "aria-label": label, on: press }, "Messages"),
-          ),
+      messages === undefined ? null : element("td", {}, isOwnSystem ? button : null),
     );
   });
   const columns = head.map((text) => element("th", { scope: "col" }, text));

@@ -1,13 +1,26 @@
 /** The sizing form, which finds the fewest servers or nodes that meet a latency target at a given rate. */
-import { crashTarget, type ExploreState, parseTarget, type SizingTarget } from "../explore-table.ts";
-import { element, reasonOf } from "./dom.ts";
+import { type ExploreState, parseTarget, type SizingTarget } from "../explore-table.ts";
+import { element, reasonOf, showDrawing } from "./dom.ts";
 
 export interface SizingForm {
   readonly box: HTMLElement;
   /** Clears the result and updates the form for a new state. */
   readonly show: (state: ExploreState) => void;
   readonly answer: (headline: string, reasons: readonly string[]) => void;
+  /** Shows the chart of latency against size, or hides it if `svg` is empty. */
+  readonly chart: (svg: string) => void;
 }
+
+const field = (id: string, value: string): HTMLInputElement =>
+  element("input", { type: "text", id, value, autocomplete: "off", spellcheck: "false" });
+
+const statisticList = (): HTMLSelectElement =>
+  element(
+    "select",
+    { id: "need-statistic", "aria-label": "Statistic" },
+    element("option", { value: "p99" }, "99th percentile"),
+    element("option", { value: "mean" }, "Mean"),
+  );
 
 /**
  * Creates the sizing form.
@@ -15,19 +28,13 @@ export interface SizingForm {
  * @param onSubmit called with the target when the user submits the form
  */
 export function sizingForm(onSubmit: (need: SizingTarget) => void): SizingForm {
-  const field = (id: string, value: string): HTMLInputElement =>
-    element("input", { type: "text", id, value, autocomplete: "off", spellcheck: "false" });
   const [rate, limit] = [field("need-rate", "900 1/s"), field("need-limit", "100 ms")];
-  const statistic = element(
-    "select",
-    { id: "need-statistic", "aria-label": "Statistic" },
-    element("option", { value: "p99" }, "99th percentile"),
-    element("option", { value: "mean" }, "Mean"),
-  );
+  const statistic = statisticList();
   const survives = element("input", { type: "checkbox", id: "need-survives" });
   const survivesLabel = element("label", { for: "need-survives" });
   const answer = element("p", { role: "status", class: "verdict" });
   const reasons = element("ul", { class: "note" });
+  const figure = element("div", { class: "figure", hidden: true });
   const errorText = element("p", { class: "problem", role: "alert", hidden: true });
   const submit = (event: Event): void => {
     event.preventDefault();
@@ -46,7 +53,7 @@ export function sizingForm(onSubmit: (need: SizingTarget) => void): SizingForm {
   };
   const box = element(
     "section",
-    {},
+    { class: "sizing" },
     element("h2", {}, "How many machines do I need?"),
     element(
       "form",
@@ -61,20 +68,26 @@ export function sizingForm(onSubmit: (need: SizingTarget) => void): SizingForm {
     ),
     errorText,
     answer,
+    figure,
     reasons,
   );
   return {
     box,
     show({ system, need }) {
-      answer.textContent = "";
+      answer.textContent = need === null ? "" : "Simulating candidate sizes…";
+      figure.hidden = true;
       reasons.replaceChildren();
-      const what = crashTarget(system)?.what;
+      const what = system.crashes?.what;
       survivesLabel.textContent = what === undefined ? "" : ` even with one ${what} down`;
       survives.hidden = what === undefined;
       if (need === null) return;
       [rate.value, limit.value] = [`${need.rate} 1/s`, need.limit];
       statistic.value = need.isTail ? "p99" : "mean";
       survives.checked = need.survives;
+    },
+    chart(svg) {
+      figure.hidden = svg === "";
+      showDrawing(figure, svg, "Chart of the predicted latency against the number of machines");
     },
     answer(headline, why) {
       answer.textContent = headline;

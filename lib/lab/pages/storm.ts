@@ -3,7 +3,8 @@
  * run. It also shows the load above which the model predicts that retries sustain an overload.
  */
 import { formatQuantity } from "../../core/units.ts";
-import { canStorm, type ExploreState, numberOf, STORM, stateText, type Values } from "../explore-table.ts";
+import { numberOf, type Values } from "../explore-knobs.ts";
+import { canStorm, type ExploreState, STORM, stateText } from "../explore-table.ts";
 import type { Answer, Storm } from "../messages.ts";
 import { element, showDrawing, widthOf } from "./dom.ts";
 import { choiceRow, knobRow } from "./knob.ts";
@@ -34,13 +35,14 @@ export class StormView {
     this.#change = change;
     this.#button.addEventListener("click", () => change(this.#values === null ? DEFAULTS : null));
     const heading = element("h2", {}, "What if all servers pause briefly?");
-    this.box = element("section", { class: "storm" }, heading, this.#button, this.#shown);
+    this.box = element("section", { class: "storm" }, heading, this.#shown, this.#button);
   }
 
   /** Rebuilds the section for a state. */
   fill({ system, storm }: ExploreState): void {
     this.#values = storm;
     this.box.hidden = !canStorm(system);
+    if (this.box.hidden) return;
     this.#shown.hidden = storm === null;
     this.#button.textContent = storm === null ? "Pause all servers" : "Remove the pause";
     this.markOutOfDate();
@@ -71,7 +73,7 @@ export class StormView {
 
   #sendNext(): void {
     if (this.#next === undefined || this.#isBusy) return;
-    this.#send ??= startWorker((answer) => this.#handleReply(answer));
+    this.#send ??= startWorker((answer) => this.#handleReply(answer), { tools: true });
     this.#send({ ask: "storm", id: 0, state: stateText(this.#next), width: widthOf(this.box) });
     [this.#isBusy, this.#next] = [true, undefined];
   }

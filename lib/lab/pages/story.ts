@@ -1,5 +1,5 @@
 /** Renders the text of a story (a guided example) above the chart, with a link to the next story. */
-import { STORIES, type Story } from "../stories.ts";
+import { queryOf, STORIES, type Story } from "../stories.ts";
 import { element } from "./dom.ts";
 import { exploreUrl } from "./hosting.ts";
 
@@ -10,9 +10,7 @@ const line = (...parts: readonly (Node | string)[]): HTMLElement =>
 export function storyText(story: Story | undefined): HTMLElement | null {
   if (story === undefined) return null;
   const next = STORIES[(STORIES.indexOf(story) + 1) % STORIES.length];
-  const link = element("a", { href: exploreUrl(`${next.state}&story=${next.id}`) }, next.question);
-  // Reload explicitly, because browsers do not reload when only the URL fragment changes.
-  link.addEventListener("click", () => setTimeout(() => location.reload()));
+  const link = element("a", { href: exploreUrl(queryOf(next)) }, next.question);
   return element(
     "div",
     { class: "story" },

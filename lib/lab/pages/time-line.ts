@@ -1,5 +1,9 @@
-/** The crash section of Explore: a chart of latency over time, where a click sets the time of the crash. */
+/**
+ * The crash section of Explore: a chart of latency over time, where a click sets the time of the crash. The
+ * animation of the same run is shown beside it.
+ */
 import { formatQuantity } from "../../core/units.ts";
+import { crashSummary } from "../crash-summary.ts";
 import type { CrashRun, TimeLine } from "../messages.ts";
 import { element, showDrawing } from "./dom.ts";
 
@@ -19,13 +23,15 @@ export class TimeLineView {
   readonly #status = element("p", { role: "status" });
   readonly #down = element("select", { id: "down" });
   readonly #downLabel = element("label", { for: "down" });
+  /** A vertical line at the animation's current time. */
+  readonly #playhead = element("div", { class: "playhead", hidden: true });
   readonly #shown = element(
     "div",
     { hidden: true },
-    element("p", { class: "need" }, this.#downLabel, this.#down),
     this.#status,
-    this.#figure,
+    element("div", { class: "played" }, this.#figure, this.#playhead),
     this.#slider,
+    element("p", { class: "need" }, this.#downLabel, this.#down),
   );
   readonly #button = element("button", { type: "button" });
   readonly #heading = element("h2");
@@ -42,7 +48,7 @@ export class TimeLineView {
     this.#button.addEventListener("click", () => crash(this.#line === undefined ? DEFAULT_CRASH_TIME : null));
     this.#slider.addEventListener("input", () => crash(`${Number(this.#slider.value)} s`));
     this.#figure.addEventListener("click", (event) => this.#click(event));
-    this.box = element("section", { class: "time-line" }, this.#heading, this.#button, this.#shown);
+    this.box = element("section", { class: "time-line" }, this.#heading, this.#shown, this.#button);
   }
 
   #click({ clientX }: MouseEvent): void {
@@ -59,6 +65,15 @@ export class TimeLineView {
   /** The run that is shown, or null if there is no crash or the run has not finished. */
   get run(): CrashRun | null {
     return this.#line?.run ?? null;
+  }
+
+  /** Marks the animation's time in the chart. Null removes the mark. */
+  markTime(time: number | null): void {
+    const plot = this.#line?.plot;
+    this.#playhead.hidden = time === null || plot === undefined || time > plot.to;
+    if (time === null || plot === undefined) return;
+    const fraction = plot.left + ((time - plot.from) / (plot.to - plot.from)) * (plot.right - plot.left);
+    this.#playhead.style.left = `${100 * fraction}%`;
   }
 
   /** Updates the labels with the kind of component that crashes: "node" or "server". */
@@ -87,15 +102,12 @@ export class TimeLineView {
     this.#shown.hidden = line === undefined;
     this.#label();
     if (line === undefined) return;
-    const { svg, at, run, worst, successor } = line;
+    const { svg, at, run } = line;
     this.#slider.max = String(run.seconds);
     this.#slider.value = String(at);
-    const next =
-      successor === null
-        ? ""
-        : `A new leader takes over ${formatQuantity(successor, "time")} after the crash. `;
-    this.#status.textContent = `${next}The slowest operation took ${formatQuantity(worst, "time")}. Click the chart to move the crash.`;
-    showDrawing(this.#figure, svg, `Latency over time. ${next}`);
+    const summary = crashSummary(line);
+    this.#status.textContent = `${summary} Click the chart to move the crash.`;
+    showDrawing(this.#figure, svg, `Latency over time. ${summary}`);
     this.#slider.setAttribute("aria-valuetext", formatQuantity(at, "time"));
   }
 }
