@@ -10,7 +10,7 @@ import { LATENCY_NAMES, type MeasureReference, readMeasure } from "../estimation
 import { valueIn } from "../paired/differences.ts";
 import type { PointShape } from "../points.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
-import { type Axis, type Fineness, LOADS, quantityText, type Span } from "./axis.ts";
+import { type Fineness, LOADS, quantityText, type Span } from "./axis.ts";
 import { FIRST_RATE, requireRate, simulatedCapacity } from "./capacity.ts";
 import { matchCrossings, predictedWinner, solveModels } from "./crossings.ts";
 import { CrossoverResult } from "./crossover-result.ts";
@@ -60,6 +60,46 @@ const MODEL_FINENESS: Fineness = { grid: 33, refine: 2 ** 15 };
 /** With fewer runs, the paired differences could agree by chance. */
 const MIN_RUNS = 10;
 const DEFAULT_PRECISION = 0.002;
+/** The validated inputs of a search. */
+interface Prepared {
+  readonly fineness: Fineness;
+  readonly margin: number;
+  readonly reference: ReturnType<typeof readMetric>;
+  readonly sides: ReturnType<typeof readSides>;
+  readonly models: ReturnType<typeof modelOf>[];
+  /** The points of the first grid, for both sides. */
+  readonly points: PointShape[];
+}
+
+const pointsOf = (sides: Prepared["sides"], name: string, value: number): PointShape[] =>
+  sides.map(({ point }) => ({ ...point, [name]: value }));
+
+function prepare(from: Subject, given: Span, options: CrossoverOptions): Prepared {
+  checkOptions(WHERE, options, ["between", "models", "margin"]);
+  const fineness = readFineness(WHERE, options, { grid: 5, refine: 32 });
+  const margin = checkFraction(WHERE, "margin", options.margin ?? 0.1);
+  const reference = readMetric(options.measure ?? "clientLatency", given.name);
+  const sides = readSides(from, given.name, options.between);
+  const { models: stated = {} } = options;
+  checkModels(sides, stated);
+  const pointsAt = (value: number): PointShape[] => pointsOf(sides, given.name, value);
+  const isAuto = given.values.length === 0;
+  const bases = sides.map(({ point }) => point);
+  const { grid } = axisAt(
+    WHERE,
+    from,
+    bases,
+    isAuto ? { ...given, values: [FIRST_RATE, 2 * FIRST_RATE] } : given,
+    fineness,
+  );
+  checkWorkloads(from, sides, pointsAt(grid[0]), isAuto || reference === null);
+  const models = sides.map((side, i) => {
+    const own = grid.map((value) => pointsAt(value)[i]);
+    return modelOf(from, side, own, reference, stated[side.key]);
+  });
+  return { fineness, margin, reference, sides, models, points: grid.flatMap(pointsAt) };
+}
+
 /** Fraction of the client latency by which commit latency may differ and still count as the same. */
 const SAME_LATENCY = 0.01;
 
@@ -69,29 +109,13 @@ export async function findCrossover(
   options: CrossoverOptions,
 ): Promise<CrossoverResult> {
   const started = new Date();
-  checkOptions(WHERE, options, ["between", "models", "margin"]);
-  const fineness = readFineness(WHERE, options, { grid: 5, refine: 32 });
-  const margin = checkFraction(WHERE, "margin", options.margin ?? 0.1);
-  const reference = readMetric(options.measure ?? "clientLatency", given.name);
-  const sides = readSides(from, given.name, options.between);
-  const { models: stated = {} } = options;
-  checkModels(sides, stated);
-  const pointsAt = (value: number): PointShape[] =>
-    sides.map(({ point }) => ({ ...point, [given.name]: value }));
-  const isAuto = given.values.length === 0;
+  const { fineness, margin, reference, sides, models, points } = prepare(from, given, options);
+  const pointsAt = (value: number): PointShape[] => pointsOf(sides, given.name, value);
   const bases = sides.map(({ point }) => point);
-  const axisFor = (span: Span, fine: Fineness): Axis => axisAt(WHERE, from, bases, span, fine);
-  const { grid } = axisFor(isAuto ? { ...given, values: [FIRST_RATE, 2 * FIRST_RATE] } : given, fineness);
-  checkWorkloads(from, sides, pointsAt(grid[0]), isAuto || reference === null);
-  const models = sides.map((side, i) => {
-    const own = grid.map((value) => pointsAt(value)[i]);
-    return modelOf(from, side, own, reference, stated[side.key]);
-  });
-  const points = grid.flatMap(pointsAt);
   const settings = settingsOf(options, reference ?? readMeasure(WHERE, "clientLatency"), MIN_RUNS);
   return withSimulator({ where: WHERE, from, points, settings, options }, async (on) => {
-    const span = isAuto ? await upToCapacity(on, from, given, bases) : given;
-    const [axis, fine] = [fineness, MODEL_FINENESS].map((one) => axisFor(span, one));
+    const span = given.values.length === 0 ? await upToCapacity(on, from, given, bases) : given;
+    const [axis, fine] = [fineness, MODEL_FINENESS].map((one) => axisAt(WHERE, from, bases, span, one));
     const warnings =
       reference === null ? [] : await checkMeaning(on, sides, models, pointsAt(axis.grid[0]), reference);
     const predictions = new Map<number, (number | null)[]>();
