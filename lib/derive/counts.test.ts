@@ -56,7 +56,7 @@ test("typesetting keeps the meaning of quotients and differences", () => {
   const cases = [
     ["bandwidth / ((nodes - 1) * payload * bitsPerByte)", "b/((n − 1)·s)", "b/((n - 1)\\,s)"],
     ["nodes - (payload - header)", "n − (s − h)", "n - (s - h)"],
-    ["1 / nodes * delay", "1/n·δ", "1/n \\cdot \\delta"],
+    ["1 / nodes * delay", "(1/n)·δ", "(1/n)\\,\\delta"],
     ["2 * 3 * fsync", "2·3·t_fsync", "2 \\cdot 3\\,t_{\\mathrm{fsync}}"],
   ];
   for (const [expression, text, latex] of cases)

@@ -25,6 +25,8 @@ const OWN_WEIGHT = 4;
 /** An approximation gets another term only if that term divides the squared error by this factor. */
 const GAIN_PER_TERM = 5;
 
+const LARGE_CLUSTER = 8;
+
 const significant = (value: number, digits: number): number => Number(value.toPrecision(digits));
 
 /** Identifies counts that were measured at a fixed list of shapes. */
@@ -64,7 +66,11 @@ export class CountFinder {
    */
   find(measured: readonly Measured[], unit = 1): Count {
     const key = `${unit} ${measured.map(({ value, error }) => `${value.toFixed(3)}±${error.toFixed(3)}`)}`;
-    const count = this.known.get(key) ?? this.exact(measured, unit) ?? this.approximate(measured);
+    const count =
+      this.known.get(key) ??
+      this.exact(measured, unit) ??
+      this.inLargeClusters(measured, unit) ??
+      this.approximate(measured);
     this.known.set(key, count);
     return count;
   }
@@ -86,9 +92,23 @@ export class CountFinder {
     return this.shapes.every((shape) => this.at(a, shape) <= this.at(b, shape) + ROUNDING);
   }
 
-  private exact(measured: readonly Measured[], unit: number): Count | null {
+  /** Returns a count that is exact for the user's shape and for large clusters, but not for all small ones. */
+  private inLargeClusters(measured: readonly Measured[], unit: number): Count | null {
+    const isUsed = this.shapes.map(({ nodes }, i) => i === 0 || nodes >= LARGE_CLUSTER);
+    const count = isUsed.filter(Boolean).length < 6 ? null : this.exact(measured, unit, isUsed);
+    return count?.parts.length ? { ...count, isExact: false } : null;
+  }
+
+  private exact(
+    measured: readonly Measured[],
+    unit: number,
+    isUsed = measured.map(() => true),
+  ): Count | null {
+    const used = isUsed.filter(Boolean).length;
     const values = measured.map(({ value }) => value);
-    const tolerances = measured.map(({ error }) => ROUNDING + 3 * error);
+    const tolerances = measured.map(({ error }, i) =>
+      isUsed[i] ? ROUNDING + 3 * error : Number.POSITIVE_INFINITY,
+    );
     if (values.every((value, i) => Math.abs(value) <= tolerances[i])) return ZERO;
     const isNoisy = measured.some(({ error }) => error > ROUNDING);
     const fits = new SubsetFits(
@@ -97,10 +117,7 @@ export class CountFinder {
       tolerances.map((tolerance) => 1 / tolerance),
     );
     // More terms could match few or noisy values by accident.
-    const most = Math.max(
-      1,
-      Math.min(isNoisy || values.length < 10 ? 2 : 3, Math.floor(values.length / 2) - 1),
-    );
+    const most = Math.max(1, Math.min(isNoisy || used < 10 ? 2 : 3, Math.floor(used / 2) - 1));
     let best: { readonly count: Count; readonly complexity: number } | null = null;
     for (let size = 1; size <= most && (best?.complexity ?? Number.POSITIVE_INFINITY) > size; size++)
       for (const chosen of subsets(this.terms.length, size)) {
@@ -108,14 +125,17 @@ export class CountFinder {
         if (best !== null && base >= best.complexity) continue;
         if (isNoisy && chosen.some((i) => !this.terms[i].isSmooth)) continue;
         const fit = fits.fit(chosen);
-        if (fit === null || fit.error > values.length) continue;
+        if (fit === null || fit.error > used) continue;
         const step = isNoisy ? 0.5 : Math.min(unit, 0.5);
         const factors = fit.factors.map((factor) => Math.round(factor / step) * step);
         const sumAt = (shape: number): number =>
           chosen.reduce((sum, term, i) => sum + factors[i] * this.columns[term][shape], 0);
         const misfit = values.reduce((sum, value, i) => sum + ((sumAt(i) - value) / tolerances[i]) ** 2, 0);
         // Tolerances are three standard errors, so a correct count has a mean squared misfit of 1/9.
-        if (factors.includes(0) || misfit > values.length / 4 + 0.3) continue;
+        if (factors.includes(0) || misfit > used / 4 + 0.3) continue;
+        // A difference of two unusual terms, such as a logarithm and a root, matches only by accident.
+        const unusual = factors.filter((_, i) => this.terms[chosen[i]].complexity >= 2);
+        if (unusual.some((factor) => factor > 0) && unusual.some((factor) => factor < 0)) continue;
         const oddness = factors.reduce(
           (sum, one) => sum + (one < 0 ? 0.15 : 0) + (one % 1 === 0 ? 0 : 0.4),
           0,

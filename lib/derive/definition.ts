@@ -10,6 +10,7 @@ import { BANDWIDTHS, FIXED_DELAY } from "./costs.ts";
 import { type DerivedScope, derivedInputs, sharedSettings } from "./derived-inputs.ts";
 import { type Equations, mixesReads, staysUnbatched } from "./equations.ts";
 import { mapValues } from "./forms.ts";
+import { HANDLER_PER_BYTE, HANDLER_TIME } from "./handler-time.ts";
 import type { Structure } from "./structure.ts";
 import type { Subject } from "./subject.ts";
 import { INPUTS, inputName, RESULTS, type Symbols, settingSymbol } from "./symbols.ts";
@@ -40,6 +41,9 @@ const OUTPUTS = [
   "capacity",
   "utilization",
 ];
+
+/** Inputs that no setting holds. Their defaults are the measured values. */
+const MEASURED = [FIXED_DELAY, HANDLER_TIME, HANDLER_PER_BYTE];
 
 /** Features that probes never have. */
 const ALWAYS_IGNORED: readonly Feature[] = [
@@ -110,10 +114,10 @@ function ignoredBy(structure: Structure): Feature[] {
   const used = unrepresented({ id: "derive", ignores: KEPT_FROM_SYSTEM }, system, workload);
   const hasReads = mixesReads(structure) || (structure.read === null && workload.reads > 0);
   return [
-      ...ALWAYS_IGNORED,
-      ...KEPT_FROM_SYSTEM.filter((feature) => !used.includes(feature)),
-      ...(hasReads ? [] : ["reads" as const]),
-    ];
+    ...ALWAYS_IGNORED,
+    ...KEPT_FROM_SYSTEM.filter((feature) => !used.includes(feature)),
+    ...(hasReads ? [] : ["reads" as const]),
+  ];
 }
 
 /** @param evidence a sentence on how the model fared in its validation */
@@ -126,7 +130,7 @@ export function definitionOf(
   const { protocol, system } = subject;
   const symbols = symbolsFor(subject);
   const outputs = OUTPUTS.filter((name) => name in equations);
-  const needed = neededFor(equations, ["nodes", ...outputs]);
+  const needed = neededFor(equations, outputs);
   const quantities = (names: readonly string[]): Record<string, Quantity> =>
     Object.fromEntries(
       names.map((name) => [
@@ -139,10 +143,10 @@ export function definitionOf(
   );
   const defaults: Readonly<Record<string, number>> = {
     header: subject.header,
-    [FIXED_DELAY]: Number(subject.at.costs[FIXED_DELAY]?.toPrecision(3)),
+    ...Object.fromEntries(MEASURED.map((name) => [name, Number(subject.at.costs[name]?.toPrecision(4))])),
   };
   const isRead = (name: string): boolean =>
-    name === "header" ? system.settings["headerBytes"] === subject.header : name !== FIXED_DELAY;
+    name === "header" ? system.settings["headerBytes"] === subject.header : !MEASURED.includes(name);
   const words = protocol.name
     .split(/[^A-Za-z0-9]+/)
     .map((word) => word.charAt(0).toUpperCase() + word.slice(1));

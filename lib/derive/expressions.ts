@@ -84,7 +84,7 @@ export class FormWriter {
 
   /** Writes the bytes that a link or disk carries. */
   bytes(form: Form, cost = "bandwidth"): string {
-    return product(...this.size(form, cost));
+    return Object.keys(form).length === 0 ? "0" : product(...this.size(form, cost));
   }
 
   private products(form: Form): Product[] {

@@ -27,16 +27,19 @@ async function inFlightLimit(structure: Structure): Promise<number | null> {
     costs: { ...typical.costs, delay: typical.costs["delay"] * factor },
   });
   const limits: number[] = [];
-  for (const point of behavior === "timed" ? [typical] : [typical, slower(4), slower(12)]) {
+  for (const point of behavior === "timed" ? [typical] : [typical, slower(4), slower(12), slower(36)]) {
     const expected = expectedAt(structure, equations, point);
     // A limit shows with far fewer users than the resources could serve.
     const capped = { ...expected, capacity: Math.min(expected.capacity, 8000 / expected.idleLatency) };
-    const measured = capacityOf(structure, point, capped, 3e6);
+    const measured = capacityOf(structure, point, capped, behavior === "timed" ? 3e6 : 3e5);
     if (measured !== null && measured < SHORTFALL * capped.capacity)
       limits.push(measured * expected.idleLatency);
     await subject.pause();
   }
-  return limits.length === 0 ? null : Number(median(limits).toPrecision(3));
+  // Such a limit is the same at every delay. Any other shortfall is not explained, and the validation reports it.
+  const isSteady =
+    behavior === "timed" || (limits.length > 1 && Math.max(...limits) < 1.4 * Math.min(...limits));
+  return limits.length > 0 && isSteady ? Number(median(limits).toPrecision(3)) : null;
 }
 
 /** The most messages in one run under load. A point that needs more is simulated at a lower rate. */

@@ -20,9 +20,9 @@ export interface Formula extends Typeset {
 export interface PathFormula extends Formula {
   /** The path that is critical at the operating point. */
   readonly critical: Formula;
-  /** Number of one-way delays on that path. */
+  /** The most one-way delays on any path. */
   readonly messageDelays: Formula;
-  /** Number of fsyncs on that path. */
+  /** Number of fsyncs on the critical path. */
   readonly syncs: Formula;
 }
 
@@ -74,16 +74,19 @@ export class FormulaWriter {
     const { subject } = screened;
     const length = (form: Form): number => formAt(subject, finder, form, subject.at);
     const longest = Math.max(...paths.map(length));
-    // In a small cluster, several paths coincide. Choose the one that stays critical as the cluster grows.
-    const grown = (form: Form): number =>
-      formAt(subject, finder, form, { ...subject.at, shape: finder.shapes[finder.shapes.length - 1] });
+    // At one cluster size, several paths can coincide. Choose the one that is also the longest at the others.
+    const overall = (form: Form): number =>
+      finder.shapes.reduce((sum, shape) => sum + formAt(subject, finder, form, { ...subject.at, shape }), 0);
     const [critical] = paths
-      .filter((form) => length(form) >= longest * (1 - 1e-9))
-      .sort((a, b) => grown(b) - grown(a));
+      .filter((form) => length(form) >= 0.98 * longest)
+      .sort((a, b) => overall(b) - overall(a));
+    const delays = (form: Form): number =>
+      finder.shapes.reduce((sum, shape) => sum + finder.at(form["delay"] ?? ZERO, shape), 0);
+    const [deepest] = [critical, ...paths].sort((a, b) => delays(b) - delays(a));
     return {
       ...this.formula(this.forms.maximum(paths), paths.every(isExact)),
       critical: this.time(critical),
-      messageDelays: this.count(critical["delay"]),
+      messageDelays: this.count(deepest["delay"]),
       syncs: this.count(critical["fsync"]),
     };
   }
@@ -127,7 +130,8 @@ export class FormulaWriter {
       );
     return {
       ...this.formula(equations["capacity"], onlyResources && isExactLoad(structure.write)),
-      bottleneck: tightest === undefined ? "a limit on concurrent requests" : resourceName(tightest),
+      bottleneck:
+        tightest === undefined ? "the number of requests that can be in flight" : resourceName(tightest),
     };
   }
 

@@ -43,10 +43,14 @@ const perRequest = (from: Reading, to: Reading, requests: number): number[] => [
 /** A way to measure work: the point to probe, and a function that returns one flat list per batch. */
 type Meter = readonly [point: Point, observe: (point: Point) => number[][]];
 
-function oneAtATime({ subject, behavior }: Screened, given: Point, run: number): Meter {
+function oneAtATime({ subject, behavior, hasRareWork }: Screened, given: Point, run: number): Meter {
   const point = shrunk(subject, given);
   const gap = quietGap(subject, point);
-  const [batches, size] = behavior === "same" ? [3, 2] : [BATCHES, run === 0 ? 160 : 40];
+  const [batches, size] = hasRareWork
+    ? [3, 1000]
+    : behavior === "same"
+      ? [3, 2]
+      : [BATCHES, run === 0 ? 160 : 40];
   const readAt = Array.from({ length: batches + 1 }, (_, i) => (WARM_UP + i * size + 1) * gap - gap / 64);
   const plan = { gaps: evenGaps(WARM_UP + batches * size, gap), readAt, latency: gap, run };
   return [
@@ -156,7 +160,7 @@ function measure(screened: Screened, given: Point, [point, observe]: Meter): Mea
       Array.from({ length: list.length / width }, (_, batch) =>
         mean(columns.map((at) => list[batch * width + at])),
       ),
-      behavior !== "same",
+      behavior !== "same" || screened.hasRareWork,
     );
   // Compare nodes at the given costs, whose ratios can differ from those of the probe.
   const seconds = values.map((value, i) =>

@@ -56,7 +56,10 @@ class Printer {
       case "symbol":
         return [this.choose(this.symbols[e.name].text, this.symbols[e.name].tex), ATOM];
       case "negate":
-        return [`${this.choose("−", "-")}${this.print(e.of, PRODUCT)}`, SUM];
+        return [
+          `${this.choose("−", "-")}${this.print(e.of, PRODUCT)}`,
+          e.of.kind === "number" ? PRODUCT : SUM,
+        ];
       case "arithmetic":
         return e.op === "*" && isBitsPerByte(e.right)
           ? this.bare(e.left)
@@ -87,8 +90,9 @@ class Printer {
     }
     const [first, second] = [this.print(left, PRODUCT), this.print(right, op === "/" ? POWER : PRODUCT)];
     if (op === "/") return `${first}/${second}`;
-    if (/^\d/.test(second) || /\/[^)⌋⌉]*$/.test(first))
-      return `${first}${this.choose("·", " \\cdot ")}${second}`;
+    if (left.kind === "arithmetic" && left.op === "/" && !/^\W?log/.test(first))
+      return `(${first})${this.choose("·", "\\,")}${second}`;
+    if (/^\d/.test(second)) return `${first}${this.choose("·", " \\cdot ")}${second}`;
     const isTight =
       (left.kind === "number" && !/^[a-z]{2}|^\w_/i.test(second)) ||
       (second.startsWith("(") && !/\w\w$/.test(first));

@@ -28,9 +28,10 @@ const PART_PRICE = 0.00005;
 
 /** Observes requests that are alone in the system. */
 const alone =
-  ({ subject, behavior }: Screened): Observer =>
+  ({ subject, behavior, hasRareWork, messages }: Screened): Observer =>
   (point, gap, run) => {
-    const count = behavior === "same" ? 3 : run === 0 ? 160 : 40;
+    const sample = hasRareWork ? Math.max(40, Math.round(1600 / (messages + 1))) : 40;
+    const count = behavior === "same" ? 3 : run === 0 ? 4 * sample : sample;
     return probe(subject, point, { gaps: evenGaps(WARM_UP + count, gap), latency: gap, run }).latencies.slice(
       WARM_UP,
     );
@@ -101,8 +102,17 @@ function targetsFor({ screened, sampled }: Shapes, observe: Observer, reads: num
     const latencies = succeeded(subject, observe(small, quietGap(subject, small), run));
     return { point, run, small, latency: summarized(latencies, behavior !== "same"), weight };
   };
+  // Raise each cost to the size of the delay, so that a path that it dominates is found at any operating point.
+  const dominatedBy = ({ name, perByte }: Cost, factor: number): Point => {
+    const { typical } = screened;
+    const value = (typical.costs["delay"] * factor) / (perByte ? typical.payload + subject.header : 4);
+    return { ...typical, shape: sampled[sampled.length - 1], costs: { ...typical.costs, [name]: value } };
+  };
   return [
     target({ ...subject.at, shape: sampled[0] }, 0, 3 * sampled.length),
+    ...variableCosts(subject).flatMap((cost) =>
+      [1, 16].map((factor) => target(dominatedBy(cost, factor), sampled.length - 1, 2)),
+    ),
     ...sampled.flatMap((shape, run) => [
       target({ ...subject.at, shape }, run, 2),
       ...SPREADS.map((spread) => target(pointNear(screened, shape, random, spread), run, 1)),

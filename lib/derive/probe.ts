@@ -5,7 +5,7 @@ import type { SpaceTime } from "../core/trace.ts";
 import { OK } from "../simulation/timed/history.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import type { NodeUsage } from "../simulation/timed/stepped-run.ts";
-import { type Point, type Subject, systemAt, workloadAt } from "./subject.ts";
+import { type Point, protocolAt, type Subject, systemAt, workloadAt } from "./subject.ts";
 
 export interface ProbePlan {
   /** Seconds before each request. */
@@ -16,6 +16,8 @@ export interface ProbePlan {
   readonly latency: number;
   /** Distinguishes the random choices of probes that are otherwise equal. */
   readonly run?: number;
+  /** Number of times that this wait doubles. */
+  readonly waits?: number;
   readonly clients?: WorkloadSpec["clients"];
   readonly keys?: number;
   readonly record?: boolean;
@@ -53,7 +55,7 @@ export function probe(subject: Subject, point: Point, plan: ProbePlan): Probed {
   const workload = { ...workloadAt(subject, point), ...(clients && { clients }), ...(keys && { keys }) };
   let [sent, span] = [0, 0];
   for (let i = 0; i < gaps.length; i++) span += gaps[i];
-  const { events, trace } = simulateRun(subject.protocol, systemAt(subject, point), workload, {
+  const { events, trace } = simulateRun(protocolAt(subject, point), systemAt(subject, point), workload, {
     seed: (subject.seed + (plan.run ?? 0)) % Number.MAX_SAFE_INTEGER,
     // The run would stop at its last measured reply, before the messages that follow it.
     operations: gaps.length + 1,
@@ -71,7 +73,7 @@ export function probe(subject: Subject, point: Point, plan: ProbePlan): Probed {
         readings.push({ nodes: run.usage(), messages: run.sent });
       }
       run.advance(Math.max(run.now, start + span));
-      for (let i = 0; i < MAX_DOUBLINGS && ended.length < gaps.length; i++)
+      for (let i = 0; i < (plan.waits ?? MAX_DOUBLINGS) && ended.length < gaps.length; i++)
         run.advance(run.now + plan.latency * 2 ** i);
     },
   });

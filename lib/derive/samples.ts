@@ -21,7 +21,10 @@ export function pointNear(
   const costs = mapValues(typical.costs, (value, name) => {
     const cost = subject.costs.find((one) => one.name === name);
     if (cost === undefined || name === FIXED_DELAY) return subject.at.costs[name];
-    const drawn = around(value, cost.setting === undefined ? spread : SETTING_SPREAD);
+    const drawn = around(
+      value,
+      cost.setting === undefined && name !== subject.handler?.name ? spread : SETTING_SPREAD,
+    );
     return name === "fsync" && subject.at.costs[name] === 0 && random.uniform() < 0.5 ? 0 : drawn;
   });
   return { shape, costs, payload: Math.round(around(typical.payload, SETTING_SPREAD)), reads: typical.reads };

@@ -4,6 +4,8 @@ import { DomainError, LimitError } from "../core/errors.ts";
 import type { NumberParameter } from "../core/parameters.ts";
 import { type Cost, machineCostsOf } from "./costs.ts";
 import { mapValues } from "./forms.ts";
+import { HANDLER_PER_BYTE } from "./handler-time.ts";
+import { handlerCostOf, rareEffect } from "./hidden-work.ts";
 import { evenGaps, probe, succeeded } from "./probe.ts";
 import type { Point, Subject } from "./subject.ts";
 import { inputName } from "./symbols.ts";
@@ -29,6 +31,10 @@ export interface Screened {
   readonly spacing: number;
   /** Whether the number of keys changes the latency of requests that overlap, or the nodes that they load. */
   readonly dependsOnKeys: boolean;
+  /** Whether the load must be averaged over many requests, although most of them are alike. */
+  readonly hasRareWork: boolean;
+  /** Messages per request at the operating point. */
+  readonly messages: number;
   /** Integer settings that change the latency or the load. */
   readonly variables: readonly string[];
 }
@@ -126,6 +132,14 @@ const withCosts = (subject: Subject, point: Point, extra: readonly Cost[]): [Sub
   return [{ ...subject, costs: [...subject.costs, ...extra], at: add(subject.at) }, add(point)];
 };
 
+function withHandlerCost(subject: Subject, point: Point, latency: number): [Subject, Point] {
+  const handler = ifAllowed(() => handlerCostOf(subject, point, Math.max(latency, point.costs["delay"])));
+  if (handler === null) return [subject, point];
+  const add = (one: Point): Point => ({ ...one, costs: { ...one.costs, [handler.name]: handler.value } });
+  const costs = [...subject.costs, { name: handler.name, perByte: handler.name === HANDLER_PER_BYTE }];
+  return [{ ...subject, handler, costs, at: add(subject.at) }, add(point)];
+}
+
 /** Returns the `headerBytes` setting or, without one, the smallest fixed part of any message that a request causes. */
 function headerOf(subject: Subject, point: Point): number {
   if (Number(subject.system.settings["headerBytes"]) > 0) return subject.header;
@@ -161,7 +175,8 @@ export function screen(given: Subject): Screened {
     const shift = typicalChange(base.latencies, changed.latencies);
     return shift > value / 400 || changed.busy - base.busy > value / 40 ? [cost] : [];
   });
-  const [subject, typical] = withCosts(machines, start, times);
+  const latency = mean(succeeded(given, base.latencies));
+  const [subject, typical] = withHandlerCost(...withCosts(machines, start, times), latency);
   const variables = numberSettings(given).flatMap(([name, value, { integer, dimension }]) => {
     const isStated = given.given[name] === value && inputName(name) === name;
     if (!integer || dimension !== "one" || !isStated || value < 2 || value > MAX_VARIABLE) return [];
@@ -185,8 +200,9 @@ export function screen(given: Subject): Screened {
   // Small clusters can hide a choice. For example, it does not matter which of two followers relays a message.
   const larger = { ...typical, shape: { nodes: LARGER_CLUSTER } };
   const behaviors = [behaviorAt(subject, typical), ifAllowed(() => behaviorAt(subject, larger))];
-  const behavior = BEHAVIORS.find((one) => behaviors.includes(one)) as Behavior;
-  const latency = mean(succeeded(subject, base.latencies));
+  const usual = BEHAVIORS.find((one) => behaviors.includes(one)) as Behavior;
+  const rare = usual === "same" ? ifAllowed(() => rareEffect(subject, typical)) : null;
+  const behavior = rare === "latency" ? "mixed" : usual;
   const dependsOnKeys = [typical, larger].some((point) =>
     ifAllowed(() => keysMatter(subject, point, latency)),
   );
@@ -198,6 +214,8 @@ export function screen(given: Subject): Screened {
     latency,
     spacing: pace(subject, typical).spacing,
     dependsOnKeys,
+    hasRareWork: rare !== null,
+    messages: base.messages / REQUESTS,
   };
 }
 

@@ -2,6 +2,7 @@
 import { type RandomStream, randomStreams } from "../core/random.ts";
 import { CountFinder } from "./counts.ts";
 import { hasClientsEverywhere } from "./derived-inputs.ts";
+import { probe } from "./probe.ts";
 import { ifAllowed, numberSettings, type Screened } from "./screening.ts";
 import { type Shape, type Subject, systemAt } from "./subject.ts";
 import { inputName } from "./symbols.ts";
@@ -21,6 +22,7 @@ function shapeOf(
   nodes: number,
   derived: readonly string[],
   random: RandomStream,
+  works: (shape: Shape) => boolean,
 ): Shape | null {
   const { system, workload, variables } = subject;
   const named = hasClientsEverywhere(system, workload) ? [] : workload.clients;
@@ -33,7 +35,7 @@ function shapeOf(
     });
     const shape = { ...Object.fromEntries(drawn), nodes };
     const settings = ifAllowed(() => systemAt(subject, { ...subject.at, shape }).settings);
-    if (settings !== null && drawn.every(([name, value]) => settings[name] === value))
+    if (settings !== null && drawn.every(([name, value]) => settings[name] === value) && works(shape))
       return { ...Object.fromEntries(derived.map((name) => [name, Number(settings[name])])), ...shape };
   }
   return null;
@@ -54,9 +56,21 @@ export interface Shapes {
 export function shapesFor(screened: Screened, variables: readonly string[]): Shapes {
   const subject = { ...screened.subject, variables };
   const { nodes } = subject.at.shape;
-  const shapesAt = (sizes: readonly number[], derived: readonly string[]): Shape[] => {
+  // A protocol may accept settings with which it never replies, such as a quorum that exceeds the cluster.
+  const replies = (shape: Shape): boolean => {
+    const latency = screened.latency + screened.typical.costs["delay"] * shape.nodes;
+    const plan = { gaps: [latency, latency], latency, waits: 6 };
+    return (
+      ifAllowed(() =>
+        probe(subject, { ...screened.typical, shape }, plan).latencies.some(Number.isFinite),
+      ) === true
+    );
+  };
+  const shapesAt = (sizes: readonly number[], derived: readonly string[], works = replies): Shape[] => {
     const random = randomStreams(subject.seed).stream("shapes");
-    return sizes.flatMap((size) => (size === nodes ? [] : (shapeOf(subject, size, derived, random) ?? [])));
+    return sizes.flatMap((size) =>
+      size === nodes ? [] : (shapeOf(subject, size, derived, random, works) ?? []),
+    );
   };
   const own = (derived: readonly string[]): Shape => ({
     ...Object.fromEntries(
@@ -70,8 +84,8 @@ export function shapesFor(screened: Screened, variables: readonly string[]): Sha
   );
   // Keep a derived setting only if no short expression in the cluster size gives its value.
   const every = Array.from({ length: 38 }, (_, i) => i + 3);
-  const all = [own(integers), ...shapesAt(every, integers)];
-  const plain = new CountFinder([own([]), ...shapesAt(every, [])], variables);
+  const all = [own(integers), ...shapesAt(every, integers, () => true)];
+  const plain = new CountFinder([own([]), ...shapesAt(every, [], () => true)], variables);
   const derived = integers.filter((name) => {
     const { isExact, parts } = plain.find(all.map((shape) => ({ value: shape[name], error: 0 })));
     return !isExact || parts.filter(({ term }) => term !== "1").length > 1;

@@ -39,7 +39,7 @@ async function kindOf(shapes: Shapes, reads: number): Promise<RequestKind> {
   const paths = await criticalPaths(shapes, reads, isUnused ? PATH_BUDGET / 6 : PATH_BUDGET);
   const toClient = isUnused ? null : await clientPath(shapes, reads);
   const alone = await loadOf(screened, finder, reads, false);
-  const isBatched = !isUnused && ifAllowed(() => batches(screened, reads)) === true;
+  const isBatched = !isUnused && !screened.hasRareWork && ifAllowed(() => batches(screened, reads)) === true;
   return {
     paths,
     toClient,

@@ -11,6 +11,7 @@ import { factsOf } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { type Cost, type CostValues, machineCosts, machineCostsOf } from "./costs.ts";
 import { hasClientsEverywhere } from "./derived-inputs.ts";
+import { type HandlerCost, withHandlerTimes } from "./handler-time.ts";
 
 /** The cluster size, as `nodes`, and the integer settings that a formula may contain. */
 export type Shape = Readonly<Record<string, number>> & { readonly nodes: number };
@@ -33,6 +34,8 @@ export interface Subject {
   /** The protocol's settings before it derives the defaults that depend on the cluster. */
   readonly given: Readonly<Record<string, unknown>>;
   readonly costs: readonly Cost[];
+  /** CPU time that the protocol's code fixes. It is also among `costs`. */
+  readonly handler: HandlerCost | null;
   /** The settings of a shape that probes choose freely. The protocol derives the others from the cluster size. */
   readonly variables: readonly string[];
   /** The user's operating point. */
@@ -77,6 +80,7 @@ export function subjectOf(
     given:
       givenOf(system)?.settings ?? readParameters("derive", protocol.parameters, Object.fromEntries(changed)),
     costs: machineCostsOf(system, true),
+    handler: null,
     variables: [],
     at: {
       shape: { nodes: system.network.placement.length },
@@ -148,6 +152,15 @@ export function systemAt(subject: Subject, { shape, costs }: Point): SystemSpec 
     setting === undefined ? [] : [[setting, costs[name]]],
   );
   return { protocol: protocol.name, settings: { ...filled, ...Object.fromEntries(times) }, ...machines };
+}
+
+/** Returns the protocol with the time that its handlers spend scaled to the point's cost. */
+export function protocolAt({ protocol, handler }: Subject, { costs }: Point): AnyProtocol {
+  if (handler === null) return protocol;
+  const factor = costs[handler.name] / handler.value;
+  return withHandlerTimes(protocol, (seconds) =>
+    handler.only?.has(seconds) === false ? seconds : seconds * factor,
+  );
 }
 
 function clientsAt({ system, workload }: Subject, nodes: number): readonly ClientSpec[] {

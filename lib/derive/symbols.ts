@@ -42,6 +42,12 @@ export const INPUTS: Symbols = table({
   cpuRequest: [...sub("t", "req"), "time", "CPU time to receive a client's request"],
   cpuReply: [...sub("t", "reply"), "time", "CPU time to send a reply"],
   cpuPerByte: [...sub("t", "byte"), "timePerByte", "CPU time per byte"],
+  handlerTime: [...sub("t", "work"), "time", "time that the handlers' code spends, as measured"],
+  handlerPerByte: [
+    ...sub("t", "perByte"),
+    "timePerByte",
+    "time per payload byte that the handlers' code spends, as measured",
+  ],
   requestDelay: [...sub("t", "client"), "time", "extra delay per client round trip"],
   fixedDelay: [...sub("t", "fixed"), "time", "mean wait that no cost or setting explains, as measured"],
 });

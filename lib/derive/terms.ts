@@ -35,7 +35,7 @@ const IN_NODES: readonly Row[] = [
   // Probabilities that a randomly chosen node is, or is not, a particular one.
   ["(nodes - 1) / nodes", 2, true],
   ["1 / nodes", 2.1, true],
-  ["1 / (nodes - 1)", 2.4],
+  ["1 / (nodes - 1)", 2.2, true],
   ["(nodes - 1) ^ 2 / nodes", 2.6],
   // Trees, hypercubes, and grids.
   ["floor(log(nodes) / log(2))", 2, true],
@@ -54,6 +54,10 @@ const IN_NODES: readonly Row[] = [
   ["min(nodes - 1, 2)", 2.6],
   ["min(nodes - 1, 3)", 2.6],
   ["min(nodes - 1, 4)", 2.7],
+  // The number of children of the root's first child.
+  ["min(max(nodes - 3, 0), 2)", 2.7],
+  ["min(max(nodes - 4, 0), 3)", 2.7],
+  ["min(max(nodes - 5, 0), 4)", 2.8],
   ["nodes * floor(nodes / 2)", 2.8],
   ["nodes * floor((nodes - 1) / 3)", 2.9],
 ];
@@ -70,6 +74,7 @@ const inSetting = (name: string): Row[] => [
   [`ceil((nodes - 1) / ${name})`, 2.4],
   [`floor((nodes - 1) / ${name})`, 2.4],
   [`min(nodes - 1, ${name})`, 2.3],
+  [`min(max(nodes - 1 - ${name}, 0), ${name})`, 2.7],
   [treeDepth(name), 2.6],
   [`${name} * ${treeDepth(name)}`, 3],
 ];

@@ -7,7 +7,7 @@ import { DEFAULT_LEVEL, type Interval, studentInterval } from "../statistics/int
 import { probe } from "./probe.ts";
 import { ifAllowed, type Screened } from "./screening.ts";
 import type { Structure } from "./structure.ts";
-import { type Point, type Subject, systemAt, workloadAt } from "./subject.ts";
+import { type Point, protocolAt, type Subject, systemAt, workloadAt } from "./subject.ts";
 
 /** The formula's values at a point, which determine how long to simulate. */
 export interface Expected {
@@ -135,7 +135,7 @@ function cycleTime(subject: Subject, point: Point, users: number): number {
   } as const;
   let [seconds, served] = [0, 0];
   simulateRun(
-    subject.protocol,
+    protocolAt(subject, point),
     systemAt(subject, point),
     { ...workloadAt(subject, point), arrivals },
     {
@@ -170,7 +170,7 @@ export function capacityOf(
   const isBatched = write.alone !== write.saturated;
   const wanted =
     Math.ceil(3 * expected.capacity * expected.idleLatency) +
-    24 * (subject.workload.clients.length > 1 ? point.shape.nodes : 1);
+    24 * (screened.behavior === "same" ? 1 : point.shape.nodes);
   const users = isBatched ? Math.max(wanted, 400) : wanted;
   if (
     users *

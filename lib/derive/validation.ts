@@ -1,12 +1,17 @@
 /** Tests a derived formula on points that its derivation did not use. */
 import { randomStreams } from "../core/random.ts";
 import type { Interval } from "../statistics/interval.ts";
-import type { Equations } from "./equations.ts";
+import { type Equations, mixesReads } from "./equations.ts";
 import { expectedAt, valuesAt } from "./evaluation.ts";
 import { affordableRate } from "./fitting.ts";
+import { summarized } from "./forms.ts";
 import { inputsAt, type Values } from "./inputs.ts";
+import { evenGaps, probe, succeeded } from "./probe.ts";
 import { pointNear } from "./samples.ts";
+import { ifAllowed } from "./screening.ts";
+import { quietGap, shrunk } from "./slopes.ts";
 import type { Structure } from "./structure.ts";
+import type { Point } from "./subject.ts";
 import { capacityOf, meanLatency } from "./under-load.ts";
 
 /** Relative errors within which a derived formula counts as right. */
@@ -24,6 +29,8 @@ export interface CheckedPoint {
   /** (simulated − predicted)/predicted, or null if there is no simulated value. */
   readonly error: number | null;
   readonly within: boolean;
+  /** The relative error of the formula without W, for a lone request. Null if the protocol works in timed rounds. */
+  readonly idleError: number | null;
 }
 
 export interface CheckedCapacity {
@@ -46,6 +53,21 @@ const SHAPES = 8;
 const CAPACITY_BUDGET = 6e5;
 /** Added to the numbers of runs, so that the validation shares no random numbers with the fit. */
 const FIRST_RUN = 1000;
+
+function idleErrorAt(structure: Structure, equations: Equations, point: Point): number | null {
+  const { screened } = structure;
+  const { subject, behavior } = screened;
+  if (behavior === "timed") return null;
+  const small = shrunk(subject, point);
+  const count = behavior === "same" && !mixesReads(structure) ? 3 : screened.hasRareWork ? 2000 : 200;
+  const gap = quietGap(subject, small);
+  const plan = { gaps: evenGaps(count + 2, gap), latency: gap, run: FIRST_RUN };
+  const latencies = ifAllowed(() => succeeded(subject, probe(subject, small, plan).latencies.slice(2)));
+  return (
+    latencies &&
+    summarized(latencies, count > 3).value / expectedAt(structure, equations, small).idleLatency - 1
+  );
+}
 
 /**
  * Simulates new costs at every utilization, mostly on cluster sizes that were never probed. The remaining
@@ -71,7 +93,15 @@ export async function validate(structure: Structure, equations: Equations): Prom
       const error = simulated === null ? null : simulated.mean / predicted - 1;
       const within = error !== null && Math.abs(error) <= LATENCY_TOLERANCE;
       const inputs = inputsAt(point, subject.header, rate);
-      latency.push({ inputs, utilization: rate / expected.fullRate, predicted, simulated, error, within });
+      latency.push({
+        inputs,
+        utilization: rate / expected.fullRate,
+        predicted,
+        simulated,
+        error,
+        within,
+        idleError: idleErrorAt(structure, equations, point),
+      });
       await subject.pause();
     }
     const point = pointNear(screened, shape, random);

@@ -115,7 +115,7 @@ export function waitTerms(structure: Structure, known: Equations): string[] {
   const { clients, keys } = structure.screened.subject.workload;
   const has = (name: string): boolean => name in known;
   const idle = has("idleLatency") ? "idleLatency" : "writeLatency";
-  const overlap = (time: string): string => `(1 - exp(-rate * ${time}))`;
+  const overlap = (time: string): string => `(1 - exp(-(rate * ${time})))`;
   const unbatched = has("unbatchedDemand") ? ["", " ^ 2", " ^ 4", " ^ 8"] : [];
   return [
     ...queueTerms(has),
@@ -128,6 +128,12 @@ export function waitTerms(structure: Structure, known: Equations): string[] {
       .flatMap((demand) =>
         ["", ` / (1 - rate * ${demand})`].map((growth) => `${idle} * rate * ${demand}${growth}`),
       ),
+    // If the first request of a batch starts a timer, the others wait only half as long on average.
+    ...structure.screened.subject.costs.flatMap(({ name, setting }) =>
+      setting !== undefined && structure.write.alone !== structure.write.saturated
+        ? [`-rate * ${name} ^ 2 / (1 + rate * ${name})`]
+        : [],
+    ),
     ...unbatched.flatMap((power) =>
       ["", " / (1 - utilization)"].map(
         (growth) => `unbatchedDemand * ${overlap("unbatchedDemand")}${power}${growth}`,
@@ -152,6 +158,9 @@ const MAX_TERMS = 8;
 /** Another term must reduce the root-mean-square relative error by this factor, plus `MIN_GAIN`. */
 const GAIN = 1.04;
 const MIN_GAIN = 0.0004;
+
+const scaled = (factor: number, term: string): string =>
+  term.startsWith("-") ? `-${product(String(factor), term.slice(1))}` : product(String(factor), term);
 
 /** Returns a short sum of terms with positive factors that fits the samples about as well as any. */
 export function fittedWait(terms: readonly string[], samples: readonly WaitSample[]): string {
@@ -181,5 +190,5 @@ export function fittedWait(terms: readonly string[], samples: readonly WaitSampl
   }
   const ordered = [...best].sort((a, b) => a - b);
   const factors = fits.fit(ordered)?.factors ?? [];
-  return sum(factors.map((factor, i) => product(String(Number(factor.toPrecision(3))), terms[ordered[i]])));
+  return sum(factors.map((factor, i) => scaled(Number(factor.toPrecision(3)), terms[ordered[i]])));
 }

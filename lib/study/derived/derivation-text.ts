@@ -78,6 +78,9 @@ export function loadFormula(load: LoadFormulas): Typeset {
   };
 }
 
+/** A formula with more characters than this is left out of the summary. */
+const LONGEST_FORMULA = 220;
+
 /** A line of the summary, and the lines that are indented below it. */
 type Paragraph = readonly string[];
 
@@ -85,11 +88,13 @@ function pathParagraph(style: Style, name: string, path: PathFormula, wait: bool
   const withWait = ({ text, latex }: Typeset): string =>
     style.math(wait ? { text: `${text} + W`, latex: `${latex} + W` } : { text, latex });
   const line = (formula: Formula): string => `${formula.exact ? "=" : "≈"} ${withWait(formula)}`;
+  const general =
+    path.text.length > LONGEST_FORMULA
+      ? "At other costs, other paths are; the model has their maximum."
+      : `Over all costs that were probed, the latency ${line(path)}`;
   return [
     `${style.heading(name)} ${line(path.critical)}`,
-    ...(path.text === path.critical.text
-      ? []
-      : [`That path is critical at your settings. For any costs, the latency ${line(path)}`]),
+    ...(path.text === path.critical.text ? [] : [`That path is critical at your settings. ${general}`]),
   ];
 }
 
@@ -127,7 +132,11 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
     .symbols()
     .filter(({ role }) => role === "input")
     .map(({ name }) => name);
-  const symbols = result.symbols.filter(({ name }) => inputs.includes(name));
+  const mentioned = [capacity, ...latency.wait].map(({ text }) => text).join();
+  const symbols = result.symbols.filter(
+    ({ name, text }) =>
+      inputs.includes(name) || (name.endsWith("Latency") && text !== "T" && mentioned.includes(text)),
+  );
   return [
     pathParagraph(style, request === "write" ? "Write latency" : "Latency", latency.write, true),
     ...(latency.slowPath === null
@@ -140,7 +149,11 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
         ]),
     ...(latency.read === null
       ? []
-      : [pathParagraph(style, hasReads ? "Read latency" : "Idle read latency", latency.read, hasReads)]),
+      : [
+          latency.read.text === latency.write.text
+            ? [`${style.heading("Read latency:")} the same formula.`]
+            : pathParagraph(style, hasReads ? "Read latency" : "Idle read latency", latency.read, hasReads),
+        ]),
     ...loadParagraph(`Per ${request}`, load.write),
     ...loadParagraph(`Per ${request} in full batches`, load.batched),
     ...loadParagraph("Per read", hasReads ? load.read : null),

@@ -17,7 +17,7 @@ const COLUMNS: readonly TableColumn[] = ["protocol", ...HEADINGS].map((heading) 
   align: "left",
 }));
 /** Each column's fraction of the line in LaTeX. */
-const WIDTHS = [0.12, 0.09, 0.12, 0.17, 0.09, 0.41];
+const WIDTHS = [0.13, 0.12, 0.13, 0.17, 0.1, 0.35];
 
 type Row = readonly [name: string, formulas: readonly Formula[]];
 

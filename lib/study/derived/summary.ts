@@ -28,7 +28,8 @@ export interface Validation {
 
 const REQUIRED = 0.9;
 
-export const percent = (fraction: number): string => `${Math.round(100 * fraction)}%`;
+export const percent = (fraction: number): string =>
+  fraction > 0 && fraction < 0.005 ? "under 1%" : `${Math.round(100 * fraction)}%`;
 
 const hits = (points: readonly { readonly within: boolean }[]): number =>
   points.filter(({ within }) => within).length;
@@ -48,8 +49,16 @@ function partThatFits(points: readonly CheckedPoint[]): string {
     .filter(({ own }) => own.length >= 7 && fitsAt(own))
     .sort((a, b) => b.own.length - a.own.length);
   return best === undefined
-    ? "It does not fit at light load either, so trust only the counts that are not marked with ≈."
-    : `It holds ${best.name} (${hits(best.own)} of ${best.own.length} points).`;
+    ? "It does not fit in any wide range of load or cluster size."
+    : `It fits ${hits(best.own)} of the ${best.own.length} points ${best.name}.`;
+}
+
+/** Says whether the misses come from the counted part of the formula or from the fitted one. */
+function idleSentence(points: readonly CheckedPoint[]): string[] {
+  if (points.every(({ idleError }) => idleError === null)) return [];
+  const idle = points.map(({ idleError }) => ({ within: Math.abs(idleError ?? 1) <= LATENCY_TOLERANCE }));
+  const cause = hits(idle) === idle.length ? ", so the misses come from the fitted wait W" : "";
+  return [`For a lone request, it fits ${hits(idle)} of them${cause}.`];
 }
 
 function worstMiss(points: readonly CheckedPoint[]): string {
@@ -72,7 +81,7 @@ export function validationOf({ latency, capacity }: Checks): Validation {
   const worstCapacity = Math.max(...capacity.map(({ error }) => Math.abs(error)));
   const sentences = [
     fits ? `The latency is ${score}.` : `No compact formula fits everywhere: the latency is ${score}.`,
-    ...(fits ? [] : [partThatFits(latency)]),
+    ...(fits ? [] : [...idleSentence(latency), partThatFits(latency)]),
     ...(hits(latency) === latency.length ? [] : [worstMiss(latency)]),
     capacity.length === 0
       ? "The capacity was not checked, because saturating this system takes too many requests."

@@ -1,0 +1,39 @@
+/**
+ * CPU time that a protocol's code fixes, as in `context.compute(0.0002)`. Probes scale it, so that it is
+ * counted like any other cost.
+ */
+import type { AnyProtocol } from "../simulation/protocol.ts";
+
+export const HANDLER_TIME = "handlerTime";
+/** The same for time that is proportional to the payload. */
+export const HANDLER_PER_BYTE = "handlerPerByte";
+
+/** The time that handlers spend, as a cost. */
+export interface HandlerCost {
+  readonly name: string;
+  /** The cost's value in the unchanged protocol. */
+  readonly value: number;
+  /** The durations to scale, if others come from settings. Null to scale every duration. */
+  readonly only: ReadonlySet<number> | null;
+}
+
+/** Returns a copy of a protocol in which every duration of `compute` and `work` passes through `change`. */
+export function withHandlerTimes(
+  protocol: AnyProtocol,
+  change: (seconds: number, node: number) => number,
+): AnyProtocol {
+  const patched = new WeakSet<object>();
+  return {
+    ...protocol,
+    boot(context, durable) {
+      // The timed engine is the context of every node.
+      if (!patched.has(context)) {
+        patched.add(context);
+        const [compute, work] = [context.compute?.bind(context), context.work.bind(context)];
+        context.compute = (seconds) => compute?.(change(seconds, context.self));
+        context.work = (timer, seconds, job) => work(timer, change(seconds, context.self), job);
+      }
+      return protocol.boot(context, durable);
+    },
+  };
+}
