@@ -29,7 +29,7 @@ export interface CheckedPoint {
   /** (simulated − predicted)/predicted, or null if there is no simulated value. */
   readonly error: number | null;
   readonly within: boolean;
-  /** The relative error of the formula without W, for a lone request. Null if the protocol works in timed rounds. */
+  /** The relative error of the formula without W, for a lone write. Null if the protocol works in timed rounds. */
   readonly idleError: number | null;
 }
 
@@ -58,8 +58,8 @@ function idleErrorAt(structure: Structure, equations: Equations, point: Point): 
   const { screened } = structure;
   const { subject, behavior } = screened;
   if (behavior === "timed") return null;
-  const small = shrunk(subject, point);
-  const count = behavior === "same" && !mixesReads(structure) ? 3 : screened.hasRareWork ? 2000 : 200;
+  const small = shrunk(subject, mixesReads(structure) ? { ...point, reads: 0 } : point);
+  const count = behavior === "same" ? 3 : screened.hasRareWork ? 2000 : 200;
   const gap = quietGap(subject, small);
   const plan = { gaps: evenGaps(count + 2, gap), latency: gap, run: FIRST_RUN };
   const latencies = ifAllowed(() => succeeded(subject, probe(subject, small, plan).latencies.slice(2)));

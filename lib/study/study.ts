@@ -5,7 +5,7 @@
  * Studies are immutable: `sweep`, `zip`, `filter`, and `compareWith` each return a new study.
  */
 
-import { DomainError, refuseMisplaced, refuseUnknown, show, UsageError } from "../core/errors.ts";
+import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { NO_CLIENTS } from "../core/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
@@ -16,6 +16,7 @@ import { openPlace } from "../runs/places.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { atOnce, inTurns } from "../runs/turns.ts";
 import { StudyAnalyses } from "./analyses.ts";
+import { checkDefinition } from "./check-definition.ts";
 import type { DayAnswer } from "./day/day-answer.ts";
 import type { DayOptions } from "./day/day-setup.ts";
 import {
@@ -527,8 +528,6 @@ export class Study<P extends PointShape = NumericPoint> {
   }
 }
 
-const KEYS = ["system", "workload", "name", "title", "units", "presets"];
-
 /**
  * Creates a study of a system under a workload, which can then be swept, compared with models, and run.
  *
@@ -543,19 +542,6 @@ export function study<
   // biome-ignore lint/suspicious/noExplicitAny: the sweep comes later, and no other type allows both `p.n * 2` and `p.name === "Zab"`
   P extends PointShape = Readonly<Record<string, any>>,
 >(definition: StudyDefinition<P>): Study<P> {
-  if (definition === null || typeof definition !== "object")
-    throw new UsageError(`study: definition must be { system, workload }, got ${show(definition)}`);
-  refuseMisplaced("study", "field", definition, KEYS);
-  for (const part of ["system", "workload"] as const) {
-    const given: unknown = definition[part];
-    if (part === "workload" && given === undefined) continue;
-    if (given === null || (typeof given !== "object" && typeof given !== "function"))
-      throw new UsageError(`study: ${part} must be given, got ${show(given)}`);
-  }
-  const { name } = definition;
-  if (name !== undefined && !/^[A-Za-z0-9][\w. -]*$/.test(name))
-    throw new DomainError(
-      `study: name must contain only letters, digits, spaces, dots, and dashes, got ${show(name)}`,
-    );
+  checkDefinition(definition);
   return new Study(definition);
 }

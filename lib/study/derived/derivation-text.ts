@@ -90,7 +90,7 @@ function pathParagraph(style: Style, name: string, path: PathFormula, wait: bool
   const line = (formula: Formula): string => `${formula.exact ? "=" : "≈"} ${withWait(formula)}`;
   const general =
     path.text.length > LONGEST_FORMULA
-      ? "At other costs, other paths are; the model has their maximum."
+      ? "The model takes the maximum over this path and others."
       : `Over all costs that were probed, the latency ${line(path)}`;
   return [
     `${style.heading(name)} ${line(path.critical)}`,

@@ -77,7 +77,7 @@ class FormulaTable extends TextTable {
  * @param derivations results of `derive`, as a list or by the names to show
  * @throws UsageError for anything else
  * @example
- * formulaTable([await study(scenario("zab")).derive()]).cells[0][2]; // => "3(n − 1)"
+ * formulaTable([await study(scenario("station")).derive()]).cells[0][5]; // => "1/(t_send + t_recv)"
  */
 export function formulaTable(
   derivations: readonly Derivation[] | Readonly<Record<string, Derivation>>,

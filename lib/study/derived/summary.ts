@@ -58,7 +58,7 @@ function idleSentence(points: readonly CheckedPoint[]): string[] {
   if (points.every(({ idleError }) => idleError === null)) return [];
   const idle = points.map(({ idleError }) => ({ within: Math.abs(idleError ?? 1) <= LATENCY_TOLERANCE }));
   const cause = hits(idle) === idle.length ? ", so the misses come from the fitted wait W" : "";
-  return [`For a lone request, it fits ${hits(idle)} of them${cause}.`];
+  return [`Without load, it fits ${hits(idle)} of them${cause}.`];
 }
 
 function worstMiss(points: readonly CheckedPoint[]): string {

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { inspect } from "node:util";
 import { parse } from "csv-parse/sync";
-import { ring } from "../../derive/topologies.fixture.ts";
 import * as protolab from "../../index.ts";
 import type { Result } from "./common.ts";
 
@@ -33,7 +32,7 @@ const RESULTS: Readonly<Record<string, () => Result | Promise<Result>>> = {
       { one: { servers: 1 }, two: { servers: 2 } },
       { ...RUN, precision: 0.5, operations: 500 },
     ),
-  derive: () => study(scenario(ring)).derive({ progress: false }),
+  derive: () => study(scenario("station")).derive({ progress: false }),
   whereItHolds: () =>
     queue.whereItHolds({ ...RUN, over: { rate: [100, 500] }, grid: 2, tolerance: 0.3, operations: 200 }),
   crossover: () =>
