@@ -24,7 +24,7 @@ test("each bar's components sum to its total, with the simulation next to the mo
   assert.equal(figure.layout.barmode, "stack");
   assert.deepEqual(
     bars.map((trace) => trace.name),
-    ["propagation", "egress wait", "transmission", "CPU", "disk (fsync)", "quorum wait"],
+    ["1: propagation", "2: egress wait", "3: transmission", "4: CPU", "5: disk (fsync)", "6: quorum wait"],
   );
   const totals = bars[0].x.map((_, i) => bars.reduce((sum, trace) => sum + Number(trace.y[i]), 0));
   const said = (figure.data as unknown as Bars[]).find((trace) => trace.name === "total")?.text ?? [];
@@ -32,6 +32,22 @@ test("each bar's components sum to its total, with the simulation next to the mo
     assert.ok(Math.abs(Number.parseFloat(said[i]) / total - 1) < 0.006, said[i]);
   assert.deepEqual(bars[0].x, [-0.21, 0.21, 0.79, 1.21, 1.79, 2.21, 2.79, 3.21]);
   assert.equal(bars[3].y[1], 0); // the model has no CPU term
+});
+
+test("from four components on, each segment that is tall enough carries its number from the legend", () => {
+  const numbersOf = (simulated: Record<string, number>) =>
+    (figureOf([{ label: "a", simulated }]).data as unknown as Bars[]).find(
+      ({ name }) => name === "component numbers",
+    );
+  const numbers = numbersOf({ p: 2, thin: 0, q: 4, r: 2 });
+  assert.deepEqual(
+    [numbers?.text, numbers?.y],
+    [
+      ["1", "3", "4"],
+      [1, 4, 7],
+    ],
+  );
+  assert.equal(numbersOf({ p: 2, q: 4, r: 2 }), undefined);
 });
 
 test("hatching stays inside each component of the model's bar", () => {

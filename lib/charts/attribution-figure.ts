@@ -24,6 +24,8 @@ export interface AttributionGroup {
   /** `low` and `high` bound the confidence interval of the simulated total. */
   readonly low?: number;
   readonly high?: number;
+  /** Totals that were measured on a real system. They are drawn as stars beside the bar. */
+  readonly measured?: readonly { readonly mean: number; readonly low?: number; readonly high?: number }[];
 }
 
 /** Input to `attributionFigure`: the latency components of several cases. */
@@ -37,10 +39,14 @@ export interface AttributionFigureInput extends FigureText {
 }
 
 const KEYS = ["y", "groups", "components", "groupName"];
-const GROUP_KEYS = ["label", "simulated", "model", "low", "high"];
+const GROUP_KEYS = ["label", "simulated", "model", "low", "high", "measured"];
 /** Offset of each bar from the center of its group, and the bar width. A group is 1 unit wide. */
 const BAR_OFFSET = 0.21;
 const BAR_WIDTH = 0.36;
+/** Minimum number of components that get numbers, because their colors are too alike in grayscale. */
+const MIN_NUMBERED = 4;
+/** Height of a component's number, in pixels. */
+const NUMBER_SIZE = 10;
 
 /** One stacked bar. `at` is the index of its group. */
 interface Bar {
@@ -53,7 +59,7 @@ interface Bar {
 
 /**
  * Draws a latency breakdown as stacked bars, solid for the simulation and hatched for the model. Each
- * component has its own color, and totals appear above the bars.
+ * component has its own color, and totals appear above the bars. Four or more components are also numbered.
  *
  * @param input non-negative components, in SI units
  * @throws DomainError if there are no groups, a component is negative or not finite, or there are more than 8
@@ -75,9 +81,17 @@ function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
   const names = componentNames(where, input);
   const bars = groups.flatMap((group, i) => readGroup(where, group, i, names));
   const tops = bars.flatMap((bar) => [bar.total, ...(bar.model ? [] : endsOf(bar.group))]);
-  const y = makeAxis(`${where}: y`, input.y, tops, { fromZero: true, pad: 0.1 });
+  const measured = groups.flatMap(({ measured = [] }, i) =>
+    measured.map(({ mean, high }) => Math.max(finite(where, `groups[${i}].measured`, mean), high ?? 0)),
+  );
+  const y = makeAxis(`${where}: y`, input.y, [...tops, ...measured], { fromZero: true, pad: 0.1 });
   const legend = withEntries(
-    [...componentTraces(bars, names, y), ...whiskers(bars, y), ...styleLegend(bars)],
+    [
+      ...componentTraces(bars, names, y),
+      ...whiskers(bars, y, !isNarrow(input.width)),
+      ...styleLegend(bars),
+      ...stars(bars, y),
+    ],
     input.width,
   );
   const [stacks, keys] = [legend.slice(0, names.length), legend.slice(names.length)];
@@ -96,7 +110,13 @@ function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
   const lift = (3 / plot.height) * (y.range[1] - y.range[0]);
   const layout = baseLayout(input, [...stacks, ...keys], area, needs);
   return {
-    data: [...stacks, ...hatching(bars, names, y, plot), ...keys, ...totals(bars, y, roughWidth, lift)],
+    data: [
+      ...stacks,
+      ...hatching(bars, names, y, plot),
+      ...numbers(bars, names, y, plot.height),
+      ...keys,
+      ...totals(bars, y, roughWidth, lift),
+    ],
     layout: {
       ...layout,
       legend: { ...layout.legend, itemclick: false, itemdoubleclick: false },
@@ -165,7 +185,7 @@ function componentTraces(bars: readonly Bar[], names: readonly string[], y: Axis
   const styles = seriesStyles(names.length);
   return names.map((name, i) => ({
     type: "bar",
-    name: legendName(name),
+    name: legendName(names.length < MIN_NUMBERED ? name : `${i + 1}: ${name}`),
     x: bars.map(barPosition),
     y: bars.map((bar) => (bar.parts[name] ?? 0) / y.factor),
     xaxis: "x",
@@ -238,8 +258,79 @@ function hatching(
   });
 }
 
+/** Writes each component's number from the legend on the segments that are tall enough for it. */
+function numbers(bars: readonly Bar[], names: readonly string[], y: Axis, height: number): Data[] {
+  if (names.length < MIN_NUMBERED) return [];
+  const styles = seriesStyles(names.length);
+  const least = (NUMBER_SIZE / height) * (y.range[1] - y.range[0]);
+  const labels = bars.flatMap((bar) => {
+    let top = 0;
+    return names.flatMap((name, i) => {
+      const size = (bar.parts[name] ?? 0) / y.factor;
+      top += size;
+      return size < least ? [] : [{ x: barPosition(bar), y: top - size / 2, i }];
+    });
+  });
+  return [
+    {
+      type: "scatter",
+      // The marker gives the number a solid background on a hatched bar.
+      mode: "text+markers",
+      name: "component numbers",
+      x: labels.map((label) => label.x),
+      y: labels.map((label) => label.y),
+      text: labels.map(({ i }) => String(i + 1)),
+      textposition: "middle center",
+      textfont: { size: NUMBER_SIZE, color: "#ffffff" },
+      marker: {
+        symbol: "square",
+        size: NUMBER_SIZE,
+        color: labels.map(({ i }) => styles[i].color),
+        line: { width: 0, color: "#ffffff" },
+      },
+      xaxis: "x",
+      yaxis: "y",
+      hoverinfo: "skip",
+      showlegend: false,
+    },
+  ];
+}
+
+/** Draws the measured totals to the left of the simulated bars. */
+function stars(bars: readonly Bar[], y: Axis): Data[] {
+  const points = bars.flatMap((bar) =>
+    bar.model
+      ? []
+      : (bar.group.measured ?? []).map((one) => ({ ...one, x: barPosition(bar) - BAR_WIDTH / 2 - 0.05 })),
+  );
+  if (points.length === 0) return [];
+  return [
+    {
+      type: "scatter",
+      mode: "markers",
+      name: "measured",
+      x: points.map(({ x }) => x),
+      y: points.map(({ mean }) => mean / y.factor),
+      error_y: {
+        type: "data",
+        symmetric: false,
+        array: points.map(({ mean, high = mean }) => (high - mean) / y.factor),
+        arrayminus: points.map(({ mean, low = mean }) => (mean - low) / y.factor),
+        color: INK.text,
+        thickness: 1,
+        width: 2,
+      },
+      marker: { symbol: "star", size: 10, color: INK.text, line: { width: 0, color: INK.text } },
+      xaxis: "x",
+      yaxis: "y",
+      hoverinfo: "y",
+      showlegend: true,
+    },
+  ];
+}
+
 /** Draws the confidence intervals of the simulated totals. */
-function whiskers(bars: readonly Bar[], y: Axis): Data[] {
+function whiskers(bars: readonly Bar[], y: Axis, showlegend: boolean): Data[] {
   const own = bars.filter((bar) => !bar.model && endsOf(bar.group).length === 2);
   if (own.length === 0) return [];
   const cap = 0.05;
@@ -266,7 +357,7 @@ function whiskers(bars: readonly Bar[], y: Axis): Data[] {
       xaxis: "x",
       yaxis: "y",
       legendgroup: "interval",
-      showlegend: true,
+      showlegend,
       hoverinfo: "skip",
       line: { color: "#000000", width: 1.5 },
     },
@@ -318,7 +409,7 @@ function styleLegend(bars: readonly Bar[]): Data[] {
         pattern: { shape: [shape], fillmode: "replace", bgcolor: "#ffffff", size: 6, solidity: 0.45 },
       },
     }) as Data;
-  return [key("simulated: solid", ""), key("model: hatched", "/")];
+  return [key("simulated", ""), key("model", "/")];
 }
 
 /**

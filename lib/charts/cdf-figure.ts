@@ -25,6 +25,8 @@ export interface CdfSeries {
   readonly model?: readonly ProbabilityPoint[];
   /** Single percentiles that a model predicts. They are drawn as open markers. */
   readonly percentiles?: readonly ProbabilityPoint[];
+  /** Percentiles that were measured on a real system. They are drawn as stars. */
+  readonly measured?: readonly ProbabilityPoint[];
 }
 
 /** Input to `cdfFigure`: one or more distributions of the same quantity. */
@@ -65,8 +67,10 @@ function draw(where: string, input: Framed<CdfFigureInput>): Figure {
   const series = nonEmpty(where, "series", input.series, "distribution").map((s, i) =>
     readSeries(where, i, s, input),
   );
-  const xs = series.flatMap((s) => [...s.stairs, ...s.model, ...s.percentiles].map(([x]) => x));
-  const ps = series.flatMap((s) => [...s.stairs, ...s.model].map(([, p]) => p));
+  const xs = series.flatMap((s) =>
+    [...s.stairs, ...s.model, ...s.percentiles, ...s.measured].map(([x]) => x),
+  );
+  const ps = series.flatMap((s) => [...s.stairs, ...s.model, ...s.measured].map(([, p]) => p));
   const x = makeAxis(`${where}: x`, input.x, xs);
   const y = probabilityAxis(where, input, ps);
   const styles = seriesStyles(series.length, where);
@@ -93,13 +97,20 @@ interface Distribution {
   readonly stairs: readonly Point[];
   readonly model: readonly Point[];
   readonly percentiles: readonly Point[];
+  readonly measured: readonly Point[];
   readonly low: readonly Point[];
   readonly high: readonly Point[];
 }
 
 function readSeries(where: string, index: number, series: CdfSeries, input: CdfFigureInput): Distribution {
   const at = `series[${index}]`;
-  refuseUnknown(where, `option of ${at}`, Object.keys(series), ["name", "samples", "model", "percentiles"]);
+  refuseUnknown(where, `option of ${at}`, Object.keys(series), [
+    "name",
+    "samples",
+    "model",
+    "percentiles",
+    "measured",
+  ]);
   const complementary = input.complementary ?? false;
   if (typeof series.name !== "string" || series.name === "")
     throw new DomainError(`${where}: ${at}.name must be a non-empty string, got ${show(series.name)}`);
@@ -107,7 +118,7 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
     throw new UsageError(`${where}: ${at} must have samples, a model, or both, got neither`);
   const keep = (points: readonly Point[]) =>
     complementary ? points.map(([x, p]) => [x, 1 - p] as const).filter(([, p]) => p > 0) : points;
-  const [model, percentiles] = (["model", "percentiles"] as const).map((key) =>
+  const [model, percentiles, measured] = (["model", "percentiles", "measured"] as const).map((key) =>
     keep(
       (series[key] ?? []).map((point, i) => {
         refuseStray(where, `${at}.${key}[${i}]`, point, ["x", "p"]);
@@ -122,7 +133,7 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
     ),
   );
   if (series.samples === undefined)
-    return { name: series.name, stairs: [], model, percentiles, low: [], high: [] };
+    return { name: series.name, stairs: [], model, percentiles, measured, low: [], high: [] };
   const steps = empirical(where, at, series.samples);
   const halfWidth = input.band === undefined ? 0 : massart(series.samples.length, input.band);
   const shifted = (by: number) =>
@@ -132,6 +143,7 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
     stairs: keep(staircase(steps)),
     model,
     percentiles,
+    measured,
     low: halfWidth === 0 ? [] : shifted(-halfWidth),
     high: halfWidth === 0 ? [] : shifted(halfWidth),
   };
@@ -221,8 +233,15 @@ function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis, 
 /** Number of symbols along each empirical CDF. */
 const SYMBOLS = 4;
 
+const starOf = (color: string) => ({
+  symbol: "star",
+  size: 10,
+  color,
+  line: { width: 0.8, color: INK.text },
+});
+
 /**
- * Draws a model's percentiles, and symbols along the empirical CDF that identify it in grayscale.
+ * Draws predicted and measured percentiles, and symbols along the empirical CDF that identify it in grayscale.
  *
  * @param offset staggers the symbols of different series, from 0 to 1. With null, there are no symbols.
  */
@@ -247,8 +266,13 @@ function markerTraces(
       ...parts,
     }) as Data;
   const open = { symbol: `${symbol}-open`, size: 11, color, line: { width: 1.5, color } };
-  const predicted = series.percentiles.length === 0 ? [] : [trace(series.percentiles, { marker: open })];
-  if (offset === null || series.stairs.length === 0) return predicted;
+  const single = [
+    ...(series.percentiles.length === 0 ? [] : [trace(series.percentiles, { marker: open })]),
+    ...(series.measured.length === 0
+      ? []
+      : [trace(series.measured, { name: escapeText(`${series.name} · measured`), marker: starOf(color) })]),
+  ];
+  if (offset === null || series.stairs.length === 0) return single;
   const marked = Array.from({ length: SYMBOLS }, (_, i) => {
     const distance = ([, p]: Point): number => Math.abs(fractionAt(y, p) - (i + offset) / SYMBOLS);
     return series.stairs.reduce((best, point) => (distance(point) < distance(best) ? point : best));
@@ -257,7 +281,7 @@ function markerTraces(
   return [
     trace(marked, {}),
     trace([], { ...key, name: legendName(series.name), showlegend: true }),
-    ...predicted,
+    ...single,
   ];
 }
 
@@ -321,5 +345,7 @@ function styleLegend(series: readonly Distribution[], band: number | undefined):
     };
     keys.push(key("model percentile", { mode: "markers", marker }));
   }
+  if (series.some((s) => s.measured.length > 0))
+    keys.push(key("measured", { mode: "markers", marker: starOf(INK.muted) }));
   return keys;
 }

@@ -5,6 +5,7 @@ import type { ModelPoint } from "../charts/series-input.ts";
 import { unknownName } from "../core/errors.ts";
 import type { Dimension } from "../core/units.ts";
 import type { AnyModel } from "../formula/model.ts";
+import { parameterSymbol, parameterTitle } from "../study/results/figure-text.ts";
 import { valueText } from "./value-text.ts";
 
 export interface ModelRow {
@@ -40,9 +41,9 @@ export function modelChart(model: AnyModel, rows: readonly ModelRow[], output?: 
   }
   return seriesFigure({
     title: model.title,
-    x: { name: x, dimension: dimensionOf(model.inputs[x]) },
-    y: { name: y, dimension: dimensionOf(model.outputs[y]) },
+    x: { name: parameterTitle(x), dimension: dimensionOf(model.inputs[x]) },
+    y: { name: parameterTitle(y), dimension: dimensionOf(model.outputs[y]) },
     series: [...lines].map(([series, points]) => ({ series, model: points })),
-    ...(others.length === 0 ? {} : { seriesName: others.join(", ") }),
+    ...(others.length === 0 ? {} : { seriesName: others.map(parameterSymbol).join(", ") }),
   });
 }

@@ -2,9 +2,10 @@
 import { unknownName } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { type PublishedTable, publishedTable as readTable } from "../../input/published-table.ts";
-import { type PlotSource, plainMetric, wordsOf } from "../../study/plots/source.ts";
+import { type PlotSource, plainMetric } from "../../study/plots/source.ts";
 import type { AnyPoint, SweepPlotOptions } from "../../study/plots/sweep-options.ts";
 import { sweepPlot } from "../../study/plots/sweep-plot.ts";
+import { parameterTitle } from "../../study/results/figure-text.ts";
 
 /** A published table that can chart its columns. */
 export interface PlottableTable extends PublishedTable {
@@ -26,7 +27,7 @@ const UNITS: readonly (readonly [ending: string, dimension: Dimension, factor: n
 
 function columnOf(name: string): { title: string; dimension: Dimension; factor: number } {
   const [ending, dimension, factor] = UNITS.find(([end]) => name.endsWith(end)) ?? ["", "one", 1];
-  return { title: wordsOf(name.slice(0, name.length - ending.length)), dimension, factor };
+  return { title: parameterTitle(name.slice(0, name.length - ending.length)), dimension, factor };
 }
 
 /**

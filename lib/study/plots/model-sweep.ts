@@ -6,7 +6,8 @@ import type { AnyModel } from "../../formula/model-types.ts";
 import { atOnce } from "../../runs/turns.ts";
 import type { ComparableModel } from "../estimation/comparison.ts";
 import { expandPoints, gridFactors, type PointShape, type PointValue } from "../points.ts";
-import { type ModelValue, type PlotSource, plainMetric, wordsOf } from "./source.ts";
+import { parameterTitle } from "../results/figure-text.ts";
+import { type ModelValue, type PlotSource, plainMetric } from "./source.ts";
 import type { AnyPoint, SweepPlotOptions } from "./sweep-options.ts";
 import { sweepPlot } from "./sweep-plot.ts";
 
@@ -82,6 +83,7 @@ export function sweepModel(
     rows: points.map((point) => ({
       point,
       estimate: () => undefined,
+      modelTitle: () => model.title,
       predict: (output, changes) =>
         Object.keys(changes).length === 0
           ? outputOf(model, inputsAt(point), output)
@@ -91,10 +93,10 @@ export function sweepModel(
     level: 0.95,
     metric(where, name) {
       if (!names.includes(name)) throw unknownName(where, "output", name, names);
-      return plainMetric(name, wordsOf(name), dimensionOf(model.outputs[name]));
+      return plainMetric(name, parameterTitle(name), dimensionOf(model.outputs[name]));
     },
     unitOf: (parameter) => dimensionOf(declared[parameter]),
-    notes: () => [`Model: ${model.title}`],
+    notes: () => [],
   };
   return {
     get rows() {

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { publishedTable } from "../../evidence/published/table-plot.ts";
 import { mm1 } from "../../models/queueing/mm1.ts";
+import { mmc } from "../../models/queueing/mmc.ts";
 import { elections } from "../special/elections.ts";
 import { simulateQueues } from "../special/queues.ts";
 import { raftSystem } from "../study.fixture.ts";
-import { refine } from "./curve.ts";
 import { sweepModel } from "./model-sweep.ts";
 import { overlay } from "./overlay.ts";
 import { assertClose, tracesNamed } from "./plots.fixture.ts";
@@ -29,7 +29,7 @@ test("a model sweep is a smooth curve for each series", () => {
 
 test("a model sweep marks the saturation point, and can keep to the swept values", () => {
   const sweep = sweepModel(mm1, { arrivalRate: [100, 500, 1700] }, { serviceTime: 0.001 });
-  const limit = sweep.plot({ y: "responseTime" }).layout.shapes?.find(({ name }) => name === "knee");
+  const limit = sweep.plot({ y: "responseTime" }).layout.shapes?.find(({ name }) => name === "saturation");
   assertClose([Number(limit?.x0)], [1000], 1e-4);
   assert.deepEqual(tracesNamed(sweep.plot({ y: "responseTime", along: "swept" }), "model")[0].x, [100, 500]);
   assert.deepEqual(
@@ -39,8 +39,10 @@ test("a model sweep marks the saturation point, and can keep to the swept values
 });
 
 test("counts stay whole, and cluster sizes are not interpolated", () => {
-  assert.deepEqual(refine({ values: [3, 5, 9], isCount: true, isLog: false }), [3, 5, 9]);
-  const many = refine({ values: [1, 1000], isCount: true, isLog: true });
+  const along = (servers: number[]) =>
+    tracesNamed(sweepModel(mmc, { servers }, { arrivalRate: 1, serviceTime: 0.5 }).plot(), "model")[0].x;
+  assert.deepEqual(along([3, 5, 9]), [3, 5, 9]);
+  const many = along([1, 100]);
   assert.ok(many.length > 30 && many.every(Number.isInteger));
 });
 

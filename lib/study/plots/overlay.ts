@@ -130,6 +130,9 @@ export function overlay(
     ...first,
     title: sources.every(({ title }) => title === first.title) ? first.title : "",
     rows,
+    measured: sources.flatMap(({ measured = [] }, i) =>
+      measured.map((row) => ({ ...row, point: { ...entries[i].point, ...row.point } })),
+    ),
     ...(Array.isArray(results) ? {} : { series: name }),
     metric: isStudy[0] ? (where, metric) => studyMetric(where, metric, simulated) : first.metric,
     unitOf: (parameter) => units[parameter] ?? ownerOf(parameter).unitOf(parameter),

@@ -6,13 +6,20 @@ import { OUTCOMES } from "../../simulation/timed/history.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { LATENCY_NAMES, quantileLabel } from "../estimation/measures.ts";
+import { LATENCY_NAMES, quantileLabel, quantileOfLabel } from "../estimation/measures.ts";
 import { type BreakdownBar, breakdownFigure } from "../results/comparison-figures.ts";
-import type { FigureWords, FixedValues } from "../results/figure-text.ts";
+import { modelNotes, starNotes } from "../results/figure-notes.ts";
+import {
+  type FigureWords,
+  type FixedValues,
+  modelTitle,
+  pointLabel,
+  protocolTitle,
+} from "../results/figure-text.ts";
 import { predictedParts } from "../results/row.ts";
 import { refuseCrowded, replayRun, runsToReplay } from "./replays.ts";
-import { labelOf, type PlotRow, type PlotSource, percentOf, textOf, varyingIn } from "./source.ts";
-import { studyRows } from "./standard-plots.ts";
+import { type PlotRow, type PlotSource, percentOf, selectMeasured, textOf, varyingIn } from "./source.ts";
+import { percentilesOf, studyRows } from "./standard-plots.ts";
 import { checkOptions } from "./sweep-options.ts";
 
 /** Options of the charts that replay runs. */
@@ -64,10 +71,17 @@ function steadyRows(where: string, rows: readonly SimulatedRow[]): SimulatedRow[
 
 /** Returns the label of each row, or an empty one if there is a single row. */
 export const labelsOf = (source: PlotSource, rows: readonly PlotRow[]): string[] =>
-  rows.map(({ point }) => labelOf(source, point, varyingIn(rows)));
+  rows.map(({ point }) => pointLabel(source, point, varyingIn(rows)));
 
-/** Returns the notes of a study with its first sentence, about the confidence intervals, replaced. */
-export const notesWith = (first: string, notes: readonly string[]): string[] => [first, ...notes.slice(1)];
+/** Returns the notes of a study with the part about error bars replaced by a chart's own sentences. */
+export const notesWith = (own: readonly string[], [first, ...rest]: readonly string[]): string[] => [
+  ...own,
+  first.slice(first.lastIndexOf("seed")),
+  ...rest,
+];
+
+/** Returns the measurements at a row's point. */
+const measuredAt = (source: PlotSource, row: PlotRow): PlotRow[] => selectMeasured(source, [row], []);
 
 /** Charts the latency distribution of the successful requests at each point. */
 export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart {
@@ -90,13 +104,35 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
           if (outcome === OK) samples.push(key === "commitLatency" ? commit : client);
         },
       });
-    const name = labels[i] || row.study.row.system.protocol;
-    return { name, samples, ...(options.models === false ? {} : predictedCdf(row, key)) };
+    const name = labels[i] || protocolTitle(row.study.row.system.protocol);
+    const measured = measuredAt(source, row).flatMap((one) =>
+      percentilesOf(one, key).map((label) => ({
+        x: one.estimate(`${key}.${label}`)?.mean as number,
+        p: quantileOfLabel(label) as number,
+      })),
+    );
+    return { name, samples, measured, ...(options.models === false ? {} : predictedCdf(row, key)) };
   });
   const counts = series.map(({ samples }) => samples.length);
   const count = [...new Set([Math.min(...counts), Math.max(...counts)])].join(" to ");
   const modeled = options.models === false ? [] : [`${key}.p50`, `${key}.p99`];
-  const notes = notesWith(`${count} successful requests per curve`, source.notes(selected, modeled));
+  const modelLines = rows.flatMap((row, i) => {
+    const title = modeled.map((metric) => row.modelTitle?.(metric)).find(Boolean);
+    return title === undefined ? [] : [{ title, label: labels[i], model: [] }];
+  });
+  const stars = rows
+    .flatMap((row) => measuredAt(source, row))
+    .filter((one) => percentilesOf(one, key).length > 0);
+  const notes = notesWith(
+    [
+      `Solid lines show ${count} simulated successful requests each`,
+      ...starNotes(stars.flatMap(({ experiment }) => experiment ?? [])),
+      ...modelNotes(modelLines, "one").map((note) =>
+        note.replace(/^Lines/, series.some(({ model }) => model) ? "Dashed lines" : "Open markers"),
+      ),
+    ],
+    source.notes(selected, modeled),
+  );
   const means = rows.flatMap((row) => row.estimate(key)?.mean ?? []);
   const isPositive = series.every(({ samples }) => samples.every((sample) => sample > 0));
   const highest = series.reduce((most, { samples }) => samples.reduce((a, b) => Math.max(a, b), most), 0);
@@ -127,14 +163,24 @@ export function breakdownPlot(source: PlotSource, options: BreakdownPlotOptions 
   const rows = steadyRows(where, selected);
   refuseCrowded(where, rows, MAX_BARS);
   const labels = labelsOf(source, rows);
+  const stars = rows.map((row) => measuredAt(source, row).filter((one) => one.estimate("clientLatency")));
   const bars = rows.map(({ study }, i) => ({
-    label: labels[i] || study.row.system.protocol,
+    label: labels[i] || protocolTitle(study.row.system.protocol),
+    measured: stars[i].flatMap((one) => one.estimate("clientLatency") ?? []),
     ...partsOf(where, study, options.runs),
     model: options.models === false ? undefined : Object.values(predictedParts(study.row.predictions))[0],
   }));
   const modeled = bars.some(({ model }) => model) ? [...LATENCY_NAMES] : [];
+  const titles = rows.flatMap(({ study: { result, row } }, i) =>
+    bars[i].model ? [modelTitle(result, Object.keys(predictedParts(row.predictions))[0])] : [],
+  );
   const notes = notesWith(
-    `Mean time on the critical path of a request, with the ${percentOf(source)}% confidence interval of the total`,
+    [
+      "Solid bars show the simulated mean time on the critical path of a request, stacked in the order of the legend",
+      `Error bars show the ${percentOf(source)}% confidence interval of the total`,
+      ...starNotes(stars.flat().flatMap(({ experiment }) => experiment ?? [])),
+      ...[...new Set(titles)].map((title) => `Hatched bars show the model “${title}”`),
+    ],
     source.notes(selected, modeled),
   );
   return breakdownFigure(textOf(source, options, { quantity: "latency breakdown", rows, notes }), bars);

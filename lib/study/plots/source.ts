@@ -1,13 +1,18 @@
 /** The form in which every kind of result hands its numbers to the charts: points with estimates of metrics. */
 import type { FigureText } from "../../charts/figure-text.ts";
-import { withOverrides } from "../../charts/figure-text.ts";
 import { show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/system.ts";
-import { type Dimension, formatQuantity } from "../../core/units.ts";
+import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
-import { mergeWarnings, warningMessages } from "../diagnosis/warning-text.ts";
-import type { PointShape } from "../points.ts";
-import { type FigureWords, type FixedValues, WORD_KEYS } from "../results/figure-text.ts";
+import type { PointShape, PointValue } from "../points.ts";
+import {
+  bannerOf,
+  capitalized,
+  type FigureWords,
+  type FixedValues,
+  generatedText,
+  pointLabel,
+} from "../results/figure-text.ts";
 import type { StudyResult } from "../results/result.ts";
 import type { StudyRow } from "../results/row.ts";
 
@@ -18,8 +23,11 @@ export interface PlotEstimate {
   readonly high?: number;
 }
 
-/** A model's value in SI units. It is undefined if no model predicts the metric at the point. */
-export type ModelValue = number | "unstable" | undefined;
+/**
+ * A model's value in SI units. It is `inapplicable` where the model does not apply, which interrupts its line. It
+ * is undefined if it is unknown, and the line then skips the point.
+ */
+export type ModelValue = number | "unstable" | "inapplicable" | undefined;
 
 /** One point of a result. */
 export interface PlotRow {
@@ -27,6 +35,12 @@ export interface PlotRow {
   estimate(metric: string): PlotEstimate | undefined;
   /** Evaluates the model at this point, after replacing the parameters in `changes`. */
   predict?(metric: string, changes: PointShape): ModelValue;
+  /** Returns the title of the model that `predict` uses at this point. */
+  modelTitle?(metric: string): string | undefined;
+  /** The name of the experiment, if the row was measured on a real system. */
+  readonly experiment?: string;
+  /** The metrics that the experiment measured. */
+  readonly metrics?: readonly string[];
   readonly warnings?: readonly Warning[];
   /** The origin of a row that comes from a study. */
   readonly study?: { readonly result: StudyResult; readonly row: StudyRow };
@@ -49,8 +63,12 @@ export interface PlotMetric {
 export interface PlotSource {
   readonly title: string;
   readonly rows: readonly PlotRow[];
+  /** Measurements of a real system, to draw beside the rows. */
+  readonly measured?: readonly PlotRow[];
   /** Warnings that concern no single row. */
   readonly warnings?: readonly Warning[];
+  /** What a chart shows, for its title. Defaults to the titles of its axes. */
+  readonly subject?: string;
   readonly mainMetric: string;
   /** Confidence level of the intervals, from 0 to 1. */
   readonly level: number;
@@ -73,10 +91,6 @@ export const plainMetric = (key: string, title: string, dimension: Dimension): P
   statistic: "mean",
   dimension,
 });
-
-/** Turns an identifier such as `slowTasks` or `down_after` into words. */
-export const wordsOf = (name: string): string =>
-  name.replace(/([a-z])([A-Z])(?=[a-z])/g, (_, a, b) => `${a} ${b.toLowerCase()}`).replaceAll("_", " ");
 
 export const parametersOf = (rows: readonly PlotRow[]): string[] => [
   ...new Set(rows.flatMap(({ point }) => Object.keys(point))),
@@ -111,6 +125,20 @@ export function selectRows(where: string, { rows }: PlotSource, at: FixedValues 
   return kept;
 }
 
+/** Returns the measurements that agree with `at`, and with the shown rows in all but the `free` parameters. */
+export function selectMeasured(
+  { measured = [] }: PlotSource,
+  rows: readonly PlotRow[],
+  free: readonly string[],
+  at: FixedValues = {},
+): PlotRow[] {
+  const matches = ([name, value]: [string, PointValue]): boolean =>
+    name in at
+      ? [at[name]].flat().includes(value)
+      : free.includes(name) || rows.some(({ point }) => point[name] === value);
+  return measured.filter(({ point }) => Object.entries(point).every(matches));
+}
+
 /** Groups rows by the values of some parameters, in order of first appearance. */
 export function groupRows(rows: readonly PlotRow[], names: readonly string[]): PlotRow[][] {
   const groups = new Map<string, PlotRow[]>();
@@ -121,23 +149,6 @@ export function groupRows(rows: readonly PlotRow[], names: readonly string[]): P
   }
   return [...groups.values()];
 }
-
-/** Labels a point for a legend or a panel, such as `Raft, nodes = 3`. */
-export function labelOf(source: PlotSource, point: PointShape, names: readonly string[]): string {
-  const label = (name: string): string => {
-    const value = point[name];
-    if (typeof value === "string") return value;
-    const dimension = source.unitOf(name);
-    const isQuantity = typeof value === "number" && dimension !== "one";
-    return `${wordsOf(name)} = ${isQuantity ? formatQuantity(value, dimension).replace(" 1/s", "/s") : value}`;
-  };
-  return names
-    .filter((name) => point[name] !== undefined)
-    .map(label)
-    .join(", ");
-}
-
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** The content of a chart, as far as its text depends on it. */
 export interface Shown {
@@ -150,22 +161,16 @@ export interface Shown {
 export function textOf(source: PlotSource, given: FigureWords, { quantity, rows, notes }: Shown): FigureText {
   const fixed = varyingIn(source.rows).filter((name) => countValues(rows, name) === 1);
   const varying = varyingIn(rows);
-  const warning = warningMessages([
-    ...(source.warnings ?? []),
-    ...mergeWarnings(
-      rows.map(({ point, warnings = [] }) => ({ label: labelOf(source, point, varying), warnings })),
-    ),
-  ]);
-  const own: FigureText = {
+  const labeled = rows.map(({ point, warnings = [] }) => ({
+    label: pointLabel(source, point, varying),
+    warnings,
+  }));
+  return generatedText(given, {
     title: source.title === "" ? capitalized(quantity) : `${source.title}: ${quantity}`,
-    subtitle: labelOf(source, rows[0].point, fixed),
-    note: notes.map(capitalized).join(". "),
-    ...(warning.length === 0 ? {} : { warning }),
-  };
-  const words = Object.entries(given).filter(
-    ([key, value]) => WORD_KEYS.includes(key) && value !== undefined,
-  );
-  return withOverrides(own, Object.fromEntries(words));
+    fixed: pointLabel(source, rows[0].point, fixed),
+    notes: notes.map(capitalized),
+    warnings: bannerOf(labeled, source.warnings),
+  });
 }
 
 /** Returns the confidence level in percent. */

@@ -60,6 +60,9 @@ export function specialSource(result: Result): PlotSource | undefined {
     level: 0.95,
     metric,
     unitOf: () => "one",
-    notes: () => [`95% confidence intervals over ${result.rows.length} runs`, ...result.assumptions],
+    notes: () => [
+      `Error bars show 95% confidence intervals over ${result.rows.length} runs`,
+      ...result.assumptions,
+    ],
   };
 }

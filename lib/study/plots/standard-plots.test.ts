@@ -1,9 +1,11 @@
 /** Tests the standard plots against the rows of the result and against queueing theory. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Figure } from "../../charts/figure.ts";
 import { staticSvg } from "../../charts/static-svg.ts";
 import { fault } from "../../core/faults.ts";
 import { workload } from "../../core/workloads.ts";
+import { mm1 } from "../../models/queueing/mm1.ts";
 import { mm1Study, raftSystem, server } from "../study.fixture.ts";
 import { study } from "../study.ts";
 import { overlay } from "./overlay.ts";
@@ -34,12 +36,14 @@ test("latency is drawn against the achieved throughput, and the model up to its 
     steady.map(({ measures }) => 1e3 * (measures.clientLatency?.mean ?? 0)),
   );
   const [model] = tracesNamed(chart, "model");
-  assert.ok(model.x.length > 8);
+  const stable = model.x.filter((rate) => rate < 999.9);
+  assert.ok(stable.length > 48);
   assertClose(
-    model.y,
-    model.x.map((rate) => 1e3 / (1000 - rate)),
+    model.y.slice(0, stable.length),
+    stable.map((rate) => 1e3 / (1000 - rate)),
   );
-  assertClose([Number(chart.layout.shapes?.find(({ name }) => name === "knee")?.x0)], [1000], 1e-4);
+  assert.match(chart.caption, /Lines show the model “[^”]+”, which saturates at 1000\/s\./);
+  assertClose([Number(chart.layout.shapes?.find(({ name }) => name === "saturation")?.x0)], [1000], 1e-4);
 });
 
 test("the CDF replays the study's runs, and shows the model's whole distribution", () => {
@@ -83,14 +87,17 @@ test("a replayed breakdown equals the one of a traced study", async () => {
 });
 
 test("the scaling plot finds the parameter that sets the number of nodes", async () => {
-  const result = await study({ system: (p) => raftSystem(p.n), workload: (p) => workload.closed(p.users) })
-    .sweep({ users: [1, 2], n: [3, 5] })
+  const result = await study({
+    system: (p) => raftSystem(p.nodes),
+    workload: (p) => workload.closed(p.users),
+  })
+    .sweep({ users: [1, 2], nodes: [3, 5] })
     .run({ ...RUN, operations: 60, quantiles: [0.5] });
   const [line] = tracesNamed(result.scalingPlot(), "users = 2 · simulated");
   assert.deepEqual(line.x, [3, 5]);
   assertClose(
     line.y,
-    [3, 5].map((n) => result.at({ users: 2, n }).measures.throughput?.mean ?? 0),
+    [3, 5].map((nodes) => result.at({ users: 2, nodes }).measures.throughput?.mean ?? 0),
   );
   assert.equal(tracesNamed(result.latencyThroughputPlot(), "n = 5 · simulated")[0].x.length, 2);
 });
@@ -126,6 +133,52 @@ test("an interval's latency is the mean over runs of each run's statistic", () =
   assertClose([binned(runs, [0], 2, 0.5, 0.95).latency[0]?.y ?? 0], [3]);
   const { latency, throughput } = binned(runs, [0], 2, undefined, 0.95);
   assertClose([latency[0]?.y ?? 0, throughput[0]?.y ?? 0], [4, 2 / 3]);
+});
+
+test("measurements appear in every plot whose axes can hold them", () => {
+  const measured = queue
+    .withMeasurements([
+      { rate: 500, clientLatency: "2.5 ± 0.5 ms", "clientLatency.p99": "11 ms", throughput: 480 },
+    ])
+    .withMeasurements([{ rate: 100, clientLatency: "1.5 ms" }]);
+  const stars = (chart: Figure, name = "measured"): number[] =>
+    tracesNamed(chart, name).flatMap(({ x, y }) => [...x, ...y]);
+  const load = measured.latencyThroughputPlot();
+  assertClose(stars(load), [100, 480, 1.5, 2.5]);
+  assert.equal(tracesNamed(load, "model")[0].x[0], 100);
+  assert.match(load.caption, /Stars are measurements.*drawn at the offered rate/);
+  const one = { at: { rate: 500 } };
+  assertClose(stars(measured.tailPlot(one)), [100, 11]);
+  assertClose(stars(measured.cdfPlot({ ...one, runs: 2 }), "station · measured"), [11, 0.99]);
+  assertClose(stars(measured.breakdownPlot({ ...one, runs: 2 })).slice(1), [2.5]);
+  const both = overlay({ a: queue, b: measured });
+  assertClose(stars(both.plot(), "b · measured"), [100, 500, 1.5, 2.5]);
+  assertClose(stars(both.plot({ panels: "system", y: "clientLatency.p99" })), [500, 11]);
+  assert.doesNotMatch(both.plot({ at: { system: "a" } }).caption, /Stars/);
+});
+
+test("`where` limits a model's line, and a narrow plot moves its title into the caption", async () => {
+  const result = await study({ system: server(), workload: (p) => workload.poisson(p.rate) })
+    .sweep({ rate: [100, 500] })
+    .compareWith(mm1, {
+      inputs: (p) => ({ arrivalRate: p.rate, serviceTime: 0.001 }),
+      map: { clientLatency: "responseTime" },
+      tolerance: 0.1,
+      where: (p) => p.rate >= 300,
+    })
+    .run({ ...RUN, operations: 200 });
+  for (const chart of [
+    result.latencyThroughputPlot({ y: "clientLatency" }),
+    result.plot({ y: ["clientLatency"] }),
+  ]) {
+    const [{ x, y }] = tracesNamed(chart, "model");
+    const drawn = x.filter((_, i) => y[i] !== null);
+    assertClose([drawn[0], drawn[drawn.length - 1]], [300, 500], 1e-4);
+    assert.match(
+      chart.withLayout({ width: 336 }).caption,
+      /^\w[\w ]+ by (rate|throughput)\. Points are simulated\./,
+    );
+  }
 });
 
 test("a plot that the study cannot give says what is missing", () => {

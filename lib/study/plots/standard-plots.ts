@@ -10,6 +10,7 @@ import {
   type PlotRow,
   type PlotSource,
   parametersOf,
+  selectMeasured,
   selectRows,
   varyingIn,
 } from "./source.ts";
@@ -70,7 +71,15 @@ export function latencyThroughputPlot(source: PlotSource, given: LatencyThroughp
     { y: mainLatency(source), xScale: "linear", ...options, x },
     {
       axis: { name: "throughput", dimension: "rate" },
-      simulated: (row) => row.estimate("throughput")?.mean,
+      simulated: (row) =>
+        (
+          row.estimate("throughput") ??
+          (row.experiment === undefined ? undefined : row.estimate(OFFERED_RATE))
+        )?.mean,
+      notes: (measured) =>
+        measured.every((row) => row.estimate("throughput"))
+          ? []
+          : ["Stars without a measured throughput are drawn at the offered rate"],
       // In a steady state, an open workload's throughput is its request rate.
       predicted(row, changes) {
         const own = row.predict?.("throughput", changes);
@@ -98,6 +107,15 @@ export function scalingPlot(source: PlotSource, options: SweepPlotOptions = {}):
   return sweepPlot(where, source, { y, ...options, x });
 }
 
+/** Returns the labels of the percentiles of a metric that a row has, such as `p99`. */
+export const percentilesOf = ({ study, metrics }: PlotRow, metric: string): string[] =>
+  study === undefined
+    ? (metrics ?? []).flatMap((name) => {
+        const [measure, statistic = ""] = name.split(/\.(.*)/);
+        return measure === metric && quantileOfLabel(statistic) !== undefined ? [statistic] : [];
+      })
+    : Object.keys(study.row.measures[metric]?.quantiles ?? {});
+
 /** The x parameter of a tail plot. Its value is 100 for the 99th percentile. */
 const ONE_IN = "one in";
 
@@ -111,11 +129,11 @@ export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Cha
       throw new UsageError(
         `${where}: ${name} does not apply, because the x axis shows the percentiles of the study`,
       );
-  const { key: y } = source.metric(where, options.y ?? mainLatency(source));
+  const { key: y, title } = source.metric(where, options.y ?? mainLatency(source));
   if (!hasQuantiles(y)) throw new UsageError(`${where}: y must be a metric that has percentiles, got ${y}`);
   const selected = studyRows(where, source, options.at);
-  const rows = selected.flatMap((row) =>
-    Object.keys(row.study.row.measures[y]?.quantiles ?? {}).map((label): PlotRow => {
+  const perPercentile = (row: PlotRow): PlotRow[] =>
+    percentilesOf(row, y).map((label) => {
       const oneIn = 1 / (1 - (quantileOfLabel(label) as number));
       return {
         ...row,
@@ -123,9 +141,11 @@ export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Cha
         estimate: () => row.estimate(`${y}.${label}`),
         predict: (_, changes) =>
           row.predict?.(`${y}.${quantileLabel(probabilityOf(changes[ONE_IN] ?? oneIn))}`, {}),
+        modelTitle: () => row.modelTitle?.(`${y}.${label}`),
       };
-    }),
-  );
+    });
+  const rows = selected.flatMap(perPercentile);
+  const measured = selectMeasured(source, selected, [], options.at).flatMap(perPercentile);
   if (rows.length === 0)
     throw new UsageError(`${where} needs a steady point with percentiles of ${y}, got none`);
   const withProbability = (point: Readonly<Record<string, unknown>>) => ({
@@ -140,7 +160,7 @@ export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Cha
     );
   return sweepPlot(
     where,
-    { ...source, rows, notes },
+    { ...source, rows, measured, notes, subject: `percentiles of ${title}` },
     {
       xScale: "log",
       xLabel: "slowest 1 in N requests",

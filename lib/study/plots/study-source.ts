@@ -2,7 +2,7 @@
 import type { Warning } from "../../core/warning.ts";
 import { freeResources } from "../diagnosis/free-resources.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { type CompareSpec, ignoredBy, inputsOf } from "../estimation/comparison.ts";
+import { type CompareSpec, ignoredBy, inputsOf, type Prediction } from "../estimation/comparison.ts";
 import {
   measureInfo,
   measureTitle,
@@ -12,32 +12,77 @@ import {
   referenceText,
   statisticTitle,
 } from "../estimation/measures.ts";
-import type { PointShape } from "../points.ts";
+import { type PointShape, pointKey } from "../points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
+import { unsteadyNotes } from "../results/figure-notes.ts";
+import { parameterTitle, protocolTitle } from "../results/figure-text.ts";
+import type { Measurement } from "../results/measurements.ts";
+import { evaluatorOf } from "../results/model-curve.ts";
 import type { StudyResult } from "../results/result.ts";
 import { simulatedAt } from "../results/result-tables.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { ModelValue, PlotMetric, PlotRow, PlotSource } from "./source.ts";
+import type { ModelValue, PlotEstimate, PlotMetric, PlotRow, PlotSource } from "./source.ts";
 
-/** The name under which `predict` returns the request rate of an open workload. */
+/** The name under which `predict`, and `estimate` of a measured row, return the request rate of an open workload. */
 export const OFFERED_RATE = "offered rate";
 
 export function studySource(result: StudyResult): PlotSource {
+  const evaluators = new Map<CompareSpec, ReturnType<typeof evaluatorOf>>();
+  const evaluate: Evaluate = (spec, point) => {
+    if (!evaluators.has(spec)) evaluators.set(spec, evaluatorOf(result, spec));
+    return evaluators.get(spec)?.(point);
+  };
   return {
-    title: result.study.title === "study" ? "" : result.study.title,
+    title: result.study.title === "study" ? "" : protocolTitle(result.study.title),
     rows: result.rows.map((row) => ({
       point: row.point,
       estimate: (metric) => simulatedAt(row, readMeasure("plot", metric)),
-      predict: (metric, changes) => predictAt(result, row, metric, changes),
+      predict: (metric, changes) => predictAt(result, row, metric, changes, evaluate),
+      modelTitle: (metric) => predictorOf(result, row, metric)?.spec.model.title,
       warnings: rowWarnings(result, row),
       study: { result, row },
     })),
+    measured: measuredRows(result),
     mainMetric: referenceText({ ...result.mainMeasure, statistic: "mean" }),
     level: result.facts.settings.level,
     metric: (where, name) => studyMetric(where, name, result.rows),
     unitOf: (parameter) => result.study.unitOf(parameter),
     notes: studyNotes,
   };
+}
+
+/** Returns a row for each experiment and point that was measured. */
+function measuredRows({ measurements, study }: StudyResult): PlotRow[] {
+  const groups = new Map<string, Measurement[]>();
+  for (const one of measurements) {
+    const key = `${one.label} ${pointKey(one.point)}`;
+    groups.set(key, [...(groups.get(key) ?? []), one]);
+  }
+  return [...groups.values()].map((own) => ({
+    point: own[0].point,
+    experiment: own[0].label,
+    metrics: own.map(({ metric }) => metric),
+    estimate(metric) {
+      if (metric === OFFERED_RATE) return offeredAt(study, own[0].point);
+      const found = own.find((one) => one.metric === metric);
+      if (found === undefined) return undefined;
+      const { mean, low, high } = found;
+      return low === null || high === null ? { mean } : { mean, low, high };
+    },
+  }));
+}
+
+const rateOf = ({ arrivals }: StudyRow["workload"]): number | undefined =>
+  "rate" in arrivals && arrivals.process !== "mixed" ? arrivals.rate : undefined;
+
+function offeredAt(study: StudyResult["study"], point: PointShape): PlotEstimate | undefined {
+  try {
+    const mean = rateOf(study.workloadAt(point));
+    return mean === undefined ? undefined : { mean };
+  } catch {
+    // The functions of a study need not accept values that were not swept.
+    return undefined;
+  }
 }
 
 export function studyMetric(where: string, name: string, rows: readonly StudyRow[]): PlotMetric {
@@ -70,54 +115,72 @@ interface Predictor {
   readonly probability?: number;
 }
 
+type Evaluate = (spec: CompareSpec, point: PointShape) => Prediction | undefined;
+
 /**
- * Finds the first compared model that predicts a metric. A model that was compared on one percentile also
- * predicts the others if it takes the probability as an input.
+ * Lists the compared models that predict a metric. A model that was compared on one percentile also predicts the
+ * others if it takes the probability as an input.
  */
-function predictorOf({ study }: StudyResult, row: StudyRow, metric: string): Predictor | undefined {
+function predictorsOf({ study }: StudyResult, metric: string): Predictor[] {
   const [measure, statistic = ""] = metric.split(/\.(.*)/);
-  const entries = study.compared
-    .filter(({ model }) => row.predictions.some((p) => p.model === model.id && p.inapplicable === null))
-    .flatMap((spec) => spec.map.map((entry) => ({ spec, ...entry })));
-  const exact = entries.find(({ reference }) => referenceText(reference) === metric);
+  const entries = study.compared.flatMap((spec) => spec.map.map((entry) => ({ spec, ...entry })));
+  const exact = entries.filter(({ reference }) => referenceText(reference) === metric);
   const probability = quantileOfLabel(statistic);
-  if (exact !== undefined || probability === undefined) return exact;
-  const general = entries.find(
+  if (probability === undefined) return exact;
+  const general = entries.filter(
     ({ spec, reference, output }) =>
       reference.measure === measure &&
       output.endsWith("Quantile") &&
       "probability" in ((spec.model as { inputs?: object }).inputs ?? {}),
   );
-  return general && { ...general, probability };
+  return [...exact, ...general.map((entry) => ({ ...entry, probability }))];
 }
 
-function predictAt(result: StudyResult, row: StudyRow, metric: string, changes: PointShape): ModelValue {
+const storedIn = (row: StudyRow, spec: CompareSpec): Prediction | undefined =>
+  row.predictions.find(({ model }) => model === spec.model.id);
+
+/** Finds the first compared model that predicts a metric and applies to a row. */
+const predictorOf = (result: StudyResult, row: StudyRow, metric: string): Predictor | undefined =>
+  predictorsOf(result, metric).find(({ spec }) => storedIn(row, spec)?.inapplicable === null);
+
+function predictAt(
+  result: StudyResult,
+  row: StudyRow,
+  metric: string,
+  changes: PointShape,
+  evaluate: Evaluate,
+): ModelValue {
   const { study } = result;
   const point = { ...row.point, ...changes };
   const isSwept = Object.keys(row.point).every((name) => row.point[name] === point[name]);
-  try {
-    if (metric === OFFERED_RATE) {
-      const { arrivals } = isSwept ? row.workload : study.workloadAt(point);
-      return "rate" in arrivals && arrivals.process !== "mixed" ? arrivals.rate : undefined;
+  if (metric === OFFERED_RATE) return isSwept ? rateOf(row.workload) : offeredAt(study, point)?.mean;
+  for (const { spec, output, probability } of predictorsOf(result, metric)) {
+    const prediction = isSwept ? storedIn(row, spec) : evaluate(spec, point);
+    if (prediction?.inapplicable !== null) {
+      // A model that applies to no row cannot be evaluated, and the next one takes its place.
+      if (prediction === undefined && !isSwept && storedIn(row, spec)?.inapplicable === null)
+        return undefined;
+      continue;
     }
-    const predictor = predictorOf(result, row, metric);
-    if (predictor === undefined) return undefined;
-    const { spec, output, probability } = predictor;
-    if (isSwept && probability === undefined)
-      return row.predictions.find(({ model }) => model === spec.model.id)?.outputs?.[output] ?? "unstable";
-    const plan = isSwept ? row : { point, system: study.systemAt(point), workload: study.workloadAt(point) };
-    const inputs = { ...inputsOf(spec, plan), ...(probability === undefined ? {} : { probability }) };
-    const answer = spec.model.evaluate(inputs as never);
-    return answer.stable ? answer.outputs[output] : "unstable";
-  } catch {
-    // The functions of a study need not accept values between the swept ones, for example if they use a table.
-    return undefined;
+    if (prediction.outputs === null) return "unstable";
+    if (probability === undefined) return prediction.outputs[output];
+    try {
+      const plan = isSwept
+        ? row
+        : { point, system: study.systemAt(point), workload: study.workloadAt(point) };
+      const answer = spec.model.evaluate({ ...inputsOf(spec, plan), probability } as never);
+      return answer.stable ? answer.outputs[output] : "unstable";
+    } catch {
+      // A result that was read from a file has no model to evaluate.
+      return undefined;
+    }
   }
+  return "inapplicable";
 }
 
 const unique = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
-/** Describes the runs behind some rows, which may come from several studies, and the models of the metrics. */
+/** Describes the runs behind some rows, which may come from several studies, and the limits of their models. */
 export function studyNotes(shown: readonly PlotRow[], metrics: readonly string[]): string[] {
   const origins = unique(shown.flatMap(({ study }) => study ?? []));
   const rows = origins.map(({ row }) => row);
@@ -125,24 +188,22 @@ export function studyNotes(shown: readonly PlotRow[], metrics: readonly string[]
   const counts = rows.map((row) => row.replications).sort((a, b) => a - b);
   const runs = unique([counts[0], counts.at(-1)]).join(" to ");
   const seeds = unique(settings.map(({ seed }) => seed)).join(", ");
-  const unsteady = rows.filter(({ state }) => !hasMeans(state)).length;
   const used = origins.flatMap(({ result, row }) =>
     metrics.flatMap((metric) => {
       const model = predictorOf(result, row, metric)?.spec.model;
       return model ? [{ model, ignored: ignoredBy(row.predictions.find((p) => p.model === model.id)) }] : [];
     }),
   );
-  const models = unique(used.map(({ model }) => model)).map((model) => {
-    const ignored = unique(used.flatMap((one) => (one.model === model ? one.ignored : [])));
-    return ignored.length === 0 ? model.title : `${model.title} (ignores ${ignored.join(", ")})`;
+  const limits = unique(used.map(({ model }) => model.title)).flatMap((title) => {
+    const ignored = unique(used.flatMap((one) => (one.model.title === title ? one.ignored : [])));
+    return ignored.length === 0 ? [] : [`“${title}” ignores ${ignored.map(parameterTitle).join(", ")}`];
   });
   return [
-    `${Number((100 * settings[0].level).toPrecision(4))}% confidence intervals over ${runs} runs; seed ${seeds}`,
-    ...(unsteady === 0
-      ? []
-      : [`No steady state at ${unsteady} of ${rows.length} points, where latency is undefined`]),
-    ...(models.length === 0 ? [] : [`${models.length === 1 ? "Model" : "Models"}: ${models.join("; ")}`]),
+    `Error bars show ${Number((100 * settings[0].level).toPrecision(4))}% confidence intervals over ${runs} runs; seed ${seeds}`,
+    ...unsteadyNotes(rows, false),
+    ...limits,
     ...faultNotes(rows),
-    ...freeResources(rows),
+    // A paper's readers do not know the defaults of Protolab's functions.
+    ...freeResources(rows).map((note) => note.split(", unlike")[0]),
   ];
 }

@@ -3,30 +3,38 @@ import type { AxisInput } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { dotsFigure } from "../../charts/dots-figure.ts";
 import { seriesFigure } from "../../charts/series-figure.ts";
-import type { EstimatePoint, KneeInput, SeriesInput } from "../../charts/series-input.ts";
+import {
+  type EstimatePoint,
+  hasPrediction,
+  limitsOf,
+  type ModelPoint,
+  type SeriesInput,
+} from "../../charts/series-input.ts";
 import { smallMultiples } from "../../charts/small-multiples.ts";
-import { UsageError } from "../../core/errors.ts";
+import { DomainError, UsageError } from "../../core/errors.ts";
 import type { PointShape, PointValue } from "../points.ts";
-import { scaleOf } from "../results/figure-text.ts";
-import { refine, sampleCurve, valueOrUnstable } from "./curve.ts";
+import { markNotes, modelNotes } from "../results/figure-notes.ts";
+import { parameterTitle, pointLabel, scaleOf, valueLabel } from "../results/figure-text.ts";
+import { curveOf, denseSamples, type Sample } from "../results/model-curve.ts";
 import {
   groupRows,
   isNumeric,
-  labelOf,
   type ModelValue,
   type PlotMetric,
   type PlotRow,
   type PlotSource,
   percentOf,
+  selectMeasured,
   textOf,
   varyingIn,
-  wordsOf,
 } from "./source.ts";
 import { chooseSweep, type SweepChoice, type SweepPlotOptions } from "./sweep-options.ts";
 
 /** An x axis that shows a quantity other than the swept parameter, such as the achieved throughput. */
 export interface DerivedAxis {
   readonly axis: AxisInput;
+  /** Returns sentences for the caption, given the measurements that are drawn. */
+  notes?(measured: readonly PlotRow[]): string[];
   simulated(row: PlotRow): number | undefined;
   predicted(row: PlotRow, changes: PointShape): ModelValue;
 }
@@ -35,29 +43,19 @@ interface Context extends SweepChoice {
   readonly source: PlotSource;
   readonly options: SweepPlotOptions;
   readonly derived: DerivedAxis | undefined;
+  readonly measured: readonly PlotRow[];
   /** The values of a non-numeric x parameter. A point's position is the index of its value. */
   readonly categories: readonly PointValue[] | null;
   readonly xScale: "linear" | "log";
 }
 
-interface ModelSample {
-  readonly x: number;
-  readonly y: number;
-  /** Whether the sample lies between the swept values. */
-  readonly isBetween: boolean;
-}
-
+/** A line of the chart, and the facts that its caption and its axes need. */
 interface Line {
-  readonly series: string;
-  readonly measure: string;
-  readonly simulated: readonly EstimatePoint[];
-  readonly model: readonly ModelSample[];
-  /** Positions at which the model becomes unstable. */
-  readonly limits: readonly number[];
+  readonly input: SeriesInput;
+  readonly modelTitle?: string | undefined;
+  /** The model's values at the swept points. The values between them may diverge. */
+  readonly swept: readonly number[];
 }
-
-/** A model's curve ends at this multiple of the highest swept value, because it diverges at saturation. */
-const CEILING = 2;
 
 /** Draws a line chart, one line chart per panel, or a dot plot if the x parameter is not numeric. */
 export function sweepPlot(
@@ -68,11 +66,15 @@ export function sweepPlot(
 ): Chart {
   const context = contextOf(where, source, options, derived);
   const { rows, x, metrics, categories, xScale } = context;
-  const groups = groupRows(rows, context.panels);
+  const groups = groupRows([...rows, ...context.measured], context.panels);
+  const titles = groups.map(([{ point }]) => pointLabel(source, point, context.panels));
   const lines = groups.map((group) => linesOf(context, group));
   const heights = lines
     .flat()
-    .flatMap((line) => [...line.simulated, ...line.model.filter(isSwept)].map(({ y }) => y));
+    .flatMap(({ input: { simulated = [], measured = [] }, swept }) => [
+      ...[...simulated, ...measured].map(({ y }) => y),
+      ...swept,
+    ]);
   if (heights.length === 0)
     throw new UsageError(`${where}: ${metrics[0].key} must have a value for at least 1 point, got none`);
   const y = {
@@ -80,20 +82,32 @@ export function sweepPlot(
     dimension: options.yDimension ?? metrics[0].dimension,
     scale: options.yScale ?? (categories === null ? scaleOf(heights) : "linear"),
   };
-  const highest = heights.reduce((a, b) => Math.max(a, b));
-  const fits = (sample: ModelSample): boolean =>
-    (y.scale === "linear" || sample.y > 0) &&
-    (isSwept(sample) || highest <= 0 || sample.y <= CEILING * highest);
-  const panels = lines.map((own) => panelOf(own, fits, options));
+  const panels = lines.map((own) => panelOf(own, y.scale, options));
+  const xAxis = derived?.axis ?? { name: parameterTitle(x), dimension: source.unitOf(x) };
   const modeled = options.models === false || options.model ? [] : metrics.map(({ key }) => key);
-  const text = textOf(source, options, { quantity: y.name, rows, notes: source.notes(rows, modeled) });
+  const modelLines = lines.flatMap((own, i) =>
+    own.flatMap(({ input: { series, model = [] }, modelTitle: title }) =>
+      title === undefined || !hasPrediction({ model })
+        ? []
+        : [{ title, label: [titles[i], series].filter(Boolean).join(", "), model }],
+    ),
+  );
+  const notes = [
+    ...(source.isMeasured ? [] : markNotes(panels.flatMap(({ series }) => series))),
+    ...(derived?.notes?.(context.measured) ?? []),
+    ...modelNotes(modelLines, xAxis.dimension ?? "one"),
+    ...source.notes(rows, modeled),
+  ];
+  const quantity = source.subject ?? `${options.yLabel ?? y.name} by ${options.xLabel ?? xAxis.name}`;
+  const text = textOf(source, options, { quantity, rows, notes });
   const common = { ...text, level: percentOf(source) };
   if (categories !== null) {
     const { series } = panels[0];
-    return dotsFigure({ ...common, name: wordsOf(x), names: categories.map(String), x: y, series });
+    const names = categories.map((value) => valueLabel(source, x, value));
+    return dotsFigure({ ...common, name: xAxis.name, names, x: y, series });
   }
   const axes = {
-    x: { ...(derived?.axis ?? { name: wordsOf(x), dimension: source.unitOf(x) }), scale: xScale },
+    x: { ...xAxis, scale: xScale },
     y,
     ...(source.isMeasured ? { points: "measured" as const } : {}),
   };
@@ -103,12 +117,10 @@ export function sweepPlot(
     ...axes,
     ...(options.columns === undefined ? {} : { columns: options.columns }),
     panels: panels
-      .map((panel, i) => ({ title: labelOf(source, groups[i][0].point, context.panels), ...panel }))
+      .map((panel, i) => ({ title: titles[i], ...panel }))
       .filter(({ series }) => series.length > 0),
   });
 }
-
-const isSwept = ({ isBetween }: ModelSample): boolean => !isBetween;
 
 function contextOf(
   where: string,
@@ -116,9 +128,14 @@ function contextOf(
   options: SweepPlotOptions,
   derived: DerivedAxis | undefined,
 ): Context {
-  const choice = chooseSweep(where, source, options);
-  const { rows, x } = choice;
-  const values = rows.map(({ point }) => point[x]);
+  const chosen = chooseSweep(where, source, options);
+  const { rows, x, series, panels, metrics } = chosen;
+  const measured = selectMeasured(source, rows, [x, ...series, ...panels], options.at).filter(
+    (row) =>
+      metrics.some(({ key }) => row.estimate(key)) && (!derived || derived.simulated(row) !== undefined),
+  );
+  const choice = { ...chosen, measured };
+  const values = [...rows, ...measured].map(({ point }) => point[x]);
   if (values.includes(undefined as never))
     throw new UsageError(`${where}: every result must have the parameter ${x}, got one without it`);
   if (options.columns !== undefined && options.panels === undefined)
@@ -141,7 +158,9 @@ function axisTitle(metrics: readonly PlotMetric[]): string {
   const quantities = [...new Set(metrics.map(({ quantity }) => quantity))];
   if (quantities.length === 1) return quantities[0];
   const nouns = new Set(quantities.map((quantity) => quantity.split(" ").at(-1)));
-  return nouns.size === 1 ? [...nouns].join("") : metrics[0].dimension.replace(/^one$/, "value");
+  return nouns.size === 1
+    ? [...nouns].join("")
+    : parameterTitle(metrics[0].dimension.replace(/^one$/, "value"));
 }
 
 function metricLabel({ quantity, statistic }: PlotMetric, metrics: readonly PlotMetric[]): string {
@@ -150,33 +169,61 @@ function metricLabel({ quantity, statistic }: PlotMetric, metrics: readonly Plot
   return metrics.every((other) => other.statistic === "mean") ? quantity : `${statistic} ${quantity}`;
 }
 
-/** Builds the lines of one panel. */
+/** Calls a user's function. Calling a model that has no steady state throws, which counts as unstable. */
+function valueOrUnstable(evaluate: () => number | null | undefined): ModelValue {
+  try {
+    const value = evaluate();
+    return typeof value === "number" && Number.isFinite(value) ? value : undefined;
+  } catch (error) {
+    if (error instanceof DomainError && /: unstable\b/.test(error.message)) return "unstable";
+    throw error;
+  }
+}
+
+const isSimulated = ({ experiment }: PlotRow): boolean => experiment === undefined;
+
+/** Builds the lines of one panel from its simulated and measured rows. */
 function linesOf(context: Context, rows: readonly PlotRow[]): Line[] {
-  const { source, options, metrics } = context;
-  const { model, transform = (value: number): number => value } = options;
   const own = groupRows(rows, context.series).flatMap((group) =>
-    metrics.map((metric): Line => {
-      const evaluate = (row: PlotRow, changes: PointShape): ModelValue => {
-        const point = { ...row.point, ...changes };
-        if (model !== undefined) return valueOrUnstable(() => model(point, metric.key));
-        const value = options.models === false ? undefined : row.predict?.(metric.key, changes);
-        return typeof value === "number" ? valueOrUnstable(() => transform(value, point)) : value;
-      };
-      return {
-        series: labelOf(source, group[0].point, context.series),
-        measure: metricLabel(metric, metrics),
-        simulated: group.flatMap((row) => estimatePoint(context, row, metric)),
-        ...modelOf(context, group, evaluate),
-      };
-    }),
+    context.metrics.flatMap((metric) => metricLines(context, group, metric)),
   );
-  const perValue = groupRows(rows, [context.x]).map(([row]) => row);
-  const curves = Object.entries(options.curves ?? {}).map(([series, curve]): Line => {
+  const perValue = groupRows(rows.filter(isSimulated), [context.x]).map(([row]) => row);
+  const curves = Object.entries(context.options.curves ?? {}).map(([series, curve]): Line => {
     const evaluate = (row: PlotRow, changes: PointShape): ModelValue =>
       valueOrUnstable(() => curve({ ...row.point, ...changes }));
-    return { series, measure: own[0].measure, simulated: [], ...modelOf(context, perValue, evaluate, true) };
+    const { swept, ...model } = modelOf(context, perValue, evaluate, true);
+    return { input: { series, measure: own[0].input.measure ?? "", ...model }, swept };
   });
   return [...own, ...curves];
+}
+
+/** Builds the line of one series and metric. Each experiment after the first gets a line of its own. */
+function metricLines(context: Context, group: readonly PlotRow[], metric: PlotMetric): Line[] {
+  const { source, options, metrics } = context;
+  const { model, transform = (value: number): number => value } = options;
+  const evaluate = (row: PlotRow, changes: PointShape): ModelValue => {
+    const point = { ...row.point, ...changes };
+    if (model !== undefined) return valueOrUnstable(() => model(point, metric.key));
+    const value = options.models === false ? undefined : row.predict?.(metric.key, changes);
+    return typeof value === "number" ? valueOrUnstable(() => transform(value, point)) : value;
+  };
+  const pointsOf = (name?: string): EstimatePoint[] =>
+    group.filter((row) => row.experiment === name).flatMap((row) => estimatePoint(context, row, metric));
+  const [first, ...further] = [...new Set(group.flatMap(({ experiment }) => experiment ?? []))]
+    .map((measuredName) => ({ measuredName, measured: pointsOf(measuredName) }))
+    .filter(({ measured }) => measured.length > 0);
+  const series = pointLabel(source, group[0].point, context.series);
+  const measure = metricLabel(metric, metrics);
+  const { swept, ...curve } = modelOf(context, group, evaluate);
+  const titles = model === undefined ? group.flatMap((row) => row.modelTitle?.(metric.key) ?? []) : [];
+  const modelTitle = [...new Set(titles)].join("” or “") || undefined;
+  return [
+    { input: { series, measure, simulated: pointsOf(), ...first, ...curve }, modelTitle, swept },
+    ...further.map((one) => ({
+      input: { series, measure: `${measure} ${one.measuredName}`.trim(), ...one },
+      swept: [],
+    })),
+  ];
 }
 
 function estimatePoint(context: Context, row: PlotRow, metric: PlotMetric): EstimatePoint[] {
@@ -198,52 +245,56 @@ function estimatePoint(context: Context, row: PlotRow, metric: PlotMetric): Esti
  */
 function modelOf(
   context: Context,
-  rows: readonly PlotRow[],
+  group: readonly PlotRow[],
   evaluate: (row: PlotRow, changes: PointShape) => ModelValue,
   dependsOnXOnly = false,
-): Pick<Line, "model" | "limits"> {
-  const { x, categories, derived, options } = context;
-  const swept = new Map(
-    rows.map((row) => [categories?.indexOf(row.point[x]) ?? (row.point[x] as number), row]),
-  );
-  const values = [...swept.keys()].sort((a, b) => a - b);
-  const isFree = categories === null && (dependsOnXOnly || varyingIn(rows).every((name) => name === x));
-  const isCount = ["one", "size"].includes(context.source.unitOf(x)) && values.every(Number.isInteger);
-  const isLog = context.xScale === "log" && values[0] > 0;
-  const along = options.along === "swept" ? values : options.along?.slice().sort((a, b) => a - b);
-  const grid = along ?? (isFree ? refine({ values, isCount, isLog }) : values);
+): ReturnType<typeof curveOf> & Pick<Line, "swept"> {
+  const { x, categories, derived, options, source } = context;
+  const { along } = options;
+  const placeOf = ({ point }: PlotRow): number => categories?.indexOf(point[x]) ?? (point[x] as number);
+  const rows = group.filter(isSimulated);
+  if (rows.length === 0) return { model: [], modelGaps: [], swept: [] };
+  const byValue = new Map(rows.map((row) => [placeOf(row), row]));
+  const base = rows.find((row) => context.metrics.some(({ key }) => row.modelTitle?.(key))) ?? rows[0];
   const pointAt = (at: number): [PlotRow, PointShape] => {
-    const row = swept.get(at);
-    return row === undefined ? [rows[0], { [x]: at }] : [row, {}];
+    const row = byValue.get(at);
+    return row === undefined ? [base, { [x]: at }] : [row, {}];
   };
-  const position = (at: number): number[] => {
-    const found = derived ? derived.predicted(...pointAt(at)) : at;
-    return typeof found === "number" ? [found] : [];
+  const sampleAt = (at: number): Sample[] => {
+    const y = evaluate(...pointAt(at));
+    const prediction = {
+      outputs: typeof y === "number" ? { y } : null,
+      unstable: y === "unstable" ? "no steady state" : null,
+    };
+    return y === undefined ? [] : [{ x: at, prediction }];
   };
-  const isSearched = isFree && !isCount && !along;
-  const { points, limits } = sampleCurve(grid, (at) => evaluate(...pointAt(at)), isSearched);
+  const given = [...(typeof along === "object" ? along : byValue.keys())]
+    .sort((a, b) => a - b)
+    .flatMap(sampleAt);
+  const isFree = categories === null && (dependsOnXOnly || varyingIn(rows).every((name) => name === x));
+  const reach = group.filter((row) => !isSimulated(row)).map(placeOf);
+  const axis = { dimension: source.unitOf(x), log: context.xScale === "log", reach };
+  const curve = curveOf(isFree && along === undefined ? denseSamples(given, axis, sampleAt) : given, "y");
+  const swept = given.flatMap(({ prediction }) => prediction.outputs?.y ?? []);
+  if (derived === undefined) return { ...curve, swept };
+  const position = (at: number): number[] =>
+    [derived.predicted(...pointAt(at))].filter((to) => typeof to === "number");
+  // A load beyond the saturation point is never achieved, so it must not stretch the axis.
+  const limits = limitsOf(curve.model);
+  const reached = curve.model.filter((point) => "y" in point || limits.includes(point.x));
   return {
-    model: points.flatMap(([at, y]) =>
-      position(at).map((x) => ({ x, y, isBetween: !along && !swept.has(at) })),
-    ),
-    // Without a search, only the first unstable value is known, which is not the saturation point.
-    limits: isSearched ? limits.flatMap(position) : [],
+    model: reached.flatMap((point) => position(point.x).map((x): ModelPoint => ({ ...point, x }))),
+    modelGaps: curve.modelGaps.flatMap(position),
+    swept,
   };
 }
 
-function panelOf(lines: readonly Line[], fits: (sample: ModelSample) => boolean, options: SweepPlotOptions) {
+function panelOf(lines: readonly Line[], scale: "linear" | "log", { knees, target }: SweepPlotOptions) {
+  const fits = (point: ModelPoint): boolean => scale === "linear" || !("y" in point) || point.y > 0;
   const series: SeriesInput[] = lines
-    .map(({ series, measure, simulated, model }) => ({
-      series,
-      measure,
-      simulated,
-      model: model.filter(fits).map(({ x, y }) => ({ x, y })),
-    }))
-    .filter(({ simulated, model }) => simulated.length + model.length > 0);
-  const limits = new Map<string, KneeInput>();
-  for (const line of lines)
-    for (const x of line.limits)
-      limits.set(`${line.series} ${x}`, { x, label: `${line.series || "model"} saturates` });
-  const knees = [...limits.values(), ...(options.knees ?? [])];
-  return { series, knees, ...(options.target === undefined ? {} : { target: options.target }) };
+    .map(({ input }) => ({ ...input, model: input.model?.filter(fits) ?? [] }))
+    .filter(
+      ({ simulated = [], measured = [], model }) => simulated.length + measured.length + model.length > 0,
+    );
+  return { series, ...(knees === undefined ? {} : { knees }), ...(target === undefined ? {} : { target }) };
 }

@@ -76,8 +76,8 @@ export function timelinePlot(source: PlotSource, options: TimelinePlotOptions = 
     binned(own, starts, interval, quantileOfLabel(metric.statistic), source.level),
   );
   const counts = [...new Set(runs.map(({ length }) => length))].join(" or ");
-  const method = `Mean of ${counts} runs with ${percentOf(source)}% confidence intervals. Successful requests, by the time of the reply, in intervals of ${formatQuantity(interval, "time")}`;
-  const notes = notesWith(method, source.notes(rows, [])).filter((note) => !note.startsWith("No steady"));
+  const method = `Lines show the mean of ${counts} simulated runs, and bands its ${percentOf(source)}% confidence interval. Successful requests are counted at the time of the reply, in intervals of ${formatQuantity(interval, "time")}`;
+  const notes = notesWith([method], source.notes(rows, [])).filter((note) => !note.startsWith("No steady"));
   const latencies = lines.flatMap(({ latency }) => latency.flatMap((point) => point?.y ?? []));
   const isWide = Math.min(...latencies) > 0 && Math.max(...latencies) > 20 * Math.min(...latencies);
   const ends = all.map(({ lasts }) => lasts);

@@ -1,5 +1,5 @@
 /** Charts of model error and of latency attribution. */
-import { attributionFigure } from "../../charts/attribution-figure.ts";
+import { type AttributionGroup, attributionFigure } from "../../charts/attribution-figure.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { type ComparisonPoint, comparisonFigure } from "../../charts/comparison-figure.ts";
 import type { FigureText } from "../../charts/figure-text.ts";
@@ -29,7 +29,7 @@ import {
   rowsAt,
   scaleOf,
   studyTitle,
-  valueText,
+  valueLabel,
   WORD_KEYS,
 } from "./figure-text.ts";
 import type { StudyResult } from "./result.ts";
@@ -220,15 +220,16 @@ export function attributionPlot(result: StudyResult, options: AttributionPlotOpt
     throw unknownName(where, "model with latency components", model, ids);
   const varying = parameterNames(rows).filter((name) => new Set(rows.map((row) => row.point[name])).size > 1);
   const bars = rows.map((row) => ({
-    label: varying.map((name) => valueText(result, name, row.point[name])).join(", ") || result.study.name,
+    label:
+      varying.map((name) => valueLabel(result.study, name, row.point[name])).join(", ") || result.study.name,
     parts: (row.attribution as RowAttribution).parts,
     model: model === undefined ? undefined : row.attribution?.model[model],
   }));
-  const title = `${result.study.title}: latency breakdown`;
+  const title = studyTitle(result, "latency breakdown");
   return breakdownFigure(
     chartText(result, options, title, fixedText(result, rows, varying)),
     bars,
-    varying.join(", "),
+    varying.map(parameterTitle).join(", "),
   );
 }
 
@@ -239,6 +240,7 @@ export interface BreakdownBar {
   readonly model: Readonly<Partial<Record<Part, number>>> | undefined;
   /** Half-width of the confidence interval of the simulated total. */
   readonly halfWidth?: number | undefined;
+  readonly measured?: AttributionGroup["measured"];
 }
 
 /** Draws stacked bars of latency components. */
@@ -264,12 +266,13 @@ export function breakdownFigure(text: FigureText, bars: readonly BreakdownBar[],
   return attributionFigure({
     ...text,
     y: { name: "client latency", dimension: "time" },
-    groups: bars.map(({ label, parts, model, halfWidth }) => {
+    groups: bars.map(({ label, parts, model, halfWidth, measured = [] }) => {
       const simulated = labeledComponents((part) => parts[part].mean);
       const total = Object.values(simulated).reduce((sum, seconds) => sum + seconds, 0);
       return {
         label,
         simulated,
+        measured,
         ...(model === undefined ? {} : { model: labeledComponents((part) => model[part] ?? 0) }),
         ...(halfWidth ? { low: Math.max(0, total - halfWidth), high: total + halfWidth } : {}),
       };

@@ -1,17 +1,21 @@
 /** Helpers that all charts of a result share: titles and notes, axis scales, and row selection. */
 import { sentences } from "../../charts/caption.ts";
 import { DEFAULT_TITLE, type FigureText, TEXT_KEYS, withOverrides } from "../../charts/figure-text.ts";
+import { isBareValue } from "../../charts/narrow.ts";
 import { extent } from "../../charts/ticks.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/system.ts";
+import { type Dimension, formatQuantity } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
+import { findProtocol } from "../../protocols/index.ts";
 import { hasMeans } from "../diagnosis/state.ts";
-import { warningMessages } from "../diagnosis/warning-text.ts";
-import type { PointValue } from "../points.ts";
+import { type Labeled, mergeWarnings, warningMessages } from "../diagnosis/warning-text.ts";
+import type { PointShape, PointValue } from "../points.ts";
 import { unsafeNotes } from "./fault-text.ts";
 import type { StudyResult } from "./result.ts";
 import { notesOf, parameterNames } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
-import { pointText, valueText, warningsOf } from "./row-warnings.ts";
+import { pointText, valueText } from "./row-warnings.ts";
 
 export { pointText, valueText };
 
@@ -93,8 +97,19 @@ const MAX_WARNINGS_PER_KIND = 2;
  */
 function drawnWarnings(result: StudyResult): string[] {
   const rows = result.rows.filter(({ state }) => hasMeans(state));
-  return warningMessages(warningsOf(result, rows), MAX_WARNINGS_PER_KIND);
+  const varying = parameterNames(rows).filter((name) =>
+    rows.some(({ point }) => point[name] !== rows[0].point[name]),
+  );
+  return bannerOf(
+    rows.map(({ point, warnings = [] }) => ({ label: pointLabel(result.study, point, varying), warnings })),
+  );
 }
+
+/** Words the warnings of several points for a chart. The names of settings are spelled as words. */
+export const bannerOf = (points: readonly Labeled[], general: readonly Warning[] = []): string[] =>
+  warningMessages([...general, ...mergeWarnings(points)], MAX_WARNINGS_PER_KIND).map((message) =>
+    message.replace(/\b[a-z]{2,}(?:[A-Z][a-z]+)+\b/g, parameterTitle).replace(/(?<=\d) 1\/s/g, "/s"),
+  );
 
 /** Builds a chart's title, subtitle, notes, and warnings, and applies the caller's overrides. */
 export function chartText(
@@ -113,19 +128,35 @@ export function chartText(
   const count = result.rows.length;
   const isPart = result.complete && count < result.facts.points;
   const drawn = isPart ? [`${count} of ${result.facts.points} points are shown`] : [];
-  const own: FigureText = {
-    title: fallback,
+  const method = methodNotes(
+    result,
+    models ?? (model === undefined ? undefined : [model]),
+    models !== undefined,
+  );
+  return generatedText(given, { title: fallback, fixed, notes: [...drawn, ...notes, ...method], warnings });
+}
+
+/** The text that Protolab writes for a chart. `fixed` describes the parameters that do not vary. */
+interface Generated {
+  readonly title: string;
+  readonly fixed: string;
+  readonly notes: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** Applies the caller's overrides to generated text. A narrow figure moves the title into its caption. */
+export function generatedText(given: FigureWords, { title, fixed, notes, warnings }: Generated): FigureText {
+  const own = {
+    title,
+    [DEFAULT_TITLE]: title,
     ...(fixed === "" ? {} : { subtitle: fixed }),
-    note: sentences([
-      ...drawn,
-      ...notes,
-      ...methodNotes(result, models ?? (model === undefined ? undefined : [model]), models !== undefined),
-    ]),
+    note: sentences(notes),
     ...(warnings.length > 0 ? { warning: warnings } : {}),
   };
-  const words = WORD_KEYS.filter((key) => given[key as keyof FigureWords] !== undefined);
-  const overrides = Object.fromEntries(words.map((key) => [key, given[key as keyof FigureWords]]));
-  return withOverrides({ ...own, [DEFAULT_TITLE]: fallback }, overrides);
+  const words = Object.entries(given).filter(
+    ([key, value]) => WORD_KEYS.includes(key) && value !== undefined,
+  );
+  return withOverrides(own, Object.fromEntries(words));
 }
 
 /** Rewrites the notes of a result's table for a caption. Only the shown models are named, by their titles. */
@@ -147,23 +178,51 @@ function methodNotes(result: StudyResult, shown: readonly string[] | undefined, 
 }
 
 /** Capitalizes a sentence, unless it starts with a tag such as `unsafe:`. */
-const capitalized = (text: string): string => text.replace(/^[a-z](?!\w*:)/, (first) => first.toUpperCase());
+export const capitalized = (text: string): string =>
+  text.replace(/^[a-z](?!\w*:)/, (first) => first.toUpperCase());
 
 /** Prefixes a chart's title with the study's title, if the study has one. */
 export const studyTitle = ({ study }: StudyResult, text: string): string =>
-  study.title === "study" ? capitalized(text) : `${study.title}: ${text}`;
+  study.title === "study" ? capitalized(text) : `${protocolTitle(study.title)}: ${text}`;
 
 /** Spells a parameter's name as words, such as `service time` for `serviceTime` and `RTT` for `rtt`. */
 export function parameterTitle(name: string): string {
   return name
     .replace(/(?<=[a-z\d])[A-Z](?![A-Z])/g, (letter) => ` ${letter.toLowerCase()}`)
     .replace(/(?<=[a-z])(?=[A-Z])|_/g, " ")
-    .replace(/\b(?:rtt|cpu|gpu|ttl)\b/g, (word) => word.toUpperCase());
+    .replace(/\b(?:rtt|cpu|gpu|ttl)\b/g, (word) => word.toUpperCase())
+    .replace("utilisation", "utilization");
+}
+
+/** Gives the dimensions of parameters. */
+interface Units {
+  unitOf(parameter: string): Dimension;
+}
+
+/** Spells a protocol's name as its title does, such as `Raft` for `raft`. Other text is returned unchanged. */
+export function protocolTitle(name: string): string {
+  const start = findProtocol(name)?.title.slice(0, name.length) ?? name;
+  return start.toLowerCase().replaceAll(" ", "-") === name ? start : name;
 }
 
 /** Formats a parameter's value for a legend or a caption. */
-export const valueLabel = (result: StudyResult, name: string, value: PointValue): string =>
-  valueText(result, name, value).replace(/ 1\/s$/, "/s");
+export function valueLabel(units: Units, name: string, value: PointValue): string {
+  if (typeof value !== "number")
+    return /^(protocol|system)$/.test(name) ? protocolTitle(String(value)) : String(value);
+  const dimension = units.unitOf(name);
+  return dimension === "one" ? `${value}` : formatQuantity(value, dimension).replace(/ 1\/s$/, "/s");
+}
+
+/** Labels a point by some of its parameters, such as `Raft, n = 3`. */
+export const pointLabel = (units: Units, point: PointShape, names: readonly string[]): string =>
+  names
+    .filter((name) => point[name] !== undefined)
+    .map((name) => {
+      const text = valueLabel(units, name, point[name]);
+      const isBare = typeof point[name] !== "string" || (isBareValue(text) && !text.endsWith(` ${name}`));
+      return isBare ? `${parameterSymbol(name)} = ${text}` : text;
+    })
+    .join(", ");
 
 /** Returns the title of a compared model. */
 export const modelTitle = ({ study }: StudyResult, id: string): string =>
@@ -183,7 +242,7 @@ export function fixedText(
     ([name, value]) => !used.includes(name) && rows.every((row) => row.point[name] === value),
   );
   return fixed
-    .map(([name, value]) => `${parameterSymbol(name)} = ${valueLabel(result, name, value)}`)
+    .map(([name, value]) => `${parameterSymbol(name)} = ${valueLabel(result.study, name, value)}`)
     .join(", ");
 }
 

@@ -133,7 +133,9 @@ function parameterReader(
   const dimension = scope.unitOf(name);
   // A size without a unit is in bytes if it equals a swept value, which also covers counts such as batchSize.
   const isPlain =
-    dimension !== "time" && table.rows.some(({ cells }) => swept.includes(Number(cells[given.index])));
+    dimension !== "time" &&
+    dimension !== "one" &&
+    table.rows.some(({ cells }) => swept.includes(Number(cells[given.index])));
   const source = { ...given, unit: given.unit ?? (isPlain ? SI_UNIT[dimension] : undefined) };
   return (row) => {
     const cell = cellOf(row, source);

@@ -1,5 +1,6 @@
 /** Evaluates a model between the swept points, so that a chart shows a smooth curve and its saturation point. */
 import type { ModelPoint } from "../../charts/series-input.ts";
+import type { Dimension } from "../../core/units.ts";
 import { type CompareSpec, type Prediction, predict } from "../estimation/comparison.ts";
 import type { PointShape } from "../points.ts";
 import type { StudyResult } from "./result.ts";
@@ -8,12 +9,12 @@ import type { StudyRow } from "./row.ts";
 /** A model's prediction at one value of the x parameter. */
 export interface Sample {
   readonly x: number;
-  readonly prediction: Prediction;
+  readonly prediction: Pick<Prediction, "outputs" | "unstable">;
 }
 
 /** The x axis of a curve. */
 export interface CurveAxis {
-  readonly name: string;
+  readonly dimension: Dimension;
   readonly log: boolean;
   /** Further values that the curve must reach, such as those of measurements. */
   readonly reach: readonly number[];
@@ -27,6 +28,8 @@ const HALVINGS = 5;
 const PRECISION = 1e-5;
 /** Limit on bisection steps, because an edge at 0 never reaches a relative precision. */
 const MAX_BISECTIONS = 40;
+/** Small counts, such as cluster sizes, are not interpolated, because a sweep skips even sizes on purpose. */
+const SMALL_COUNT = 15;
 
 const kindOf = ({ prediction }: Sample): string =>
   prediction.outputs !== null ? "stable" : prediction.unstable !== null ? "unstable" : "inapplicable";
@@ -49,45 +52,67 @@ export function sweptSamples(
 }
 
 /**
- * Samples a model densely along a numeric parameter. A count or a size takes only whole values. Values for
- * which the system cannot be built are skipped.
- *
- * Returns only the swept points if another parameter varies too, or if the study no longer reproduces the rows'
- * predictions, as with a result that was read from a file.
+ * Returns a function that evaluates a compared model at any point. It returns undefined if the system cannot be
+ * built there, or if the study no longer reproduces the rows' predictions, as with a result read from a file.
  */
-export function denseSamples(
-  { study }: StudyResult,
+export function evaluatorOf(
+  { study, rows }: StudyResult,
+  spec: CompareSpec,
+): (point: PointShape) => Prediction | undefined {
+  const evaluate = (point: PointShape): Prediction | undefined => {
+    try {
+      return predict(spec, { point, system: study.systemAt(point), workload: study.workloadAt(point) });
+    } catch {
+      // The user's functions need not accept values that were not swept.
+      return undefined;
+    }
+  };
+  const stored = (row: StudyRow): Prediction | undefined =>
+    row.predictions.find(({ model, inapplicable }) => model === spec.model.id && inapplicable === null);
+  const outcomeOf = (one?: Prediction): string => JSON.stringify([one?.outputs, one?.unstable]);
+  const probe = rows.find(stored);
+  return probe && outcomeOf(evaluate(probe.point)) === outcomeOf(stored(probe)) ? evaluate : () => undefined;
+}
+
+/** Samples a compared model along a parameter. Returns only the swept points if another parameter varies too. */
+export function modelSamples(
+  result: StudyResult,
   rows: readonly StudyRow[],
   spec: CompareSpec,
-  { name, log, reach }: CurveAxis,
+  { name, ...axis }: Omit<CurveAxis, "dimension"> & { readonly name: string },
 ): Sample[] {
   const swept = sweptSamples(rows, spec, (row) => row.point[name] as number);
   const base = rows[0].point;
-  const evaluate = (x: number): Sample[] => {
-    const point: PointShape = { ...base, [name]: x };
-    try {
-      const built = { point, system: study.systemAt(point), workload: study.workloadAt(point) };
-      return [{ x, prediction: predict(spec, built) }];
-    } catch {
-      // The user's functions need not accept values that were not swept.
-      return [];
-    }
-  };
   const isAlone = rows.every(({ point }) =>
     Object.keys(base).every((k) => k === name || point[k] === base[k]),
   );
-  const probe = swept.find((sample) => kindOf(sample) !== "inapplicable");
-  const outcomeOf = (sample?: Sample): string =>
-    JSON.stringify([sample?.prediction.outputs, sample?.prediction.unstable]);
-  if (!isAlone || probe === undefined || outcomeOf(evaluate(probe.x)[0]) !== outcomeOf(probe)) return swept;
-  const isWhole = ["one", "size"].includes(study.unitOf(name)) && swept.every(({ x }) => Number.isInteger(x));
+  if (!isAlone) return swept;
+  const evaluate = evaluatorOf(result, spec);
+  return denseSamples(swept, { ...axis, dimension: result.study.unitOf(name) }, (x) => {
+    const prediction = evaluate({ ...base, [name]: x });
+    return prediction === undefined ? [] : [{ x, prediction }];
+  });
+}
+
+/**
+ * Adds samples between the swept ones, and locates the saturation points. A count or a size takes only whole
+ * values.
+ */
+export function denseSamples(
+  swept: readonly Sample[],
+  { dimension, log, reach }: CurveAxis,
+  evaluate: Sampler["evaluate"],
+): Sample[] {
+  if (swept.every((sample) => kindOf(sample) === "inapplicable")) return sorted(swept);
+  const known = sorted([...[...new Set(reach)].flatMap(evaluate), ...swept]);
+  const isWhole = ["one", "size"].includes(dimension) && swept.every(({ x }) => Number.isInteger(x));
+  if (isWhole && swept.every(({ x }) => x <= SMALL_COUNT)) return known;
   const between = (from: number, to: number, fraction: number): number => {
     const x = log && from > 0 ? from * (to / from) ** fraction : from + (to - from) * fraction;
     return isWhole ? Math.round(x) : x;
   };
   const sampler = { evaluate, between };
-  const anchors = withEdges(sorted([...[...new Set(reach)].flatMap(evaluate), ...swept]), sampler);
-  return withEdges(filled(anchors, sampler), sampler);
+  return withEdges(filled(withEdges(known, sampler), sampler), sampler);
 }
 
 interface Sampler {

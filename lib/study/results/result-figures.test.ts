@@ -11,6 +11,7 @@ import { mm1 } from "../../models/queueing/mm1.ts";
 import { figureBundle } from "../../notebook/mime.ts";
 import { server } from "../study.fixture.ts";
 import { study } from "../study.ts";
+import { bannerOf, pointLabel } from "./figure-text.ts";
 import { readStoredResult } from "./stored-result.ts";
 import { AS_FAST, QUICK, twoServers } from "./two-systems.fixture.ts";
 
@@ -91,6 +92,14 @@ test("export writes column-width figures with captions, and a stored result uses
   assert.doesNotMatch(stored.caption, /saturates/);
 });
 
+test("labels and warnings spell identifiers as words", () => {
+  const point = { protocol: "multi-paxos", nodes: 3, batchSize: "4 KiB", rate: 200 };
+  const label = pointLabel(result.study, point, Object.keys(point));
+  assert.equal(label, "Multi-Paxos, n = 3, batch size = 4 KiB, rate = 200/s");
+  const warnings = [{ kind: "no-effect", message: "maxBatchSize has no effect at 200 1/s" }] as const;
+  assert.deepEqual(bannerOf([{ label: "", warnings }]), ["max batch size has no effect at 200/s"]);
+});
+
 test("notebooks show the caption as text", () => {
   assert.match(String(figureBundle(chart)["text/html"]), /<p [^>]*>Points are simulated\./);
 });
@@ -111,27 +120,29 @@ test("measurements are drawn at their own x values, and only for the plotted met
   assert.ok(dots.some(({ x }) => x.length === 1 && x[0] === 2.5));
 });
 
-test("a count takes each integer that can be built, `where` interrupts the line, and legends read n = 3", async () => {
+test("a count takes each integer that can be built, `where` interrupts the line, and legends read n = 13", async () => {
   const counted = await study({
     system: server(),
     workload: (p) => {
-      if (p.nodes === 4) throw new Error("not supported");
+      if (p.nodes === 14) throw new Error("not supported");
       return workload.poisson(p.rate * p.nodes);
     },
   })
-    .sweep({ nodes: [3, 9], rate: [10] })
+    .sweep({ nodes: [13, 19], rate: [10] })
     .compareWith(mm1, {
       ...AS_FAST,
       inputs: (p) => ({ arrivalRate: p.rate * p.nodes, serviceTime: ms(1) }),
-      where: (p) => p.nodes !== 7,
+      where: (p) => p.nodes !== 17,
     })
     .run(QUICK);
   const { x, y } = named(counted.plot({ x: "nodes" }), "model") as Trace;
-  assert.deepEqual(x, [3, 5, 6, 7, 8, 9]);
+  assert.deepEqual(x, [13, 15, 16, 17, 18, 19]);
   assert.deepEqual(
     x.filter((_, i) => y[i] === null),
-    [7],
+    [17],
   );
+  const measured = counted.withMeasurements([{ nodes: 13, rate: 10, commitLatency: "2 ms" }]);
+  assert.deepEqual(named(measured.plot({ x: "nodes", y: "commitLatency" }), "measured")?.x, [13]);
   const narrow = counted.plot({ x: "rate", width: "column" });
-  assert.deepEqual(legendOf(narrow).slice(0, 2), ["n = 3", "n = 9"]);
+  assert.deepEqual(legendOf(narrow).slice(0, 2), ["n = 13", "n = 19"]);
 });

@@ -1,13 +1,9 @@
 /** Charts a metric over a swept parameter, by converting result rows into input for the chart builders. */
-import { shortened } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import { dotsFigure } from "../../charts/dots-figure.ts";
-import { isBareValue } from "../../charts/narrow.ts";
 import { seriesFigure } from "../../charts/series-figure.ts";
-import { type KneeInput, limitsOf, type SeriesInput, type TargetInput } from "../../charts/series-input.ts";
-import { tickText } from "../../charts/ticks.ts";
+import type { KneeInput, SeriesInput, TargetInput } from "../../charts/series-input.ts";
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
-import { formatQuantity } from "../../core/units.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import {
   type MeasureReference,
@@ -19,6 +15,7 @@ import {
   statisticTitle,
 } from "../estimation/measures.ts";
 import type { PointValue } from "../points.ts";
+import { markNotes, modelNotes, unsteadyNotes } from "./figure-notes.ts";
 import {
   chartText,
   type FigureWords,
@@ -31,12 +28,13 @@ import {
   rowsAt,
   scaleOf,
   studyTitle,
+  valueLabel,
   valueText,
   WORD_KEYS,
 } from "./figure-text.ts";
 import type { Measurement } from "./measurements.ts";
 import type { StudyResult } from "./result.ts";
-import { type Curve, linesOf, titleAmong } from "./result-lines.ts";
+import { linesOf, titleAmong } from "./result-lines.ts";
 import { parameterNames } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
 
@@ -124,8 +122,11 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   const versus = `${title} by ${parameterTitle(x)}`;
   const words = chartText(result, options, studyTitle(result, versus), fixed, {
     notes: [
-      ...markNotes(drawn, measurements),
-      ...modelNotes(result, curves, x, series),
+      ...markNotes(drawn),
+      ...modelNotes(
+        curves.map((curve) => ({ ...curve, title: titleAmong(curve.spec, curves) })),
+        result.study.unitOf(x),
+      ),
       ...unsteadyNotes(rows, transient),
     ],
     models: curves.map(({ spec }) => spec.model.id),
@@ -140,7 +141,9 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
     return dotsFigure({
       ...words,
       name: parameterTitle(x),
-      names: names.map(String),
+      names: names.map((value) =>
+        typeof value === "string" ? valueLabel(result.study, x, value) : String(value),
+      ),
       x: measure,
       series: drawn,
       ...heading,
@@ -220,55 +223,6 @@ function measurementsAt(
   return result.measurements.filter(
     ({ metric, point }) => metrics.includes(metric) && Object.entries(point).every(matches),
   );
-}
-
-/** Returns the sentences of the caption that explain the marks. */
-function markNotes(lines: readonly SeriesInput[], measurements: readonly Measurement[]): string[] {
-  const isSimulated = lines.some(({ simulated = [] }) => simulated.length > 0);
-  const labels = [...new Set(measurements.map(({ label }) => label))].filter((label) => label !== "measured");
-  return [
-    ...(isSimulated ? ["Points are simulated"] : []),
-    ...(measurements.length === 0
-      ? []
-      : [`Stars are measurements of a real system${labels.length === 0 ? "" : ` (${labels.join(", ")})`}`]),
-  ];
-}
-
-/** Returns a sentence for each model with a line. It gives the model's series and saturation points. */
-function modelNotes(
-  result: StudyResult,
-  curves: readonly Curve[],
-  x: string,
-  series: string | null,
-): string[] {
-  const dimension = result.study.unitOf(x);
-  const nameOf = (name: string): string =>
-    series !== null && isBareValue(name) ? `${parameterSymbol(series)} = ${name}` : name;
-  const limitText = (at: number): string =>
-    dimension === "rate" ? `${tickText(shortened(at))}/s` : formatQuantity(shortened(at), dimension);
-  return [...new Set(curves.map(({ spec }) => spec))].map((spec) => {
-    const own = [
-      ...new Map(curves.filter((one) => one.spec === spec).map((one) => [one.series, one])).values(),
-    ];
-    const whose = series === null ? "" : ` for ${own.map((curve) => nameOf(curve.series)).join(", ")}`;
-    const limits = own.flatMap((curve) =>
-      limitsOf(curve.model).map((at) => limitText(at) + (own.length > 1 ? ` (${nameOf(curve.series)})` : "")),
-    );
-    const saturation = limits.length === 0 ? "" : `, which saturates at ${limits.join(", ")}`;
-    return `Lines${whose} show the model “${titleAmong(spec, curves)}”${saturation}`;
-  });
-}
-
-/** Returns a note that counts the points without a steady state, by state. */
-function unsteadyNotes(rows: readonly StudyRow[], shown: boolean): string[] {
-  const unsteady = rows.filter((row) => !hasMeans(row.state));
-  if (unsteady.length === 0) return [];
-  const states = [...new Set(unsteady.map((row) => row.state))].map(
-    (state) => `${unsteady.filter((row) => row.state === state).length} ${state}`,
-  );
-  return [
-    `No steady state at ${unsteady.length} of ${rows.length} points (${states.join(", ")})${shown ? "" : ", so their simulated values are not shown"}`,
-  ];
 }
 
 /** Returns the values that decide the scale of the y axis. Models count only at the swept values. */

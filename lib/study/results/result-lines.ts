@@ -4,9 +4,9 @@ import type { CompareSpec } from "../estimation/comparison.ts";
 import { LATENCY_NAMES, type MeasureReference, referenceText } from "../estimation/measures.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { sharesText } from "../requests.ts";
-import { valueLabel } from "./figure-text.ts";
+import { pointLabel, valueLabel } from "./figure-text.ts";
 import type { Measurement } from "./measurements.ts";
-import { curveOf, denseSamples, type Sample, sweptSamples } from "./model-curve.ts";
+import { curveOf, modelSamples, type Sample, sweptSamples } from "./model-curve.ts";
 import type { StudyResult } from "./result.ts";
 import { simulatedAt, simulatedOrTransient } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
@@ -28,7 +28,8 @@ export interface LineRequest {
 /** A model's line for one series and one statistic. */
 export interface Curve extends ReturnType<typeof curveOf> {
   readonly spec: CompareSpec;
-  readonly series: string;
+  /** The label of the series, such as `n = 3`. */
+  readonly label: string;
   readonly reference: MeasureReference;
 }
 
@@ -46,13 +47,14 @@ export function linesOf(
   const { rows, measurements, series, references } = request;
   const seriesOf = ({ point }: { point: PointShape }): PointValue => (series === null ? "" : point[series]);
   const groups = [...new Set([...rows, ...measurements].map(seriesOf))].map((value) => {
-    const name = series === null ? "" : valueLabel(result, series, value);
+    const name = series === null ? "" : valueLabel(result.study, series, value);
+    const label = series === null ? "" : pointLabel(result.study, { [series]: value }, [series]);
     const own = {
       ...request,
       rows: rows.filter((row) => seriesOf(row) === value),
       measurements: measurements.filter((one) => seriesOf(one) === value),
     };
-    return { name, own, curves: curvesOf(result, name, own) };
+    return { name, own, curves: curvesOf(result, label, own) };
   });
   const curves = groups.flatMap((group) => group.curves);
   // If each series has its own model, they are all just "model" in the legend, and the caption names them.
@@ -93,7 +95,7 @@ export function titleAmong(spec: CompareSpec, curves: readonly Curve[]): string 
   return alike.length > 1 ? `${title} (${alike.indexOf(spec) + 1})` : title;
 }
 
-function curvesOf(result: StudyResult, series: string, request: LineRequest): Curve[] {
+function curvesOf(result: StudyResult, label: string, request: LineRequest): Curve[] {
   const { rows, x: name, log, names } = request;
   if (!request.models || rows.length === 0) return [];
   const reach = request.measurements.map(({ point }) => positionOf(point, request));
@@ -104,10 +106,10 @@ function curvesOf(result: StudyResult, series: string, request: LineRequest): Cu
       if (entry === undefined) return [];
       samples ??=
         names === null
-          ? denseSamples(result, rows, spec, { name, log, reach })
+          ? modelSamples(result, rows, spec, { name, log, reach })
           : sweptSamples(rows, spec, ({ point }) => positionOf(point, request));
       const curve = curveOf(samples, entry.output);
-      return curve.model.length === 0 ? [] : [{ ...curve, spec, series, reference }];
+      return curve.model.length === 0 ? [] : [{ ...curve, spec, label, reference }];
     });
   });
 }
