@@ -89,7 +89,7 @@ test("model --over sweeps and plots a model without simulating", async () => {
     rows.map(({ outputs }) => outputs?.responseTime.toFixed(4)),
     ["0.0020", "0.0100", undefined],
   );
-  assert.match(readFileSync(file, "utf8"), /responseTime \[ms\]/);
+  assert.match(readFileSync(file, "utf8"), /response time \[ms\]/);
 });
 
 test("an invalid sweep is rejected with the cause", async () => {
