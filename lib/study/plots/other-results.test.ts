@@ -31,7 +31,13 @@ test("a model sweep marks the saturation point, and can keep to the swept values
   const sweep = sweepModel(mm1, { arrivalRate: [100, 500, 1700] }, { serviceTime: 0.001 });
   const limit = sweep.plot({ y: "responseTime" }).layout.shapes?.find(({ name }) => name === "saturation");
   assertClose([Number(limit?.x0)], [1000], 1e-4);
-  assert.deepEqual(tracesNamed(sweep.plot({ y: "responseTime", along: "swept" }), "model")[0].x, [100, 500]);
+  const swept = sweep.plot({ y: "responseTime", along: "swept" });
+  const [{ x, y }] = tracesNamed(swept, "model");
+  assert.deepEqual(
+    x.filter((_, i) => y[i] !== null),
+    [100, 500],
+  );
+  assert.deepEqual(tracesNamed(swept, "model unstable")[0].x, [1700]);
   assert.deepEqual(
     sweep.rows.map(({ outputs }) => outputs?.utilisation),
     [0.1, 0.5, undefined],

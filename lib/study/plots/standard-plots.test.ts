@@ -42,7 +42,7 @@ test("latency is drawn against the achieved throughput, and the model up to its 
     model.y.slice(0, stable.length),
     stable.map((rate) => 1e3 / (1000 - rate)),
   );
-  assert.match(chart.caption, /Lines show the model “[^”]+”, which saturates at 1000\/s\./);
+  assert.match(chart.caption, /Lines show the model “[^”]+”, which saturates at 1,000\/s\./);
   assertClose([Number(chart.layout.shapes?.find(({ name }) => name === "saturation")?.x0)], [1000], 1e-4);
 });
 

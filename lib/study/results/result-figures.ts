@@ -120,13 +120,11 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   const level = Number((100 * result.facts.settings.level).toPrecision(6));
   const fixed = fixedText(result, rows, [x, series]);
   const versus = `${title} by ${parameterTitle(x)}`;
+  const titled = curves.map((curve) => ({ ...curve, title: titleAmong(curve.spec, curves) }));
   const words = chartText(result, options, studyTitle(result, versus), fixed, {
     notes: [
       ...markNotes(drawn),
-      ...modelNotes(
-        curves.map((curve) => ({ ...curve, title: titleAmong(curve.spec, curves) })),
-        result.study.unitOf(x),
-      ),
+      ...modelNotes(titled, result.study.unitOf(x)),
       ...unsteadyNotes(rows, transient),
     ],
     models: curves.map(({ spec }) => spec.model.id),
@@ -141,9 +139,7 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
     return dotsFigure({
       ...words,
       name: parameterTitle(x),
-      names: names.map((value) =>
-        typeof value === "string" ? valueLabel(result.study, x, value) : String(value),
-      ),
+      names: names.map((value) => valueLabel(result.study, x, value)),
       x: measure,
       series: drawn,
       ...heading,
