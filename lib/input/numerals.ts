@@ -108,8 +108,9 @@ export class Numerals {
       text.includes(".") && (separator === "," || (separator !== ";" && !this.sawInteger));
     if (isDecimalPoint || separator === "json") return ".";
     const digits = text.replace(/[.,]/, "");
+    const [name, suffix] = text.includes(".") ? ["period", ",0"] : ["comma", ".0"];
     throw new DataError(
-      `${path}:${line}: column ${show(column)} may mean ${digits} or ${text.replace(",", ".")}, got ${show(text)}; write ${digits}${text.includes(".") ? ",0" : ".0"} or ${text}0 in that cell to set the format for the whole table`,
+      `${path}:${line}: column ${show(column)} may mean ${digits} or ${text.replace(",", ".")}, got ${show(text)}; append "${suffix}" to this number if the ${name} separates thousands, or "0" if it is a decimal mark`,
     );
   }
 

@@ -336,11 +336,11 @@ test("the bundled region file gives the same network after a spreadsheet reforma
 test("ambiguous numbers and columns are rejected with advice", () => {
   refused(
     GERMAN.replace("190,5", "1.190").replace("310,25", "310").replace("260,75", "260"),
-    'FILE:2: column "rtt_ms" may mean 1190 or 1.190, got "1.190"; write 1190,0 or 1.1900 in that cell to set the format for the whole table',
+    'FILE:2: column "rtt_ms" may mean 1190 or 1.190, got "1.190"; append ",0" to this number if the period separates thousands, or "0" if it is a decimal mark',
   );
   refused(
     TABLE.replace("190", '"1,190"'),
-    'FILE:2: column "rtt_ms" may mean 1190 or 1.190, got "1,190"; write 1190.0 or 1,1900 in that cell to set the format for the whole table',
+    'FILE:2: column "rtt_ms" may mean 1190 or 1.190, got "1,190"; append ".0" to this number if the comma separates thousands, or "0" if it is a decimal mark',
   );
   refused(
     GERMAN.replace("310,25", "310.25"),

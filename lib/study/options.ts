@@ -207,7 +207,7 @@ const KEYS: readonly (keyof RunOptions)[] = [
   "maxPoints",
 ];
 const WHERE = "study";
-const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
+export const DEFAULT_QUANTILES = [0.5, 0.9, 0.99];
 /** Minimum number of samples beyond a quantile in each run, as `sectionedQuantile` requires. */
 const MIN_TAIL_SAMPLES = 5;
 /** Maximum number of operations per run. Pilot runs store every latency, at eight bytes each. */
@@ -321,6 +321,9 @@ function readWarmUp(given: WarmUp): WarmUp {
   };
 }
 
+/** Returns the fewest operations per run from which a quantile is estimated. */
+export const operationsFor = (p: number): number => Math.ceil(MIN_TAIL_SAMPLES / Math.min(p, 1 - p) - 1e-9);
+
 function readQuantiles(given: readonly number[] | undefined, operations: number | null): number[] {
   const fits = (p: number): boolean =>
     operations === null || operations * Math.min(p, 1 - p) >= MIN_TAIL_SAMPLES - 1e-9;
@@ -330,9 +333,8 @@ function readQuantiles(given: readonly number[] | undefined, operations: number 
   const list = given.map((p) => number("quantile", p, { above: 0, below: 1 }));
   for (const p of list) {
     if (fits(p)) continue;
-    const least = Math.ceil(MIN_TAIL_SAMPLES / Math.min(p, 1 - p) - 1e-9);
     throw new DomainError(
-      `${WHERE}: operations must be >= ${least} for quantile ${p}, got ${show(operations)}`,
+      `${WHERE}: operations must be >= ${operationsFor(p)} for quantile ${p}, got ${show(operations)}`,
     );
   }
   return [...new Set(list)].sort((a, b) => a - b);
@@ -359,7 +361,7 @@ export function quantilesWith(settings: RunSettings, references: readonly Measur
       const p = Number((Number(reference.statistic.slice(1)) / 100).toPrecision(12));
       if (settings.operations !== null && settings.operations * Math.min(p, 1 - p) < MIN_TAIL_SAMPLES - 1e-9)
         throw new DomainError(
-          `${WHERE}: operations must be >= ${Math.ceil(MIN_TAIL_SAMPLES / Math.min(p, 1 - p) - 1e-9)} for ${referenceText(reference)}, got ${settings.operations}`,
+          `${WHERE}: operations must be >= ${operationsFor(p)} for ${referenceText(reference)}, got ${settings.operations}`,
         );
       return p;
     });

@@ -26,6 +26,7 @@ import {
 } from "./default-measures.ts";
 import type { Derivation } from "./derived/derivation.ts";
 import type { DeriveOptions } from "./derived/derive-study.ts";
+import { scaledParameterWarnings, withWarnings } from "./diagnosis/scaled-parameters.ts";
 import {
   type ComparableModel,
   type CompareOptions,
@@ -400,7 +401,13 @@ export class Study<P extends PointShape = NumericPoint> {
         options,
       });
       const ran = { complete, points: plans.length, workers: executor.workers, ended: new Date() };
-      const result = new StudyResult<P>(this, rows as never, { ...facts, ...ran }, measurements);
+      const scaled = scaledParameterWarnings(
+        planned.plans,
+        (name) => this.unitOf(name),
+        this.definition.units,
+      );
+      const warned = withWarnings(rows, scaled);
+      const result = new StudyResult<P>(this, warned as never, { ...facts, ...ran }, measurements);
       if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });
       return result;
     } finally {

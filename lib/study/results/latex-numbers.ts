@@ -5,12 +5,19 @@
 
 import { latexText } from "../../core/latex-text.ts";
 import type { Dimension } from "../../core/units.ts";
-import { isCountedShare, measureInfo, protocolsOf } from "../estimation/measures.ts";
+import {
+  isCountedShare,
+  LATENCY_NAMES,
+  measureInfo,
+  protocolsOf,
+  quantileLabel,
+} from "../estimation/measures.ts";
 import type { PointShape } from "../points.ts";
 import { valueText } from "./measured-columns.ts";
 import { type PrintValue, percentPoints } from "./print-numbers.ts";
 import type { StudyResult } from "./result.ts";
 import { columnUnit } from "./result-table.ts";
+import type { StudyRow } from "./row.ts";
 import { type Line, linesOf } from "./table-lines.ts";
 
 /**
@@ -42,8 +49,28 @@ function numberText(value: PrintValue, dimension: Dimension, isShare: boolean): 
   const unit = isShare ? { unit: "%", factor: 0.01 } : columnUnit(dimension, [size]);
   const text = valueText(value, unit, isShare);
   // A bound such as `at most 0.03%` already ends with its unit.
-  const whole = unit.unit === "" || text.endsWith(unit.unit) ? text : `${text}\u00a0${unit.unit}`;
+  const bare = unit.unit === "" || text.endsWith(unit.unit) ? text : `${text}\u00a0${unit.unit}`;
+  const whole = bare.replace(/\s1\/s$/, "/s");
   return latexText(whole.replaceAll(" ± ", "\u00a0±\u00a0").replace(/\bus$/, "µs"));
+}
+
+/** The words that replace a latency in each state that has no estimate of it. */
+const NO_ESTIMATE: Readonly<Record<string, string>> = {
+  unstable: "no steady state",
+  unsettled: "no steady state reached",
+  limit: "no estimate (event limit reached)",
+  "no answers": "no estimate (too few replies)",
+};
+
+/** Returns the name of each latency and percentile that a row lacks because of its state, with the reason. */
+function missingLatencies(row: StudyRow, quantiles: readonly number[]): (readonly [string, string])[] {
+  const text = NO_ESTIMATE[row.state];
+  if (text === undefined) return [];
+  return Object.keys(row.transient ?? {})
+    .concat(row.transient === null ? LATENCY_NAMES : [])
+    .filter((name) => row.measures[name] == null)
+    .flatMap((name) => [name, ...quantiles.map((p) => `${name}.${quantileLabel(p)}`)])
+    .map((name) => [name, text]);
 }
 
 /** Returns the name and LaTeX text of every number at a point. */
@@ -68,8 +95,9 @@ function numbersOf(
     for (const [statistic, interval] of Object.entries(estimate.quantiles))
       add(`${name}.${statistic}`, interval);
   }
-  for (const { measure, model, prediction, error } of row?.comparisons ?? []) {
+  for (const { measure, model, prediction, unstable, error } of row?.comparisons ?? []) {
     if (prediction !== null) add(`${measure}.${model}`, { mean: prediction, low: null, high: null });
+    else if (unstable !== null) numbers.push([`${measure}.${model}`, NO_ESTIMATE.unstable]);
     addError(`${measure}.${model}`, error);
   }
   for (const one of measured) {
@@ -85,7 +113,8 @@ function numbersOf(
 export function latexNumbers(result: StudyResult): string {
   const protocols = protocolsOf(result.rows);
   const macros = linesOf(result).flatMap((line) => {
-    const numbers = numbersOf(line, protocols);
+    const missing = line.row ? missingLatencies(line.row, result.facts.settings.quantiles) : [];
+    const numbers = [...numbersOf(line, protocols), ...missing];
     return pointArguments(line.point).flatMap((point) =>
       numbers.map(
         ([name, text]) => `\\expandafter\\def\\csname result:${point}:${argument(name)}\\endcsname{${text}}`,

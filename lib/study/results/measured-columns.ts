@@ -1,11 +1,13 @@
 /** Shows measurements in a result's full table and in its exported files. */
 import type { Interval } from "../../statistics/interval.ts";
 import {
+  hasQuantiles,
   type MeasureReference,
   quantileLabel,
   quantileOfLabel,
   readMeasure,
 } from "../estimation/measures.ts";
+import { DEFAULT_QUANTILES, operationsFor } from "../options.ts";
 import type { PrintValue } from "./print-numbers.ts";
 import type { StudyResult } from "./result.ts";
 import { type ColumnUnit, digits, headed, intervalText, signedPercent } from "./result-table.ts";
@@ -58,6 +60,39 @@ export function measuredColumns(lines: readonly Line[], metric: string, unit: Co
 export const isEstimated = ({ facts }: StudyResult, { statistic }: MeasureReference): boolean =>
   statistic === "mean" || facts.settings.quantiles.map(quantileLabel).includes(statistic);
 
+/** Explains why no point has an estimate of a percentile. Returns undefined if there is nothing to explain. */
+export function missingPercentile(
+  result: StudyResult,
+  reference: MeasureReference,
+): { readonly cause: string; readonly remedy: string } | undefined {
+  const { measure, statistic } = reference;
+  const p = quantileOfLabel(statistic);
+  const estimates = result.rows.flatMap(({ measures }) => measures[measure] ?? []);
+  if (p === undefined || estimates.some(({ quantiles }) => statistic in quantiles)) return undefined;
+  const [least, { operations }] = [operationsFor(p), result.facts.settings];
+  const raise = "raise the operations option of run";
+  const add = `add ${digits(p, 12)} to the quantiles option`;
+  if (hasQuantiles(measure) && operations !== null && operations < least)
+    return {
+      cause: `it needs runs of at least ${least} operations, and these had ${operations}`,
+      remedy: DEFAULT_QUANTILES.map(quantileLabel).includes(statistic) ? raise : `${raise}, and ${add}`,
+    };
+  if (!isEstimated(result, reference))
+    return { cause: "the study did not request it", remedy: `${add} of run` };
+  if (estimates.length === 0 || !hasQuantiles(measure)) return undefined;
+  return { cause: `it needs at least ${least} values in every run`, remedy: raise };
+}
+
+/** Returns a note for each of the percentiles that no point has an estimate of. */
+export const percentileNotes = (result: StudyResult, references: readonly MeasureReference[]): string[] => [
+  ...new Set(
+    references.flatMap((reference) => {
+      const why = missingPercentile(result, reference);
+      return why ? [`${reference.statistic} was not simulated, because ${why.cause}; ${why.remedy}`] : [];
+    }),
+  ),
+];
+
 /** Explains each experiment's errors, and names the measured percentiles that the study did not estimate. */
 export function measurementNotes(result: StudyResult): string[] {
   const { measurements } = result;
@@ -71,16 +106,7 @@ export function measurementNotes(result: StudyResult): string[] {
     return `${label}: errors are (value - ${label})/${label}${lacking}`;
   });
   const references = measurements.map(({ metric }) => readMeasure("measurement", metric));
-  const missing = [
-    ...new Set(references.filter((one) => !isEstimated(result, one)).map(({ statistic }) => statistic)),
-  ];
-  return [
-    ...notes,
-    ...missing.map(
-      (label) =>
-        `${label} was measured but not simulated; add ${digits(quantileOfLabel(label) ?? 0, 12)} to the quantiles option of run`,
-    ),
-  ];
+  return [...notes, ...percentileNotes(result, references)];
 }
 
 /** The exported file of measurements. Its name avoids `measurements.csv`, which may be the user's input. */

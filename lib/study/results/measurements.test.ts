@@ -4,7 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import type { PointValue } from "../points.ts";
 import type { Measurement, MeasurementOptions } from "./measurements.ts";
+import { StudyResult } from "./result.ts";
 import { QUICK, withFastModel } from "./two-systems.fixture.ts";
 
 const result = await withFastModel.run(QUICK);
@@ -136,4 +138,53 @@ test("latency is ambiguous in a study of two latencies", async () => {
     () => both.withMeasurements([{ latency_ms: 1 }], FAST),
     /may mean commitLatency or clientLatency/,
   );
+});
+
+/** Returns a result that sweeps one parameter. */
+const sweeping = (name: string, values: readonly PointValue[]): StudyResult =>
+  new StudyResult(
+    result.study,
+    values.map((value) => ({ ...result.rows[0], point: { [name]: value } })),
+    result.facts,
+  );
+
+/** Returns the values that a file's cells give to a parameter. */
+function valuesRead(header: string, swept: readonly PointValue[], ...cells: string[]): PointValue[] {
+  const [name, path] = [header.split(" ")[0], join(folder, "one.csv")];
+  writeFileSync(path, [`${header},latency (ms)`, ...cells.map((cell) => `${cell},1.1`)].join("\n"));
+  return sweeping(name, swept)
+    .withMeasurements(path)
+    .measurements.map(({ point }) => point[name]);
+}
+
+test("counts, fractions, and booleans match their swept values", () => {
+  for (const name of ["nodes", "clients", "n", "batchSize"])
+    assert.deepEqual(valuesRead(name, [3, 5], "3", "7"), [3, 7]);
+  assert.deepEqual(valuesRead("readShare", [0, 0.5], "0", "50%"), [0, 0.5]);
+  assert.deepEqual(valuesRead("batching", [false, true], "TRUE", "0"), [true, false]);
+  assert.deepEqual(valuesRead("batching", [false, true], "no", "yes"), [false, true]);
+  assert.throws(() => valuesRead("batching", [false, true], "maybe"), /:2: .* must be true or false/);
+  const nodes = sweeping("nodes", [3, 5]);
+  for (const one of [
+    nodes.withMeasurements([{ nodes: 3, messagesPerOperation: "4" }]),
+    nodes.withMeasurements([{ messagesPerOperation: 4 }], { at: { nodes: 3 } }),
+  ])
+    assert.deepEqual(
+      one.measurements.map(({ point, mean }) => [point, mean]),
+      [[{ nodes: 3 }, 4]],
+    );
+});
+
+test("quantities that were swept as text match in any unit", () => {
+  const sizes = ["1 KiB", "64 KiB"];
+  assert.deepEqual(valuesRead("payload (B)", sizes, "1024", "65536", "32768", "1500"), [
+    ...sizes,
+    "32 KiB",
+    "1500 B",
+  ]);
+  assert.deepEqual(valuesRead("payload", sizes, "1024", "64KiB"), sizes);
+  assert.deepEqual(valuesRead("wait (us)", ["1 ms", "off"], "1000", "OFF", "auto"), ["1 ms", "off", "auto"]);
+  assert.deepEqual(valuesRead("version", ["3.1", "3.2"], "3.10"), ["3.10"]);
+  assert.throws(() => valuesRead("payload", sizes, "64"), /:2: column "payload" needs a unit/);
+  assert.throws(() => valuesRead("payload (ms)", sizes, "64"), /:2: .* must be a size/);
 });

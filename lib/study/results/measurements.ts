@@ -1,6 +1,6 @@
 /** Reads measurements of a real system, so that tables and charts can show them beside a study's results. */
 import { DataError, refuseUnknown, show, UsageError } from "../../core/errors.ts";
-import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
+import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import { Numerals } from "../../input/numerals.ts";
 import { type HeadedTable, readHeadedTable } from "../../input/text-table.ts";
 import { replicationInterval, studentInterval } from "../../statistics/interval.ts";
@@ -122,6 +122,32 @@ function quantityOf(
   }
 }
 
+/** Converts a swept value such as `"64 KiB"` to SI units. Returns NaN if it is not such a quantity. */
+function sizeOf(value: PointValue, dimension: Dimension): number {
+  // Text without a unit, such as the version "3.10", is a name.
+  if (typeof value === "string" && dimension === "one") return Number.NaN;
+  try {
+    return parseQuantity("", value, dimension);
+  } catch {
+    return Number.NaN;
+  }
+}
+
+const isClose = (a: number, b: number): boolean => Math.abs(a - b) <= 1e-9 * Math.abs(b);
+
+/** Writes a quantity with a readable unit, or in SI units if that would round it. */
+function quantityText(number: number, dimension: Dimension): string {
+  const text = formatQuantity(number, dimension, 4);
+  return isClose(sizeOf(text, dimension), number) ? text : `${number} ${SI_UNIT[dimension]}`;
+}
+
+function booleanOf(row: Row, source: Source): boolean {
+  const cell = cellOf(row, source);
+  if (/^(?:true|yes|on|1)$/i.test(String(cell))) return true;
+  if (/^(?:false|no|off|0)$/i.test(String(cell))) return false;
+  throw new DataError(`${row.where}: column ${show(source.header)} must be true or false, got ${show(cell)}`);
+}
+
 /** Returns a reader of one parameter's values. A value that equals a swept one takes its exact form. */
 function parameterReader(
   scope: MeasuredScope,
@@ -130,22 +156,31 @@ function parameterReader(
   given: Source,
 ): (row: Row) => PointValue {
   const swept = scope.swept.get(name) ?? [];
-  const dimension = scope.unitOf(name);
+  if (swept.every((value) => typeof value === "boolean")) return (row) => booleanOf(row, given);
+  const texts = swept.filter((value) => typeof value !== "number");
+  const dimension =
+    [scope.unitOf(name), ...(Object.keys(SI_UNIT) as Dimension[])].find((one) =>
+      texts.some((text) => !Number.isNaN(sizeOf(text, one))),
+    ) ?? scope.unitOf(name);
+  const sizes = swept.map((value) => sizeOf(value, dimension));
   // A size without a unit is in bytes if it equals a swept value, which also covers counts such as batchSize.
   const isPlain =
     dimension !== "time" &&
     dimension !== "one" &&
-    table.rows.some(({ cells }) => swept.includes(Number(cells[given.index])));
+    table.rows.some(({ cells }) => sizes.includes(Number(cells[given.index])));
   const source = { ...given, unit: given.unit ?? (isPlain ? SI_UNIT[dimension] : undefined) };
+  const isAllText = texts.length === swept.length;
   return (row) => {
     const cell = cellOf(row, source);
     const text = String(cell).toLowerCase();
-    const texts = swept.filter((value) => typeof value !== "number");
     const named =
       texts.find((value) => value === cell) ?? texts.find((value) => String(value).toLowerCase() === text);
-    if (named !== undefined || texts.length === swept.length) return named ?? cell;
+    if (named !== undefined) return named;
+    const isName = sizes.every(Number.isNaN) || (sizes.some(Number.isNaN) && !QUANTITY.test(String(cell)));
+    if (isAllText && isName) return cell;
     const number = quantityOf(table, row, source, dimension);
-    return swept.find((value) => Math.abs(Number(value) - number) <= 1e-9 * Math.abs(number)) ?? number;
+    const found = swept.find((_, i) => isClose(sizes[i], number));
+    return found ?? (isAllText ? quantityText(number, dimension) : number);
   };
 }
 

@@ -8,7 +8,7 @@ import {
   protocolsOf,
   referenceText,
 } from "../estimation/measures.ts";
-import { isEstimated } from "./measured-columns.ts";
+import { isEstimated, missingPercentile } from "./measured-columns.ts";
 import {
   fixed,
   intervalFormat,
@@ -30,12 +30,16 @@ export type Part = (typeof PARTS)[number];
 export interface PrintColumn {
   /** The headings from the outermost to the innermost. */
   readonly path: readonly string[];
+  /** Replaces the path and the metric's unit in formats with one row of headings. */
+  readonly title?: string;
   readonly part: Part;
   readonly cell: (line: Line) => string;
 }
 
 /** The columns of a metric under their common heading, and the sentences that explain them. */
 export interface MetricBlock {
+  /** The heading without its unit. */
+  readonly name: string;
   readonly heading: string;
   readonly columns: readonly PrintColumn[];
   readonly notes: readonly string[];
@@ -54,7 +58,9 @@ export interface PrintContext {
   readonly modelNames: ReadonlyMap<string, string> | null;
 }
 
-export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+/** Capitalizes the first word, unless it is a name with capitals of its own, such as `gRPC`. */
+export const capitalized = (text: string): string =>
+  /^\S+\p{Lu}/u.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Returns a unit as it is printed, such as `µs`. */
 export const unitText = ({ unit }: ColumnUnit): string => (unit === "us" ? "µs" : unit);
@@ -91,24 +97,32 @@ function errorColumns(
 ): PrintColumn[] {
   const column = (
     path: readonly string[],
+    title: string,
     error: (line: Line) => number | null | undefined,
   ): PrintColumn => ({
     path,
+    title,
     part: "error",
     cell: (line) => errorText(error(line)),
   });
   if (labels.length === 0)
     return models.map(({ name, at }) =>
-      column(["Error (%)", ...(name === undefined ? [] : [name])], (line) => at(line)?.error),
+      column(
+        ["Error (%)", ...(name === undefined ? [] : [name])],
+        name === undefined ? "Error (%)" : `Error vs. ${name} (%)`,
+        (line) => at(line)?.error,
+      ),
     );
   return labels.flatMap((label) => {
-    const heading = labels.length === 1 ? "Error (%)" : `Error vs. ${label} (%)`;
+    const suffix = labels.length === 1 ? "(%)" : `vs. ${label} (%)`;
+    const heading = `Error ${suffix}`;
     const found = (line: Line): ComparedMeasurement | undefined => measuredAt(line, metric, label);
     return [
-      column([heading, "Simulated"], (line) => found(line)?.error),
+      column([heading, "Simulated"], `Simulation error ${suffix}`, (line) => found(line)?.error),
       ...models.map(({ name = "Model", at }) =>
         column(
           [heading, name],
+          `${name} error ${suffix}`,
           (line) => found(line)?.predictions.find(({ model }) => model === at(line)?.model)?.error,
         ),
       ),
@@ -207,7 +221,7 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
     ),
     ...labels.map(
       (label, i): PrintColumn => ({
-        path: [capitalized(label)],
+        path: [label === "measured" ? "Measured" : label],
         part: "measured",
         cell: estimates(sources[i + 1], () => ""),
       }),
@@ -216,6 +230,10 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
     ...models.map(verdictColumn),
   ];
   const name = headings[metric] ?? metricTitle(reference, protocols);
-  const notes = unseenNotes(name, all, unit);
-  return { heading: withUnit(name, unit), columns, notes, uncertainty: uncertaintyOf(all) };
+  const missing = missingPercentile(result, reference);
+  const notes = [
+    ...unseenNotes(name, all, unit),
+    ...(missing === undefined ? [] : [`${name} was not simulated, because ${missing.cause}`]),
+  ];
+  return { name, heading: withUnit(name, unit), columns, notes, uncertainty: uncertaintyOf(all) };
 }

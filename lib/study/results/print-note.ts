@@ -88,7 +88,12 @@ function modelNote(
     const isLimited = values.length <= 3 && values.length < valuesIn(lines.filter(({ row }) => row)).length;
     return isLimited ? [values.map((value) => valueTitle(parameter, value)).join(", ")] : [];
   });
-  const verdicts = own.flatMap(found).map(({ verdict }) => verdict);
+  const all = own.flatMap(found);
+  // If neither the model nor the simulation has a steady state, there are no numbers to be within a tolerance.
+  const verdicts = all.flatMap(({ verdict, unstable }) =>
+    verdict === "agrees" && unstable !== null ? [] : [verdict],
+  );
+  const unstable = all.length - verdicts.length;
   const count = (verdict: string): number => verdicts.filter((one) => one === verdict).length;
   const others = ["differs", "undecided"].filter(count).map((verdict) => `${verdict} in ${count(verdict)}`);
   const entries = map.filter(({ reference }) => shown.metrics.includes(referenceText(reference)));
@@ -96,9 +101,17 @@ function modelNote(
   const heading = modelNames?.get(model.id);
   const name = heading === undefined || heading === model.title ? "Model" : heading;
   const title = (heading === undefined && headings[model.id]) || model.title;
-  const cases = `${count("agrees")} of ${verdicts.length} ${verdicts.length === 1 ? "case" : "cases"}`;
+  const cases = (n: number): string => (n === 1 ? "case" : "cases");
+  const subject = `${name}${scope.length === 0 ? "" : ` for ${scope.join(" and ")}`}: ${title}`;
+  const agreement = `, which agrees with the simulation within ${tolerances} in ${count("agrees")} of ${verdicts.length} ${cases(verdicts.length)}${others.length === 0 ? "" : ` (${others.join(", ")})`}`;
+  const isCompared = verdicts.length > 0;
   return [
-    `${name}${scope.length === 0 ? "" : ` for ${scope.join(" and ")}`}: ${title}, which agrees with the simulation within ${tolerances} in ${cases}${others.length === 0 ? "" : ` (${others.join(", ")})`}`,
+    isCompared ? `${subject}${agreement}` : subject,
+    ...(unstable === 0
+      ? []
+      : [
+          `In ${unstable} ${isCompared ? "more " : ""}${cases(unstable)}, both the model and the simulation are unstable`,
+        ]),
   ];
 }
 

@@ -19,7 +19,7 @@ function titleOf(name: string): string {
   const words = name
     .replace(/([a-z\d])([A-Z])/g, "$1 $2")
     .replace(/[_-]/g, " ")
-    .toLowerCase();
+    .replace(/\b[A-Z][a-z\d]+\b/g, (word) => word.toLowerCase());
   return capitalized(words.replace(/\b(?:rtt|cpu|gpu|ttl|mttf|mttr|slo)\b/g, (word) => word.toUpperCase()));
 }
 

@@ -4,13 +4,14 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { us } from "../../core/units.ts";
+import { ms, us } from "../../core/units.ts";
+import { mm1 } from "../../models/queueing/mm1.ts";
 import { latexNumbers } from "./latex-numbers.ts";
 import { intervalFormat, parameterDecimals, sharedDecimals } from "./print-numbers.ts";
 import { StudyResult } from "./result.ts";
 import { TextTable } from "./result-table.ts";
 import { readStoredResult } from "./stored-result.ts";
-import { QUICK, withFastModel } from "./two-systems.fixture.ts";
+import { AS_FAST, QUICK, twoServers, withFastModel } from "./two-systems.fixture.ts";
 
 const result = await withFastModel.run(QUICK);
 const measured = result.withMeasurements([
@@ -38,7 +39,7 @@ test("the default layout has unique headings in words, and a model only where it
     "Rate (1/s)",
     `${metric}, Simulated`,
     `${metric}, Model`,
-    `${metric}, Error (%)`,
+    "Response time, Error (%)",
   ]);
   // M/M/1 predicts 1/(1000 - 200) s.
   assert.match(rows[1].join("|"), /^Fast\|200\|1\.\d\d ± 0\.\d\d\|1\.25\|[+-]\d+\.\d$/);
@@ -121,7 +122,7 @@ test("tables show a measurement, the errors against it, and a point that was onl
   const [head, , only, both] = grid(measured.table());
   assert.deepEqual(
     head.slice(4).map((name) => name.replace(/^.*?, /, "")),
-    ["Measured", "Error (%), Simulated", "Error (%), Model"],
+    ["Measured", "Simulation error (%)", "Model error (%)"],
   );
   assert.deepEqual(only, ["Fast", "150", "–", "–", "1.50 ± 0.10", "–", "–"]);
   assert.deepEqual(both.slice(4), ["2.00 ± 0.10", (100 * (simulated / 0.002 - 1)).toFixed(1), "-37.5"]);
@@ -192,4 +193,44 @@ test("a table that is too wide or too tall is split, and every part has the key 
   assert.deepEqual([parts("two columns").length, parts().length, parts("column").length], [2, 4, 6]);
   assert.ok(parts().every((part) => /^key & /m.test(part)));
   assert.equal(parts().join().match(/\\pm/g)?.length, 8 * 40);
+});
+
+const short = await twoServers
+  .resweep({ server: ["Slow"], rate: [100, 2000] })
+  .compareWith(mm1, { ...AS_FAST, inputs: (p) => ({ arrivalRate: p.rate, serviceTime: ms(2) }) })
+  .run({ ...QUICK, operations: 300 });
+
+test("a percentile that the runs are too short for is explained, and a label keeps its case", () => {
+  const cause = "because it needs runs of at least 500 operations, and these had 300";
+  const columns = ["commitLatency.p99", "measured"];
+  assert.throws(() => short.table({ columns }), new RegExp(`${cause}; raise the operations option of run$`));
+  assert.throws(() => short.table({ columns: ["commitLatency.p99.9"] }), /5000 .* and add 0\.999 to/);
+  assert.match(
+    String(short.table({ measures: ["commitLatency.p99"] })).replace(/\s+/g, " "),
+    new RegExp(cause),
+  );
+  const table = short.withMeasurements([{ rate: 100, p99_ms: 9 }], { label: "etcd" }).table({ columns });
+  assert.match(noteOf(table), new RegExp(`p99 response time was not simulated, ${cause}\\.`));
+  assert.deepEqual(grid(table)[0], ["Rate (1/s)", "p99 response time (ms), etcd"]);
+});
+
+test("the note does not count two unstable results as agreement within the tolerance", () => {
+  const both = "case, both the model and the simulation are unstable";
+  assert.match(noteOf(short.table()), new RegExp(`within 20% in [01] of 1 case\\b.*\\. In 1 more ${both}`));
+  const only = noteOf(short.table({ where: { rate: 2000 } }));
+  assert.ok(only.includes(`In 1 ${both}`) && !only.includes("within"), only);
+});
+
+test("\\result writes a rate per second, and says that a latency has no steady state", () => {
+  const text = latexNumbers(short);
+  assert.match(text, /rate=100:throughput\\endcsname\{[\d.]+~\$\\pm\$~[\d.]+\/s\}/);
+  for (const name of ["commitLatency", "clientLatency.p90", "commitLatency.mm1"])
+    assert.ok(text.includes(`rate=2000:${name}\\endcsname{no steady state}`), name);
+});
+
+test("names with capitals of their own keep them in headings", () => {
+  const point = { maxIOPS: 1, fsyncMode: "etcd" };
+  const one = new StudyResult(result.study, [{ ...result.rows[0], point }], result.facts);
+  const [head, row] = grid(one.table({ columns: ["maxIOPS", "fsyncMode", "commitLatency"] }));
+  assert.deepEqual([head[0], head[1], row[1]], ["Max IOPS", "Fsync mode", "etcd"]);
 });

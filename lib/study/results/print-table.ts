@@ -13,6 +13,7 @@ import {
   SHARE_NAMES,
 } from "../estimation/measures.ts";
 import { type PointValue, pointKey } from "../points.ts";
+import { missingPercentile } from "./measured-columns.ts";
 import {
   applying,
   type MetricBlock,
@@ -132,27 +133,25 @@ interface Laid extends TableColumn {
 
 /** Spreads a metric's columns over the values of the `across` parameter, and omits the empty ones. */
 function laidOut(
-  { heading, columns }: MetricBlock,
+  { name, heading, columns }: MetricBlock,
   groups: readonly (readonly Line[])[],
   across: Parameter | undefined,
 ): Laid[] {
   const isAlone = columns.length === 1 && columns[0].part === "simulated";
   return (across?.values ?? [undefined]).flatMap((value) =>
-    columns.flatMap(({ path, part, cell }): Laid[] => {
+    columns.flatMap(({ path, title, part, cell }): Laid[] => {
       const found = groups.map((group) =>
         group.find(({ point }) => across === undefined || point[across.name] === value),
       );
       const cells = found.map((line) => (line === undefined ? "" : cell(line)));
       if (cells.every((text) => text === "")) return [];
-      const all = [
-        heading,
-        ...(across === undefined || value === undefined ? [] : valueHeadings(across, value)),
-        ...(isAlone ? [] : path),
-      ];
+      const middle = across === undefined || value === undefined ? [] : valueHeadings(across, value);
+      const all = [heading, ...middle, ...(isAlone ? [] : path)];
       return [
         {
           heading: all[all.length - 1],
           groups: all.slice(0, -1),
+          ...(title === undefined ? {} : { fullHeading: [name, ...middle, title].join(", ") }),
           align: part === "verdict" ? "left" : "right",
           cells: cells.map((text) => text || MISSING),
         },
@@ -181,6 +180,12 @@ function checkHeadings(
   refuseUnknown("study: table: headings", "name", Object.keys(headings), [...new Set(known)]);
   if (Object.values(headings).some((heading) => typeof heading !== "string"))
     throw new UsageError(`study: table: headings must be strings, got ${show(headings)}`);
+}
+
+function noValueError(result: StudyResult, reference: MeasureReference): UsageError {
+  const why = missingPercentile(result, reference);
+  const detail = why ? ` because ${why.cause}; ${why.remedy}` : ` for ${protocolsOf(result.rows).join(", ")}`;
+  return new UsageError(`study: table: ${referenceText(reference)} has no value${detail}`);
 }
 
 /**
@@ -222,10 +227,7 @@ export function printTable(
   const blocks = references.map((reference) => {
     const block = metricBlock(context, reference);
     const columns = chosenColumns(block, lines, choice);
-    if (columns.length === 0 && choice.metrics.includes(reference))
-      throw new UsageError(
-        `study: table: ${referenceText(reference)} has no value for ${protocolsOf(result.rows).join(", ")}${reference.statistic === "mean" ? "" : "; add it to the quantiles option of run"}`,
-      );
+    if (columns.length === 0 && choice.metrics.includes(reference)) throw noValueError(result, reference);
     return { ...block, columns };
   });
   const columns: Laid[] = [

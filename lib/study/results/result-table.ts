@@ -11,6 +11,8 @@ import { csvTable, headingRows, markdownTable } from "./table-text.ts";
 
 /** A table column's heading and alignment. Columns are right-aligned by default. */
 export interface TableColumn {
+  /** The heading in formats with one row of headings. Defaults to the groups followed by the heading. */
+  readonly fullHeading?: string;
   readonly heading: string;
   readonly align?: "left" | "right";
   /** Headings that this column shares with its neighbors, from the outermost to the innermost. */

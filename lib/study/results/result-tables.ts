@@ -31,7 +31,7 @@ import {
 import { MIN_STEADY_OPERATIONS } from "../options.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { faultNotes, unsafeNotes } from "./fault-text.ts";
-import { measuredColumns, measurementNotes } from "./measured-columns.ts";
+import { measuredColumns, measurementNotes, percentileNotes } from "./measured-columns.ts";
 import type { StudyResult } from "./result.ts";
 import {
   type ColumnUnit,
@@ -154,7 +154,8 @@ export function resultTable(
       .flat()
       .map((column) => spread(column)),
   ];
-  return new TextTable(columns, transposed(columns), recordsOf(lines), tableNotes(result), { forPrint });
+  const notes = [...new Set([...tableNotes(result), ...percentileNotes(result, references)])];
+  return new TextTable(columns, transposed(columns), recordsOf(lines), notes, { forPrint });
 }
 
 /** Chooses a metric's display unit from its simulated, predicted, and measured values. */

@@ -5,7 +5,8 @@ import type { TableColumn } from "./result-table.ts";
 export const MISSING = "–";
 
 /** Returns a column's heading together with those of its groups, for formats with one row of headings. */
-const fullHeading = ({ groups = [], heading }: TableColumn): string => [...groups, heading].join(", ");
+const fullHeading = (column: TableColumn): string =>
+  column.fullHeading ?? [...(column.groups ?? []), column.heading].join(", ");
 
 /** Returns the rows of headings. A group's heading appears above the first of its columns. */
 export function headingRows(columns: readonly TableColumn[]): string[][] {
