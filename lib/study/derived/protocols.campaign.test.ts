@@ -8,7 +8,7 @@ import { study } from "../study.ts";
 import type { Derivation } from "./derivation.ts";
 
 const derive = (name: string, settings: ScenarioSettings = {}): Promise<Derivation> =>
-  study(scenario(name, settings)).derive({ progress: false });
+  study(scenario(name, settings)).derive({ seed: 2, progress: false });
 
 /** Returns the derived idle latency relative to the hand-written model's, or null if that does not apply. */
 function againstHandWritten({ protocol, model }: Derivation, settings: ScenarioSettings): number | null {
@@ -46,8 +46,12 @@ const WITH_MODELS = [
 ];
 
 for (const name of WITH_MODELS)
-  test(`${name}: the derived capacity holds, and the idle latency is within 3% of the hand-written model's`, async () => {
+  test(`${name}: the derived capacity holds, and the idle latency is within 3% of the hand-written model's`, async (t) => {
+    const started = process.cpuUsage();
     const derived = await derive(name);
+    t.diagnostic(
+      `${name}, ${(process.cpuUsage(started).user / 1e6).toFixed(1)} s: ${derived.validation.text}`,
+    );
     assert.ok(derived.validation.capacity.fits, derived.validation.text);
     assert.ok(Math.abs(derived.at.error ?? 1) <= 0.05, String(derived));
     const ratios = POINTS.map((settings) => againstHandWritten(derived, settings)).filter(
