@@ -87,8 +87,9 @@ function coordinatorFlow(transaction: Transaction): Flow {
   const all = { at: leader, needed: participants.length };
   const outcome = [
     FORCED_WRITE,
-    ...(isApart ? [{ answer: true } as const] : []),
     ...broadcastOutcome(transaction),
+    // The coordinator tells the participants first, so the reply waits for those sends.
+    ...(isApart ? [{ answer: true } as const] : []),
   ];
   const preCommit = sendToAll(leader, participants, HEADER, (one) => [
     FORCED_WRITE,

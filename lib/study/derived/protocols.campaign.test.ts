@@ -46,7 +46,7 @@ const WITH_MODELS = [
 ];
 
 for (const name of WITH_MODELS)
-  test(`${name}: the derived capacity holds, and the idle latency is within 3% of the hand-written model's`, async (t) => {
+  test(`${name}: the derived formulas hold, and the idle latency is within 3% of the hand-written model's`, async (t) => {
     const started = process.cpuUsage();
     const derived = await derive(name);
     t.diagnostic(
@@ -54,7 +54,10 @@ for (const name of WITH_MODELS)
     );
     assert.ok(derived.validation.capacity.fits, derived.validation.text);
     assert.ok(Math.abs(derived.at.error ?? 1) <= 0.05, String(derived));
-    const ratios = POINTS.map((settings) => againstHandWritten(derived, settings)).filter(
+    assert.ok(derived.validation.fits, derived.validation.text);
+    // The hand-written model of two-phase commit states that it ignores CPU time and bandwidth.
+    const free = name === "two-phase-commit" ? { cpuSend: 0, cpuReceive: 0, bandwidth: "none" } : {};
+    const ratios = POINTS.map((settings) => againstHandWritten(derived, { ...settings, ...free })).filter(
       (ratio) => ratio !== null,
     );
     assert.ok(ratios.length > 0 && ratios.every((ratio) => Math.abs(ratio - 1) <= 0.03), `ratios: ${ratios}`);
