@@ -162,7 +162,7 @@ export function makeAxis(
     : log
       ? logRange(shown, options.pad ?? 0.04)
       : linearRange(shown, options.pad ?? 0.04, options.fromZero ?? false);
-  const few = fewIntegers(shown);
+  const few = fewIntegers(shown, dimension === "one" && !options.fromZero && !input.range ? 1 : 2);
   const positions = log ? logTicks(range) : (few ?? linearTicks(range));
   return {
     name: input.name,
@@ -269,9 +269,9 @@ function linearRange(values: readonly number[], pad: number, fromZero: boolean):
 }
 
 /** Returns the distinct values if they are a few well-spaced integers, such as node counts. */
-function fewIntegers(values: readonly number[]): number[] | undefined {
+function fewIntegers(values: readonly number[], fewest: number): number[] | undefined {
   const distinct = [...new Set(values)].sort((a, b) => a - b);
-  if (distinct.length < 2 || distinct.length > 9 || !distinct.every(Number.isInteger)) return undefined;
+  if (distinct.length < fewest || distinct.length > 9 || !distinct.every(Number.isInteger)) return undefined;
   const span = distinct[distinct.length - 1] - distinct[0];
   return distinct.slice(1).every((v, i) => v - distinct[i] >= span / 18) ? distinct : undefined;
 }

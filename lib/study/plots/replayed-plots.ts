@@ -8,7 +8,7 @@ import { type Interval, replicationInterval } from "../../statistics/interval.ts
 import { hasMeans } from "../diagnosis/state.ts";
 import { LATENCY_NAMES, quantileLabel, quantileOfLabel } from "../estimation/measures.ts";
 import { type BreakdownBar, breakdownFigure } from "../results/comparison-figures.ts";
-import { modelNotes, starNotes } from "../results/figure-notes.ts";
+import { countRange, modelNotes, starNotes } from "../results/figure-notes.ts";
 import {
   type FigureWords,
   type FixedValues,
@@ -113,8 +113,7 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
     );
     return { name, samples, measured, ...(options.models === false ? {} : predictedCdf(row, key)) };
   });
-  const counts = series.map(({ samples }) => samples.length);
-  const count = [...new Set([Math.min(...counts), Math.max(...counts)])].join(" to ");
+  const count = countRange(series.map(({ samples }) => samples.length));
   const modeled = options.models === false ? [] : [`${key}.p50`, `${key}.p99`];
   const modelLines = rows.flatMap((row, i) => {
     const title = modeled.map((metric) => row.modelTitle?.(metric)).find(Boolean);
@@ -127,7 +126,7 @@ export function cdfPlot(source: PlotSource, options: CdfPlotOptions = {}): Chart
     [
       `Solid lines show ${count} simulated successful requests each`,
       ...starNotes(stars.flatMap(({ experiment }) => experiment ?? [])),
-      ...modelNotes(modelLines, "one").map((note) =>
+      ...modelNotes(modelLines).map((note) =>
         note.replace(/^Lines/, series.some(({ model }) => model) ? "Dashed lines" : "Open markers"),
       ),
     ],

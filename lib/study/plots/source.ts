@@ -21,6 +21,8 @@ export interface PlotEstimate {
   readonly mean: number;
   readonly low?: number;
   readonly high?: number;
+  /** Number of runs behind a measurement of a real system. */
+  readonly count?: number;
 }
 
 /**
@@ -79,8 +81,13 @@ export interface PlotSource {
   /** @throws UsageError for an unknown metric */
   metric(where: string, name: string): PlotMetric;
   unitOf(parameter: string): Dimension;
-  /** Returns sentences about the method, for a chart of these rows and metrics. */
-  notes(rows: readonly PlotRow[], metrics: readonly string[]): string[];
+  /**
+   * Returns sentences about the method, for a chart of these rows.
+   *
+   * @param modeled the metrics whose models are drawn
+   * @param plotted the metrics whose estimates are drawn wherever a row has them, even without a steady state
+   */
+  notes(rows: readonly PlotRow[], modeled: readonly string[], plotted?: readonly string[]): string[];
 }
 
 /** Describes a metric that has no statistic other than its mean. */
@@ -165,8 +172,10 @@ export function textOf(source: PlotSource, given: FigureWords, { quantity, rows,
     label: pointLabel(source, point, varying),
     warnings,
   }));
+  // The caller's label keeps its spelling, as in `etcd latency`.
+  const alone = given.yLabel && quantity.startsWith(given.yLabel) ? quantity : capitalized(quantity);
   return generatedText(given, {
-    title: source.title === "" ? capitalized(quantity) : `${source.title}: ${quantity}`,
+    title: source.title === "" ? alone : `${source.title}: ${quantity}`,
     fixed: pointLabel(source, rows[0].point, fixed),
     notes: notes.map(capitalized),
     warnings: bannerOf(labeled, source.warnings),

@@ -215,7 +215,7 @@ test("an overlay draws each result as a series or a panel, with transformed valu
   assert.throws(() => overlay({ a: queue }, { name: "rate" }), /rate is already a parameter/);
   assert.throws(
     () => overlay([{ result: queue }, { result: queue }]).plot(),
-    /several points have the same rate/,
+    /several results have the same parameter values/,
   );
   assert.throws(() => overlay({ a: Promise.resolve(queue) as never }), /add await/);
 });

@@ -158,12 +158,12 @@ export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Cha
       selected,
       metrics.map((key) => `${key}.p99`),
     );
-  return sweepPlot(
+  const chart = sweepPlot(
     where,
     { ...source, rows, measured, notes, subject: `percentiles of ${title}` },
     {
       xScale: "log",
-      xLabel: "slowest 1 in N requests",
+      xLabel: "percentile",
       ...options,
       x: ONE_IN,
       y,
@@ -173,4 +173,13 @@ export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Cha
       ),
     },
   );
+  return withPercentileTicks(chart, [...rows, ...measured]).withLayout(options.layout ?? {});
+}
+
+/** Labels the x axis of every panel with the percentiles that are drawn. */
+function withPercentileTicks(chart: Chart, rows: readonly PlotRow[]): Chart {
+  const tickvals = [...new Set(rows.map(({ point }) => Number(point[ONE_IN])))].sort((a, b) => a - b);
+  const ticktext = tickvals.map((oneIn) => quantileLabel(probabilityOf(oneIn)).slice(1));
+  const axes = Object.keys(chart.layout).filter((key) => key.startsWith("xaxis"));
+  return chart.withLayout(Object.fromEntries(axes.map((key) => [key, { tickvals, ticktext }])));
 }

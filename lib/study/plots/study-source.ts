@@ -14,7 +14,7 @@ import {
 } from "../estimation/measures.ts";
 import { type PointShape, pointKey } from "../points.ts";
 import { faultNotes, unsafeNotes } from "../results/fault-text.ts";
-import { unsteadyNotes } from "../results/figure-notes.ts";
+import { countRange, unsteadyNotes } from "../results/figure-notes.ts";
 import { parameterTitle, protocolTitle } from "../results/figure-text.ts";
 import type { Measurement } from "../results/measurements.ts";
 import { evaluatorOf } from "../results/model-curve.ts";
@@ -66,8 +66,8 @@ function measuredRows({ measurements, study }: StudyResult): PlotRow[] {
       if (metric === OFFERED_RATE) return offeredAt(study, own[0].point);
       const found = own.find((one) => one.metric === metric);
       if (found === undefined) return undefined;
-      const { mean, low, high } = found;
-      return low === null || high === null ? { mean } : { mean, low, high };
+      const { mean, low, high, count } = found;
+      return low === null || high === null ? { mean } : { mean, low, high, count };
     },
   }));
 }
@@ -181,12 +181,15 @@ function predictAt(
 const unique = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
 /** Describes the runs behind some rows, which may come from several studies, and the limits of their models. */
-export function studyNotes(shown: readonly PlotRow[], metrics: readonly string[]): string[] {
+export function studyNotes(
+  shown: readonly PlotRow[],
+  metrics: readonly string[],
+  plotted: readonly string[] = [],
+): string[] {
   const origins = unique(shown.flatMap(({ study }) => study ?? []));
   const rows = origins.map(({ row }) => row);
   const settings = origins.map(({ result }) => result.facts.settings);
-  const counts = rows.map((row) => row.replications).sort((a, b) => a - b);
-  const runs = unique([counts[0], counts.at(-1)]).join(" to ");
+  const runs = countRange(rows.map((row) => row.replications));
   const seeds = unique(settings.map(({ seed }) => seed)).join(", ");
   const used = origins.flatMap(({ result, row }) =>
     metrics.flatMap((metric) => {
@@ -200,7 +203,7 @@ export function studyNotes(shown: readonly PlotRow[], metrics: readonly string[]
   });
   return [
     `Error bars show ${Number((100 * settings[0].level).toPrecision(4))}% confidence intervals over ${runs} runs; seed ${seeds}`,
-    ...unsteadyNotes(rows, false),
+    ...unsteadyNotes(rows, (row) => plotted.some((metric) => simulatedAt(row, readMeasure("plot", metric)))),
     ...limits,
     ...faultNotes(rows),
     // A paper's readers do not know the defaults of Protolab's functions.

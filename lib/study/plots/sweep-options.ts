@@ -1,7 +1,9 @@
 /** The options of a chart of metrics over a parameter, and the choice of what the caller left open. */
+import { SERIES_COLOURS } from "../../charts/palette.ts";
 import type { KneeInput, TargetInput } from "../../charts/series-input.ts";
 import { refuseUnknown, show, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
+import { listed } from "../results/figure-notes.ts";
 import { type FigureWords, type FixedValues, WORD_KEYS } from "../results/figure-text.ts";
 import {
   checkParameter,
@@ -30,7 +32,7 @@ export interface SweepPlotOptions extends FigureWords {
   readonly y?: string | readonly string[];
   /** The statistics to plot, such as `mean`, `p50`, and `p99`. */
   readonly quantiles?: readonly string[];
-  /** The parameter that distinguishes the series. Defaults to the one that is needed to tell points apart. */
+  /** The parameter that distinguishes the series. Defaults to those needed to tell points apart. */
   readonly series?: string;
   /** A parameter whose values get one panel each. */
   readonly panels?: string;
@@ -106,11 +108,16 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
     groupRows(rows, [x, ...panels, ...series]).length === rows.length;
   const first = [...new Set([...others.filter((name) => name === source.series), ...given])];
   const more = given.length > 0 ? [] : others.map((name) => [...first, name]);
-  const series = [first, ...more].find(isDistinct);
+  const fitsPalette = given.length === 0 && groupRows(rows, others).length <= SERIES_COLOURS.length;
+  const series = [first, ...more, ...(fitsPalette ? [[...new Set([...first, ...others])]] : [])].find(
+    isDistinct,
+  );
   if (series === undefined) {
     const open = others.filter((name) => !first.includes(name));
     throw new UsageError(
-      `${where}: several points have the same ${[x, ...panels, ...first].join(" and ")}; ${open.length === 0 ? "give each result its own name" : `use "at", "series", or "panels" for ${open.join(", ")}`}`,
+      !isDistinct([...first, ...others])
+        ? `${where}: several results have the same parameter values; give each result its own name`
+        : `${where}: the chart cannot tell apart points that differ in ${listed(open)}; select values with "at", or use "panels"`,
     );
   }
   return { rows, x, series, panels, metrics: chooseMetrics(where, source, options) };

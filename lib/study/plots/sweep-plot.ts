@@ -13,7 +13,7 @@ import {
 import { smallMultiples } from "../../charts/small-multiples.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import type { PointShape, PointValue } from "../points.ts";
-import { markNotes, modelNotes } from "../results/figure-notes.ts";
+import { axisUnit, barNotes, markNotes, modelNotes } from "../results/figure-notes.ts";
 import { parameterTitle, pointLabel, scaleOf, valueLabel } from "../results/figure-text.ts";
 import { curveOf, denseSamples, type Sample } from "../results/model-curve.ts";
 import {
@@ -84,19 +84,21 @@ export function sweepPlot(
   };
   const panels = lines.map((own) => panelOf(own, y.scale, options));
   const xAxis = derived?.axis ?? { name: parameterTitle(x), dimension: source.unitOf(x) };
-  const modeled = options.models === false || options.model ? [] : metrics.map(({ key }) => key);
+  const drawn = panels.flatMap(({ series }) => series);
+  const swept = rows.map(({ point }) => point[x] as number);
+  const along = axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept);
   const modelLines = lines.flatMap((own, i) =>
     own.flatMap(({ input: { series, model = [] }, modelTitle: title }) =>
       title === undefined || !hasPrediction({ model })
         ? []
-        : [{ title, label: [titles[i], series].filter(Boolean).join(", "), model }],
+        : [{ title, label: [series, titles[i]].filter(Boolean).join(", "), model }],
     ),
   );
   const notes = [
-    ...(source.isMeasured ? [] : markNotes(panels.flatMap(({ series }) => series))),
+    ...(source.isMeasured ? [] : markNotes(drawn)),
     ...(derived?.notes?.(context.measured) ?? []),
-    ...modelNotes(modelLines, xAxis.dimension ?? "one"),
-    ...source.notes(rows, modeled),
+    ...modelNotes(modelLines, along),
+    ...methodNotes(context, drawn),
   ];
   const quantity = source.subject ?? `${options.yLabel ?? y.name} by ${options.xLabel ?? xAxis.name}`;
   const text = textOf(source, options, { quantity, rows, notes });
@@ -107,7 +109,7 @@ export function sweepPlot(
     return dotsFigure({ ...common, name: xAxis.name, names, x: y, series });
   }
   const axes = {
-    x: { ...xAxis, scale: xScale },
+    x: { ...xAxis, ...along, scale: xScale },
     y,
     ...(source.isMeasured ? { points: "measured" as const } : {}),
   };
@@ -120,6 +122,14 @@ export function sweepPlot(
       .map((panel, i) => ({ title: titles[i], ...panel }))
       .filter(({ series }) => series.length > 0),
   });
+}
+
+/** Describes the runs and the measurements behind the lines that are drawn. */
+function methodNotes({ source, options, rows, metrics, measured }: Context, drawn: SeriesInput[]): string[] {
+  const keys = metrics.map(({ key }) => key);
+  const modeled = options.models === false || options.model ? [] : keys;
+  const stars = measured.flatMap((row) => keys.flatMap((key) => row.estimate(key) ?? []));
+  return barNotes(source.notes(rows, modeled, keys), drawn, stars);
 }
 
 function contextOf(

@@ -1,8 +1,8 @@
 /** The sentences of a caption that explain a chart's marks, its models, and its missing points. */
-import { shortened } from "../../charts/axis.ts";
+import { chooseUnit, shortened, unitFactor } from "../../charts/axis.ts";
 import { limitsOf, type ModelPoint, type SeriesInput } from "../../charts/series-input.ts";
-import { tickText } from "../../charts/ticks.ts";
-import { type Dimension, formatQuantity } from "../../core/units.ts";
+import { extent, tickText } from "../../charts/ticks.ts";
+import type { Dimension } from "../../core/units.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import type { StudyRow } from "./row.ts";
 
@@ -28,32 +28,99 @@ export interface ModelLine {
   readonly model: readonly ModelPoint[];
 }
 
-/** Returns a sentence for each model. It gives the model's series and its saturation points on the x axis. */
-export function modelNotes(lines: readonly ModelLine[], dimension: Dimension): string[] {
+/** Joins items as in `a, b, and c`. */
+export const listed = (items: readonly string[]): string => new Intl.ListFormat("en-US").format(items);
+
+/** Formats the range of some counts, such as `3` or `3 to 5`. */
+export const countRange = (counts: readonly number[]): string => [...new Set(extent(counts))].join(" to ");
+
+/** A measured value, as far as a caption describes it. */
+interface Star {
+  readonly low?: number | null;
+  /** Number of runs behind the value. */
+  readonly count?: number;
+}
+
+/**
+ * Fits the method notes of a simulation to the marks that are drawn. The sentence about error bars is dropped
+ * without simulated points, and the error bars of stars get their own.
+ */
+export function barNotes(
+  notes: readonly string[],
+  lines: readonly SeriesInput[],
+  stars: readonly Star[],
+): string[] {
+  const counts = stars.flatMap(({ low, count = 1 }) => (typeof low === "number" ? [count] : []));
+  const repeated = counts.filter((count) => count > 1);
+  const origins = [
+    ...(repeated.length > 0 ? [`are based on ${countRange(repeated)} measured runs`] : []),
+    ...(repeated.length < counts.length ? ["show the reported error"] : []),
+  ];
+  const hasPoints = lines.some(({ simulated = [] }) => simulated.length > 0);
+  return notes.flatMap((note) => {
+    if (!note.startsWith("Error bars show ")) return note;
+    const simulated = stars.length === 0 ? note : note.replace("bars", "bars of simulated points");
+    return [
+      ...(hasPoints ? [simulated] : []),
+      ...(origins.length > 0 ? [`Error bars of stars ${origins.join(" or ")}`] : []),
+    ];
+  });
+}
+
+/** An x axis whose unit is already chosen. */
+export interface AxisUnit {
+  readonly dimension: Dimension;
+  readonly unit: string;
+}
+
+/**
+ * Chooses the unit that the x axis and the caption share. Only the swept sizes decide between kB and KiB,
+ * because a curve also has points between them.
+ */
+export function axisUnit(
+  dimension: Dimension,
+  scale: "linear" | "log",
+  lines: readonly SeriesInput[],
+  swept: readonly number[],
+): AxisUnit {
+  const drawn = lines.flatMap(({ simulated = [], measured = [], model = [] }) =>
+    [...simulated, ...measured, ...model].map(({ x }) => x),
+  );
+  return { dimension, unit: chooseUnit(dimension === "size" ? swept : drawn, dimension, scale) };
+}
+
+/** Describes each model: its series, and its saturation points in the unit of the x axis. */
+export function modelNotes(
+  lines: readonly ModelLine[],
+  { dimension, unit }: AxisUnit = { dimension: "one", unit: "" },
+): string[] {
+  const factor = unitFactor("plot", unit, dimension);
   const limitText = (at: number): string =>
-    dimension === "rate" ? `${tickText(shortened(at))}/s` : formatQuantity(shortened(at), dimension);
+    `${tickText(shortened(at / factor))} ${unit}`.replace(" 1/s", "/s").trim();
   return [...new Set(lines.map(({ title }) => title))].map((title) => {
     const own = [
       ...new Map(lines.filter((one) => one.title === title).map((one) => [one.label, one])).values(),
     ];
-    const labels = own.map(({ label }) => label);
-    const whose = labels[0] === "" ? "" : ` for ${labels.join(labels[0].includes(", ") ? "; " : ", ")}`;
-    const limits = own.flatMap(({ label, model }) =>
-      limitsOf(model).map((at) => limitText(at) + (own.length > 1 ? ` (${label})` : "")),
+    // In a list, `Raft (n = 3)` is easier to read than `Raft, n = 3`.
+    const names = own.map(({ label }) => label.replace(/, (.*)/, " ($1)"));
+    const limits = own.flatMap(({ model }, i) =>
+      limitsOf(model).map((at) => `at ${limitText(at)}${own.length > 1 ? ` for ${names[i]}` : ""}`),
     );
-    const saturation = limits.length === 0 ? "" : `, which saturates at ${limits.join(", ")}`;
-    return `Lines${whose} show the model “${title}”${saturation}`;
+    const [whose, link] = names[0] === "" ? ["", ", which"] : [` for ${listed(names)}`, ". It"];
+    const saturation = limits.length === 0 ? "" : `${link} saturates ${listed(limits)}`;
+    return `Lines show the model “${title}”${whose}${saturation}`;
   });
 }
 
-/** Returns a note that counts the points without a steady state, by state. */
-export function unsteadyNotes(rows: readonly StudyRow[], shown: boolean): string[] {
+/** Returns a note that counts the points without a steady state, by state, and says if they are not drawn. */
+export function unsteadyNotes(rows: readonly StudyRow[], isDrawn: (row: StudyRow) => boolean): string[] {
   const unsteady = rows.filter((row) => !hasMeans(row.state));
   if (unsteady.length === 0) return [];
   const states = [...new Set(unsteady.map((row) => row.state))].map(
     (state) => `${unsteady.filter((row) => row.state === state).length} ${state}`,
   );
-  return [
-    `No steady state at ${unsteady.length} of ${rows.length} points (${states.join(", ")})${shown ? "" : ", so their simulated values are not shown"}`,
-  ];
+  const hidden = unsteady.filter((row) => !isDrawn(row)).length;
+  const values = hidden < unsteady.length ? `the simulated values of ${hidden}` : "their simulated values";
+  const effect = hidden === 0 ? "" : `, so ${values} are not shown`;
+  return [`No steady state at ${unsteady.length} of ${rows.length} points (${states.join(", ")})${effect}`];
 }

@@ -86,6 +86,8 @@ export interface ExtraText {
   readonly model?: string;
   /** Limits the notes to the models that are drawn as curves. */
   readonly models?: readonly string[];
+  /** Rewrites the notes about the simulation. */
+  readonly method?: (notes: string[]) => string[];
 }
 
 /** Maximum number of warnings of one kind to show above a chart. */
@@ -117,7 +119,7 @@ export function chartText(
   given: FigureWords,
   fallback: string,
   fixed: string,
-  { notes = [], warning = [], model, models }: ExtraText = {},
+  { notes = [], warning = [], model, models, method: rewrite = (own) => own }: ExtraText = {},
 ): FigureText {
   const warnings = [
     ...(result.complete ? [] : [`stopped after ${result.rows.length} of ${result.facts.points} points`]),
@@ -133,7 +135,12 @@ export function chartText(
     models ?? (model === undefined ? undefined : [model]),
     models !== undefined,
   );
-  return generatedText(given, { title: fallback, fixed, notes: [...drawn, ...notes, ...method], warnings });
+  return generatedText(given, {
+    title: fallback,
+    fixed,
+    notes: [...drawn, ...notes, ...rewrite(method)],
+    warnings,
+  });
 }
 
 /** The text that Protolab writes for a chart. `fixed` describes the parameters that do not vary. */

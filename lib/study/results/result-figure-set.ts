@@ -6,12 +6,15 @@ import { canonicalJson } from "../../core/system.ts";
 import { hasQuantiles, measureInfo, measureTitle, protocolsOf } from "../estimation/measures.ts";
 import type { PointValue } from "../points.ts";
 import { plotEstimates } from "./common.ts";
-import { studyTitle } from "./figure-text.ts";
+import { listed } from "./figure-notes.ts";
+import { type FixedValues, parameterTitle, rowsAt, studyTitle } from "./figure-text.ts";
 import type { StudyResult } from "./result.ts";
+import { type PlotOptions, plot } from "./result-figures.ts";
 import { parameterNames, simulatedAt } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
 
 const MAX_FIGURES = 12;
+const MAX_PANELS = 4;
 const MAX_BARS = 12;
 const MAX_POINTS = 5000;
 const MAX_VALUES = 250;
@@ -47,11 +50,12 @@ export function defaultFigures(
 }
 
 /**
- * Returns the first default chart. Without a sweep, it shows the mean and the percentiles of the main metric.
+ * Charts the main metric over the whole sweep. Without a sweep, it shows the mean and the percentiles.
  */
 export function mainFigure(result: StudyResult): Chart {
-  const [first] = alongParameters(downsample(result));
-  if (first !== undefined) return first[1]();
+  const shown = downsample(result);
+  const parts = sweepParts(shown);
+  if (parts.length > 0) return wholeSweep(shown, parts);
   const { rows, warnings, mainMeasure } = result;
   const { measure } = mainMeasure;
   const estimate = rows.length === 1 ? rows[0].measures[measure] : null;
@@ -63,6 +67,24 @@ export function mainFigure(result: StudyResult): Chart {
     entries: [["mean", estimate], ...Object.entries(estimate?.quantiles ?? {})],
     warnings,
   });
+}
+
+/** Draws all parts of a sweep as panels or as series. If they do not fit, it draws the first and says so. */
+function wholeSweep(result: StudyResult, parts: readonly PlotOptions[]): Chart {
+  if (parts.length === 1) return plot(result, parts[0]);
+  const { rows } = result;
+  const { at = {}, ...options } = parts[0];
+  const { x, y = "", series } = options;
+  const split = Object.keys(at).filter((name) => [at[name]].flat().length < valuesOf(rows, name).length);
+  const isNumeric = rows.every(({ point }) => typeof point[x] === "number");
+  if (isNumeric && split.length === 1 && split[0] !== series && parts.length <= MAX_PANELS)
+    return result.plot({ ...options, panels: split[0] });
+  const lines = new Set(rows.map(({ point }) => canonicalJson({ ...point, [x]: null })));
+  if (lines.size <= SERIES_COLOURS.length) return result.plot({ x, y: [y] });
+  const count = rowsAt("study: plot", result, at).length;
+  return plot(result, parts[0], [
+    `only ${count} of ${rows.length} points are shown; other values of ${listed(split.map(parameterTitle))} are left out`,
+  ]);
 }
 
 const valuesOf = (rows: readonly StudyRow[], name: string): PointValue[] => [
@@ -89,6 +111,15 @@ function downsample(result: StudyResult): StudyResult {
 }
 
 function alongParameters(result: StudyResult): Suggestion[] {
+  const parts = sweepParts(result);
+  const { measure } = result.mainMeasure;
+  return parts
+    .slice(0, MAX_FIGURES)
+    .map((part, i) => [parts.length === 1 ? measure : `${measure}-${i + 1}`, () => result.plot(part)]);
+}
+
+/** Splits a sweep into charts of the main metric, each with one parameter for x and one for the series. */
+function sweepParts(result: StudyResult): PlotOptions[] {
   const { rows } = result;
   const reference = { ...result.mainMeasure, statistic: "mean" };
   const { measure } = reference;
@@ -111,18 +142,16 @@ function alongParameters(result: StudyResult): Suggestion[] {
   }
   const parts =
     series === undefined ? [{}] : splitByPalette(valuesOf(rows, series)).map((list) => ({ [series]: list }));
-  const all = [...combinations.values()].flatMap((at) => parts.map((part) => ({ ...at, ...part })));
-  return all.slice(0, MAX_FIGURES).map((at, i) => [
-    all.length === 1 ? measure : `${measure}-${i + 1}`,
-    () =>
-      result.plot({
-        x,
-        y: measure,
-        ...(series === undefined ? {} : { series }),
-        at,
-        ...(p99 ? { quantiles: ["mean", "p99"] } : {}),
-      }),
-  ]);
+  const all: FixedValues[] = [...combinations.values()].flatMap((at) =>
+    parts.map((part) => ({ ...at, ...part })),
+  );
+  return all.map((at) => ({
+    x,
+    y: measure,
+    ...(series === undefined ? {} : { series }),
+    at,
+    ...(p99 ? { quantiles: ["mean", "p99"] } : {}),
+  }));
 }
 
 /**

@@ -58,9 +58,7 @@ test("a model is a dense curve that ends at its saturation point, without flatte
 
 test("the caption names exactly the models that have a line, and no identifier appears", () => {
   assert.equal(named(chart, "Fast · model"), undefined);
-  assert.ok(
-    chart.caption.includes(`Lines for Slow show the model “${mm1.title}”, which saturates at 500/s.`),
-  );
+  assert.ok(chart.caption.includes(`Lines show the model “${mm1.title}” for Slow. It saturates at 500/s.`));
   assert.doesNotMatch(staticSvg(chart) + chart.caption, /Other metric|otherMetric|mm1|must be|commitLatency/);
   assert.doesNotMatch(result.plot({ ...ALONG_RATE, models: false }).caption, /model/);
   assert.deepEqual(legendOf(result.plot({ ...ALONG_RATE, width: "column" })).slice(0, 2), ["Fast", "Slow"]);

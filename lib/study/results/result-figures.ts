@@ -15,7 +15,7 @@ import {
   statisticTitle,
 } from "../estimation/measures.ts";
 import type { PointValue } from "../points.ts";
-import { markNotes, modelNotes, unsteadyNotes } from "./figure-notes.ts";
+import { axisUnit, barNotes, markNotes, modelNotes, unsteadyNotes } from "./figure-notes.ts";
 import {
   chartText,
   type FigureWords,
@@ -35,7 +35,7 @@ import {
 import type { Measurement } from "./measurements.ts";
 import type { StudyResult } from "./result.ts";
 import { linesOf, titleAmong } from "./result-lines.ts";
-import { parameterNames } from "./result-tables.ts";
+import { parameterNames, simulatedAt } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
 
 export type { AttributionPlotOptions, ComparisonPlotOptions, ErrorMapOptions } from "./comparison-figures.ts";
@@ -69,6 +69,8 @@ export interface PlotOptions extends FigureWords {
   readonly transient?: boolean;
 }
 
+const TRANSIENT = "the chart includes points without a steady state, whose values depend on the run length";
+
 const PLOT_KEYS = [
   "x",
   "y",
@@ -88,8 +90,10 @@ const PLOT_KEYS = [
  *
  * A numeric parameter gives points with error bars, and dashed curves for the models, which end where they
  * saturate. Any other parameter gives dots with confidence intervals, and short lines for the models.
+ *
+ * @param warnings further lines for the chart's banner
  */
-export function plot(result: StudyResult, options: PlotOptions): Chart {
+export function plot(result: StudyResult, options: PlotOptions, warnings: readonly string[] = []): Chart {
   const where = "study: plot";
   if (options === null || typeof options !== "object") throw new UsageError(`${where} needs { x, y }`);
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [...PLOT_KEYS, ...WORD_KEYS]);
@@ -119,19 +123,17 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   const title = titleOf(references, protocolsOf(rows));
   const level = Number((100 * result.facts.settings.level).toPrecision(6));
   const fixed = fixedText(result, rows, [x, series]);
-  const versus = `${title} by ${parameterTitle(x)}`;
   const titled = curves.map((curve) => ({ ...curve, title: titleAmong(curve.spec, curves) }));
-  const words = chartText(result, options, studyTitle(result, versus), fixed, {
+  const along = axisUnit(result.study.unitOf(x), xScale, drawn, xs);
+  const words = chartText(result, options, studyTitle(result, `${title} by ${parameterTitle(x)}`), fixed, {
     notes: [
       ...markNotes(drawn),
-      ...modelNotes(titled, result.study.unitOf(x)),
-      ...unsteadyNotes(rows, transient),
+      ...modelNotes(titled, along),
+      ...unsteadyNotes(rows, (row) => transient || references.some((one) => simulatedAt(row, one))),
     ],
     models: curves.map(({ spec }) => spec.model.id),
-    warning:
-      transient && rows.some((row) => !hasMeans(row.state))
-        ? ["the chart includes points without a steady state, whose values depend on the run length"]
-        : [],
+    method: (notes) => barNotes(notes, drawn, measurements),
+    warning: [...warnings, ...(transient && rows.some((row) => !hasMeans(row.state)) ? [TRANSIENT] : [])],
   });
   const heading = series === null ? {} : { seriesName: parameterSymbol(series) };
   if (names !== null) {
@@ -148,7 +150,7 @@ export function plot(result: StudyResult, options: PlotOptions): Chart {
   }
   return seriesFigure({
     ...words,
-    x: { name: parameterTitle(x), dimension: result.study.unitOf(x), scale: xScale },
+    x: { name: parameterTitle(x), ...along, scale: xScale },
     y: { name: title, dimension, scale: options.yScale ?? scaleOf(heights(drawn, xs)) },
     series: drawn,
     ...heading,

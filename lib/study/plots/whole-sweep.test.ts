@@ -1,0 +1,139 @@
+/** Tests that a chart draws everything it was given, and that its text describes what is drawn. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Chart } from "../../charts/chart.ts";
+import { staticSvg } from "../../charts/static-svg.ts";
+import { workload } from "../../core/workloads.ts";
+import { mm1 } from "../../models/queueing/mm1.ts";
+import { AS_FAST, QUICK, twoServers } from "../results/two-systems.fixture.ts";
+import { raftSystem, server } from "../study.fixture.ts";
+import { study } from "../study.ts";
+import { overlay } from "./overlay.ts";
+import { assertClose, tracesNamed } from "./plots.fixture.ts";
+
+const SHORT = { ...QUICK, operations: 200 };
+/** A tiny change of the rate that depends on every parameter, because a study rejects unused ones. */
+const nudge = (point: object): number => 1e-6 * Buffer.from(JSON.stringify(point)).reduce((a, b) => a + b);
+const queue = study({ system: server(), workload: (p) => workload.poisson(p.rate + nudge(p)) });
+const grid = await queue
+  .sweep({ store: ["etcd", "tikv"], nodes: [3, 5], rate: [100, 200] })
+  .compareWith(mm1, AS_FAST)
+  .run(SHORT);
+const servers = await twoServers.run(QUICK);
+const measured = servers.withMeasurements(
+  ["2 ms", "2.5 ms", "3 ms"].map((commitLatency) => ({ server: "Slow", rate: 700, commitLatency })),
+  { label: "etcd" },
+);
+const LATENCY = { x: "rate", y: "commitLatency" } as const;
+
+const countPoints = ({ data }: Chart): number =>
+  (data as { name?: string; x: unknown[]; showlegend?: boolean }[])
+    .filter(({ name = "", showlegend }) => !showlegend && /simulated$/.test(name) && !name.includes("p99"))
+    .reduce((sum, { x }) => sum + x.length, 0);
+
+test("measurements are drawn with panels, with curves, and on an overlay", () => {
+  for (const chart of [
+    measured.plot({ ...LATENCY, panels: "server" }),
+    measured.plot({ ...LATENCY, curves: { SLO: () => 0.003 } }),
+    overlay({ A: measured }).plot({ ...LATENCY, series: "server" }),
+  ]) {
+    const stars = (chart.data as { name?: string; x: number[]; y: number[] }[]).filter(
+      ({ name, x }) => name?.endsWith("etcd") && x[0] === 700,
+    );
+    assertClose(stars[0].y, [2.5]);
+  }
+});
+
+test("the default plot draws the whole sweep, or says what it leaves out", async () => {
+  assert.equal(countPoints(grid.plot()), 8);
+  assert.match(staticSvg(grid.plot()), />n = 5</);
+  const run = { ...SHORT, operations: 100 };
+  const series = await queue.sweep({ a: [1, 2], b: [1, 2], c: [1, 2], rate: [10, 20] }).run(run);
+  assert.equal(countPoints(series.plot()), 16);
+  const crowded = await queue.sweep({ a: [1, 2], nodes: [1, 2, 3, 4, 5], rate: [10, 20] }).run(run);
+  assert.match(
+    staticSvg(crowded.plot()),
+    /only 4 of 20 points are shown; other values of nodes are left out/,
+  );
+  assert.throws(
+    () => crowded.tailPlot({ at: { rate: 10 } }),
+    /cannot tell apart points that differ in a and nodes; select values with "at"/,
+  );
+});
+
+test("the standard plots give each combination of parameters a series", () => {
+  const load = grid.latencyThroughputPlot({ y: "commitLatency" });
+  assert.equal(tracesNamed(load, "tikv, n = 5 · simulated")[0].x.length, 2);
+  assert.match(load.caption, /” for etcd \(n = 3\), etcd \(n = 5\), tikv \(n = 3\), and tikv \(n = 5\)\./);
+  const tail = grid.tailPlot({ at: { rate: 200 } });
+  assert.equal(tracesNamed(tail, "etcd, n = 5 · simulated").length, 1);
+  const { tickvals = [], ticktext = [] } = tail.layout.xaxis ?? {};
+  assertClose([tickvals[ticktext.indexOf("90")]], [10]);
+});
+
+test("a single cluster size is the only tick", async () => {
+  const result = await study({ system: (p) => raftSystem(p.nodes), workload: workload.closed(1) })
+    .sweep({ nodes: [3] })
+    .run({ ...SHORT, operations: 60 });
+  assert.deepEqual(result.scalingPlot({ x: "nodes" }).layout.xaxis?.tickvals, [3]);
+});
+
+test("a caption calls a point hidden only if it is", () => {
+  for (const extra of [{}, { panels: "server" }]) {
+    const throughput = servers.plot({ x: "rate", y: "throughput", ...extra });
+    assert.equal(countPoints(throughput), 6);
+    assert.match(throughput.caption, /No steady state at 1 of 6 points \(1 unstable\)\./);
+    assert.match(servers.plot({ ...LATENCY, ...extra }).caption, /so their simulated values are not shown/);
+  }
+});
+
+test("a caption describes the error bars of points and of stars separately", () => {
+  for (const extra of [{}, { curves: {} }]) {
+    assert.match(
+      measured.plot({ ...LATENCY, ...extra }).caption,
+      /Error bars of simulated points show .* over 5 runs.*Error bars of stars are based on 3 measured runs/,
+    );
+    const { caption } = measured.plot({ ...LATENCY, ...extra, at: { server: "Slow", rate: 700 } });
+    assert.match(caption, /Error bars of stars/);
+    assert.doesNotMatch(caption, /5 runs|simulated points/);
+  }
+});
+
+test("a narrow figure has no generated title, and its caption suits a paper", async () => {
+  const free = await study({
+    system: { ...raftSystem(3), network: { ...raftSystem(3).network, egress: null, ingress: null } },
+    workload: (p) => workload.poisson(p.rate),
+  })
+    .sweep({ rate: [10, 20] })
+    .run({ ...SHORT, operations: 60 });
+  const width = "column";
+  for (const chart of [
+    free.plot({ curves: { SLO: () => 0.003 }, width }),
+    free.plot({ model: () => 0.001, width }),
+    free.tailPlot({ width }),
+    free.latencyThroughputPlot({ width }),
+  ]) {
+    assert.ok(!chart.layout.title?.text);
+    assert.match(chart.caption, / free here\./);
+  }
+  const labeled = free.plot({ curves: {}, yLabel: "etcd latency", width });
+  assert.match(labeled.caption, /^etcd latency by rate\./);
+});
+
+test("the figure and its caption give a saturation point in the same unit", async () => {
+  const result = await study({
+    system: server(),
+    workload: (p) => workload.poisson(10 + nudge(p)),
+  })
+    .sweep({ payload: [2 ** 20, 2 ** 22] })
+    .compareWith(mm1, {
+      ...AS_FAST,
+      inputs: (p) => ({ arrivalRate: 10, serviceTime: p.payload / 31_250_000 }),
+    })
+    .run(SHORT);
+  for (const extra of [{}, { curves: {} }]) {
+    const chart = result.plot({ x: "payload", y: "commitLatency", ...extra });
+    assert.match(staticSvg(chart), /saturation: 2\.98 MiB/);
+    assert.match(chart.caption, /saturates at 2\.98 MiB/);
+  }
+});
