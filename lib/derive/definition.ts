@@ -5,9 +5,14 @@ import { readEquation } from "../formula/equation.ts";
 import { symbolsOf } from "../formula/expression.ts";
 import { defineModel } from "../formula/model.ts";
 import type { AnyModel, NumberInput, Quantity } from "../formula/model-types.ts";
-import { changedSettings } from "../protocols/idle-settings.ts";
 import { BANDWIDTHS, FIXED_DELAY } from "./costs.ts";
-import { type DerivedScope, derivedInputs, sharedSettings } from "./derived-inputs.ts";
+import {
+  type DerivedScope,
+  derivedInputs,
+  isInput,
+  sharedSettings,
+  structuralSettings,
+} from "./derived-inputs.ts";
 import { type Equations, mixesReads, staysUnbatched } from "./equations.ts";
 import { mapValues } from "./forms.ts";
 import { HANDLER_PER_BYTE, HANDLER_TIME } from "./handler-time.ts";
@@ -89,15 +94,9 @@ function fixedSettings(
   { screened }: Structure,
   inputs: readonly string[],
 ): NonNullable<DerivedScope["fixed"]> {
-  const { system, workload, protocol } = screened.subject;
+  const { system, workload } = screened.subject;
   const { keys, cpuPerByte, ...shared } = sharedSettings(system, workload);
-  const isStructural = (name: string): boolean => {
-    const parameter = protocol.parameters[name];
-    return (
-      !("dimension" in parameter) || (parameter.dimension === "one" && !inputs.includes(inputName(name)))
-    );
-  };
-  const own = changedSettings(system).filter((name) => isStructural(name) && name !== "initialLeader");
+  const own = structuralSettings(system).filter((name) => !isInput(name, inputs));
   return {
     ...shared,
     ...(screened.dependsOnKeys ? { keys } : {}),

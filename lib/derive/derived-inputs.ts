@@ -2,6 +2,8 @@
 import { meanOf } from "../core/distributions.ts";
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import { changedSettings } from "../protocols/idle-settings.ts";
+import { protocolNamed } from "../protocols/index.ts";
 import { BANDWIDTHS, machineCosts } from "./costs.ts";
 import { inputName } from "./symbols.ts";
 
@@ -33,6 +35,21 @@ export function sharedSettings(system: SystemSpec, workload: WorkloadSpec): Reco
   };
 }
 
+/** Lists the settings that differ from their defaults and may change a formula's structure. Times do not. */
+export function structuralSettings(system: SystemSpec): string[] {
+  const { parameters } = protocolNamed(system.protocol);
+  return changedSettings(system).filter((name) => {
+    const parameter = parameters[name];
+    return (
+      !["initialLeader", "headerBytes"].includes(name) &&
+      !("dimension" in parameter && parameter.dimension === "time")
+    );
+  });
+}
+
+export const isInput = (setting: string, inputs: readonly string[]): boolean =>
+  inputs.includes(inputName(setting));
+
 /**
  * Reads a derived model's inputs from a system, for the model's `fromSystem`. The inputs can be `nodes`, `rate`,
  * `readShare`, `payload`, `header`, `delay` (one way), the machine costs under their names in `simulate`, and the
@@ -57,6 +74,13 @@ export function derivedInputs<const Name extends string>(
         `${where} assumes ${name}=${value}, got ${show(actual)}; derive it again with that setting`,
       );
   }
+  const other = structuralSettings(system).find(
+    (name) => !Object.hasOwn(fixed, name) && !isInput(name, inputs),
+  );
+  if (other !== undefined)
+    throw new DomainError(
+      `${where} assumes the default of ${other}, got ${show(system.settings[other])}; derive it again with that setting`,
+    );
   if (!("rate" in workload.arrivals))
     throw new DomainError(`${where} needs a request rate, got closed-loop clients`);
   const costs = Object.entries(machineCosts(system)).map(([name, value]) => [

@@ -79,7 +79,11 @@ export class FormWriter {
     });
     if (ratio === countText(headers)) return [countText(payloads), "payload + 2 * header"];
     const [first, second] = isShorter ? ["payload + header", more] : ["payload", headers];
-    return ["1", sum([product(countText(payloads), first), product(countText(second), "header")])];
+    const fixed = countText(second);
+    const headerPart = /^-[\d.]+$/.test(fixed)
+      ? `-${product(fixed.slice(1), "header")}`
+      : product(fixed, "header");
+    return ["1", sum([product(countText(payloads), first), headerPart])];
   }
 
   /** Writes the bytes that a link or disk carries. */

@@ -1,7 +1,7 @@
 /** Times that are sums of costs, each multiplied by a count. */
 import { mean, median, sampleStandardDeviation } from "simple-statistics";
 import { type Atom, atomValue } from "./costs.ts";
-import type { Count, CountFinder, Measured } from "./counts.ts";
+import { type Count, type CountFinder, type Measured, ZERO } from "./counts.ts";
 import type { Point, Subject } from "./subject.ts";
 
 /** The count of each atom. Atoms that do not occur are absent. */
@@ -28,7 +28,11 @@ export function formOf(subject: Subject, finder: CountFinder, measured: readonly
       ),
     ] as const;
   });
-  return Object.fromEntries(counts.filter(([, { parts }]) => parts.length > 0));
+  // A negative count means that the latency jumps near the probed point, for example at a size threshold.
+  const checked = counts.map(
+    ([atom, count]) => [atom, { ...count, isExact: count.isExact && finder.isAtMost(ZERO, count) }] as const,
+  );
+  return Object.fromEntries(checked.filter(([, { parts }]) => parts.length > 0));
 }
 
 /** Evaluates a form, in seconds. */

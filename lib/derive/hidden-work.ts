@@ -8,21 +8,28 @@ import type { Point, Subject } from "./subject.ts";
 
 /** Number of requests to watch. Work that is rarer than this goes unnoticed. */
 const REQUESTS = 1200;
-/** A duration below this many seconds comes from a setting that the probe has made tiny. */
-const TINY = 1e-13;
 
-/** Returns the durations that each node's handlers spend while all settings that are costs are tiny. */
-function fixedDurations(subject: Subject, point: Point, gap: number, requests: number): number[][] {
+/** Returns the durations that each node's handlers spend, without spending them. */
+function durationsAt(subject: Subject, point: Point, gap: number, requests: number): number[][] {
   const durations = Array.from({ length: point.shape.nodes }, (): number[] => []);
   const protocol = withHandlerTimes(subject.protocol, (seconds, node) => {
-    if (seconds > 1000 * TINY) durations[node].push(seconds);
+    if (seconds > 0) durations[node].push(seconds);
     return 0;
   });
-  const isSetting = (name: string): boolean =>
-    subject.costs.some((cost) => cost.name === name && cost.setting !== undefined);
-  const costs = mapValues(point.costs, (value, name) => (isSetting(name) ? TINY : value));
-  probe({ ...subject, protocol }, { ...point, costs }, { gaps: evenGaps(requests, gap), latency: gap });
+  probe({ ...subject, protocol }, point, { gaps: evenGaps(requests, gap), latency: gap });
   return durations;
+}
+
+/** Returns the durations of each node that stay the same when the protocol's settings change. */
+function fixedDurations(subject: Subject, point: Point, gap: number, requests: number): number[][] {
+  const durations = durationsAt(subject, point, gap, requests);
+  const settings = subject.costs.flatMap(({ name, setting }) => (setting === undefined ? [] : [name]));
+  if (settings.length === 0) return durations;
+  const costs = mapValues(point.costs, (value, name) =>
+    settings.includes(name) ? value * Math.SQRT2 : value,
+  );
+  const others = new Set(durationsAt(subject, { ...point, costs }, gap, requests).flat());
+  return durations.map((own) => own.filter((seconds) => others.has(seconds)));
 }
 
 /**

@@ -105,7 +105,9 @@ export function ifAllowed<Value>(attempt: () => Value): Value | null {
   try {
     return attempt();
   } catch (error) {
-    if (error instanceof DomainError || error instanceof LimitError) return null;
+    // A protocol's own code often throws a plain `Error` for a cluster size that it does not support.
+    const isPlain = error instanceof Error && error.name === "Error";
+    if (isPlain || error instanceof DomainError || error instanceof LimitError) return null;
     throw error;
   }
 }

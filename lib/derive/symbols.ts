@@ -33,7 +33,7 @@ export const INPUTS: Symbols = table({
   readShare: ["r", "r", "one", "fraction of requests that are reads"],
   payload: ["s", "s", "size", "payload size"],
   header: ["h", "h", "size", "fixed size of a message"],
-  delay: ["δ", "\\delta", "time", "one-way delay between nodes"],
+  delay: ["δ", "\\delta", "time", "one-way delay between nodes, which is half of rtt plus any cpuDelay"],
   bandwidth: ["b", "b", "bandwidth", "bandwidth of a node's link"],
   fsync: [...sub("t", "fsync"), "time", "duration of an fsync"],
   diskBandwidth: [...sub("b", "disk"), "bandwidth", "write bandwidth of a disk"],

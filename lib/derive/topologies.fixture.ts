@@ -84,3 +84,43 @@ export const epochs = defineProtocol({
     },
   },
 });
+
+type VoteMessage =
+  | { readonly kind: "propose"; readonly operation: Operation }
+  | { readonly kind: "vote"; readonly operation: Operation };
+
+/** Followers compute for 200 µs before they vote. The cluster size must be odd. */
+export const voting = defineProtocol({
+  name: "test-voting",
+  entry: "leader",
+  answers: "none",
+  parameters: {
+    votes: {
+      dimension: "one",
+      integer: true,
+      min: 1,
+      default: 1,
+      meaning: "votes of followers that a write needs",
+    },
+    echo: { kind: "boolean", default: false, meaning: "whether votes carry the payload" },
+  },
+  boot(context): Map<number, number> {
+    if (context.nodes % 2 === 0) throw new Error("needs an odd number of nodes");
+    return new Map();
+  },
+  bytes: ({ kind, operation }: VoteMessage, { echo }) =>
+    HEADER + (kind === "propose" || echo ? operation.bytes : 0),
+  request: (_votes, operation, context) => context.broadcast({ kind: "propose", operation }),
+  messages: {
+    propose(_votes, { operation }, from, context) {
+      context.compute(200e-6);
+      context.send(from, { kind: "vote", operation });
+    },
+    vote(votes, { operation }, _from, context) {
+      const count = (votes.get(operation.id) ?? 0) + 1;
+      votes.set(operation.id, count);
+      if (count === context.settings.votes) context.reply(operation, operation.id);
+      if (count === context.nodes - 1) votes.delete(operation.id);
+    },
+  },
+});

@@ -17,9 +17,9 @@ import { delimiter, join, resolve } from "node:path";
 import { after } from "node:test";
 import { setTimeout } from "node:timers/promises";
 
-/** This process's environment without the npm and Node variables, which a user's shell would not have. */
+/** This process's environment without the variables that npm and the test runner add. */
 export const environment = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_|INIT_CWD$)/i.test(name)),
+  Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_(?!EXTRA_CA_CERTS)|INIT_CWD$)/i.test(name)),
 );
 
 export interface UserProject {

@@ -50,9 +50,13 @@ function roleText(
   return done.length === 0 ? "" : `${isOne ? "The" : uniform ? "Each" : "The busiest"} ${role} ${list}.`;
 }
 
-const loadSentences = (style: Style, { messages, roles }: LoadFormulas): string[] => [
+const loadSentences = (
+  style: Style,
+  { messages, roles }: LoadFormulas,
+  none = "no messages between nodes.",
+): string[] => [
   isZero(messages)
-    ? "no messages between nodes."
+    ? none
     : `${about(style, messages)} ${messages.text === "1" ? "message" : "messages"} between nodes.`,
   ...roles.map((role) => roleText(style, role)).filter((text) => text !== ""),
 ];
@@ -117,9 +121,9 @@ const rateText = (rate: number): string =>
 
 function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
   const { request, latency, load, capacity, at } = result;
-  const loadParagraph = (name: string, own: LoadFormulas | null): Paragraph[] => {
+  const loadParagraph = (name: string, own: LoadFormulas | null, none?: string): Paragraph[] => {
     if (own === null) return [];
-    const [first, ...rest] = loadSentences(style, own);
+    const [first, ...rest] = loadSentences(style, own, none);
     return [[`${style.heading(`${name}:`)} ${first}`, ...rest]];
   };
   const hasReads = result.symbols.some(({ name }) => name === "readShare");
@@ -155,7 +159,7 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
             : pathParagraph(style, hasReads ? "Read latency" : "Idle read latency", latency.read, hasReads),
         ]),
     ...loadParagraph(`Per ${request}`, load.write),
-    ...loadParagraph(`Per ${request} in full batches`, load.batched),
+    ...loadParagraph(`Per ${request} in full batches`, load.batched, "a negligible fraction of a message."),
     ...loadParagraph("Per read", hasReads ? load.read : null),
     [
       `${style.heading("Capacity")} ${capacity.exact ? "=" : "≈"} ${style.math(capacity)}`,

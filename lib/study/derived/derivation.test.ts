@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { epochs, ring, tree } from "../../derive/topologies.fixture.ts";
+import { epochs, ring, tree, voting } from "../../derive/topologies.fixture.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import { study } from "../study.ts";
@@ -112,4 +112,20 @@ test("bad input is rejected before anything is simulated", async () => {
     name: "AbortError",
   });
   await assert.rejects(around.save("model.txt"), /must end with \.ts/);
+});
+
+test("fixed handler time, a stated quorum, and a restriction to odd sizes are derived", async () => {
+  const derived = await study(scenario(voting, { nodes: 7, votes: 3 })).derive(QUIET);
+  assert.equal(
+    derived.latency.write.critical.text,
+    "2δ + (votes·(s + h) + h)/b + 3(t_send + t_recv) + t_work",
+  );
+  assert.equal(derived.capacity.bottleneck, "the follower's CPU");
+  near(derived.at.capacity, 1 / 210e-6, 1e-9);
+  assert.ok(derived.rows.every(({ inputs }) => inputs["nodes"] % 2 === 1));
+  const other = study(scenario(voting, { nodes: 7, votes: 3, echo: true }));
+  assert.throws(
+    () => derived.model.fromSystem?.(other.systemAt({}), other.workloadAt({})),
+    /assumes the default of echo/,
+  );
 });

@@ -154,8 +154,11 @@ export async function deriveFrom(
     options.signal?.throwIfAborted();
   };
   try {
-    const structure = await structureOf(screen(subjectOf(system, workload, { seed, pause })));
+    const subject = subjectOf(system, workload, { seed, pause });
     const rate = "rate" in workload.arrivals ? workload.arrivals.rate : null;
+    // Simulate the user's system first, so that a mistake in it is reported at once.
+    const own = rate === null ? null : await simulated(system, workload, seed, options);
+    const structure = await structureOf(screen(subject));
     const equations = await allEquations(structure, rate ?? 0);
     const validation = validationOf(await validate(structure, equations));
     const definition = definitionOf(structure, equations, validation.text);
@@ -166,7 +169,6 @@ export async function deriveFrom(
       structure.screened.subject.at,
       rate ?? 0,
     );
-    const own = rate === null ? null : await simulated(system, workload, seed, options);
     const predicted = rate === null || utilization >= 1 ? null : commitLatency;
     const at: OperatingPoint = {
       commitLatency: predicted,

@@ -1,4 +1,5 @@
 /** Summarizes how a derived formula fared on unseen points. */
+import { formatQuantity } from "../../core/units.ts";
 import {
   CAPACITY_TOLERANCE,
   type CheckedCapacity,
@@ -79,8 +80,11 @@ export function validationOf({ latency, capacity }: Checks): Validation {
   const reach = `up to ${Math.max(...latency.map(({ inputs }) => inputs["nodes"]))} nodes and ${percent(Math.max(...latency.map(({ utilization }) => utilization)))} utilization`;
   const score = `within ${percent(LATENCY_TOLERANCE)} at ${fits ? "" : "only "}${hits(latency)} of ${latency.length} unseen points, ${reach}`;
   const worstCapacity = Math.max(...capacity.map(({ error }) => Math.abs(error)));
+  const payloads = latency.map(({ inputs }) => inputs["payload"]);
+  const size = (bytes: number): string => formatQuantity(bytes, "size", 2);
   const sentences = [
     fits ? `The latency is ${score}.` : `No compact formula fits everywhere: the latency is ${score}.`,
+    `Their payloads range from ${size(Math.min(...payloads))} to ${size(Math.max(...payloads))}.`,
     ...(fits ? [] : [...idleSentence(latency), partThatFits(latency)]),
     ...(hits(latency) === latency.length ? [] : [worstMiss(latency)]),
     capacity.length === 0
