@@ -224,7 +224,7 @@ export function screen(given: Subject): Screened {
 /** Compares overlapping requests on two numbers of keys. Both runs draw the same random numbers. */
 function keysMatter(subject: Subject, point: Point, latency: number): boolean {
   const gaps = evenGaps(REQUESTS, latency / 7);
-  const [few, many] = [2, 1024].map((keys) =>
+  const [few, many] = [2 * (subject.workload.transactionSize ?? 1), 1024].map((keys) =>
     probe(subject, point, { gaps, readAt: [20 * latency], latency, keys }),
   );
   return JSON.stringify([few.latencies, few.readings]) !== JSON.stringify([many.latencies, many.readings]);

@@ -107,8 +107,18 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
     const goal = `within ${this.within} of the simulated ${this.metric.name}`;
     this.headline = summary.startsWith("nowhere")
       ? `${this.model} is not ${goal} ${summary.replace("nowhere", "anywhere")}.`
-      : `${this.model} is ${goal} ${summary}.`;
+      : `${this.model} is ${goal} ${summary}${this.skipsCounts ? ", at the values that were tested" : ""}.`;
     this.details = [...perLine, ...failureTexts(axes, lines, missed)];
+  }
+
+  /** Whether a count, such as the cluster size, has untested values. Errors can jump from one count to the next. */
+  private get skipsCounts(): boolean {
+    return this.found.axes.some(({ name, dimension, nearest }) => {
+      const tested = [...new Set(this.rows.map(({ point }) => Number(point[name])))].sort((a, b) => a - b);
+      const isSkipped = (value: number): boolean =>
+        nearest(value + 0.25) === value && !tested.includes(value);
+      return dimension === "one" && tested.slice(0, -1).some((value) => isSkipped(value + 1));
+    });
   }
 
   private get within(): string {

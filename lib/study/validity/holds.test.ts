@@ -164,3 +164,16 @@ test("bad input is rejected before any simulation", async () => {
   ] as const)
     await assert.rejects(from.whereItHolds({ ...RUN, onProgress, ...options } as never), message);
 });
+
+test("an error that is the same everywhere is not blamed on a component that barely changes", async () => {
+  const { missed } = await study(scenario("raft", { rate: "100/s", fsync: "1 ms" })).whereItHolds({
+    ...RUN,
+    model: "rttPlusFsync",
+    over: { rtt: ["0.1 ms", "10 ms"] },
+    grid: 2,
+    refine: 2,
+  });
+  assert.ok(missed.length > 0);
+  for (const { simulated, missing } of missed)
+    assert.ok(simulated > 0.4 * missing, `${simulated} of ${missing}`);
+});

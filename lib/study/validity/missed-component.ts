@@ -16,7 +16,7 @@ export interface MissedComponent {
    * - `model`: the model predicts it, and this prediction has the largest error.
    * - `growth`: of the components that the model does not predict, its change since the point where the model
    *   fits best is closest to the change in the error.
-   * - `size`: the model holds nowhere, and the component's size is closest to the error.
+   * - `size`: the error is about the same everywhere, and the component's size is closest to the error.
    */
   readonly basis: "model" | "growth" | "size";
   readonly simulated: number;
@@ -92,12 +92,14 @@ export async function missedComponent(
       baseline: outputs[worst],
     };
   // A model that is too high everywhere includes time that the trace does not have.
-  if (rest < MIN_FRACTION || (best === undefined && missing < 0)) return null;
-  const before = best === undefined ? null : await trace(on, best);
+  // If the model misses about as much where it fits best, no component's growth can explain the error.
+  const hasGrown = best !== undefined && Math.abs((missing - missingAt(best)) / missing) >= MIN_FRACTION;
+  if (rest < MIN_FRACTION || (!hasGrown && missing < 0)) return null;
+  const before = hasGrown ? await trace(on, best) : null;
   const amount = missing - (best === undefined || before === null ? 0 : missingAt(best));
   const ratio = (part: Part): number => Math.abs((times[part] - (before?.[part] ?? 0)) / amount);
   const [component] = others
-    .filter((part) => ratio(part) >= MIN_FRACTION)
+    .filter((part) => ratio(part) >= MIN_FRACTION && (hasGrown || ratio(part) <= 1 / MIN_FRACTION))
     .sort((a, b) => Math.abs(Math.log(ratio(a))) - Math.abs(Math.log(ratio(b))));
   if (component === undefined) return null;
   const basis = before === null ? "size" : "growth";
