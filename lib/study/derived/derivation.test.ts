@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { epochs, ring, tree, voting } from "../../derive/topologies.fixture.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
+import * as protolab from "../../index.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import { study } from "../study.ts";
 import { formulaTable } from "./formula-table.ts";
@@ -39,12 +40,11 @@ test("the saved model equals the derived one, and agrees with an ordinary study"
   const folder = mkdtempSync(join(tmpdir(), "derived-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const file = await around.save(join(folder, "model.mjs"));
+  // The temporary folder has no package to import from, so hand the file this copy of the library.
+  Object.assign(globalThis, { protolab });
   writeFileSync(
     file,
-    readFileSync(file, "utf8").replace(
-      '"protolab"',
-      JSON.stringify(new URL("../../index.ts", import.meta.url).href),
-    ),
+    readFileSync(file, "utf8").replace(/^import (.*) from "protolab";$/m, "const $1 = protolab;"),
   );
   const saved = ((await import(pathToFileURL(file).href)) as Record<string, AnyModel>)["derivedTestRing"];
   assert.deepEqual(saved.equations, around.model.equations);
