@@ -38,6 +38,20 @@ const ONLY_IN_NODE =
 
 const from = (name: string): string => JSON.stringify(libraryFile(name));
 
+let loader: { import(specifier: string, parent: string): Promise<object> } | undefined;
+
+/** Loads a module of the library. A compiled program in a checkout has no loader for TypeScript, so add one. */
+async function exportsOf(file: string): Promise<object> {
+  const url = pathToFileURL(file).href;
+  try {
+    if (loader === undefined) return await import(url);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ERR_UNKNOWN_FILE_EXTENSION") throw error;
+  }
+  loader ??= (await import("tsx/esm/api")).register({ namespace: "protolab-pages" });
+  return loader.import(url, url);
+}
+
 /** A value that one of Protolab's indexes imports. */
 interface Indexed {
   readonly value: unknown;
@@ -51,7 +65,7 @@ async function indexed(index: string): Promise<Indexed[]> {
   const source = readFileSync(libraryFile(index), "utf8");
   for (const [, path] of source.matchAll(/^import \{[^}]+\} from "(\.\/[^"]+)";/gm)) {
     const file = join(dirname(libraryFile(index)), path);
-    for (const [key, value] of Object.entries(await import(pathToFileURL(file).href)))
+    for (const [key, value] of Object.entries(await exportsOf(file)))
       found.push({ value, importAs: (name) => `import { ${key} as ${name} } from ${JSON.stringify(file)};` });
   }
   return found;
@@ -122,7 +136,7 @@ async function withNamedExports(file: string): Promise<object> {
   const explicit = [...contents.matchAll(/^export (?:\{([^}]*)\}|(?:const|function|class) (\w+))/gm)];
   const taken = new Set(explicit.flatMap(([, list, name]) => name ?? list.match(/\w+(?=\s*(?:,|$))/g) ?? []));
   for (const [line, path] of [...contents.matchAll(/^export \* from "([^"]+)";/gm)]) {
-    const all = Object.keys(await import(pathToFileURL(join(dirname(file), path)).href));
+    const all = Object.keys(await exportsOf(join(dirname(file), path)));
     const names = all.filter((name) => !taken.has(name));
     for (const name of names) taken.add(name);
     contents = contents.replace(line, `export { ${names.join(", ")} } from "${path}";`);
