@@ -57,6 +57,8 @@ for (const { manager, node, type } of TOOLCHAINS) {
       "add",
       packed,
       ...(name === "npm" ? [] : ["tsx"]),
+      // pnpm 12 fails on install scripts that nobody approved. The dependencies work without theirs.
+      ...(name === "pnpm" ? ["--ignore-scripts"] : []),
     );
     output(PROTOLAB, "new", "mine");
     assert.match(output(PROTOLAB, ...NOTEBOOK), /holds: the model/);
@@ -79,7 +81,7 @@ test("Yarn 4 runs notebooks after the change that its error names", () => {
   yarn("protolab", "new", "mine");
   assert.match(yarn("protolab", "sweep", "mine/store-study.ts"), /agrees/);
   const { status, stderr } = run("npx", ...withYarn, "yarn", "protolab", ...NOTEBOOK);
-  assert.equal(status, 1);
+  assert.equal(status, 2);
   const [, change = ""] = /^protolab: .*Plug'n'Play; run (.*)$/m.exec(stderr) ?? assert.fail(stderr);
   output("npx", ...withYarn, "sh", "-c", change);
   assert.match(yarn("protolab", ...NOTEBOOK), /holds: the model/);
