@@ -94,6 +94,8 @@ export interface MetricColumns {
 export interface MeasurementColumns {
   readonly parameters: ReadonlyMap<string, Source>;
   readonly metrics: readonly MetricColumns[];
+  /** The columns that only number the runs or the rows. */
+  readonly numbering: readonly Source[];
 }
 
 const UNIT_SPELLINGS: readonly (readonly [RegExp, string])[] = [
@@ -248,12 +250,14 @@ export function readMeasurementColumns(
   const sources = new Map<string, Source>();
   const parameters = new Map<string, Source>();
   const metrics: MetricColumns[] = [];
+  const numbering: Source[] = [];
   const spreads: (readonly [metric: string | undefined, Spread, Source])[] = [];
   for (const [index, header] of headers.entries()) {
     const name = Object.hasOwn(renamed, header) ? renamed[header] : header;
     const column = `${where}: column ${show(header)}${name === header ? "" : `, read as ${show(name)},`}`;
     // pandas and R write row numbers into a first column without a name.
     const found = name === null || (index === 0 && name === "") ? null : meaningOf(column, scope, name);
+    if (found === null && name !== null) numbering.push({ index, header, unit: undefined });
     if (found === null) continue;
     const [meaning, unit] = found;
     const source = { index, header, unit: unit ?? (name === header ? undefined : nameAndUnit(header)[1]) };
@@ -298,7 +302,7 @@ export function readMeasurementColumns(
       owner.spreads[spread] = metric === undefined ? (owner.spreads[spread] ?? source) : source;
   }
   for (const columns of metrics) checkSpreads(where, columns);
-  return { parameters, metrics };
+  return { parameters, metrics, numbering };
 }
 
 /** Checks that a metric's columns of uncertainties determine exactly one interval. */

@@ -188,3 +188,26 @@ test("quantities that were swept as text match in any unit", () => {
   assert.throws(() => valuesRead("payload", sizes, "64"), /:2: column "payload" needs a unit/);
   assert.throws(() => valuesRead("payload (ms)", sizes, "64"), /:2: .* must be a size/);
 });
+
+test("a run column must identify runs, and an unnamed first column must number the rows", () => {
+  const file = (header: string, cells: string): string =>
+    [`${header},rate,latency_ms`, ...cells.split("|").map((cell) => `${cell},100,3`)].join("\n");
+  for (const runs of ["1|2|10", "run-9|run-10|run-10b", "A|B|C", "9f3ac1|77b0de|123456", "-5|7|81234"])
+    assert.equal(read(file("run", runs))[0].count, 3, runs);
+  for (const summary of ["Average", "StDev", "Mittelwert", "mean of 2", "p99", "95% CI", "1-2", "n", ""])
+    assert.throws(
+      () => read(`rate,trial,latency_ms\n100,1,3\n100,2,3\n100,${summary},3`),
+      new RegExp(
+        `real\\.csv:4: column "trial" must identify a run, such as 1, got "?${summary}.*delete the row`,
+      ),
+    );
+  for (const index of ["0|1|2", "7|2|40", "0|0|0"]) assert.equal(read(file("", index))[0].count, 3, index);
+  for (const labels of ["etcd|ZooKeeper", "mean|std|max", "0|1|std", "3|3|5|5", "0.5|0.99"])
+    assert.throws(
+      () => read(file("", labels)),
+      /csv:\d: the unnamed first column must hold row numbers/,
+      labels,
+    );
+  assert.equal(read(file("", "Fast|Slow"), { columns: { "": "server" } }).length, 2);
+  assert.equal(read(file("run", "cold|warm"), { ...FAST, columns: { run: null } })[0].count, 2);
+});

@@ -13,6 +13,7 @@ import {
   type Source,
   unitSpelled,
 } from "./measurement-columns.ts";
+import { checkNumbering, type Row } from "./measurement-rows.ts";
 
 /** One metric of a real system at one point, in SI units. */
 export interface Measurement {
@@ -45,12 +46,6 @@ export interface MeasurementOptions {
  * in SI units unless its key has a unit.
  */
 export type MeasurementSource = string | readonly PointShape[] | readonly Measurement[];
-
-/** A row of a file or a list, with its location for messages. */
-interface Row {
-  readonly where: string;
-  readonly cells: readonly (PointValue | undefined)[];
-}
 
 interface Table {
   readonly header: Row;
@@ -264,7 +259,13 @@ function measurementsIn(scope: MeasuredScope, table: Table, options: Measurement
   const { label = "measured", columns = {}, at = {} } = options;
   const headers = table.header.cells.map(String);
   refuseUnknown(`${table.header.where}: columns`, "column", Object.keys(columns), headers);
-  const { parameters, metrics } = readMeasurementColumns(table.header.where, scope, headers, columns);
+  const { parameters, metrics, numbering } = readMeasurementColumns(
+    table.header.where,
+    scope,
+    headers,
+    columns,
+  );
+  for (const source of numbering) checkNumbering(table.rows, source);
   const fixed = fixedValues(scope, table.header.where, [...parameters.keys()], at);
   const readers = [...scope.swept.keys()].map((name) => {
     const source = parameters.get(name);
