@@ -162,10 +162,13 @@ export interface Shown {
   readonly quantity: string;
   readonly rows: readonly PlotRow[];
   readonly notes: readonly string[];
+  /** Warnings about the chart itself. */
+  readonly warnings?: readonly string[];
 }
 
 /** Builds a chart's title, subtitle, note, and warnings, and applies the caller's overrides. */
-export function textOf(source: PlotSource, given: FigureWords, { quantity, rows, notes }: Shown): FigureText {
+export function textOf(source: PlotSource, given: FigureWords, shown: Shown): FigureText {
+  const { quantity, rows, notes } = shown;
   const fixed = varyingIn(source.rows).filter((name) => countValues(rows, name) === 1);
   const varying = varyingIn(rows);
   const labeled = rows.map(({ point, warnings = [] }) => ({
@@ -178,7 +181,7 @@ export function textOf(source: PlotSource, given: FigureWords, { quantity, rows,
     title: source.title === "" ? alone : `${source.title}: ${quantity}`,
     fixed: pointLabel(source, rows[0].point, fixed),
     notes: notes.map(capitalized),
-    warnings: bannerOf(labeled, source.warnings),
+    warnings: [...bannerOf(labeled, source.warnings), ...(shown.warnings ?? [])],
   });
 }
 

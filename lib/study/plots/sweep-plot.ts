@@ -13,7 +13,7 @@ import {
 import { smallMultiples } from "../../charts/small-multiples.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import type { PointShape, PointValue } from "../points.ts";
-import { axisUnit, barNotes, markNotes, modelNotes } from "../results/figure-notes.ts";
+import { axisUnit, barNotes, hiddenStarWarnings, markNotes, modelNotes } from "../results/figure-notes.ts";
 import { parameterTitle, pointLabel, scaleOf, valueLabel } from "../results/figure-text.ts";
 import { curveOf, denseSamples, type Sample } from "../results/model-curve.ts";
 import {
@@ -44,6 +44,8 @@ interface Context extends SweepChoice {
   readonly options: SweepPlotOptions;
   readonly derived: DerivedAxis | undefined;
   readonly measured: readonly PlotRow[];
+  /** Warnings about the measurements that cannot be drawn. */
+  readonly hidden: readonly string[];
   /** The values of a non-numeric x parameter. A point's position is the index of its value. */
   readonly categories: readonly PointValue[] | null;
   readonly xScale: "linear" | "log";
@@ -52,7 +54,8 @@ interface Context extends SweepChoice {
 /** A line of the chart, and the facts that its caption and its axes need. */
 interface Line {
   readonly input: SeriesInput;
-  readonly modelTitle?: string | undefined;
+  /** The title of the line's model, or of each category's model if they differ in a dot plot. */
+  readonly titles?: readonly { readonly title: string; readonly category?: string }[];
   /** The model's values at the swept points. The values between them may diverge. */
   readonly swept: readonly number[];
 }
@@ -88,10 +91,12 @@ export function sweepPlot(
   const swept = rows.map(({ point }) => point[x] as number);
   const along = axisUnit(xAxis.dimension ?? "one", xScale, drawn, swept);
   const modelLines = lines.flatMap((own, i) =>
-    own.flatMap(({ input: { series, model = [] }, modelTitle: title }) =>
-      title === undefined || !hasPrediction({ model })
-        ? []
-        : [{ title, label: [series, titles[i]].filter(Boolean).join(", "), model }],
+    own.flatMap(({ input: { series, model = [] }, titles: models = [] }) =>
+      (hasPrediction({ model }) ? models : []).map(({ title, category }) => ({
+        title,
+        label: [category, series, titles[i]].filter(Boolean).join(", "),
+        model,
+      })),
     ),
   );
   const notes = [
@@ -101,7 +106,7 @@ export function sweepPlot(
     ...methodNotes(context, drawn),
   ];
   const quantity = source.subject ?? `${options.yLabel ?? y.name} by ${options.xLabel ?? xAxis.name}`;
-  const text = textOf(source, options, { quantity, rows, notes });
+  const text = textOf(source, options, { quantity, rows, notes, warnings: context.hidden });
   const common = { ...text, level: percentOf(source) };
   if (categories !== null) {
     const { series } = panels[0];
@@ -140,11 +145,23 @@ function contextOf(
 ): Context {
   const chosen = chooseSweep(where, source, options);
   const { rows, x, series, panels, metrics } = chosen;
-  const measured = selectMeasured(source, rows, [x, ...series, ...panels], options.at).filter(
-    (row) =>
-      metrics.some(({ key }) => row.estimate(key)) && (!derived || derived.simulated(row) !== undefined),
-  );
-  const choice = { ...chosen, measured };
+  const selected = selectMeasured(source, rows, [x, ...series, ...panels], options.at);
+  const hasY = (row: PlotRow): boolean => metrics.some(({ key }) => row.estimate(key));
+  const hasX = (row: PlotRow): boolean => !derived || derived.simulated(row) !== undefined;
+  const measured = selected.filter((row) => hasY(row) && hasX(row));
+  const warn = (lacks: (row: PlotRow) => boolean, needed: string): string[] =>
+    hiddenStarWarnings(
+      selected
+        .filter(lacks)
+        .map((row) => (row.metrics ?? []).map((name) => source.metric(where, name).title)),
+      selected.length,
+      needed,
+    );
+  const hidden = [
+    ...warn((row) => !hasY(row), metrics.map(({ title }) => title).join(" or ")),
+    ...warn((row) => hasY(row) && !hasX(row), derived?.axis.name ?? x),
+  ];
+  const choice = { ...chosen, measured, hidden };
   const values = [...rows, ...measured].map(({ point }) => point[x]);
   if (values.includes(undefined as never))
     throw new UsageError(`${where}: every result must have the parameter ${x}, got one without it`);
@@ -225,15 +242,28 @@ function metricLines(context: Context, group: readonly PlotRow[], metric: PlotMe
   const series = pointLabel(source, group[0].point, context.series);
   const measure = metricLabel(metric, metrics);
   const { swept, ...curve } = modelOf(context, group, evaluate);
-  const titles = model === undefined ? group.flatMap((row) => row.modelTitle?.(metric.key) ?? []) : [];
-  const modelTitle = [...new Set(titles)].join("” or “") || undefined;
+  const titles = model === undefined ? modelTitles(context, group, metric) : [];
   return [
-    { input: { series, measure, simulated: pointsOf(), ...first, ...curve }, modelTitle, swept },
+    { input: { series, measure, simulated: pointsOf(), ...first, ...curve }, titles, swept },
     ...further.map((one) => ({
       input: { series, measure: `${measure} ${one.measuredName}`.trim(), ...one },
       swept: [],
     })),
   ];
+}
+
+function modelTitles(
+  { source, categories, x }: Context,
+  group: readonly PlotRow[],
+  { key }: PlotMetric,
+): NonNullable<Line["titles"]> {
+  const each = group.flatMap((row) => {
+    const title = row.modelTitle?.(key);
+    return title === undefined ? [] : [{ title, category: pointLabel(source, row.point, [x]) }];
+  });
+  const distinct = [...new Set(each.map(({ title }) => title))];
+  if (categories !== null && distinct.length > 1) return each;
+  return distinct.length === 0 ? [] : [{ title: distinct.join("” or “") }];
 }
 
 function estimatePoint(context: Context, row: PlotRow, metric: PlotMetric): EstimatePoint[] {

@@ -31,6 +31,25 @@ export interface ModelLine {
 /** Joins items as in `a, b, and c`. */
 export const listed = (items: readonly string[]): string => new Intl.ListFormat("en-US").format(items);
 
+/**
+ * Returns a warning about the measured points that a chart cannot show.
+ *
+ * @param hidden the titles of the metrics that each such point has
+ * @param total the number of measured points, including those that are shown
+ * @param needed the title of the metric that the hidden points lack
+ */
+export function hiddenStarWarnings(
+  hidden: readonly (readonly string[])[],
+  total: number,
+  needed: string,
+): string[] {
+  if (hidden.length === 0) return [];
+  const which = hidden.length === total ? "the measurements" : `${hidden.length} of ${total} measured points`;
+  return [
+    `${which} are not shown, because they have no ${needed}, only ${listed([...new Set(hidden.flat())])}`,
+  ];
+}
+
 /** Formats the range of some counts, such as `3` or `3 to 5`. */
 export const countRange = (counts: readonly number[]): string => [...new Set(extent(counts))].join(" to ");
 

@@ -144,3 +144,47 @@ test("a count takes each integer that can be built, `where` interrupts the line,
   const narrow = counted.plot({ x: "rate", width: "column" });
   assert.deepEqual(legendOf(narrow).slice(0, 2), ["n = 13", "n = 19"]);
 });
+
+test("a warning says why measurements are not drawn", async () => {
+  const warning = ({ layout }: Figure): string =>
+    JSON.stringify(layout).replaceAll("<br>", " ").replace(/\s+/g, " ");
+  const client = result.withMeasurements([{ server: "Slow", rate: 100, clientLatency: "9 ms" }]);
+  const lacking = /the measurements are not shown, because they have no response time, only client latency/i;
+  assert.match(warning(client.plot(ALONG_RATE)), lacking);
+  assert.match(warning(client.plot({ ...ALONG_RATE, panels: "server" })), lacking);
+  for (const options of [{ y: "clientLatency" }, { at: { server: "Fast" } }])
+    assert.doesNotMatch(warning(client.plot({ ...ALONG_RATE, ...options })), /are not shown, because/);
+  const closed = await study({ system: server(), workload: (p) => workload.closed(p.clients) })
+    .sweep({ clients: [1, 2] })
+    .withMeasurements([{ clients: 1, commitLatency: "2 ms" }])
+    .run(QUICK);
+  assert.match(
+    warning(closed.latencyThroughputPlot({ y: "commitLatency" })),
+    /they have no throughput, only/,
+  );
+});
+
+test("in a dot plot, the models of different systems share one key, and the caption ties each to its system", async () => {
+  const both = await twoServers
+    .resweep({ server: ["Fast", "Slow"], rate: [100] })
+    .compareWith(mm1, { ...AS_FAST, where: { server: "Fast" } })
+    .compareWith(other, { ...AS_FAST, where: { server: "Slow" } })
+    .run(QUICK);
+  for (const figure of [
+    both.plot({ x: "server", y: "commitLatency", quantiles: ["mean", "p99"] }),
+    both.plot({ x: "server", y: ["commitLatency"] }),
+  ]) {
+    assert.deepEqual(
+      legendOf(figure).filter((name) => /vertical/.test(name)),
+      ["model (vertical line)"],
+    );
+    assert.equal(
+      tracesOf(figure).filter(({ x }) => x.length === 6 && x[0] === x[1] && x[0] === x[3]).length,
+      1,
+    );
+    assert.ok(
+      figure.caption.includes(`“${mm1.title}” for Fast. Lines show the model “Other metric” for Slow.`),
+      figure.caption,
+    );
+  }
+});

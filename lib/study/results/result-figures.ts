@@ -14,8 +14,15 @@ import {
   referenceText,
   statisticTitle,
 } from "../estimation/measures.ts";
-import type { PointValue } from "../points.ts";
-import { axisUnit, barNotes, markNotes, modelNotes, unsteadyNotes } from "./figure-notes.ts";
+import { type PointValue, pointKey } from "../points.ts";
+import {
+  axisUnit,
+  barNotes,
+  hiddenStarWarnings,
+  markNotes,
+  modelNotes,
+  unsteadyNotes,
+} from "./figure-notes.ts";
 import {
   chartText,
   type FigureWords,
@@ -105,7 +112,7 @@ export function plot(result: StudyResult, options: PlotOptions, warnings: readon
   const statistics = options.quantiles ?? [base.statistic];
   const references = statistics.map((statistic) => readMeasure(where, `${base.measure}.${statistic}`));
   const transient = options.transient ?? false;
-  const measurements = measurementsAt(result, rows, options, series, references);
+  const { measurements, hidden } = measurementsAt(result, rows, options, series, references);
   const names = categoriesOf(where, result, [...rows, ...measurements], options);
   const xs = [...rows, ...measurements].map(({ point }) => point[x] as number);
   const xScale = options.xScale ?? scaleOf(xs);
@@ -133,7 +140,11 @@ export function plot(result: StudyResult, options: PlotOptions, warnings: readon
     ],
     models: curves.map(({ spec }) => spec.model.id),
     method: (notes) => barNotes(notes, drawn, measurements),
-    warning: [...warnings, ...(transient && rows.some((row) => !hasMeans(row.state)) ? [TRANSIENT] : [])],
+    warning: [
+      ...warnings,
+      ...hidden,
+      ...(transient && rows.some((row) => !hasMeans(row.state)) ? [TRANSIENT] : []),
+    ],
   });
   const heading = series === null ? {} : { seriesName: parameterSymbol(series) };
   if (names !== null) {
@@ -205,22 +216,39 @@ function seriesName(
   return varying.length === 1 ? varying[0] : null;
 }
 
-/** Returns the measurements of the plotted statistics that agree with the chart's fixed parameters. */
+/**
+ * Returns the measurements of the plotted statistics that agree with the chart's fixed parameters, and a
+ * warning about the points that have only other metrics.
+ */
 function measurementsAt(
   result: StudyResult,
   rows: readonly StudyRow[],
   { x, at = {} }: PlotOptions,
   series: string | null,
   references: readonly MeasureReference[],
-): Measurement[] {
+): { measurements: Measurement[]; hidden: string[] } {
   const metrics = references.map(referenceText);
   const matches = ([name, value]: [string, PointValue]): boolean => {
     if (name in at) return [at[name]].flat().includes(value);
     return name === x || name === series || rows.some(({ point }) => point[name] === value);
   };
-  return result.measurements.filter(
-    ({ metric, point }) => metrics.includes(metric) && Object.entries(point).every(matches),
-  );
+  const selected = result.measurements.filter(({ point }) => Object.entries(point).every(matches));
+  const byPoint = new Map<string, string[]>();
+  for (const { label, point, metric } of selected) {
+    const key = `${label} ${pointKey(point)}`;
+    byPoint.set(key, [...(byPoint.get(key) ?? []), metric]);
+  }
+  const protocols = protocolsOf(result.rows);
+  const title = (metric: string): string => statisticTitle(readMeasure("study: plot", metric), protocols);
+  const others = [...byPoint.values()].filter((own) => !own.some((metric) => metrics.includes(metric)));
+  return {
+    measurements: selected.filter(({ metric }) => metrics.includes(metric)),
+    hidden: hiddenStarWarnings(
+      others.map((own) => own.map(title)),
+      byPoint.size,
+      metrics.map(title).join(" or "),
+    ),
+  };
 }
 
 /** Returns the values that decide the scale of the y axis. Models count only at the swept values. */

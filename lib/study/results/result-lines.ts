@@ -57,15 +57,19 @@ export function linesOf(
     return { name, own, curves: curvesOf(result, label, own) };
   });
   const curves = groups.flatMap((group) => group.curves);
-  // If each series has its own model, they are all just "model" in the legend, and the caption names them.
-  const areRivals = groups.some((group) => new Set(group.curves.map(({ spec }) => spec)).size > 1);
+  // If each series or category has its own model, the legend has one "model" key, and the caption names them.
+  const compete = (a: Curve, b: Curve): boolean =>
+    a.spec !== b.spec && (request.names === null || a.model.some(({ x }) => b.model.some((p) => p.x === x)));
+  const areRivals = groups.some(({ curves }) => curves.some((a) => curves.some((b) => compete(a, b))));
   const primary = result.study.compared.find((spec) => curves.some((curve) => curve.spec === spec));
   const lines = groups.flatMap(({ name, own, curves }) =>
     references.flatMap((reference): SeriesInput[] => {
       const measure = references.length > 1 ? reference.statistic : "";
       const further = (text: string) => ({ series: name, measure: `${measure} ${text}`.trim() });
       const models = curves.filter((curve) => curve.reference === reference);
-      const first = models.find(({ spec }) => !areRivals || spec === primary);
+      const main = models.filter(({ spec }) => !areRivals || spec === primary);
+      const first = main.at(0);
+      const model = main.flatMap((one) => one.model).sort((a, b) => a.x - b.x);
       const [experiment, ...experiments] = experimentsOf(own, reference);
       return [
         {
@@ -73,11 +77,11 @@ export function linesOf(
           measure,
           simulated: simulatedPoints(own, reference),
           ...experiment,
-          ...(first === undefined ? {} : { model: first.model, modelGaps: first.modelGaps }),
+          ...(first === undefined ? {} : { model, modelGaps: first.modelGaps }),
           ...(first === undefined || !areRivals ? {} : { modelName: first.spec.model.title }),
         },
         ...models
-          .filter((curve) => curve !== first)
+          .filter((curve) => !main.includes(curve))
           .map(({ spec, model, modelGaps }) => ({ ...further(titleAmong(spec, curves)), model, modelGaps })),
         ...experiments.map((one) => ({ ...further(one.measuredName), ...one })),
       ];
@@ -85,7 +89,20 @@ export function linesOf(
   );
   const hasPoints = ({ simulated, measured, model }: SeriesInput): boolean =>
     [simulated, measured, model].some((points) => points !== undefined && points.length > 0);
-  return { lines: lines.filter(hasPoints), curves: curves.filter(hasPrediction) };
+  const labeled = groups.flatMap(({ curves }) =>
+    areRivals || curves.every(({ spec }) => spec === curves[0].spec)
+      ? curves
+      : curves.flatMap((curve) => byCategory(result, request, curve)),
+  );
+  return { lines: lines.filter(hasPoints), curves: labeled.filter(hasPrediction) };
+}
+
+/** Splits a model's marks in a dot plot, so that each is labeled with its category. */
+function byCategory({ study }: StudyResult, { x, names }: LineRequest, curve: Curve): Curve[] {
+  return curve.model.map((point) => {
+    const category = pointLabel(study, { [x]: names?.[point.x] ?? point.x }, [x]);
+    return { ...curve, model: [point], label: [category, curve.label].filter(Boolean).join(", ") };
+  });
 }
 
 /** Returns a model's title, which is numbered if another model in the chart has the same title. */
