@@ -12,7 +12,9 @@ console.log(result.table());
 
 await result.export("results", { formats: ["csv", "tex"] });
 await result.plot({ x: "rate", series: "protocol" }).save("results/latency.pdf", { width: "column" });
-await result.table().save("results/latency.tex", { width: "column" });
+// The errors against measurements would not fit into one column of the paper.
+const table = result.table(result.measurements.length > 0 ? { columns: ["model", "measured"] } : {});
+await table.save("results/latency.tex", { width: "column" });
 writeFileSync("results/model.tex", myModel.latex());
 
 // A fixed date gives the PDF the same bytes each time.

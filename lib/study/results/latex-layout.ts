@@ -6,6 +6,7 @@
  */
 import { latexText } from "../../core/latex-text.ts";
 import type { TableColumn } from "./result-table.ts";
+import { MISSING } from "./table-text.ts";
 
 /** The text width of the article class, less a paragraph's indent and a margin for larger fonts, in points. */
 export const PAGE_WIDTH = 320;
@@ -170,11 +171,11 @@ function sideBySide(columns: readonly Column[], fits: (some: readonly Column[]) 
   return tables;
 }
 
-/** Returns one `tabular` environment for each page of rows. */
-function tabulars(columns: readonly Column[], count: number): string[] {
+/** Returns one `tabular` environment for each page of the rows with the given indexes. */
+function tabulars(columns: readonly Column[], indexes: readonly number[]): string[] {
   const pages: string[][] = [[]];
   let used = 0;
-  for (let i = 0; i < count; i++) {
+  for (const i of indexes) {
     const cells = columns.map((column) => cellText(column, column.cells[i]));
     const height = largest(cells.map((cell) => cell.split("\\\\").length));
     if (used > 0 && used + height > PAGE_LINES) [pages[pages.length], used] = [[], 0];
@@ -215,9 +216,14 @@ export function latexTable(
   const size = SIZES.find((one) => parts.every((part) => widthAt(part, one) <= width)) ?? smallest;
   const sized = (tex: string): string =>
     size.command === "" ? tex : `{${size.command}\\setlength{\\tabcolsep}{${size.padding}pt}%\n${tex}}`;
+  // A row is omitted from a part where it is empty, if another part shows it.
+  const hasValue = (part: readonly Column[], i: number): boolean =>
+    part.some((column) => !parts.every((other) => other.includes(column)) && column.cells[i] !== MISSING);
+  const rowsOf = (part: readonly Column[]): number[] =>
+    [...table.cells.keys()].filter((i) => hasValue(part, i) || !parts.some((other) => hasValue(other, i)));
   return [
     ...table.notes.flatMap((note) => note.split(/\r?\n|\r/)).map((line) => `% ${line}`),
-    parts.flatMap((part) => tabulars(part, table.cells.length).map(sized)).join("\n\\par\\medskip\n"),
+    parts.flatMap((part) => tabulars(part, rowsOf(part)).map(sized)).join("\n\\par\\medskip\n"),
     ...(footnote === ""
       ? []
       : [

@@ -20,7 +20,7 @@ export function valueText(value: PrintValue, unit: ColumnUnit, isShare = false):
   const { mean, low, high } = value;
   if (low === null || high === null) return digits(mean / unit.factor);
   const halfWidth = Number(((high - low) / 2).toPrecision(12));
-  return intervalText({ halfWidth, ...value } as Interval, unit, isShare);
+  return intervalText({ halfWidth, ...value } as Interval, unit, isShare, true);
 }
 
 /** Returns a metric's measurements in each experiment, and the errors of the simulation and the models. */

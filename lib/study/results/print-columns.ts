@@ -32,6 +32,8 @@ export interface PrintColumn {
   readonly path: readonly string[];
   /** Replaces the path and the metric's unit in formats with one row of headings. */
   readonly title?: string;
+  /** Replaces the metric's unit in the outermost heading, such as `error (%)`. */
+  readonly quantity?: string;
   readonly part: Part;
   readonly cell: (line: Line) => string;
 }
@@ -115,18 +117,17 @@ function errorColumns(
     );
   return labels.flatMap((label) => {
     const suffix = labels.length === 1 ? "(%)" : `vs. ${label} (%)`;
-    const heading = `Error ${suffix}`;
     const found = (line: Line): ComparedMeasurement | undefined => measuredAt(line, metric, label);
     return [
-      column([heading, "Simulated"], `Simulation error ${suffix}`, (line) => found(line)?.error),
+      column(["Simulated"], `Simulation error ${suffix}`, (line) => found(line)?.error),
       ...models.map(({ name = "Model", at }) =>
         column(
-          [heading, name],
+          [name],
           `${name} error ${suffix}`,
           (line) => found(line)?.predictions.find(({ model }) => model === at(line)?.model)?.error,
         ),
       ),
-    ];
+    ].map((one) => ({ ...one, quantity: `error ${suffix}` }));
   });
 }
 

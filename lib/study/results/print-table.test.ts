@@ -234,3 +234,22 @@ test("names with capitals of their own keep them in headings", () => {
   const [head, row] = grid(one.table({ columns: ["maxIOPS", "fsyncMode", "commitLatency"] }));
   assert.deepEqual([head[0], head[1], row[1]], ["Max IOPS", "Fsync mode", "etcd"]);
 });
+
+test("errors against measurements have their own heading, and a part omits its empty rows", () => {
+  const [values, errors] = measured.table().latex({ width: "column", note: false }).split("\\par\\medskip");
+  const rows = (part: string): string[] => part.match(/^(?:Fast|Slow) & \d+/gm) ?? [];
+  assert.equal(rows(values).length, 7);
+  assert.deepEqual(rows(errors), ["Fast & 200"]);
+  assert.match(errors.replaceAll("\\\\", " "), /Response time error \(\\%\)/);
+  assert.doesNotMatch(errors, /\(ms\)/);
+  const narrow = measured.table({ columns: ["model", "measured"] }).latex({ width: "column" });
+  assert.equal(narrow.match(/toprule/g)?.length, 1);
+});
+
+test("\\result rounds an asymmetric interval outward, as the table does", () => {
+  const skewed = result.withMeasurements([
+    { server: "Fast", rate: 200, latency_ms: 3.71, low: 3.428, high: 4.892 },
+  ]);
+  assert.match(skewed.table().markdown(), /3\.71 \[3\.42, 4\.90\]/);
+  assert.match(latexNumbers(skewed), /3\.71 \(3\.42 to 4\.9\)/);
+});

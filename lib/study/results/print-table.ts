@@ -139,14 +139,18 @@ function laidOut(
 ): Laid[] {
   const isAlone = columns.length === 1 && columns[0].part === "simulated";
   return (across?.values ?? [undefined]).flatMap((value) =>
-    columns.flatMap(({ path, title, part, cell }): Laid[] => {
+    columns.flatMap(({ path, title, quantity, part, cell }): Laid[] => {
       const found = groups.map((group) =>
         group.find(({ point }) => across === undefined || point[across.name] === value),
       );
       const cells = found.map((line) => (line === undefined ? "" : cell(line)));
       if (cells.every((text) => text === "")) return [];
       const middle = across === undefined || value === undefined ? [] : valueHeadings(across, value);
-      const all = [heading, ...middle, ...(isAlone ? [] : path)];
+      const all = [
+        quantity === undefined ? heading : `${name} ${quantity}`,
+        ...middle,
+        ...(isAlone ? [] : path),
+      ];
       return [
         {
           heading: all[all.length - 1],

@@ -280,11 +280,13 @@ const MAX_ASYMMETRY = 0.1;
  *
  * @param isShare whether the estimate is a fraction of trials, whose one-sided bounds are shown as
  *   percentages
+ * @param isOutward whether the bounds of an asymmetric interval are rounded outward, as in tables for print
  */
 export function intervalText(
   { mean, low, high, halfWidth }: Interval,
   unit: ColumnUnit,
   isShare = false,
+  isOutward = false,
 ): string {
   if (mean === 0 && low === 0 && high > 0) {
     const bound = isShare ? `${roundedUp(100 * high)}%` : `${roundedUp(high / unit.factor)} ${unit.unit}`;
@@ -294,14 +296,21 @@ export function intervalText(
     return `all; at least ${digits(100 - Number(roundedUp(100 * (1 - low))), 12)}%`;
   if (Math.abs(low + high - 2 * mean) <= 2 * MAX_ASYMMETRY * halfWidth)
     return plusMinus(mean, halfWidth, unit);
-  const [value, from, to] = [mean, low, high].map((end) => digits(end / unit.factor, 3));
-  return `${value} (${from} to ${to})`;
+  const [value, from, to] = [mean, low, high].map((end) => end / unit.factor);
+  const ends = isOutward ? [-ceiling(-from, 3), ceiling(to, 3)] : [from, to];
+  return `${digits(value, 3)} (${ends.map((end) => digits(end, 3)).join(" to ")})`;
+}
+
+/** Rounds a number up to the given significant digits. */
+function ceiling(value: number, significant: number): number {
+  if (value === 0 || !Number.isFinite(value)) return value;
+  const step = 10 ** (Math.floor(Math.log10(Math.abs(value))) + 1 - significant);
+  return Math.ceil(value / step - 1e-9) * step;
 }
 
 /** Rounds an upper bound up to two significant digits. */
 export function roundedUp(value: number): string {
-  const step = 10 ** (Math.floor(Math.log10(value)) - 1);
-  return digits(Math.ceil(value / step - 1e-9) * step, 2);
+  return digits(ceiling(value, 2), 2);
 }
 
 /**
