@@ -46,6 +46,9 @@ export interface LoadFormulas {
   readonly busiestBytes: Formula;
 }
 
+/** The term of the capacity that comes from a limit on requests in flight. */
+const WINDOW = /([\d.e+-]+ \/ \w+Latency)/;
+
 export class FormulaWriter {
   readonly symbols: Symbols;
   private readonly structure: Structure;
@@ -92,13 +95,15 @@ export class FormulaWriter {
   }
 
   load({ messages, roles }: Load): LoadFormulas {
-    const { screened, finder } = this.structure;
-    const { subject, typical } = screened;
+    const { finder } = this.structure;
     const bytes = (form: Form): Formula => this.formula(this.forms.bytes(form), isExact(form));
-    const largest = { ...typical, shape: finder.shapes[finder.shapes.length - 1] };
-    const sent = roles
-      .map(({ busy }) => busy.egress)
-      .sort((a, b) => formAt(subject, finder, b, largest) - formAt(subject, finder, a, largest));
+    const isCovered = (a: Form, b: Form): boolean =>
+      Object.entries(a).every(([atom, count]) => finder.isAtMost(count, b[atom] ?? ZERO));
+    const all = roles.map(({ busy }) => busy.egress);
+    const sent = all.filter(
+      (form, i) =>
+        !all.some((other, j) => j !== i && isCovered(form, other) && (j < i || !isCovered(other, form))),
+    );
     return {
       messages: this.count(messages),
       roles: roles.map(({ role, isUniform, busy, syncs }) => ({
@@ -110,7 +115,15 @@ export class FormulaWriter {
         workerTime: this.time(busy.worker),
         syncs: this.count(syncs),
       })),
-      busiestBytes: bytes(sent[0] ?? {}),
+      busiestBytes: this.formula(
+        sent.length === 0
+          ? "0"
+          : call(
+              "max",
+              sent.map((form) => this.forms.bytes(form)),
+            ),
+        sent.every(isExact),
+      ),
     };
   }
 
@@ -122,14 +135,12 @@ export class FormulaWriter {
     const tightest = limits.find(({ rate }) => evaluated(rate, values) <= values["capacity"] * (1 + 1e-9));
     const isExactLoad = ({ saturated }: RequestKind): boolean =>
       saturated.roles.every(({ busy }) => RESOURCES.every((name) => isExact(busy[name])));
-    const onlyResources =
-      equations["capacity"] ===
-      call(
-        "min",
-        limits.map(({ rate }) => rate),
-      );
+    const window = WINDOW.exec(equations["capacity"])?.slice(1) ?? [];
     return {
-      ...this.formula(equations["capacity"], onlyResources && isExactLoad(structure.write)),
+      ...this.formula(
+        call("min", [...limits.map(({ rate }) => rate), ...window]),
+        window.length === 0 && isExactLoad(structure.write),
+      ),
       bottleneck:
         tightest === undefined ? "the number of requests that can be in flight" : resourceName(tightest),
     };

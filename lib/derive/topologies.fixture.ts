@@ -108,7 +108,7 @@ export const voting = defineProtocol({
     if (context.nodes % 2 === 0) throw new Error("needs an odd number of nodes");
     return new Map();
   },
-  bytes: ({ kind, operation }: VoteMessage, { echo }) =>
+  bytes: ({ kind, operation }: VoteMessage, { echo }: { readonly echo: boolean }) =>
     HEADER + (kind === "propose" || echo ? operation.bytes : 0),
   request: (_votes, operation, context) => context.broadcast({ kind: "propose", operation }),
   messages: {

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { runInNewContext } from "node:vm";
-import { makePages } from "./build-pages.ts";
 import { licenseNotices, withNotices } from "./license-notices.ts";
+import { bundleForPage, libraryFile } from "./page-bundler.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-notices-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -39,6 +39,6 @@ test("a script lists only the packages that it contains, and still runs", () => 
 });
 
 test("the notebook page has CodeMirror's license", async () => {
-  const { pages } = await makePages(["pages/notebook.ts"]);
-  assert.match(pages["notebook.js"], /== @codemirror\/view [^=]+==\s+MIT License\s+Copyright/);
+  const { outputs } = await bundleForPage({ entryPoints: [libraryFile("lab/pages/notebook")] });
+  assert.match(outputs[0].code, /== @codemirror\/view [^=]+==\s+MIT License\s+Copyright/);
 });

@@ -164,6 +164,7 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
     [
       `${style.heading("Capacity")} ${capacity.exact ? "=" : "≈"} ${style.math(capacity)}`,
       `At your settings, ${limit}.`,
+      ...(load.fromNodes === null ? [] : [`The load and the capacity are shown for n ≥ ${load.fromNodes}.`]),
     ],
     [`${style.heading("Validation:")} ${result.validation.text}`, ...atSentence(result)],
     [`${style.heading("Wait under load, with fitted factors:")} ${wait}`, ...terms],

@@ -11,6 +11,7 @@ import { criticalPath } from "../../derive/critical-path.ts";
 import type { DerivedDefinition } from "../../derive/definition.ts";
 import type { Equations } from "../../derive/equations.ts";
 import { type Formula, FormulaWriter, type LoadFormulas, type PathFormula } from "../../derive/formulas.ts";
+import { fromFourNodes } from "../../derive/from-four-nodes.ts";
 import { modelFile } from "../../derive/model-file.ts";
 import type { Typeset } from "../../derive/notation.ts";
 import type { Structure } from "../../derive/structure.ts";
@@ -56,6 +57,8 @@ export interface DerivedLoad extends Typeset {
   readonly read: LoadFormulas | null;
   /** The work per write at saturation, if batching makes it lower than that of a lone write. */
   readonly batched: LoadFormulas | null;
+  /** The smallest cluster for which the load and capacity formulas are shown, if the model also covers smaller ones. */
+  readonly fromNodes: number | null;
 }
 
 export interface DerivationParts {
@@ -121,14 +124,18 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
       ...paths,
       wait: writer.wait(equations),
     };
-    const lone = writer.load(write.alone ?? write.saturated);
+    const shown = fromFourNodes(structure) ?? structure;
+    const loads = new FormulaWriter(shown);
+    const lone = loads.load(shown.write.alone ?? shown.write.saturated);
     this.load = {
       ...loadFormula(lone),
       write: lone,
-      read: read && writer.load(read.alone ?? read.saturated),
-      batched: write.alone === null || write.alone === write.saturated ? null : writer.load(write.saturated),
+      read: shown.read && loads.load(shown.read.alone ?? shown.read.saturated),
+      fromNodes: shown === structure ? null : 4,
+      batched:
+        write.alone === null || write.alone === write.saturated ? null : loads.load(shown.write.saturated),
     };
-    this.capacity = writer.capacity(equations);
+    this.capacity = loads.capacity(equations);
     this.symbols = Object.keys({ ...definition.inputs, ...definition.between, ...definition.outputs }).map(
       (name) => {
         const { text, tex, meaning } = writer.symbols[name];

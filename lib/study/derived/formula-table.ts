@@ -113,6 +113,9 @@ export function formulaTable(
     ...(named.some(([, { load }]) => load.batched !== null)
       ? ["Capacities assume full batches; the other columns do not."]
       : []),
+    ...named.flatMap(([, { load }], i) =>
+      load.fromNodes === null ? [] : [`The row of ${rows[i][0]} holds for n ≥ ${load.fromNodes}.`],
+    ),
     ...named.flatMap(([, { validation }], i) =>
       validation.fits ? [] : [`The latency formula of ${rows[i][0]} failed its validation.`],
     ),

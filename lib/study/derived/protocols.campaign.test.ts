@@ -88,3 +88,11 @@ test("the commit protocols send the published numbers of messages", async () => 
   for (const [settings, messages] of published)
     assert.equal((await derive("atomic-commit", settings)).load.write.messages.text, messages);
 });
+
+test("a chain's busiest server sends one copy, also if the chain has no middle server", async () => {
+  const [long, short] = [await derive("chain", { nodes: 6 }), await derive("chain", { nodes: 3 })];
+  assert.equal(long.load.write.busiestBytes.text, "s + 2h");
+  assert.equal(long.capacity.text, "min(1/(2(t_send + t_recv)), b/(s + 2h))");
+  assert.equal(long.load.fromNodes, 4);
+  assert.match(short.load.write.busiestBytes.text, /^max\(s \+ h, /);
+});
