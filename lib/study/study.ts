@@ -359,12 +359,8 @@ export class Study<P extends PointShape = NumericPoint> {
     const moments = momentsAmong(references);
     const planned = await this.plan(known.settings, moments, options.signal);
     if (planned === null) {
-      const stopped = {
-        complete: false,
-        points: gridSize(this.parts.factors),
-        workers: 1,
-        ended: new Date(),
-      };
+      const points = gridSize(this.parts.factors);
+      const stopped = { complete: false, points, workers: 1, ended: new Date() };
       return new StudyResult<P>(this, [], { ...known, measures: baseMetrics, ...stopped });
     }
     onPlanned(planned.plans);

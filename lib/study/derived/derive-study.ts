@@ -125,6 +125,20 @@ function warningsOf(at: OperatingPoint, validation: Validation, ignored: readonl
   ];
 }
 
+/** Validates the options, and returns the seed. */
+function checkedSeed(options: DeriveOptions): number {
+  refuseUnknown("derive", "option", Object.getOwnPropertyNames(options), OPTIONS);
+  checkListeners("derive", options);
+  readWorkers("derive", options.workers);
+  return checkNumber("derive", "seed", options.seed ?? 1, {
+    dimension: "one",
+    integer: true,
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    meaning: "seed",
+  });
+}
+
 /**
  * Derives a model of a system.
  *
@@ -136,16 +150,7 @@ export async function deriveFrom(
   options: DeriveOptions,
 ): Promise<Derivation> {
   const started = new Date();
-  refuseUnknown("derive", "option", Object.getOwnPropertyNames(options), OPTIONS);
-  checkListeners("derive", options);
-  readWorkers("derive", options.workers);
-  const seed = checkNumber("derive", "seed", options.seed ?? 1, {
-    dimension: "one",
-    integer: true,
-    min: 0,
-    max: Number.MAX_SAFE_INTEGER,
-    meaning: "seed",
-  });
+  const seed = checkedSeed(options);
   const counter = runCounter(`derive ${system.protocol}`, 100, options);
   let steps = 0;
   const pause = async (): Promise<void> => {
