@@ -32,7 +32,7 @@ const RESULTS: Readonly<Record<string, () => Result | Promise<Result>>> = {
       { one: { servers: 1 }, two: { servers: 2 } },
       { ...RUN, precision: 0.5, operations: 500 },
     ),
-  derive: () => study(scenario("station")).derive({ progress: false }),
+  derive: () => study(scenario("station")).derive({ seed: 1, progress: false }),
   whereItHolds: () =>
     queue.whereItHolds({ ...RUN, over: { rate: [100, 500] }, grid: 2, tolerance: 0.3, operations: 200 }),
   crossover: () =>
