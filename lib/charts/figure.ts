@@ -67,8 +67,8 @@ export interface Area {
   readonly bottom: number;
 }
 
-/** Returns the height reserved below the plot for the x axis, in pixels. */
-const belowAxis = (width: number): number => (isNarrow(width) ? 47 : 52);
+/** Height reserved below the plot for the x axis, in pixels. Plotly's axis title needs all of it. */
+const BELOW_AXIS = 52;
 /** Pixels that the x axis takes below the plot, and that the y axis takes beside its tick labels. */
 const AXIS_INK = { below: 41, beside: 31 } as const;
 const DEFAULT_ASPECT_RATIO = 0.62;
@@ -191,7 +191,7 @@ export function areaOf(text: FrameText, data: readonly Data[], needs: FrameNeeds
     labels +
     (needs.above ?? 0) +
     (lines.title.length > 0 ? 12 : 0);
-  const bottom = belowAxis(width) + (needs.below ?? 0) + (narrow ? heightBelow(keys, width, right) : 4);
+  const bottom = BELOW_AXIS + (needs.below ?? 0) + (narrow ? heightBelow(keys, width, right) : 4);
   const beside = (narrow ? 0 : legendHeight(keys)) + (needs.barHeight ?? 0);
   // Make the plot taller if the legend and the text would take too much of a narrow figure. A color bar
   // takes width, which height cannot make up for.
@@ -335,7 +335,7 @@ export function baseLayout(
 function bottomLegend(data: readonly Data[], area: Area, needs: FrameNeeds): Partial<Legend> {
   const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
   const x = -(area.left - EDGE) / plot.width;
-  const y = -(belowAxis(area.width) + (needs.below ?? 0) - 4) / plot.height;
+  const y = -(BELOW_AXIS + (needs.below ?? 0) - 4) / plot.height;
   return { ...LEGEND, ...legendBelow(data, area, { x, y }) };
 }
 

@@ -85,7 +85,7 @@ thorough("an assistant sizes a protocol, sizes a product with a fault, and check
   const faults = ["slow-node node=1 factor=2 at=1s"];
   const { text } = await ask("size", { system: "haproxy", ...need, faults, machine: 0.1 });
   assert.match(text, /^No: even 3 servers.*after a fault.*--machine 0.1 --fault 'slow-node/s);
-  assert.match((await ask("check", { system: "etcd" })).text, / 0 violations.*check raft .*preVote=true/s);
+  assert.match((await ask("check", { system: "etcd" })).text, /^raft\n.* 0 violations.*check etcd /s);
 });
 
 test("an invalid call returns a one-line error, and an unlisted file is rejected", async () => {
