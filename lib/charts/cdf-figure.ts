@@ -280,7 +280,7 @@ function markerTraces(
   const key = { x: [null], y: [null], mode: "lines+markers", line: { color, width: 2 } } as Partial<Data>;
   return [
     trace(marked, {}),
-    trace([], { ...key, name: legendName(series.name), showlegend: true }),
+    trace([], { ...key, name: legendName(series.name), showlegend: true } as Partial<Data>),
     ...single,
   ];
 }

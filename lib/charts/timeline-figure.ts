@@ -40,7 +40,7 @@ export function timelineFigure(input: TimelineFigureInput): Chart {
 }
 
 const pointsOf = (lines: readonly Course[]): EstimatePoint[] =>
-  lines.flat().filter((point) => point !== null);
+  lines.flat().filter((point): point is EstimatePoint => point !== null);
 
 const suffix = (panel: number): string => (panel === 0 ? "" : String(panel + 1));
 

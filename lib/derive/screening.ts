@@ -115,7 +115,7 @@ export function ifAllowed<Value>(attempt: () => Value): Value | null {
 export const numberSettings = ({
   protocol,
   system,
-}: Subject): [name: string, value: number, NumberParameter][] =>
+}: Subject): [name: string, value: number, parameter: NumberParameter][] =>
   Object.entries(protocol.parameters).flatMap(([name, parameter]) => {
     const value = system.settings[name];
     return typeof value === "number" && "dimension" in parameter && (parameter.kind ?? "number") === "number"
@@ -191,7 +191,7 @@ export function screen(given: Subject): Screened {
           ),
         ),
       )
-      .filter((one) => one !== null);
+      .filter((one): one is Sample => one !== null);
     const matters = changed.some(
       (one) =>
         typicalChange(base.latencies, one.latencies) > 1e-12 ||

@@ -318,7 +318,7 @@ function modelOf(
   const swept = given.flatMap(({ prediction }) => prediction.outputs?.y ?? []);
   if (derived === undefined) return { ...curve, swept };
   const position = (at: number): number[] =>
-    [derived.predicted(...pointAt(at))].filter((to) => typeof to === "number");
+    [derived.predicted(...pointAt(at))].filter((to): to is number => typeof to === "number");
   // A load beyond the saturation point is never achieved, so it must not stretch the axis.
   const limits = limitsOf(curve.model);
   const reached = curve.model.filter((point) => "y" in point || limits.includes(point.x));

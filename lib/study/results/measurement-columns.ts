@@ -130,7 +130,7 @@ function nameAndUnit(header: string): readonly [name: string, unit?: string] {
     isUnit(unit),
   );
   if (bracketed !== undefined) return [header.replace(bracketed[0], " "), unitSpelled(bracketed[1])];
-  for (const { 0: gap, index } of header.matchAll(/[\s_-]+(?:in[\s_]+)?|(?<=[a-z\d])(?=[A-Z])/g)) {
+  for (const { 0: gap, index = 0 } of header.matchAll(/[\s_-]+(?:in[\s_]+)?|(?<=[a-z\d])(?=[A-Z])/g)) {
     const unit = header.slice(index + gap.length);
     // `min` names a minimum more often than minutes.
     if (index > 0 && /^(?!min$)[^\d]/.test(unit) && isUnit(unit))
@@ -197,7 +197,7 @@ function meaningOf(
   where: string,
   scope: MeasuredScope,
   header: string,
-): readonly [Meaning, unit: string | undefined] | null {
+): readonly [meaning: Meaning, unit: string | undefined] | null {
   const parameters = [...scope.swept.keys()];
   const one = (metrics: readonly string[]): string => {
     if (metrics.length === 1) return metrics[0];
@@ -251,7 +251,7 @@ export function readMeasurementColumns(
   const parameters = new Map<string, Source>();
   const metrics: MetricColumns[] = [];
   const numbering: Source[] = [];
-  const spreads: (readonly [metric: string | undefined, Spread, Source])[] = [];
+  const spreads: (readonly [metric: string | undefined, spread: Spread, source: Source])[] = [];
   for (const [index, header] of headers.entries()) {
     const name = Object.hasOwn(renamed, header) ? renamed[header] : header;
     const column = `${where}: column ${show(header)}${name === header ? "" : `, read as ${show(name)},`}`;

@@ -26,7 +26,7 @@ function titleOf(name: string): string {
 /** Chooses the unit and format of a swept parameter. */
 export function parameterOf({ result, lines, headings }: PrintContext, name: string): Parameter {
   const values = [...new Set(lines.map(({ point }) => point[name]))];
-  const numbers = values.filter((value) => typeof value === "number");
+  const numbers = values.filter((value): value is number => typeof value === "number");
   const unit = columnUnit(numbers.length === 0 ? "one" : result.study.unitOf(name), numbers);
   const decimals = parameterDecimals(numbers.map((value) => value / unit.factor));
   const text = (value: PointValue): string => {

@@ -177,7 +177,7 @@ async function traceBoundaries(
   const found = await Promise.all(
     [...new Map(chosen)].map(([one, best]) => missedComponent(on, claim, one, best)),
   );
-  return found.filter((one) => one !== null);
+  return found.filter((one): one is MissedComponent => one !== null);
 }
 
 /** Picks the model, the metric, and the tolerance. */

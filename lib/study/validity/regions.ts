@@ -45,4 +45,4 @@ export function regionsOf({ samples }: Line): Region[] {
 }
 
 export const edgesOf = (line: Line): Edge[] =>
-  regionsOf(line).flatMap(({ from, to }) => [from, to].filter((edge) => edge !== null));
+  regionsOf(line).flatMap(({ from, to }) => [from, to].filter((edge): edge is Edge => edge !== null));
