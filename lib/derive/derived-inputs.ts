@@ -19,7 +19,7 @@ export interface DerivedScope<Name extends string = string> {
   readonly fixed?: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** Whether each node has clients of its own. */
+/** Whether clients are colocated with every node. */
 export const hasClientsEverywhere = ({ network }: SystemSpec, { clients }: WorkloadSpec): boolean =>
   network.placement.length > 1 &&
   network.placement.every((_, node) => clients.some(({ at }) => at === `node ${node}`));

@@ -88,7 +88,7 @@ function coordinatorFlow(transaction: Transaction): Flow {
   const outcome = [
     FORCED_WRITE,
     ...broadcastOutcome(transaction),
-    // The coordinator tells the participants first, so the reply waits for those sends.
+    // The coordinator sends the decision first, so the reply waits for those sends.
     ...(isApart ? [{ answer: true } as const] : []),
   ];
   const preCommit = sendToAll(leader, participants, HEADER, (one) => [

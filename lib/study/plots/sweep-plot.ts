@@ -224,7 +224,7 @@ function linesOf(context: Context, rows: readonly PlotRow[]): Line[] {
   return [...own, ...curves];
 }
 
-/** Builds the line of one series and metric. Each experiment after the first gets a line of its own. */
+/** Builds the line of one series and metric. Each experiment after the first gets a separate line. */
 function metricLines(context: Context, group: readonly PlotRow[], metric: PlotMetric): Line[] {
   const { source, options, metrics } = context;
   const { model, transform = (value: number): number => value } = options;

@@ -42,7 +42,7 @@ const INTERVALS = [
   [/^(\S+) \[(\S+), (\S+)\]$/, ["low", "high"]],
 ] as const;
 
-/** Returns the table as CSV. An interval gets columns of its own, so that spreadsheets see numbers. */
+/** Returns the table as CSV. An interval gets separate columns, so that spreadsheets see numbers. */
 export function csvTable(columns: readonly TableColumn[], cells: readonly (readonly string[])[]): string {
   const forms = columns.map((_, i) => INTERVALS.find(([form]) => cells.some((row) => form.test(row[i]))));
   const header = columns

@@ -1,4 +1,4 @@
-/** A short study of two servers, each with a model of its own, for the tests of tables and measurements. */
+/** A short study of two servers, with one model each, for the tests of tables and measurements. */
 import { exponential } from "../../core/distributions.ts";
 import { cpu } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
