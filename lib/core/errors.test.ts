@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { nearest, refuseUnknown, show } from "./errors.ts";
+import { nearest, refuseUnknown, show, unknownName } from "./errors.ts";
 
 test("nearest tolerates case, a typo, or a transposition, but not an unrelated name", () => {
   assert.equal(nearest("lamda", ["lambda", "mu"]), "lambda");
@@ -31,4 +31,14 @@ test("show formats values as a user would write them", () => {
   assert.equal(show({ a: 1 }), '{"a":1}');
   assert.equal(show([1, 2]), "[1,2]");
   assert.ok(show("x".repeat(1000)).length < 70);
+});
+
+test("a name that is not a string is reported like any other unknown name", () => {
+  const many = Array.from({ length: 40 }, (_, i) => `name${i}`);
+  for (const known of [["raft"], many])
+    for (const name of [5, null, undefined])
+      assert.match(
+        unknownName("study", "protocol", name as never, known).message,
+        new RegExp(`^study: unknown protocol ${name} \\(known: `),
+      );
 });

@@ -146,7 +146,8 @@ export function refuseUnknown(
  * unknownName("mm1", "parameter", "nu", ["mu"]).message; // => 'mm1: unknown parameter "nu" (known: mu; did you mean mu?)'
  */
 export function unknownName(where: string, what: string, name: string, known: readonly string[]): UsageError {
-  const near = synonym(name, known) ?? nearest(name, known);
+  // JavaScript callers and JSON files can supply any value as a name.
+  const near = typeof name === "string" ? (synonym(name, known) ?? nearest(name, known)) : undefined;
   return unknownNameError(where, what, name, known, near && `did you mean ${near}?`);
 }
 
@@ -192,7 +193,7 @@ function unknownNameError(
   known: readonly string[],
   help: string | undefined,
 ): UsageError {
-  const list = known.length === 0 ? "none" : shortList(name, known);
+  const list = known.length === 0 ? "none" : shortList(String(name), known);
   return new UsageError(
     `${where}: unknown ${what} ${show(name)} (known: ${list}${help === undefined ? "" : `; ${help}`})`,
   );
