@@ -100,24 +100,28 @@ const tryReply = (node: PrimaryBackupNode, lead: PrimaryState, id: number, ctx: 
   else ctx.send(origin, { kind: "answer", operation, value, seen });
 };
 
-/** Returns the backups whose acknowledgments count. */
-function countedBackups({ id }: PrimaryBackupNode, { contact }: PrimaryState, ctx: Ctx): NodeId[] {
+/** Returns the number of backups that have stored write `index`, among those whose acknowledgments count. */
+function countCopies({ id }: PrimaryBackupNode, lead: PrimaryState, index: number, ctx: Ctx): number {
   const { acks, candidates, ackFrom, backupTimeout } = ctx.settings;
-  const backups: NodeId[] = [];
-  for (let peer = 0; peer < ctx.nodes && backups.length < (candidates || ctx.nodes); peer++)
-    if (peer !== id) backups.push(peer);
-  if (ackFrom === "any") return backups;
   const since = backupTimeout === 0 ? Number.NEGATIVE_INFINITY : ctx.localTime() - backupTimeout;
-  return backups.filter((peer) => contact[peer] > since).slice(0, acks);
+  let candidatesLeft = candidates || ctx.nodes;
+  let acksLeft = acks;
+  let copies = 0;
+  for (let peer = 0; peer < ctx.nodes && candidatesLeft > 0; peer++) {
+    if (peer === id) continue;
+    candidatesLeft--;
+    const counts = ackFrom === "any" || (lead.contact[peer] > since && acksLeft-- > 0);
+    if (counts && lead.held[peer] >= index) copies++;
+  }
+  return copies;
 }
 
 /** Applies and acknowledges the writes that are stored on the primary and on enough backups. */
 export const advance = (node: PrimaryBackupNode, lead: PrimaryState, ctx: Ctx): void => {
   const needed = ctx.rules.copiesNeeded(ctx.settings);
-  const counted = countedBackups(node, lead, ctx);
   while (node.applied < lead.held[node.id]) {
     const next = node.applied + 1;
-    if (counted.filter((peer) => lead.held[peer] >= next).length < needed) return;
+    if (countCopies(node, lead, next, ctx) < needed) return;
     const { id } = node.log.get(next) as Operation;
     applyUpTo(node, next);
     tryReply(node, lead, id, ctx);
