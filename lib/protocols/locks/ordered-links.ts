@@ -5,6 +5,7 @@
  * a message until it is acknowledged. Acknowledgments are piggybacked on reverse traffic, so they usually add
  * no messages.
  */
+import { SlidingLog } from "../../core/sliding-log.ts";
 import type { NodeId } from "../../simulation/protocol.ts";
 
 export interface Numbered {
@@ -16,31 +17,17 @@ export interface Numbered {
 
 /** One end of a link. */
 export interface Link<Letter extends Numbered> {
-  sent: number;
   taken: number;
   /** The last acknowledgment sent to the other end. */
   lastAck: number;
-  /** Messages that were sent but not acknowledged yet. */
-  kept: Letter[];
-  readonly early: Map<number, Letter>;
+  /** Unacknowledged messages, indexed by sequence number. `kept.end` is the number of messages sent. */
+  readonly kept: SlidingLog<Letter>;
+  /** Messages that arrived out of order, by sequence number. Null until the first one does. */
+  early: Map<number, Letter> | null;
 }
 
 /** Returns the link to a node. Links are created on first use, because most nodes have few peers. */
-export function linkTo<Letter extends Numbered>(links: Map<NodeId, Link<Letter>>, to: NodeId): Link<Letter> {
-  const known = links.get(to);
-  if (known !== undefined) return known;
-  const link: Link<Letter> = { sent: 0, taken: 0, lastAck: 0, kept: [], early: new Map() };
-  links.set(to, link);
-  return link;
-}
-
-/** Discards the messages that the other end has acknowledged. */
-export function dropAcknowledged<Letter extends Numbered>(link: Link<Letter>, taken: number): void {
-  const { kept } = link;
-  if (kept.length === 0 || kept[0].number >= taken) return;
-  let gone = 1;
-  while (gone < kept.length && kept[gone].number < taken) gone++;
-  // Usually only one message is acknowledged. Unlike `splice`, `shift` allocates no array.
-  if (gone === 1) kept.shift();
-  else kept.splice(0, gone);
+export function linkTo<Letter extends Numbered>(links: Link<Letter>[], to: NodeId): Link<Letter> {
+  links[to] ??= { taken: 0, lastAck: 0, kept: new SlidingLog(0), early: null };
+  return links[to];
 }

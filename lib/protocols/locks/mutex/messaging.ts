@@ -1,7 +1,7 @@
 /** Reliable FIFO messaging for mutual exclusion. Lost messages are resent when a node has waited too long. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isBusy, isDue } from "../../consensus/retransmission.ts";
-import { dropAcknowledged, linkTo } from "../ordered-links.ts";
+import { linkTo } from "../ordered-links.ts";
 import type { Algorithm, Ctx, MutexMessage, MutexNode, Token } from "./state.ts";
 
 /**
@@ -24,9 +24,9 @@ export function post(
     return;
   }
   const link = linkTo(node.links, to);
-  const letter: MutexMessage = { kind, number: link.sent++, taken: link.taken, stamp, token };
+  const letter: MutexMessage = { kind, number: link.kept.end, taken: link.taken, stamp, token };
   link.lastAck = link.taken;
-  link.kept.push(letter);
+  link.kept.append(letter);
   node.letters++;
   ctx.send(to, letter);
 }
@@ -49,14 +49,15 @@ export function deliver(
     return;
   }
   const link = linkTo(node.links, from);
-  dropAcknowledged(link, letter.taken);
+  link.kept.dropBefore(letter.taken);
   if (letter.number < link.taken) return; // Duplicate.
   if (!ctx.rules.isInOrder(letter.number - link.taken)) {
+    link.early ??= new Map();
     link.early.set(letter.number, letter);
     return;
   }
-  for (let next: MutexMessage | undefined = letter; next !== undefined; next = link.early.get(link.taken)) {
-    if (link.early.size > 0) link.early.delete(next.number);
+  for (let next: MutexMessage | undefined = letter; next !== undefined; next = link.early?.get(link.taken)) {
+    link.early?.delete(next.number);
     link.taken++;
     algorithm.on[next.kind]?.(node, next, from, ctx);
   }
@@ -73,7 +74,7 @@ function sendLinkStatus(
 ): void {
   const link = linkTo(links, to);
   link.lastAck = link.taken;
-  ctx.send(to, { kind, number: link.sent, taken: link.taken, stamp: alarm, token: null });
+  ctx.send(to, { kind, number: link.kept.end, taken: link.taken, stamp: alarm, token: null });
 }
 
 /**
@@ -96,8 +97,8 @@ function floodAlarm(node: MutexNode, alarm: number, ctx: Ctx): void {
  */
 export function missing(node: MutexNode, letter: MutexMessage, from: NodeId, ctx: Ctx): void {
   const { kept } = linkTo(node.links, from);
-  dropAcknowledged(linkTo(node.links, from), letter.taken);
-  for (const lost of kept) ctx.send(from, lost);
+  kept.dropBefore(letter.taken);
+  for (let number = kept.first; number < kept.end; number++) ctx.send(from, kept.get(number) as MutexMessage);
   floodAlarm(node, letter.stamp, ctx);
 }
 

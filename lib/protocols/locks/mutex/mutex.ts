@@ -17,7 +17,7 @@ import { counted } from "../../../simulation/own-measures.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { overdue } from "../../overdue.ts";
 import { lockDemand } from "../lock-use.ts";
-import { dropAcknowledged, linkTo } from "../ordered-links.ts";
+import { linkTo } from "../ordered-links.ts";
 import { nextAwaited } from "../waiting-clients.ts";
 import { checkTimeout, deliver, missing } from "./messaging.ts";
 import { central, lamport, maekawa, ricartAgrawala } from "./permission.ts";
@@ -52,7 +52,7 @@ function boot(ctx: Ctx): MutexNode {
   const perNode = (): number[] => (settings.algorithm === "suzuki-kasami" ? Array(ctx.nodes).fill(0) : []);
   const node: MutexNode = {
     self,
-    links: new Map(),
+    links: [],
     operations: [],
     phase: "outside",
     clock: 0,
@@ -151,7 +151,7 @@ export const mutex: Protocol<typeof parameters, MutexNode, MutexMessage, object,
     relinquish: onMessage,
     failed: onMessage,
     missing,
-    taken: (node, letter, from) => dropAcknowledged(linkTo(node.links, from), letter.taken),
+    taken: (node, letter, from) => linkTo(node.links, from).kept.dropBefore(letter.taken),
   },
   // A Suzuki-Kasami token carries 8 bytes for each node that it has been granted to, and 8 for each waiter.
   bytes: ({ token }, { headerBytes }) =>

@@ -76,7 +76,8 @@ export type Phase = "outside" | "waiting" | "inside";
 
 export interface MutexNode {
   readonly self: NodeId;
-  readonly links: Map<NodeId, Link<MutexMessage>>;
+  /** The links that are in use, indexed by the node at the other end. */
+  readonly links: Link<MutexMessage>[];
   /** Queued client operations. The node's current request is for the first one. */
   readonly operations: Operation[];
   phase: Phase;
