@@ -146,9 +146,9 @@ function request(node: CrdtNode, operation: Operation, ctx: Ctx): void {
     const tag = tagOf(state, operation, ctx);
     const content = type.updated(state, operation, tag, ctx.rules);
     if (content !== state.content) {
-      const clock = Array.from({ length: Math.max(state.clock.length, ctx.self + 1) }, (_, origin) =>
-        origin === ctx.self ? tag.number : (state.clock[origin] ?? 0),
-      );
+      const clock = state.clock.slice();
+      while (clock.length < ctx.self) clock.push(0);
+      clock[ctx.self] = tag.number;
       storeStates(node, [[key, { type: state.type, clock, content }]], ctx);
     }
   }
@@ -173,17 +173,21 @@ function gossip(node: CrdtNode, ctx: Ctx): void {
   const other = ctx.random.integer(ctx.nodes - 1);
   const to = other < ctx.self ? other : other + 1;
   const since = deltas ? (node.acknowledged.get(to) ?? -1) : -1;
-  const states = [...node.states].filter(([key]) => (node.changes.get(key) as number) > since);
+  const states: [number, KeyState][] = [];
+  for (const [key, state] of node.states)
+    if ((node.changes.get(key) as number) > since) states.push([key, state]);
   if (states.length > 0) send(node, to, { kind: "states", states, upTo: node.lastChange }, ctx);
 }
 
 function merge(node: CrdtNode, { states, upTo }: Of<"states">, from: NodeId, ctx: Ctx): void {
-  const news = states.flatMap(([key, theirs]) => {
+  const news: [number, KeyState][] = [];
+  for (const [key, theirs] of states) {
     const mine = node.states.get(key) ?? initialState(theirs.type);
     const both = merged(mine, theirs, ctx.rules);
-    if (both !== mine && !hasSeen(theirs, mine)) node.concurrentMerges++;
-    return both === mine ? [] : [[key, both] as const];
-  });
+    if (both === mine) continue;
+    if (!hasSeen(theirs, mine)) node.concurrentMerges++;
+    news.push([key, both]);
+  }
   storeStates(node, news, ctx);
   if (ctx.settings.deltas) send(node, from, { kind: "merged", upTo }, ctx);
 }

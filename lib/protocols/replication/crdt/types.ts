@@ -82,7 +82,8 @@ const tagsOf = ({ content }: KeyState): readonly Tag[] => content as readonly Ta
 function keepLatest(tags: readonly Tag[], tag: Tag, isRival: (other: Tag) => boolean, rules: CrdtRules) {
   const rival = tags.find(isRival);
   if (rival === tag || (rival !== undefined && !rules.isLater(tag, rival))) return tags;
-  return [...tags.filter((other) => other !== rival), tag].sort(byTag);
+  const others = tags.filter((other) => other !== rival);
+  return others.length === 0 ? [tag] : [...others, tag].sort(byTag);
 }
 
 /**
@@ -171,8 +172,8 @@ export function merged(mine: KeyState, theirs: KeyState, rules: CrdtRules): KeyS
   const content = dataTypes[mine.type].merged(mine, theirs, rules);
   if (content === mine.content && hasSeen(mine, theirs)) return mine;
   if (hasSeen(theirs, mine) && isSame(content, theirs.content)) return theirs;
-  const origins = Math.max(mine.clock.length, theirs.clock.length);
-  const clock = Array.from({ length: origins }, (_, i) => Math.max(mine.clock[i] ?? 0, theirs.clock[i] ?? 0));
+  const [longer, shorter] = mine.clock.length < theirs.clock.length ? [theirs, mine] : [mine, theirs];
+  const clock = longer.clock.map((updates, origin) => Math.max(updates, shorter.clock[origin] ?? 0));
   return { type: mine.type, clock, content };
 }
 
