@@ -8,7 +8,7 @@ import { workload } from "../../core/workloads.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { clockSync } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
-import { bestOverlap, clockRules, narrowest } from "./time-bounds.ts";
+import { bestOverlap, clockRules, narrower } from "./time-bounds.ts";
 
 type Given = Omit<Parameters<typeof clockSync>[0], "network">;
 
@@ -85,7 +85,18 @@ test("bestOverlap agrees with a brute-force search", () => {
     assert.deepEqual(bestOverlap(intervals), { earliest, latest: end - 0.25 });
   }
   assert.equal(bestOverlap([]), null);
-  assert.equal(narrowest([]), null);
+});
+
+test("the clock filter prefers the narrower interval, and the first of two equally wide ones", () => {
+  const [wide, narrow, alike] = [
+    { earliest: 0, latest: 4 },
+    { earliest: 1, latest: 2 },
+    { earliest: 2, latest: 3 },
+  ];
+  assert.equal(narrower(null, wide), wide);
+  assert.equal(narrower(wide, narrow), narrow);
+  assert.equal(narrower(narrow, wide), narrow);
+  assert.equal(narrower(narrow, alike), narrow);
 });
 
 test("a system with only servers is rejected", () => {

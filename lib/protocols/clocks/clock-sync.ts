@@ -22,7 +22,7 @@ import { clockMeasures } from "../../simulation/timed/clock-checker.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { messageRateMeasure } from "../measure-shapes.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";
-import { bestOverlap, type ClockRules, clockRules, narrowest, type Sample } from "./time-bounds.ts";
+import { bestOverlap, type ClockRules, clockRules, narrower, type Sample } from "./time-bounds.ts";
 
 const parameters = {
   method: {
@@ -106,9 +106,13 @@ function read(
 ): TimeInterval | null {
   const { maxDrift, method } = ctx.settings;
   const now = ctx.localTime();
-  const known = samples.filter((sample) => sample !== undefined);
-  const intervals = known.map((sample) => ctx.rules.aged(sample, now, maxDrift));
-  return method === "truetime" ? bestOverlap(intervals) : narrowest(intervals);
+  if (method === "truetime") {
+    const known = samples.filter((sample) => sample !== undefined);
+    return bestOverlap(known.map((sample) => ctx.rules.aged(sample, now, maxDrift)));
+  }
+  let best: TimeInterval | null = null;
+  for (const sample of samples) best = narrower(best, ctx.rules.aged(sample, now, maxDrift));
+  return best;
 }
 
 /**

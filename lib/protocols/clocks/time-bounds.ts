@@ -71,14 +71,11 @@ export const clockRules: ClockRules = {
 const width = ({ earliest, latest }: TimeInterval): number => latest - earliest;
 
 /**
- * Returns the narrowest interval, or null if there is none. Like NTP's clock filter, this favors recent
- * samples with a low delay.
+ * Returns the narrower of two intervals, or `best` if they are equally wide. Like NTP's clock filter, this
+ * favors recent samples with a low delay.
  */
-export function narrowest(intervals: readonly TimeInterval[]): TimeInterval | null {
-  let best: TimeInterval | null = null;
-  for (const interval of intervals) if (best === null || width(interval) < width(best)) best = interval;
-  return best;
-}
+export const narrower = (best: TimeInterval | null, other: TimeInterval): TimeInterval =>
+  best === null || width(other) < width(best) ? other : best;
 
 /**
  * Returns the earliest interval on which the most inputs overlap (Marzullo's algorithm), or null if there are
