@@ -276,8 +276,9 @@ export class Part implements HandlerContext<Settings, MessageShape> {
   }
 
   reply(operation: Operation, value: number, _seen?: number, answer?: Plain): void {
-    const said = answer === undefined ? {} : { answer };
-    this.answer({ kind: "replied", group: this.group, operation, value, ...said });
+    const { group } = this;
+    if (answer === undefined) this.answer({ kind: "replied", group, operation, value });
+    else this.answer({ kind: "replied", group, operation, value, answer });
   }
 
   refuse(operation: Operation, leader: NodeId | null): void {

@@ -142,7 +142,7 @@ export function withParts<
         (sum, part) => sum + part.countChanges(),
         revision?.(node) ?? (Object.keys(always).length === 0 ? 0 : Number.NaN),
       ),
-    ready: (nodes) => own.ready(nodes) && groupsOf(nodes).every((part) => isReady(part, nodes)),
+    ready: (nodes) => own.ready(nodes) && areGroupsReady(nodes),
     boot(ctx, disk) {
       const { self, settings, nodes } = ctx;
       const held = parts.seatsOf(self, settings, nodes).map((seat) => {
@@ -156,10 +156,10 @@ export function withParts<
     },
     durable: sharedDisk(own.durable),
     bytes(message, settings) {
-      if (message.kind in own.messages) return own.bytes(message, settings);
-      const carried = message instanceof GroupMessage ? message : { group: 0, message };
-      const { protocol, settings: inside } = innerOf(settings, carried.group);
-      return protocol.bytes(carried.message, inside);
+      const isTagged = message instanceof GroupMessage;
+      if (!isTagged && message.kind in own.messages) return own.bytes(message, settings);
+      const { protocol, settings: inside } = innerOf(settings, isTagged ? message.group : 0);
+      return protocol.bytes(isTagged ? message.message : message, inside);
     },
     recordBytes: (record, settings) =>
       record instanceof PartRecord
@@ -228,8 +228,9 @@ function handlerOf(kind: string, { protocols, groups }: Pick<Parts<never>, "prot
  * Returns a node's instance of the protocol embedded in `group`, or undefined if the node is not a member.
  */
 export function partIn({ parts }: Holder, group: number): Part | undefined {
-  const part = parts[group];
-  return part?.group === group ? part : parts.find((other) => other.group === group);
+  if (group < parts.length && parts[group].group === group) return parts[group];
+  for (const part of parts) if (part.group === group) return part;
+  return undefined;
 }
 
 /**
@@ -270,8 +271,16 @@ const invariantOf =
       return holds === undefined || holds(statesIn(part.group, nodes), changed && part.state);
     });
 
-const isReady = ({ protocol, group }: Part, nodes: readonly Holder[]): boolean =>
-  protocol.ready(statesIn(group, nodes));
+/** Returns whether every group is ready. Stops at the first that is not, because startup calls this often. */
+function areGroupsReady(nodes: readonly Holder[]): boolean {
+  const checked = new Set<number>();
+  for (const { parts } of nodes)
+    for (const { protocol, group } of parts) {
+      if (!checked.has(group) && !protocol.ready(statesIn(group, nodes))) return false;
+      checked.add(group);
+    }
+  return true;
+}
 
 /** Returns the embedded protocol's state on each of `nodes` that belongs to `group`. */
 function statesIn(group: number, nodes: readonly Holder[]): object[] {

@@ -16,6 +16,7 @@
  */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
+import type { Plain } from "../../../semantics/semantics.ts";
 import type {
   AnyProtocol,
   Context,
@@ -57,12 +58,15 @@ const parameters = {
 
 type Settings = ValuesOf<typeof parameters>;
 
-type Answered = Omit<Extract<PartAnswer, { kind: "replied" }>, "kind" | "group">;
-
 export type MultiRaftMessage =
   | PartAnswer
   | { readonly kind: "askGroup"; readonly operation: Operation }
-  | ({ readonly kind: "answered" } & Answered)
+  | {
+      readonly kind: "answered";
+      readonly operation: Operation;
+      readonly value: number;
+      readonly answer: Plain | undefined;
+    }
   /** A redirect from a node that is not the group's leader. `leader` is a hint. */
   | { readonly kind: "elsewhere"; readonly operation: Operation; readonly leader: NodeId | null };
 
@@ -102,9 +106,9 @@ function askGroup(node: MultiRaftNode, { operation }: MessageOf<"askGroup">, fro
 }
 
 function replied(node: MultiRaftNode, m: MessageOf<"replied">, _from: NodeId, ctx: Ctx): void {
-  const { kind: _, group: __, ...answer } = m;
+  const { operation, value, answer } = m;
   node.served++;
-  ctx.send(takeGateway(node, m.operation, ctx), { kind: "answered", ...answer });
+  ctx.send(takeGateway(node, operation, ctx), { kind: "answered", operation, value, answer });
 }
 
 function turnedAway(node: MultiRaftNode, m: MessageOf<"turnedAway">, _from: NodeId, ctx: Ctx): void {

@@ -44,13 +44,14 @@ function boot(ctx: Ctx, disk: CalvinLog | null): CalvinNode {
   const log = copyOf(disk ?? emptyLog());
   ctx.setTimer("endEpoch", ctx.settings.epoch);
   const inputs = Array.from({ length: ctx.nodes }, (): Inputs => {
-    return { epoch: log.done, transactions: [], done: 0, resendRequestedAt: Number.NEGATIVE_INFINITY };
+    return { transactions: [], done: 0, resendRequestedAt: Number.NEGATIVE_INFINITY };
   });
   return {
     log,
     gathering: [],
     asked: new Map(),
     inputs,
+    heard: inputs.map(() => log.done),
     scheduled: log.done,
     locks: new LockTable(),
     active: new Map(),

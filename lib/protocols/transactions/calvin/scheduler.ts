@@ -18,7 +18,7 @@ import {
 /** Schedules the transactions of every epoch for which all batches have arrived. */
 export function schedule(node: CalvinNode, ctx: Ctx): void {
   const { inputs, log } = node;
-  const complete = ctx.rules.complete(inputs.map(({ epoch }) => epoch));
+  const complete = ctx.rules.complete(node.heard);
   if (complete <= node.scheduled) return;
   node.scheduled = complete;
   const next: Transaction[] = [];
@@ -26,7 +26,7 @@ export function schedule(node: CalvinNode, ctx: Ctx): void {
     // The list is sorted and usually all of it is ready, so scan from the end.
     let end = transactions.length;
     while (end > 0 && epochOf(transactions[end - 1].place, ctx.nodes) > complete) end--;
-    next.push(...transactions.splice(0, end));
+    if (end > 0) next.push(...transactions.splice(0, end));
   }
   next.sort((a, b) => ctx.rules.compare(a.place, b.place));
   // Skip transactions that were executed before a crash.

@@ -93,16 +93,17 @@ function sendBatch(
 /** Handles a batch from any sequencer, including this node's. Requests a resend if there is a gap. */
 export function batch(node: CalvinNode, m: MessageOf<"batch">, from: NodeId, ctx: Ctx): void {
   const inputs = node.inputs[from];
+  const heard = node.heard[from];
   inputs.done = Math.max(inputs.done, m.done);
-  if (m.after > inputs.epoch) {
+  if (m.after > heard) {
     const now = ctx.localTime();
     if (now - inputs.resendRequestedAt < adaptiveTimeout(ctx.settings.patience, ctx)) return;
     inputs.resendRequestedAt = now;
-    ctx.send(from, { kind: "resend", after: inputs.epoch });
-  } else if (m.epoch > inputs.epoch) {
-    const before = inputs.epoch;
-    inputs.transactions.push(...m.transactions.filter(({ place }) => epochOf(place, ctx.nodes) > before));
-    inputs.epoch = m.epoch;
+    ctx.send(from, { kind: "resend", after: heard });
+  } else if (m.epoch > heard) {
+    for (const transaction of m.transactions)
+      if (epochOf(transaction.place, ctx.nodes) > heard) inputs.transactions.push(transaction);
+    node.heard[from] = m.epoch;
     inputs.resendRequestedAt = Number.NEGATIVE_INFINITY;
     schedule(node, ctx);
   }

@@ -159,8 +159,6 @@ export interface Active extends Collector {
 
 /** The input received from one sequencer. */
 export interface Inputs {
-  /** Last epoch received. */
-  epoch: number;
   /** Transactions whose epoch still lacks a batch from another sequencer. */
   transactions: Transaction[];
   done: number;
@@ -174,6 +172,8 @@ export interface CalvinNode {
   /** Sequenced requests from local clients that await a reply, keyed by position. */
   readonly asked: Map<number, Collector & { readonly operation: Operation }>;
   readonly inputs: readonly Inputs[];
+  /** Last epoch received from each sequencer. */
+  readonly heard: number[];
   /** Last epoch whose transactions have requested their locks. */
   scheduled: number;
   readonly locks: LockTable;
@@ -192,9 +192,14 @@ export interface CalvinNode {
 }
 
 /** Returns the servers that store the keys written by `steps`. */
-export const writersOf = (steps: readonly Step[], settings: Settings): NodeId[] => [
-  ...new Set(steps.flatMap(([kind, key]) => (kind === "w" ? [serverOf(key, settings)] : []))),
-];
+export function writersOf(steps: readonly Step[], settings: Settings): NodeId[] {
+  const writers: NodeId[] = [];
+  for (const [kind, key] of steps) {
+    const server = serverOf(key, settings);
+    if (kind === "w" && !writers.includes(server)) writers.push(server);
+  }
+  return writers;
+}
 
 export function derive(settings: Settings, { nodes, longestRtt, write }: SystemFacts): Settings {
   const patience = Math.max(0.1, 5 * longestRtt + 10 * write + 2 * settings.epoch);

@@ -61,6 +61,9 @@ function groupsOf(
   return groups;
 }
 
+const stepsIn = ({ steps }: Running, group: number, { settings }: Ctx): Running["steps"] =>
+  steps.filter(([, key]) => groupOf(key, settings) === group);
+
 /** Runs a read-only transaction, which reads all keys at one timestamp without locks (§4.2.2). */
 function readSnapshot(node: SpannerNode, running: Running, ctx: Ctx): void {
   const time = timeAt(node, ctx);
@@ -70,10 +73,10 @@ function readSnapshot(node: SpannerNode, running: Running, ctx: Ctx): void {
     return;
   }
   running.phase = "looking";
-  const { attempt, steps } = running;
+  const { attempt } = running;
   const at = ctx.rules.readAt(time);
   for (const group of groupsOf(running, ctx)) {
-    const keys = steps.flatMap(([, key]) => (groupOf(key, ctx.settings) === group ? [key] : []));
+    const keys = stepsIn(running, group, ctx).map(([, key]) => key);
     const call = nextSerial(node, ctx);
     running.calls.add(callLeader(node, { kind: "readAt", attempt, group, keys, at, call }, ctx));
   }
@@ -126,15 +129,13 @@ export function accessed(node: SpannerNode, m: MessageOf<"accessed">, _from: Nod
 
 /** Sends the prepare request to all groups at once. The first written group is the coordinator (§4.2.1). */
 function commit(node: SpannerNode, running: Running, ctx: Ctx): void {
-  const { attempt, steps, tickets, operation } = running;
+  const { attempt, tickets, operation } = running;
   running.phase = "committing";
   running.moved = ctx.localTime();
   const since = timeAt(node, ctx)?.earliest ?? Number.NEGATIVE_INFINITY;
   const participants = groupsOf(running, ctx, false, groupsOf(running, ctx, true));
   for (const group of participants) {
-    const touched = steps.flatMap(([kind, key]) =>
-      groupOf(key, ctx.settings) === group ? [{ key, writes: kind === "w" }] : [],
-    );
+    const touched = stepsIn(running, group, ctx).map(([kind, key]) => ({ key, writes: kind === "w" }));
     const bytes = operation.bytes * touched.filter(({ writes }) => writes).length;
     const ticket = tickets.get(group) ?? UNLOCKED;
     const call = nextSerial(node, ctx);

@@ -23,15 +23,24 @@ export interface LockedKey {
   readonly writes: boolean;
 }
 
+/** Returns the keys that a transaction writes. */
+export const writtenKeys = (touched: readonly LockedKey[]): number[] =>
+  touched.filter(({ writes }) => writes).map(({ key }) => key);
+
+/** A record about one attempt of a transaction. Groups keep these in arrays, which are cheap to copy. */
+interface AttemptRecord {
+  readonly attempt: number;
+}
+
 /** A participant's prepare record, with its prepare timestamp (`at`) and the coordinator group. */
-export interface PrepareRecord {
+export interface PrepareRecord extends AttemptRecord {
   readonly at: number;
   readonly touched: readonly LockedKey[];
   readonly coordinator: number;
 }
 
 /** A commit that some participant groups may not have logged yet. */
-export interface OpenCommit {
+export interface OpenCommit extends AttemptRecord {
   readonly at: number;
   readonly to: readonly number[];
 }
@@ -45,15 +54,15 @@ export interface GroupState {
   readonly floor: number;
   readonly until: number;
   readonly versions: SharedArray<readonly Version[]>;
-  readonly promised: ReadonlyMap<number, PrepareRecord>;
-  readonly open: ReadonlyMap<number, OpenCommit>;
+  readonly promised: readonly PrepareRecord[];
+  readonly open: readonly OpenCommit[];
 }
 
 /** A command in a group's log. */
 export type Command =
   | { readonly what: "reign" }
   | { readonly what: "lease" }
-  | ({ readonly what: "promise"; readonly attempt: number } & PrepareRecord)
+  | ({ readonly what: "promise" } & PrepareRecord)
   | {
       readonly what: "commit";
       readonly attempt: number;
@@ -88,8 +97,8 @@ export const EMPTY: GroupState = {
   floor: 0,
   until: 0,
   versions: new SharedArray(UNWRITTEN),
-  promised: new Map(),
-  open: new Map(),
+  promised: [],
+  open: [],
 };
 
 /** Number of versions kept per key. A read that needs an older version restarts its transaction. */
@@ -136,12 +145,21 @@ function withWrites(
   }, versions);
 }
 
-function without<T>(map: ReadonlyMap<number, T>, keys: readonly number[]): ReadonlyMap<number, T> {
-  if (!keys.some((key) => map.has(key))) return map;
-  const less = new Map(map);
-  for (const key of keys) less.delete(key);
-  return less;
+/** Returns an attempt's record, or undefined if it has none. */
+export const recordOf = <T extends AttemptRecord>(records: readonly T[], attempt: number): T | undefined =>
+  records.find((record) => record.attempt === attempt);
+
+/** Returns a copy of `records` in which `added` replaces its attempt's record, or else comes last. */
+function withRecord<T extends AttemptRecord>(records: readonly T[], added: T): readonly T[] {
+  const old = recordOf(records, added.attempt);
+  return old === undefined ? [...records, added] : records.map((record) => (record === old ? added : record));
 }
+
+const without = <T extends AttemptRecord>(
+  records: readonly T[],
+  attempts: readonly number[],
+): readonly T[] =>
+  attempts.length === 0 ? records : records.filter(({ attempt }) => !attempts.includes(attempt));
 
 /** Returns the state after applying an entry. */
 function applyEntry(state: GroupState, { command, id, token, until: given, finished }: Entry): GroupState {
@@ -151,19 +169,18 @@ function applyEntry(state: GroupState, { command, id, token, until: given, finis
   let { versions, promised } = state;
   let open = without(state.open, finished);
   let until = Math.max(state.until, given);
-  if (command.what === "promise") promised = new Map(promised).set(command.attempt, command);
+  if (command.what === "promise") promised = withRecord(promised, command);
   else if (command.what === "commit") {
     const { attempt, at, writes, to } = command;
-    if (to.length > 0) open = new Map(open).set(attempt, command);
+    if (to.length > 0) open = withRecord(open, command);
     versions = withWrites(versions, writes, at, attempt);
     until = Math.max(until, at);
   } else if (command.what === "settle") {
     const { attempt, at } = command;
-    const touched = promised.get(attempt)?.touched ?? [];
+    const touched = recordOf(promised, attempt)?.touched ?? [];
     promised = without(promised, [attempt]);
     if (at > 0) {
-      const keys = touched.flatMap(({ key, writes }) => (writes ? [key] : []));
-      versions = withWrites(versions, keys, at, attempt);
+      versions = withWrites(versions, writtenKeys(touched), at, attempt);
       until = Math.max(until, at);
     }
   }

@@ -7,7 +7,7 @@ import { slotOf } from "../restarts.ts";
 import { adaptiveTimeouts } from "../stores.ts";
 import { appendEntry, createLeadership } from "./leader.ts";
 import { acknowledge, localTransactionOf, sendNoVote, wound } from "./local-transactions.ts";
-import { type Command, committedAt, type LockedKey, versionAt } from "./log.ts";
+import { type Command, committedAt, type LockedKey, recordOf, versionAt, writtenKeys } from "./log.ts";
 import { readAt, retryReads, wakeAfter } from "./reads.ts";
 import {
   type Ctx,
@@ -142,7 +142,7 @@ function beginCommit(
     lockWrites(node, tenure, asked, localTransactionOf(node, tenure, attempt, from, ctx), ctx);
     return;
   }
-  const [written] = touched.flatMap(({ key, writes }) => (writes ? [key] : []));
+  const [written] = writtenKeys(touched);
   const at = decides ? committedAt(tenure.state, attempt, written, since) : null;
   if (at !== null) {
     // The transaction may have committed earlier. Reply only if it has certainly committed and its commit
@@ -192,7 +192,7 @@ function handleVote(
 ): void {
   const { m, from } = asked;
   const { attempt, participant, at } = m;
-  const open = tenure.state.open.get(attempt);
+  const open = recordOf(tenure.state.open, attempt);
   const txn = tenure.txns.get(attempt);
   if (open !== undefined) {
     if (txn === undefined) sendCommit(node, tenure, attempt, open.at, participant, ctx);
@@ -215,11 +215,12 @@ function commitIfAllVoted(node: SpannerNode, tenure: LeaderState, txn: LocalTran
   if (txn.votes.size < to.length) return;
   const at = ctx.rules.commitAt(
     txn.low,
-    Array.from(txn.votes.values(), ({ m }) => m.at),
+    [...txn.votes.values()].map(({ m }) => m.at),
   );
-  Object.assign(txn, { status: "committing", low: at });
+  txn.status = "committing";
+  txn.low = at;
   tenure.floor = Math.max(tenure.floor, at);
-  const writes = touched.flatMap(({ key, writes }) => (writes ? [key] : []));
+  const writes = writtenKeys(touched);
   appendEntry(node, tenure, { what: "commit", attempt, at, writes, to }, ctx, bytes);
 }
 
@@ -261,14 +262,13 @@ function decide(
   asked: ReceivedRequest<MessageOf<"decide">>,
   ctx: Ctx,
 ): void {
-  const { m, from } = asked;
-  const { attempt, at } = m;
+  const { attempt, at } = asked.m;
   const txn = tenure.txns.get(attempt);
   if (txn?.status === "settling") {
     txn.asked = asked;
     return;
   }
-  if (txn === undefined || !tenure.state.promised.has(attempt)) {
+  if (txn === undefined || recordOf(tenure.state.promised, attempt) === undefined) {
     if (at > 0) acknowledge(tenure, asked, ctx);
     else if (txn !== undefined) releaseTransaction(node, tenure, attempt, ctx);
     return;
@@ -281,7 +281,9 @@ function decide(
     return;
   }
   tenure.floor = Math.max(tenure.floor, at);
-  Object.assign(txn, { status: "settling", low: at, asked: { m, from } });
+  txn.status = "settling";
+  txn.low = at;
+  txn.asked = asked;
 }
 
 /** Handles a participant's acknowledgment of a commit. */
@@ -346,7 +348,7 @@ function logged(node: SpannerNode, tenure: LeaderState, command: Command, ctx: C
       ctx.send(node.groups[participant].to, no);
     }
   } else if (command.what === "promise") {
-    if (!state.promised.has(attempt)) return false;
+    if (recordOf(state.promised, attempt) === undefined) return false;
     if (txn === undefined) appendEntry(node, tenure, { what: "settle", attempt, at: 0 }, ctx);
     else sendYesVote(node, tenure, attempt, txn, command.coordinator, ctx);
   } else if (command.what === "commit") {
@@ -385,7 +387,7 @@ function sendYesVote(
 /** After a takeover, relocks the keys of prepared transactions and resends unacknowledged commits. */
 function recover(node: SpannerNode, tenure: LeaderState, ctx: Ctx): void {
   const { promised, open } = tenure.state;
-  for (const [attempt, { at, touched, coordinator }] of ctx.rules.recovers() ? promised : []) {
+  for (const { attempt, at, touched, coordinator } of ctx.rules.recovers() ? promised : []) {
     const txn = localTransactionOf(node, tenure, attempt, ctx.self, ctx);
     txn.low = at;
     for (const { key, writes } of touched) {
@@ -395,7 +397,7 @@ function recover(node: SpannerNode, tenure: LeaderState, ctx: Ctx): void {
     sendYesVote(node, tenure, attempt, txn, coordinator, ctx);
     node.recovered++;
   }
-  for (const [attempt, { at, to }] of open)
+  for (const { attempt, at, to } of open)
     for (const participant of to) sendCommit(node, tenure, attempt, at, participant, ctx);
 }
 
