@@ -34,26 +34,30 @@ const SETTINGS: Readonly<Record<string, readonly string[]>> = {
 
 const SHORT_RUNS = "A run ends after a few messages per node, so starting it takes most of the time.";
 const BATCHES = "A block carries many transactions, which every node executes.";
-const CLOCK_READINGS = "Each client request compares all n clocks with the true time.";
 
-/** Why a protocol can cost more than `LIMIT` times as much as the baseline. */
+/** Why a protocol can cost more than `LIMIT` times as much as the baseline, or cost more with more nodes. */
 export const REASONS: Readonly<Record<string, string>> = {
   paxos: SHORT_RUNS,
   gossip: SHORT_RUNS,
   "rumour-mongering": SHORT_RUNS,
+  zab: "Each acknowledgment scans all n nodes' progress, and broadcasts lengthen the event queue.",
+  "primary-backup":
+    "Each acknowledgment counts the copies on n nodes, and each backup updates its own store.",
+  mutex: "Each of the n² links keeps its own sequence numbers and unacknowledged messages.",
   epaxos: "Messages carry dependency vectors of n entries, and execution searches the dependency graph.",
   "multi-raft": "Each message is wrapped for its Raft group, and replies pass through local messages.",
   "job-scheduler": "The master keeps indexes of open attempts, and workers run a timer for each task.",
   percolator: "Each message reads or changes the locks and versions of a key, and requests draw their keys.",
-  crdt: "Replicas apply many client requests between two gossip messages, and a message merges them all.",
+  crdt: "Replicas apply many client requests between gossip messages, and each write copies a version vector.",
   mencius: "Every node sends heartbeats to all others, and each heartbeat can skip and execute log slots.",
   mysticeti: BATCHES,
   narwhal: BATCHES,
   calvin: "A message carries an epoch's transactions, which the receiver sorts, locks, and executes.",
-  spanner: "Each message passes through a Raft group, and each replica applies it to versioned state.",
+  spanner: "Each Raft replica applies commits to versioned state, and each request samples all n clocks.",
   "two-phase-commit": "Each participant passes its steps through a replicated log, with local messages.",
-  "commit-wait": CLOCK_READINGS,
-  "clock-sync": CLOCK_READINGS,
+  "commit-wait":
+    "Each commit passes through a Raft group and a timer, and each request samples all n clocks.",
+  "clock-sync": "Each client request compares all n clocks with the true time.",
   "causal-messages": "Each event copies and compares a vector clock of n entries.",
   "proof-of-stake": "Each vote and proposal runs the fork choice over all blocks that are not final yet.",
 };
