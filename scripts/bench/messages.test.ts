@@ -45,14 +45,21 @@ test("a row compares the median cost per message with the baseline's", () => {
 
 test("a row names its settings, the events that dominate, and the reason for a high cost", () => {
   assert.equal(noteOf("saga", sample(1)), "With `rate=100/s`.");
-  assert.equal(noteOf("raft", sample(2)), "No reason for this cost is recorded.");
+  assert.equal(noteOf("abd", sample(2)), "No reason for this cost is recorded.");
   assert.equal(noteOf("causal-messages", sample(2)), REASONS["causal-messages"]);
   assert.equal(
-    noteOf("raft", sample(2, { events: 4e6 })),
+    noteOf("abd", sample(2, { events: 4e6 })),
     "Timers and local work dominate: messages are 25% of events, and the ratio per event is 1.",
   );
-  assert.match(noteOf("raft", sample(2, { events: 4e6, requests: 3e6 })) ?? "", /^Client requests dominate/);
+  assert.match(noteOf("abd", sample(2, { events: 4e6, requests: 3e6 })) ?? "", /^Client requests dominate/);
   assert.match(noteOf("station", sample(1, { messages: 0, requests: 1e6 })) ?? "", /per client request/);
+});
+
+test("a row gives the reason if the cost more than doubles with the size", () => {
+  const large = { nodes: 50, samples: [sample(1)] };
+  const noteAfter = (seconds: number): string | undefined =>
+    messageRow("raft", large, BASELINE, { nodes: 5, samples: [sample(seconds)] }).note;
+  assert.deepEqual([noteAfter(0.4), noteAfter(0.6)], [REASONS["raft"], undefined]);
 });
 
 test("the speed page states the settings of a workload next to its command", () => {

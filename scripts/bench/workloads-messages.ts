@@ -23,6 +23,8 @@ const BASELINE_INTERVAL = 10;
 const TIMEOUT_MS = 120_000;
 /** A ratio above this limit needs a reason. */
 const LIMIT = 3;
+/** A cost that grows by more than this factor from the small size to the large one needs a reason. */
+const GROWTH_LIMIT = 2;
 /** Other events dominate if messages are at most this fraction of all events. */
 const MINORITY = 0.45;
 
@@ -40,6 +42,7 @@ export const REASONS: Readonly<Record<string, string>> = {
   paxos: SHORT_RUNS,
   gossip: SHORT_RUNS,
   "rumour-mongering": SHORT_RUNS,
+  raft: "Each acknowledgment scans all n nodes' progress to find the commit index.",
   zab: "Each acknowledgment scans all n nodes' progress, and broadcasts lengthen the event queue.",
   "primary-backup":
     "Each acknowledgment counts the copies on n nodes, and each backup updates its own store.",
@@ -112,8 +115,17 @@ function otherEvents(samples: readonly Sample[], baseline: readonly Sample[]): s
   return [`${kind} dominate: messages are ${percent}% of events, and the ratio per event is ${ratio}.`];
 }
 
-/** Builds the row of one protocol at one size, given the baseline's samples at that size. */
-export function messageRow(name: string, cost: MessageCost, baseline: readonly Sample[]): BenchRow {
+/**
+ * Builds the row of one protocol at one size, given the baseline's samples at that size.
+ *
+ * @param small the protocol's measurements at the small size
+ */
+export function messageRow(
+  name: string,
+  cost: MessageCost,
+  baseline: readonly Sample[],
+  small: MessageCost = cost,
+): BenchRow {
   const { nodes, samples } = cost;
   const settings = SETTINGS[name] ?? [];
   const costs = costsOf(samples);
@@ -126,7 +138,7 @@ export function messageRow(name: string, cost: MessageCost, baseline: readonly S
   const note = [
     settings.length === 0 ? [] : `With ${settings.map((setting) => `\`${setting}\``).join(", ")}.`,
     events,
-    ratio > LIMIT ? reason : [],
+    ratio > LIMIT || median(costs) > GROWTH_LIMIT * median(costsOf(small.samples)) ? reason : [],
   ].flat();
   return {
     workload: messages.name,
@@ -180,7 +192,7 @@ async function measure(samples: number, { quick, signal, progress }: BenchOption
     samples: baselines.flatMap((costs) => costs[size].samples),
   }));
   return [[BASELINE, pooled] as const, ...measured].flatMap(([name, costs]) =>
-    costs.map((cost, size) => messageRow(name, cost, pooled[size].samples)),
+    costs.map((cost, size) => messageRow(name, cost, pooled[size].samples, costs[0])),
   );
 }
 
