@@ -71,16 +71,12 @@ export function jobOf(
   twin = -1,
   twinTicket = -1,
 ): Job {
-  return { kind: "job", asker, ticket, work, ...sizesOf(part.request.operation), twin, twinTicket };
+  const { operation } = part.request;
+  // A write sends its value, and a read receives one.
+  const bytes = operation.kind === "write" ? operation.bytes : 0;
+  const answerBytes = operation.kind === "write" ? 0 : operation.bytes;
+  return { kind: "job", asker, ticket, work, bytes, answerBytes, twin, twinTicket };
 }
 
 /** Whether a part still needs a reply. */
 export const isOpen = ({ answered, request }: Part): boolean => !answered && !request.over;
-
-/** Returns the request and response payload sizes. A write sends its value, and a read receives one. */
-function sizesOf({ kind, bytes }: Operation): {
-  readonly bytes: number;
-  readonly answerBytes: number;
-} {
-  return kind === "write" ? { bytes, answerBytes: 0 } : { bytes: 0, answerBytes: bytes };
-}

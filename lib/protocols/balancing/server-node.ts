@@ -40,9 +40,11 @@ export class ServerNode {
   private readonly started: number;
   private readonly reportsLength: boolean;
   private readonly reportsIdle: boolean;
-  /** Unfinished jobs whose connection has not been confirmed to the dispatcher. */
-  private readonly unconfirmed = new Set<Job>();
-  private readonly confirmations: Deadlines<Job>;
+  /**
+   * Unfinished jobs whose connection has not been confirmed to the dispatcher, and when to confirm them. Null
+   * without a connect timeout.
+   */
+  private readonly unconfirmed: { readonly jobs: Set<Job>; readonly deadlines: Deadlines<Job> } | null = null;
 
   constructor(context: BalancerContext) {
     const { settings } = context;
@@ -52,8 +54,11 @@ export class ServerNode {
     // A reply also confirms its connection. Confirming only slow jobs keeps a connect timeout from adding a
     // message to every request.
     const { connectTimeout, tryTimeout } = settings;
-    const delay = Math.min(connectTimeout, tryTimeout || connectTimeout) * CONFIRM_AFTER;
-    this.confirmations = new Deadlines("confirm", delay, (job) => this.unconfirmed.has(job));
+    if (connectTimeout > 0) {
+      const delay = Math.min(connectTimeout, tryTimeout || connectTimeout) * CONFIRM_AFTER;
+      const jobs = new Set<Job>();
+      this.unconfirmed = { jobs, deadlines: new Deadlines("confirm", delay, (job) => jobs.has(job)) };
+    }
     const reported = settings.information === "reported";
     this.reportsLength = reported && settings.reportInterval === 0;
     this.reportsIdle = policyNamed(settings.policy).hearsIdle === true;
@@ -84,8 +89,8 @@ export class ServerNode {
       return;
     }
     context.queued(job);
-    if (context.settings.connectTimeout > 0) this.unconfirmed.add(job);
-    this.confirmations.add(job, context);
+    this.unconfirmed?.jobs.add(job);
+    this.unconfirmed?.deadlines.add(job, context);
     if (this.isIdle) this.serve(job, context);
     else this.waiting.push(job);
     if (this.reportsLength) this.reportLength(context);
@@ -95,7 +100,7 @@ export class ServerNode {
     const ended = this.serving.shift();
     if (ended === undefined) return;
     const { job, began } = ended;
-    this.unconfirmed.delete(job);
+    this.unconfirmed?.jobs.delete(job);
     this.served++;
     const spent = context.localTime() - began;
     this.busy += spent;
@@ -124,8 +129,8 @@ export class ServerNode {
 
   /** Tells the dispatchers which slow jobs this server has accepted. */
   confirm(context: BalancerContext): void {
-    this.confirmations.expire(context, (job) => {
-      this.unconfirmed.delete(job);
+    this.unconfirmed?.deadlines.expire(context, (job) => {
+      this.unconfirmed?.jobs.delete(job);
       context.send(job.asker, { kind: "accepted", ticket: job.ticket });
     });
   }

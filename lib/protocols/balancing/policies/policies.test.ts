@@ -176,8 +176,9 @@ test("Fifo behaves like a plain array under random operations", () => {
   const [queue, plain]: [Fifo<number>, number[]] = [new Fifo(), []];
   for (let i = 0; i < 20_000; i++) {
     if (plain.length === 0 || random.uniform() < 0.52) {
-      queue.push(i);
-      plain.push(i);
+      const end = i % 7 === 0 ? "unshift" : "push";
+      queue[end](i);
+      plain[end](i);
     } else if (random.uniform() < 0.9) {
       assert.equal(queue.first, plain[0]);
       assert.equal(queue.shift(), plain.shift());
