@@ -4,6 +4,7 @@ import type { Dimension } from "../../core/units.ts";
 import type { CompareSpec } from "../estimation/comparison.ts";
 import type { PointShape } from "../points.ts";
 import { billingSentence, machineCost, pricedMachines } from "../run-cost.ts";
+import { ROUGH_SPEED } from "../study-size.ts";
 import { SizingAnswer, type SizingCost } from "./answer.ts";
 import type { ScenarioRequirement, SearchFindings } from "./facts.ts";
 import { deploymentNotes } from "./fleet.ts";
@@ -13,7 +14,7 @@ import { type Requirement, requirementText } from "./requirements.ts";
 import { type Failure, NO_FAILURE, type Scenario } from "./scenarios.ts";
 import { firstGood, lowestGood } from "./search.ts";
 import { stage } from "./staging.ts";
-import { overloaded, type Trial, type TrialSystem } from "./trials.ts";
+import { minTrialOperations, overloaded, type Trial, type TrialSystem } from "./trials.ts";
 
 /** The parts of a study that the search needs. */
 export interface SizingSource extends TrialSystem {
@@ -53,6 +54,19 @@ export type RunTrial = (point: PointShape, scenario: Scenario) => Promise<Trial>
 const HEADROOM_FACTOR = 1.1;
 /** A guess is worth its risk only if it skips this many candidates. Galloping reaches nearer ones as fast. */
 const MIN_JUMP = 4;
+
+/**
+ * Returns whether a search may end before a worker thread would pay off. A search simulates at least its result
+ * in every scenario, and one neighbor. If a long search started on the current thread, the JIT compiler would
+ * compile the simulator twice, and only one worker would take over.
+ */
+export function isShortSearch({ from, points, failures }: SizingProblem): boolean {
+  return [points[0], points[points.length - 1]].some((point) => {
+    const system = from.systemAt(point);
+    const trials = 2 + failures.flatMap((failure) => failure(system)).length;
+    return trials * minTrialOperations(system, from.workloadAt(point)) < ROUGH_SPEED / 2;
+  });
+}
 
 /** The search for one sizing problem. It simulates each candidate at most once per scenario and load. */
 export class Search {

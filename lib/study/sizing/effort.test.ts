@@ -13,7 +13,7 @@ import type { PointShape } from "../points.ts";
 import { study } from "../study.ts";
 import { readCandidates } from "./candidates.ts";
 import { longScheduleOf } from "./day-trial.ts";
-import { type RunTrial, Search, type SizingProblem } from "./decide.ts";
+import { isShortSearch, type RunTrial, Search, type SizingProblem } from "./decide.ts";
 import { cheapestFleet } from "./fleet.ts";
 import { readRequirements } from "./requirements.ts";
 import { readFailures, type Scenario } from "./scenarios.ts";
@@ -104,6 +104,13 @@ test("a candidate that is overloaded in one scenario is not tried in the others"
   const problem = problemOf(queues(0.01), workload.poisson(300), 9, "clientLatency <= 1 s", ["2 servers"]);
   await new Search(problem, run).find();
   assert.equal(tried.filter(({ servers }) => servers === 5).length, 1);
+});
+
+test("a search with long runs or many scenarios starts on worker threads", () => {
+  const isShort = (rate: number, survive: readonly string[] = []): boolean =>
+    isShortSearch(problemOf(queues(0.1), workload.poisson(rate), 2000, "clientLatency <= 1 s", survive));
+  assert.deepEqual([isShort(70), isShort(70, ["1 server"])], [true, true]);
+  assert.deepEqual([isShort(7000), isShort(70, ["1 server", "2 servers"])], [false, false]);
 });
 
 const dayOf = (low: number, high: number): WorkloadSpec =>

@@ -38,7 +38,7 @@ import type { SizingAnswer } from "./answer.ts";
 import { type Candidates, type Range, readCandidates } from "./candidates.ts";
 import { cheapestOf } from "./cheapest.ts";
 import { longScheduleOf, runDayTrial } from "./day-trial.ts";
-import { type RunTrial, Search, type SizingProblem, type SizingSource } from "./decide.ts";
+import { isShortSearch, type RunTrial, Search, type SizingProblem, type SizingSource } from "./decide.ts";
 import { cheapestFleet, isFleet, remembering } from "./fleet.ts";
 import { atPeak } from "./loads.ts";
 import { readRequirements, type Targets } from "./requirements.ts";
@@ -133,7 +133,7 @@ export async function findSmallest(
   const { protocol } = from.systemAt(points[0]);
   const { codes, portable } = await protocolCodes("study", [protocol], { journal, warn });
   const workers = readWorkers(where, options.workers);
-  const need = { work: replications, on, workers, isShort: true, journal, warn };
+  const need = { work: replications, on, workers, isShort: isShortSearch(problems[0]), journal, warn };
   const place = await openPlace(need, portable ? null : inThisThread);
   const counter = runCounter("size", problems.length * points.length, options);
   let trials = 0;

@@ -16,7 +16,7 @@ import { momentsAmong, quantileOfLabel } from "../estimation/measures.ts";
 import { type PointOutcome, runPoint } from "../estimation/point-run.ts";
 import { replications as work } from "../estimation/replication.ts";
 import { type RunSettings, readRunOptions } from "../options.ts";
-import { type PointPlan, planPoints } from "../plan.ts";
+import { defaultLengths, type PointPlan, planPoints } from "../plan.ts";
 import type { PointShape } from "../points.ts";
 import { countRequests, lostShare } from "../requests.ts";
 import type { Requirement } from "./requirements.ts";
@@ -98,6 +98,12 @@ const MAX_RUNS = 512;
 /** Minimum length of the measurement window after a recovery deadline, in seconds and in requests. */
 const MIN_WINDOW_SECONDS = 1;
 const MIN_WINDOW_REQUESTS = 20;
+
+/** Returns the number of operations in a trial whose first runs are conclusive. */
+export function minTrialOperations(system: SystemSpec, workload: WorkloadSpec): number {
+  const { warmUp, operations } = defaultLengths(system, workload);
+  return MIN_RUNS * (warmUp + operations);
+}
 
 /** Simulates a candidate until its verdict is conclusive or the maximum number of runs is reached. */
 export async function runTrial(
