@@ -56,6 +56,15 @@ function logsMatch(a: RaftNode, b: RaftNode): boolean {
   return true;
 }
 
+/** Number of uncommitted entries from which a check remembers its result. */
+const LONG_BACKLOG = 64;
+
+/**
+ * For each log with a long backlog, the range whose terms were in order at the last check. An overloaded
+ * leader's backlog keeps growing, so scanning all of it at every check would take quadratic time.
+ */
+const inOrder = new WeakMap<object, Readonly<Record<"from" | "last" | "rewrites", number>>>();
+
 /**
  * Checks that terms never decrease along the log or exceed the node's current term, and that the commit index
  * is within the log.
@@ -64,9 +73,18 @@ function isLogWellFormed(node: RaftNode): boolean {
   const { log } = node;
   const last = log.end - 1;
   if (node.commit > last) return false;
-  let term = node.term;
   const from = Math.max(log.first, Math.min(node.commit, last - TAIL_LENGTH));
-  for (let index = last; index >= from; index--) {
+  if (last - from < LONG_BACKLOG) return termsAreInOrder(node, from);
+  const known = inOrder.get(log);
+  const isKnown = known !== undefined && known.rewrites === log.rewrites && known.from <= from;
+  if (!termsAreInOrder(node, isKnown ? Math.max(from, known.last) : from)) return false;
+  inOrder.set(log, { from, last, rewrites: log.rewrites });
+  return true;
+}
+
+function termsAreInOrder(node: RaftNode, from: number): boolean {
+  let term = node.term;
+  for (let index = node.log.end - 1; index >= from; index--) {
     const own = termAt(node, index);
     if (own > term) return false;
     term = own;

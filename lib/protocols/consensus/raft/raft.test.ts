@@ -12,6 +12,7 @@ import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run
 import { protocolNamed } from "../../index.ts";
 import { buildSystem, type Machines } from "../../system.ts";
 import { applyConfiguration } from "./config.ts";
+import { always } from "./invariants.ts";
 import { sendHeartbeat } from "./replication.ts";
 import { type Ctx, lastIndex, type RaftMessage, type RaftNode } from "./state.ts";
 
@@ -258,4 +259,24 @@ test("invalid settings are rejected, and so are unsafe ones unless unsafe is set
     message: "raft: clockDriftBound must be >= 0 and < 1, got 1",
   });
   assert.throws(build({ reads: "leese" }), { message: /unknown reads "leese".*did you mean lease\?/ });
+});
+
+test("a decreasing term in a long backlog is found, also after the backlog has passed a check", () => {
+  const { protocol, nodes } = watched();
+  simulateRun(protocol, buildSystem(raft, { network: lan(3) }), workload.poisson(10), {
+    seed: 1,
+    operations: 5,
+  });
+  const [leader] = nodes;
+  const entry = (term: number) => ({ term, operation: null, config: null });
+  const holds = (): boolean => always["logTermsMonotonic"](nodes, leader);
+  for (let i = 0; i < 200; i++) leader.log.append(entry(leader.term));
+  assert.ok(holds());
+  const middle = leader.log.end - 100;
+  leader.log.set(middle, entry(leader.term - 1));
+  assert.ok(!holds(), "an overwritten entry");
+  leader.log.set(middle, entry(leader.term));
+  assert.ok(holds());
+  leader.log.append(entry(leader.term - 1));
+  assert.ok(!holds(), "the first new entry");
 });
