@@ -61,14 +61,16 @@ export function nodesFor(protocol: AnyProtocol, own: Settings, defaultCount: num
   ]);
   const counts = [...new Set(sums)].filter((n) => Number.isInteger(n) && n >= 1 && n <= 1e6);
   const distance = (n: number): number => (n >= defaultCount ? n - defaultCount : 1e6 + defaultCount - n);
-  const tried = counts
-    .sort((a, b) => distance(a) - distance(b))
-    .map((nodes) => ({ nodes, refused: validationError(protocol, own, nodes) }));
+  const tried: { readonly nodes: number; readonly refused: string }[] = [];
+  for (const nodes of counts.sort((a, b) => distance(a) - distance(b))) {
+    const refused = validationError(protocol, own, nodes);
+    if (refused === null) return nodes;
+    tried.push({ nodes, refused });
+  }
   // If no node count is valid, prefer a count whose validation error is not about the number of nodes, or is
   // about its limit, so that the user sees the real problem.
   const found =
-    tried.find(({ refused }) => refused === null) ??
-    tried.find(({ refused }) => !/nodes/.test(refused ?? "")) ??
-    tried.find(({ refused }) => /nodes must be/.test(usualError) && /nodes must be <=/.test(refused ?? ""));
+    tried.find(({ refused }) => !/nodes/.test(refused)) ??
+    tried.find(({ refused }) => /nodes must be/.test(usualError) && /nodes must be <=/.test(refused));
   return found?.nodes ?? defaultCount;
 }
