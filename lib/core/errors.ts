@@ -15,8 +15,30 @@ const withPlainNumbers = (message: string): string =>
     return text.length - short.length > 6 ? short : text;
   });
 
+/** Maximum number of stack frames. V8's default of 10 often ends before the user's own call. */
+const MAX_FRAMES = 100;
+let isTracing = true;
+
+/** An error whose stack trace is long enough to reach the code that called the library. */
+class TracedError extends Error {
+  constructor(message?: string, options?: ErrorOptions) {
+    const limit = Error.stackTraceLimit;
+    // Unlike an assignment, `Reflect.set` does not throw if `Error` is frozen.
+    Reflect.set(
+      Error,
+      "stackTraceLimit",
+      !isTracing && new.target === DomainError ? 0 : Math.max(limit, MAX_FRAMES),
+    );
+    try {
+      super(message, options);
+    } finally {
+      Reflect.set(Error, "stackTraceLimit", limit);
+    }
+  }
+}
+
 /** Thrown if a value is out of range or parameters are inconsistent with each other. */
-export class DomainError extends Error {
+export class DomainError extends TracedError {
   override readonly name = "DomainError";
 
   constructor(message?: string, options?: ErrorOptions) {
@@ -24,18 +46,36 @@ export class DomainError extends Error {
   }
 }
 
+/**
+ * Returns the message of the `DomainError` that `attempt` throws, or null if it succeeds. It records no stack
+ * trace for that error, because that would take longer than most checks.
+ */
+export function rejectionOf(attempt: () => void): string | null {
+  const wasTracing = isTracing;
+  isTracing = false;
+  try {
+    attempt();
+    return null;
+  } catch (error) {
+    if (error instanceof DomainError) return error.message;
+    throw error;
+  } finally {
+    isTracing = wasTracing;
+  }
+}
+
 /** Thrown on an incorrect call, such as an unknown parameter, an unknown model, or a missing argument. */
-export class UsageError extends Error {
+export class UsageError extends TracedError {
   override readonly name = "UsageError";
 }
 
 /** Thrown if a data file, notebook, or journal has invalid content. The message starts with `path:line:`. */
-export class DataError extends Error {
+export class DataError extends TracedError {
   override readonly name = "DataError";
 }
 
 /** Thrown if a run reaches a limit on events, queue length, or virtual time before it finishes. */
-export class LimitError extends Error {
+export class LimitError extends TracedError {
   override readonly name = "LimitError";
 }
 

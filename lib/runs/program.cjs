@@ -240,7 +240,9 @@ async function loadProgram(command) {
 function loadLibrary() {
   if (loaded === undefined && !process.env.PROTOLAB_DEBUG)
     try {
-      load(fs.existsSync(BUILT) ? BUILT : (keptProgram() ?? makeProgramNow()), "library");
+      const file = fs.existsSync(BUILT) ? BUILT : (keptProgram() ?? makeProgramNow());
+      load(file, "library");
+      process.on("uncaughtExceptionMonitor", (error) => beforeCrash(error, file));
     } catch {
       forgetProgram();
     }
@@ -248,6 +250,16 @@ function loadLibrary() {
   if (fs.existsSync(BUILT)) return require("../index.js");
   require("tsx/cjs");
   return require("../index.ts");
+}
+
+/** Shortens the report of an uncaught error, unless the script handles such errors itself. */
+function beforeCrash(error, file) {
+  if (process.listenerCount("uncaughtException") > 0 || process.hasUncaughtExceptionCaptureCallback()) return;
+  try {
+    require("./crash-report.cjs").shortenReport(error, file);
+  } catch {
+    // An error here would replace the report and change the exit code.
+  }
 }
 
 /** Calls `makeProgram` in a child process, because an import cannot wait and esbuild's plugins need to. */

@@ -143,6 +143,31 @@ console.log(JSON.stringify([Object.keys(imported), same.sort()]));`;
   assert.deepEqual(JSON.parse(stdout || JSON.stringify(stderr)), [names, names]);
 });
 
+const CRASHING = `import { scenario, study } from "protolab";
+const bad = study(scenario("raft", { rtt: "10 parsecs" }));
+process.on("exit", (code) => console.log("exit", code, Error.stackTraceLimit));
+if (process.argv[2]) process.on("uncaughtException", (error) => console.log(error.stack));
+await bad.run({ seed: 1 });
+`;
+
+test("an uncaught error quotes the script instead of the bundle, unless the script handles it", () => {
+  const app = join(folder, "my app (1)");
+  mkdirSync(join(app, "node_modules"), { recursive: true });
+  symlinkSync(join(root, "lib"), join(app, "node_modules", "protolab"), "junction");
+  const file = join(app, "script.mjs");
+  writeFileSync(file, CRASHING);
+  const crashed = spawnSync(process.execPath, [file], { encoding: "utf8" });
+  const lines = crashed.stderr.split("\n");
+  assert.deepEqual(lines.slice(0, 4), [`${file}:5`, "await bad.run({ seed: 1 });", "          ^", ""]);
+  assert.match(lines[4], /^UsageError: scenario: rtt has unknown unit "parsecs"/);
+  assert.match(lines[6], /script\.mjs:5:11$/);
+  assert.doesNotMatch(crashed.stderr, /program[^/]*\.cjs/);
+  assert.deepEqual([crashed.status, crashed.stdout], [1, "exit 1 10\n"]);
+  const handled = spawnSync(process.execPath, [file, "handle"], { encoding: "utf8" });
+  assert.match(handled.stdout, /^UsageError: scenario: .*program-\w+\.cjs.*script\.mjs:5:11/s);
+  assert.deepEqual([handled.status, handled.stderr], [0, ""]);
+});
+
 test("the sources are used if bundling fails or PROTOLAB_DEBUG is set", () => {
   assert.equal(use({ PROTOLAB_DEBUG: "1" }), "none");
   write("lib/value.ts", "export const value: number = ;\n");

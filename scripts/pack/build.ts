@@ -46,6 +46,7 @@ const COPIED = [
   "lib/entry.js",
   "lib/notebook/kernel-launcher.cjs",
   "lib/runs/code-cache.cjs",
+  "lib/runs/crash-report.cjs",
   "lib/runs/program.cjs",
   "lib/charts/space-time-page",
   "scripts/new-project",
