@@ -38,7 +38,13 @@ export const openPlace: typeof places.openPlace = async ({ work, on = THREADS, j
 };
 
 /** A page runs its tasks on one thread and shows its own progress, so it announces no durations. */
-export const forecast: typeof forecasts.forecast = (executor) => ({ executor, looked() {}, ended() {} });
+export const forecast: typeof forecasts.forecast = (executor) => ({
+  executor,
+  watch: (other) => other,
+  looked() {},
+  ended() {},
+});
+export const planningForecast: typeof forecasts.planningForecast = () => (pass) => pass;
 
 /** In a browser, user-defined protocols run directly, so there is no code to bundle. */
 export const protocolCodes: typeof protocolCode.protocolCodes = async () => ({

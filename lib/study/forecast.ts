@@ -5,13 +5,26 @@
  * their progress while they execute, so no run needs to finish first. Unknown quantities are assumed to be
  * favorable, because a false alarm is worse than a late notice. In a browser, `in-page.ts` replaces this file.
  */
+
+import { hasClients } from "../core/no-clients.ts";
+import { processors } from "../runs/builtin.ts";
 import type { Executor } from "../runs/executor.ts";
 import { type Pulse, withPulses } from "../runs/pulse.ts";
+import { reuseFolder } from "../runs/reuse.ts";
 import type { Task } from "../runs/task.ts";
 import type { RunSettings } from "./options.ts";
 import type { PointPlan } from "./plan.ts";
-import { LONG_SECONDS, longJobNotice } from "./progress.ts";
-import { lengthOf, type RunShape, reachedIn, relativeCost, slowCause } from "./run-shape.ts";
+import { isWorthNotice, longJobNotice, SETTLING_SECONDS } from "./progress.ts";
+import {
+  dayCorrection,
+  lengthOf,
+  manyPoints,
+  type RunShape,
+  reachedIn,
+  relativeCost,
+  slowCause,
+} from "./run-shape.ts";
+import { ROUGH_SPEED } from "./study-size.ts";
 
 /** What is known about a job before it starts. */
 export interface Outlook {
@@ -26,11 +39,20 @@ export interface Outlook {
   };
   /** Returns the number of points that a search will probably simulate after the current one. */
   later?(): number;
+  /** Returns the number of days like the current one that will follow it. */
+  laterDays?(): number;
+  /** True if a derivation follows the watched runs. */
+  readonly isDerivation?: boolean;
 }
+
+/** Returns an executor whose tasks count toward a job's forecast. */
+export type Watch = (executor: Executor) => Executor;
 
 /** Watches the tasks that pass through `executor`. */
 export interface Forecast {
   readonly executor: Executor;
+  /** Watches the other executors of a job that opens several, one after the other. */
+  readonly watch: Watch;
   /** Records the relative half-width of a point's confidence interval at a precision check. */
   looked(point: string, relative: number): void;
   ended(point: string): void;
@@ -48,6 +70,7 @@ interface Point {
 /** A task that is queued or running. `reached` has the unit of `lengthOf`. */
 interface Pending {
   readonly task: Task & RunShape;
+  readonly executor: Executor;
   readonly length: number;
   reached: number;
 }
@@ -63,6 +86,8 @@ const INTERVALS = 3;
 const SAMPLED_POINTS = 24;
 /** Unstarted points are assumed to need as few runs as the easiest of this many recent points. */
 const RECENT_POINTS = 8;
+/** The short runs of a derivation take about as long as this many events of a long run, or longer. */
+const DERIVATION_EVENTS = 2e7;
 
 /**
  * Starts watching a job.
@@ -91,33 +116,38 @@ class Forecaster implements Forecast {
   private work = 0;
   private speeds: number[] = [];
   private sample: readonly PointPlan[] | undefined;
-  /** The latest pulse's fraction of events between requests. */
-  private idle = 0;
+  private latest: Pulse | null = null;
+  /** The work that was submitted before any task ended. An easy trial of a search needs no more than this. */
+  private firstRound = 0;
+  private hasEnded = false;
   private isTold = false;
 
   constructor(inner: Executor, outlook: Outlook, clock: () => number) {
     [this.outlook, this.clock, this.begun] = [outlook, clock, clock()];
-    this.executor = {
-      get workers() {
-        return inner.workers;
-      },
-      reuse: inner.reuse,
-      run: async (work, task, signal) => {
-        if (this.isTold) return inner.run(work, task, signal);
-        const one = this.submit(task);
-        try {
-          const outcomes = await withPulses(
-            (pulse) => this.advance(one, pulse.run * one.length + reachedIn(one.task, pulse), pulse),
-            (pulses) => inner.run(work, { ...task, pulses }, signal),
-          );
-          this.advance(one, task.seeds.length * one.length, null);
-          return outcomes;
-        } finally {
-          this.pending.delete(one);
-        }
-      },
-    };
+    this.executor = this.watch(inner);
   }
+
+  readonly watch: Watch = (inner) => ({
+    get workers() {
+      return inner.workers;
+    },
+    reuse: inner.reuse,
+    run: async (work, task, signal) => {
+      if (this.isTold) return inner.run(work, task, signal);
+      const one = this.submit(task, inner);
+      try {
+        const outcomes = await withPulses(
+          (pulse) => this.advance(one, pulse.run * one.length + reachedIn(one.task, pulse), pulse),
+          (pulses) => inner.run(work, { ...task, pulses }, signal),
+        );
+        this.hasEnded = true;
+        this.advance(one, Math.max(one.reached, task.seeds.length * one.length), null);
+        return outcomes;
+      } finally {
+        this.pending.delete(one);
+      }
+    },
+  });
 
   looked(key: string, relative: number): void {
     const point = this.points.get(key);
@@ -142,8 +172,9 @@ class Forecaster implements Forecast {
     if (this.recentRuns.size > RECENT_POINTS) this.recentRuns.delete([...this.recentRuns.keys()][0]);
   }
 
-  private submit(task: Task & RunShape): Pending {
-    const one = { task, length: lengthOf(task), reached: 0 };
+  private submit(task: Task & RunShape, executor: Executor): Pending {
+    const one = { task, executor, length: lengthOf(task), reached: 0 };
+    if (!this.hasEnded) this.firstRound += task.seeds.length * one.length;
     this.pending.add(one);
     this.started.add(task.point);
     const submitted = task.kind === "pilot" ? 0 : task.first + task.seeds.length;
@@ -163,10 +194,10 @@ class Forecaster implements Forecast {
     // A task that moves to another thread starts again.
     this.work += reached < one.reached ? reached : reached - one.reached;
     one.reached = reached;
-    this.idle = pulse?.idle ?? this.idle;
+    this.latest = pulse ?? this.latest;
     const now = this.clock();
     if (this.since !== null && now - this.since < INTERVAL) return;
-    const { workers } = this.executor;
+    const { workers } = one.executor;
     // Each worker may be almost done with a step whose progress is not visible.
     const unseen = workers * (pulse === null || one.length === 1 ? one.length : 1);
     if (this.since !== null)
@@ -179,15 +210,28 @@ class Forecaster implements Forecast {
     if (speed > 0) this.estimate(one, pulse, speed, now - this.begun);
   }
 
-  private estimate({ task, length }: Pending, pulse: Pulse | null, speed: number, elapsed: number): void {
-    const { name, plans = [], settings, later } = this.outlook;
-    const costOf = (shape: RunShape): number => relativeCost(shape, task, this.idle);
+  /** Returns the work that will follow the current point, other than the points of a sweep. */
+  private laterWork({ task, length }: Pending, runs: number): number {
+    const { later, laterDays, isDerivation } = this.outlook;
+    if (isDerivation)
+      return this.latest === null ? 0 : (DERIVATION_EVENTS * this.latest.issued) / this.latest.events;
+    const submitted = this.points.get(task.point)?.submitted ?? 0;
+    const current = task.day?.total ?? Math.max(runs, submitted) * length;
+    const trials = later?.() ?? 0;
+    // Only a neighboring candidate is likely to be as hard as the current one.
+    const easy = Math.min(current, this.firstRound);
+    return (Math.min(1, trials) + (laterDays?.() ?? 0)) * current + Math.max(0, trials - 1) * easy;
+  }
+
+  private estimate(current: Pending, pulse: Pulse | null, speed: number, elapsed: number): void {
+    const { task, length, executor } = current;
+    const { name, plans = [], settings, later, isDerivation } = this.outlook;
+    const costOf = (shape: RunShape): number => relativeCost(shape, task, this.latest?.idle ?? 0);
     const runs = Math.max(settings?.minReplications ?? 0, this.points.get(task.point)?.expected ?? 0);
-    let left = (later?.() ?? 0) * Math.max(runs, this.points.get(task.point)?.submitted ?? 0) * length;
+    let left = this.laterWork(current, runs);
     for (const one of this.pending)
-      left += costOf(one.task) * (one.task.seeds.length * one.length - one.reached);
-    for (const { shape, submitted, expected } of this.points.values())
-      if (expected > submitted) left += costOf(shape) * lengthOf(shape) * (expected - submitted);
+      left += costOf(one.task) * Math.max(0, one.task.seeds.length * one.length - one.reached);
+    for (const point of this.points.values()) left += costOf(point.shape) * unsubmitted(point);
     // Copy the sampled plans, because a plan rebuilds its system on every access.
     const stride = Math.ceil(plans.length / SAMPLED_POINTS);
     this.sample ??= plans.filter((_, i) => i % stride === 0).map((plan) => ({ ...plan }));
@@ -195,20 +239,87 @@ class Forecaster implements Forecast {
     const each = this.recentRuns.size === 0 ? runs : Math.min(...this.recentRuns.values());
     const weight = Math.max(0, plans.length - this.started.size) / unstarted.length;
     for (const plan of unstarted) left += weight * costOf(plan) * lengthOf(plan) * each;
-    const seconds = elapsed + left / speed;
-    // A job that is nearly done needs no notice.
-    if (seconds < LONG_SECONDS || seconds - elapsed < LONG_SECONDS / 6) return;
+    // A search that has taken long already usually takes at least as long again.
+    const least = later === undefined ? 0 : elapsed;
+    const seconds = elapsed + Math.max(least, (left * dayCorrection(task, this.latest)) / speed);
+    if (!isWorthNotice(seconds, elapsed)) return;
     this.isTold = true;
     const isFixed = settings !== undefined && settings.minReplications === settings.maxReplications;
     const cause = slowCause({
       shape: task,
       pulse,
-      seconds: (length * this.executor.workers) / speed,
+      seconds: (length * executor.workers) / speed,
       points: plans.length,
       runs,
       runsDecidedBy: isFixed ? "runs" : runs > (settings?.minReplications ?? runs) ? "precision" : null,
-      isSearch: later !== undefined,
+      purpose: later !== undefined ? "search" : isDerivation ? "derivation" : null,
     });
-    this.outlook.announce(longJobNotice(name, seconds, isFixed && (length > 1 || pulse === null), cause));
+    const isGuess = later !== undefined || isDerivation || task.day !== undefined;
+    const certainty = isGuess ? "guess" : isFixed && (length > 1 || pulse === null) ? "known" : "bound";
+    this.outlook.announce(longJobNotice(name, seconds, certainty, cause));
   }
+}
+
+/** Returns the work that a started point is expected to need beyond the tasks that it has submitted. */
+function unsubmitted({ shape, submitted, expected }: Point): number {
+  const { day } = shape;
+  const all = day === undefined ? expected * lengthOf(shape) : day.probe + day.total;
+  return Math.max(0, all - submitted * lengthOf(shape));
+}
+
+/** What is known about a sweep before its points are planned. */
+export interface Planning extends Pick<Outlook, "name" | "announce"> {
+  readonly points: number;
+  /** Number of passes over all points that precede the first run. */
+  readonly passes: number;
+  readonly settings: Pick<RunSettings, "minReplications" | "minOperations" | "workers">;
+  /** False if other machines or a journal may supply the runs. */
+  readonly runsHere: boolean;
+  planAt(index: number): PointPlan;
+}
+
+/** A speed that few systems exceed, in requests per second and thread. */
+const HIGH_SPEED = 5 * ROUGH_SPEED;
+
+/**
+ * Watches the planning of a sweep, which takes many seconds if there are thousands of points.
+ *
+ * @returns a function that watches one pass. A pass must yield once per point.
+ */
+export function planningForecast(
+  planning: Planning,
+): <Result>(pass: Generator<void, Result>) => Generator<void, Result> {
+  const { name, announce, points, passes } = planning;
+  const begun = performance.now();
+  let [done, isTold] = [0, false];
+  let simulating: number | undefined;
+  return function* (pass) {
+    for (let step = pass.next(); ; step = pass.next()) {
+      if (step.done === true) return step.value;
+      yield;
+      done++;
+      const elapsed = (performance.now() - begun) / 1000;
+      if (isTold || elapsed < SETTLING_SECONDS || done <= SAMPLED_POINTS) continue;
+      simulating ??= shortestSimulation(planning);
+      // Running a point builds its system once more.
+      const seconds = (elapsed / done) * points * (passes + 1) + simulating;
+      isTold = isWorthNotice(seconds, elapsed);
+      if (isTold) announce(longJobNotice(name, seconds, "guess", manyPoints(points)));
+    }
+  };
+}
+
+/** Returns the seconds that a sweep's runs take at a high speed, or 0 if they may be skipped or shortened. */
+function shortestSimulation({ points, settings, runsHere, planAt }: Planning): number {
+  if (!runsHere || reuseFolder() !== null || settings.minOperations !== undefined) return 0;
+  let requests = 0;
+  for (let i = 0; i < SAMPLED_POINTS; i++)
+    try {
+      const plan = planAt(Math.floor((i * points) / SAMPLED_POINTS));
+      if (hasClients(plan.workload)) requests += (lengthOf(plan) * points) / SAMPLED_POINTS;
+    } catch {
+      // The planning will reject this point or an earlier one.
+      return 0;
+    }
+  return (requests * settings.minReplications) / HIGH_SPEED / (settings.workers ?? processors());
 }

@@ -7,7 +7,7 @@ import { inThisThread } from "../runs/executor.ts";
 import { openPlace } from "../runs/places.ts";
 import { runInParts } from "../runs/run-in-parts.ts";
 import { errorOf, type Task, valueIn, type Work } from "../runs/task.ts";
-import { forecast } from "./forecast.ts";
+import { forecast, type Watch } from "./forecast.ts";
 import { type JobOptions, readJournal, readOn, readWorkers } from "./job-options.ts";
 import { runCounter } from "./progress.ts";
 import { stopSignal } from "./stop-signal.ts";
@@ -40,6 +40,7 @@ type JobTask = Task & { readonly system?: SystemSpec; readonly code?: string };
  *
  * @param variant the protocol's name if it was passed as an object, which cannot be sent to other threads;
  *   null if workers can look it up by name
+ * @param watch the forecast of a larger job, if this task is part of one
  * @throws the error of the lowest-numbered run that failed, or the signal's reason if the job is aborted
  */
 export async function runJob<G extends JobTask, Value>(
@@ -47,6 +48,7 @@ export async function runJob<G extends JobTask, Value>(
   task: G,
   options: JobOptions,
   variant: string | null = null,
+  watch?: Watch,
 ): Promise<JobRuns<Value>> {
   const started = new Date();
   const { where } = work;
@@ -68,7 +70,9 @@ export async function runJob<G extends JobTask, Value>(
   const given = code === undefined ? task : { ...task, code: code.text };
   const counter = runCounter(where, task.seeds.length, options);
   const settings = { minReplications: task.seeds.length, maxReplications: task.seeds.length };
-  const { executor } = forecast(backend.executor, { name: where, announce: counter.announce, settings });
+  const executor =
+    watch?.(backend.executor) ??
+    forecast(backend.executor, { name: where, announce: counter.announce, settings }).executor;
   try {
     const outcomes = await runInParts(executor, work, given, {
       signal: stopSignal(options.signal),

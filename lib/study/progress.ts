@@ -23,13 +23,23 @@ function duration(seconds: number): string {
 
 /** Number of seconds above which a job announces its duration. */
 export const LONG_SECONDS = 60;
+/** Number of seconds for which a job is watched before its duration is estimated. */
+export const SETTLING_SECONDS = 3;
 
-/** Formats the notice of a long job. Unless `isKnown`, the duration is a lower bound. */
-export function longJobNotice(name: string, seconds: number, isKnown: boolean, cause: string): string {
+/** Returns true if a job's estimated duration is long, and the job is not nearly done. */
+export const isWorthNotice = (seconds: number, elapsed: number): boolean =>
+  seconds >= LONG_SECONDS && seconds - elapsed >= LONG_SECONDS / 6;
+
+/** The wording of a duration, by how well it is known. */
+const WILL_TAKE = { known: "take about", bound: "take at least", guess: "probably take at least" } as const;
+export type Certainty = keyof typeof WILL_TAKE;
+
+/** Formats the notice of a long job. */
+export function longJobNotice(name: string, seconds: number, certainty: Certainty, cause: string): string {
   const [size, unit] = seconds < 7200 ? [60, "min"] : seconds < 172_800 ? [3600, "h"] : [86_400, "days"];
-  const value = (isKnown ? Math.round : Math.floor)(seconds / size);
+  const value = (certainty === "known" ? Math.round : Math.floor)(seconds / size);
   const rounded = Number(value.toPrecision(2)).toLocaleString("en-US");
-  return `${name}: this will take ${isKnown ? "about" : "at least"} ${rounded} ${unit}. ${cause}`;
+  return `${name}: this will ${WILL_TAKE[certainty]} ${rounded} ${unit}. ${cause}`;
 }
 
 /**
@@ -138,6 +148,17 @@ export function progressListener(
       report.notice === undefined ? line.update(progressText(report, name)) : line.note?.(report.notice),
     done: (text) => line.done(text),
   };
+}
+
+/** Shows the notice of a long study that has not started to run. */
+export function announceBeforeRuns(
+  notice: string,
+  points: number,
+  runs: number,
+  options: Parameters<typeof progressListener>[1],
+): void {
+  const counts = { done: 0, total: points * runs, points: { done: 0, total: points } };
+  progressListener("", options).update({ ...counts, rate: 0, secondsLeft: null, current: null, notice });
 }
 
 /**

@@ -6,6 +6,20 @@ import type { Pulse } from "../runs/pulse.ts";
 import { momentsOf } from "./estimation/measures.ts";
 import { defaultLengths } from "./plan.ts";
 
+/** The expected size of a day's task. A backlog can make the task much larger. */
+export interface DaySize {
+  /** Number of requests in each run of this task. */
+  readonly requests: number;
+  /** Number of requests in the day's probe, or 0 if this task comes after the probe. */
+  readonly probe: number;
+  /** Number of requests in all runs after the probe. */
+  readonly total: number;
+  /** The day's mean rate, in requests per second. */
+  readonly rate: number;
+  /** The option that determines `total`. */
+  readonly decidedBy: "effort" | "piece" | "schedule";
+}
+
 /** The fields of a task or a plan that determine the size of a run. Each kind of task has some of them. */
 export interface RunShape {
   readonly kind?: string;
@@ -19,10 +33,12 @@ export interface RunShape {
   /** Time limit in simulated seconds, as tasks and plans name it. */
   readonly maxSeconds?: number | null;
   readonly horizon?: number | null;
+  readonly day?: DaySize;
 }
 
 /** Returns the number of requests in a run, or null if that number does not determine its end. */
-function requestsOf({ workload, operations, warmUp }: RunShape): number | null {
+function requestsOf({ workload, operations, warmUp, day }: RunShape): number | null {
+  if (day !== undefined) return day.requests;
   return operations === undefined || !workload || !hasClients(workload) ? null : operations + (warmUp ?? 0);
 }
 
@@ -42,6 +58,7 @@ export const lengthOf = (shape: RunShape): number =>
 
 /** Returns the part of `lengthOf` that a run has completed. */
 export function reachedIn(shape: RunShape, { issued, now }: Pulse): number {
+  if (shape.day !== undefined) return issued;
   const requests = requestsOf(shape);
   return requests === null
     ? Math.min(now, durationOf(shape) ?? 0) * STEPS_PER_SECOND
@@ -69,6 +86,17 @@ export function relativeCost(shape: RunShape, measured: RunShape, idle: number):
   return (1 - idle + idle * gaps) * Math.min(1, nodesOf(shape) / nodesOf(measured)) ** 2;
 }
 
+/**
+ * Returns the cost of the rest of a day relative to its estimate from one pulse. The run may have outgrown its
+ * expected size, or may be in a quiet period whose timers make each request look expensive.
+ */
+export function dayCorrection({ day }: RunShape, pulse: Pulse | null): number {
+  if (day === undefined || pulse === null) return 1;
+  const gaps = Math.min(1, pulse.issued / pulse.now / day.rate || 0);
+  const growth = day.probe > 0 ? 1 : Math.max(1, pulse.issued / day.requests);
+  return (1 - pulse.idle + pulse.idle * gaps) * growth;
+}
+
 /** The measured facts about a slow job. */
 export interface SlowJob {
   readonly shape: RunShape;
@@ -79,7 +107,8 @@ export interface SlowJob {
   /** Expected number of runs per point, and the setting that raised it, if any. */
   readonly runs: number;
   readonly runsDecidedBy: "runs" | "precision" | null;
-  readonly isSearch: boolean;
+  /** The kind of job, unless it is one in which the user can set the length of the runs. */
+  readonly purpose: "search" | "derivation" | null;
 }
 
 /** The factors of an ordinary study, which takes about a second. */
@@ -96,9 +125,10 @@ const cause = (what: string, advice: string): string =>
 /** Names the factor of a job's cost that most exceeds its usual size, and the settings that reduce it. */
 export function slowCause(job: SlowJob): string {
   const { shape, seconds, points, runs, runsDecidedBy } = job;
+  if (shape.day !== undefined) return slowDay(job, shape.day);
   const requests = requestsOf(shape);
   const factors: (readonly [excess: number, explain: () => string])[] = [
-    [points / USUAL.points, () => cause(`the sweep's ${count(points)} points`, "sweep fewer values")],
+    [points / USUAL.points, () => manyPoints(points)],
     [runsDecidedBy === null ? 0 : runs / USUAL.runs, () => manyRuns(job)],
   ];
   if (requests === null) factors.push([seconds / USUAL.secondsPerRun, () => slowRun(job)]);
@@ -110,6 +140,24 @@ export function slowCause(job: SlowJob): string {
   return factors.reduce((most, factor) => (factor[0] > most[0] ? factor : most))[1]();
 }
 
+export const manyPoints = (points: number): string =>
+  cause(`the sweep's ${count(points)} points`, "sweep fewer values");
+
+const requestTime = (seconds: number): string =>
+  `each request takes ${formatQuantity(Number(seconds.toPrecision(2)), "time")} to simulate`;
+
+function slowDay({ shape, seconds, purpose }: SlowJob, { requests, total, decidedBy }: DaySize): string {
+  const each = `each day needs ${roughly(total)} requests, and ${requestTime(seconds / requests)}`;
+  const large = seconds / requests > USUAL.secondsPerRequest ? largeSystem(shape) : null;
+  if (purpose === "search") return cause(`during="day": ${each}`, 'set during to "peak"');
+  if (large !== null) return cause(`${large[0]}: ${each}`, large[1]);
+  if (decidedBy === "effort") return cause(`effort: ${each}`, "lower effort");
+  return cause(
+    `schedule: ${each}`,
+    decidedBy === "piece" ? "lower piece and before" : "shorten the schedule",
+  );
+}
+
 function manyRuns({ shape, runs, runsDecidedBy }: SlowJob): string {
   if (runsDecidedBy === "precision")
     return cause(`precision, which needs at least ${roughly(runs)} runs`, "set precision to a larger value");
@@ -118,7 +166,7 @@ function manyRuns({ shape, runs, runsDecidedBy }: SlowJob): string {
     : cause(`the number of runs, ${count(runs)}`, "use fewer runs");
 }
 
-function manyRequests({ shape, isSearch }: SlowJob, requests: number): string {
+function manyRequests({ shape, purpose }: SlowJob, requests: number): string {
   const { system, workload, operations, warmUp } = shape as Required<RunShape> & { workload: WorkloadSpec };
   const { arrivals } = workload;
   const each = `each run simulates ${roughly(requests)} requests`;
@@ -127,7 +175,7 @@ function manyRequests({ shape, isSearch }: SlowJob, requests: number): string {
     if (arrivals.process === "replay") return cause(`replay: ${each}`, "replay a shorter trace");
     return cause(
       `schedule: ${each}`,
-      isSearch
+      purpose === "search"
         ? 'set during to "peak" or "day"'
         : "use day, which samples the schedule, or shorten the schedule",
     );
@@ -137,7 +185,7 @@ function manyRequests({ shape, isSearch }: SlowJob, requests: number): string {
       ? (["clients", String(arrivals.clients)] as const)
       : (["rate", rateText(arrivals.rate)] as const);
   // A search chooses the length of its runs, and the default length grows with the load.
-  if (isSearch) return cause(`${load.join("=")}: ${each}`, `lower ${load[0]}`);
+  if (purpose !== null) return cause(`${load.join("=")}: ${each}`, `lower ${load[0]}`);
   if (operations === usual.operations && warmUp === usual.warmUp)
     return cause(`${load.join("=")}: ${each}`, `lower ${load[0]}, or set operations and warmUp`);
   const [name, value] = (warmUp ?? 0) > operations ? ["warmUp", warmUp] : ["operations", operations];
@@ -155,11 +203,11 @@ function largeSystem(shape: RunShape): readonly [what: string, advice: string] |
     : [`nodes=${nodesOf(shape)}`, "lower nodes"];
 }
 
-function slowRequests({ shape, pulse, isSearch }: SlowJob, seconds: number): string {
+function slowRequests({ shape, pulse, purpose }: SlowJob, seconds: number): string {
   const events = pulse === null || pulse.issued === 0 ? null : pulse.events / pulse.issued;
-  const time = `each request takes ${formatQuantity(Number(seconds.toPrecision(2)), "time")} to simulate`;
+  const time = requestTime(seconds);
   const each = events === null ? time : `${time} (${roughly(events)} events)`;
-  const orShorter = isSearch ? "" : ", or lower operations and warmUp";
+  const orShorter = purpose !== null ? "" : ", or lower operations and warmUp";
   const rate = rateOf(shape);
   if (rate !== null && isMostlyIdle(pulse))
     return cause(
@@ -168,7 +216,9 @@ function slowRequests({ shape, pulse, isSearch }: SlowJob, seconds: number): str
     );
   const large = largeSystem(shape);
   if (large !== null) return cause(`${large[0]}: ${each}`, large[1] + orShorter);
-  return isSearch
+  if (purpose === "derivation")
+    return cause(`the protocol: ${each}`, "simulate only the points that you need");
+  return purpose === "search"
     ? cause(`the protocol: ${each}`, "search a narrower range or lower effort")
     : cause(`operations=${shape.operations}: ${each}`, "lower operations and warmUp");
 }

@@ -34,6 +34,8 @@ export interface Schedule {
   /** Source code of user-defined protocols, by name. */
   readonly codes: ReadonlyMap<string, ProtocolCode>;
   readonly work: Work<ReplicationTask, Replication | Pilot>;
+  /** True if the user has already been told that the study is long. */
+  readonly isAnnounced?: boolean;
   readonly options: Pick<RunOptions, "signal" | "onProgress" | "progress">;
 }
 
@@ -74,7 +76,9 @@ export async function runPlans(plans: readonly PointPlan[], schedule: Schedule):
   const rows = new Array<StudyRow | undefined>(plans.length);
   const meter = new ProgressMeter(plans, settings.minReplications, schedule.measures[0]);
   const listener = progressListener(name, schedule.options);
-  const announce = (notice: string): void => listener.update({ ...meter.report(), notice });
+  const announce = (notice: string): void => {
+    if (schedule.isAnnounced !== true) listener.update({ ...meter.report(), notice });
+  };
   const ahead = forecast(schedule.executor, { name, announce, plans, settings });
   const context: RunContext = {
     settings,

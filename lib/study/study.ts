@@ -9,7 +9,6 @@ import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { NO_CLIENTS } from "../core/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
-import { rejectIdleSettings } from "../protocols/idle-settings.ts";
 import { protocolCodes } from "../runs/code/protocol-code.ts";
 import { type Executor, inThisThread } from "../runs/executor.ts";
 import { openPlace } from "../runs/places.ts";
@@ -31,8 +30,6 @@ import {
   type ComparableModel,
   type CompareOptions,
   type CompareSpec,
-  type Prediction,
-  predictAll,
   readCompare,
   refuseInapplicable,
 } from "./estimation/comparison.ts";
@@ -51,13 +48,8 @@ import {
 import type { DesignComparison } from "./paired/design-answer.ts";
 import type { DifferenceOptions } from "./paired/session.ts";
 import { partOf, splitIntoParts } from "./part.ts";
-import {
-  checkRecoveryMetrics,
-  type PointBuilder,
-  type PointPlan,
-  planPoints,
-  rejectUnusedParameters,
-} from "./plan.ts";
+import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "./plan.ts";
+import { type Planned, planSweep } from "./plan-sweep.ts";
 import { callAtPoint, requireSpec } from "./point-function.ts";
 import {
   type Axes,
@@ -357,7 +349,7 @@ export class Study<P extends PointShape = NumericPoint> {
     const quantiles = quantilesWith(settings, references);
     const known = { settings: { ...settings, quantiles }, started };
     const moments = momentsAmong(references);
-    const planned = await this.plan(known.settings, moments, options.signal);
+    const planned = await this.plan(known.settings, moments, options);
     if (planned === null) {
       const points = gridSize(this.parts.factors);
       const stopped = { complete: false, points, workers: 1, ended: new Date() };
@@ -393,6 +385,7 @@ export class Study<P extends PointShape = NumericPoint> {
         defaultMachines: this.parts.defaultMachines ?? [],
         executor,
         codes,
+        isAnnounced: planned.isAnnounced,
         work: isLongStudy(plans, settings, executor.workers) ? longReplications : replications,
         options,
       });
@@ -502,19 +495,17 @@ export class Study<P extends PointShape = NumericPoint> {
   private async plan(
     settings: RunSettings,
     moments: readonly string[],
-    signal: AbortSignal | undefined,
-  ): Promise<{ readonly plans: PointPlan[]; readonly predictions: (readonly Prediction[])[] } | null> {
+    options: RunOptions,
+  ): Promise<Planned | null> {
+    const { signal } = options;
     const builder: PointBuilder = {
       system: (point) => this.systemAt(point as P),
       workload: (point) => this.workloadAt(point as P),
     };
     try {
       const points = await inTurns(expandPoints(this.parts.factors, this.parts.filters), signal);
-      // Validate the points first. The checks for unused parameters would hide an invalid point's error.
-      const plans = await inTurns(planPoints(points, builder, settings, settings.quantiles, moments), signal);
-      rejectUnusedParameters(points, builder);
-      rejectIdleSettings(plans);
-      return { plans, predictions: await inTurns(predictAll(plans, this.compared), signal) };
+      const { name, compared } = this;
+      return await planSweep({ name, points, builder, compared, settings, moments }, options);
     } catch (error) {
       if (signal?.aborted) return null;
       throw error;

@@ -285,8 +285,10 @@ function decisionTimer(
     const seconds = (elapsed - start.elapsed) / (done - start.done);
     if (isTold || elapsed < 2 * SETTLED_SECONDS || seconds * runs < LONG_SECONDS || done === runs) return;
     isTold = true;
-    const job = { shape: { system }, pulse: null, seconds, points: 1, runs, isSearch: false };
-    note?.(longJobNotice(protocol.name, seconds * runs, true, slowCause({ ...job, runsDecidedBy: "runs" })));
+    const job = { shape: { system }, pulse: null, seconds, points: 1, runs, purpose: null };
+    note?.(
+      longJobNotice(protocol.name, seconds * runs, "known", slowCause({ ...job, runsDecidedBy: "runs" })),
+    );
   };
 }
 

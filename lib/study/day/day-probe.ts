@@ -74,6 +74,10 @@ const MARGIN = 0.95;
 const LEAD_EXTENSION = 4;
 const MAX_WARMING_REQUESTS = 3e6;
 
+/** Returns the fewest requests that a probe at one rate simulates, unless it finds an overload. */
+export const probeRequests = (rate: number, { settle, lead }: Pick<ProbeTask, "settle" | "lead">): number =>
+  rate * (lead + (MIN_POLLS * settle) / POLLS_PER_LEAD);
+
 class Prober {
   simulated = 0;
   private readonly task: ProbeTask;

@@ -63,26 +63,32 @@ export function withSessions<Value>(
   const protocol = protocolOf(task);
   const seeds = randomStreams(seed).stream("sessions");
   let first: Readonly<Record<string, number>> | undefined;
+  // The totals of the finished sessions, so that the pulses show the progress of the whole run.
+  const past = { events: 0, now: 0, issued: 0 };
   const fresh: WithSession = (start, use) => {
     const adapted = adaptedSettings(task, start, seeds);
     const system = { ...task.system, settings: { ...task.system.settings, ...adapted } };
     const runSeed = Math.floor(seeds.uniform() * Number.MAX_SAFE_INTEGER);
     let session: Session | undefined;
     let value: ReturnType<typeof use> | undefined;
-    const { own } = simulateRun(protocol, system, task.load, {
+    const { own, events } = simulateRun(protocol, system, task.load, {
       seed: runSeed,
       operations: UNLIMITED,
       maxEvents: UNLIMITED,
       history: "off",
-      watch: watchRun,
+      watch: (handled, now, issued, inFlight) =>
+        watchRun(past.events + handled, past.now + now, past.issued + issued, inFlight),
       completion: (_commit, latency, _isRead, outcome, _attribution, sentAt) =>
         session?.listener?.ended(sentAt, latency, outcome),
       observation: (name, observed) => session?.listener?.observed(name, observed),
       drive(run) {
         session = { run, random: randomStreams(runSeed).stream("day"), listener: null };
         value = use(session);
+        past.now += run.now;
+        past.issued += run.issued;
       },
     });
+    past.events += events;
     first ??= own;
     return value as ReturnType<typeof use>;
   };

@@ -11,13 +11,18 @@ import { randomStreams } from "../../core/random.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
+import { inThisThread } from "../../runs/executor.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { lostWorkOf } from "../diagnosis/metrics.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
+import { forecast, type Watch } from "../forecast.ts";
 import { runJob } from "../job.ts";
+import type { JobOptions } from "../job-options.ts";
+import { runCounter } from "../progress.ts";
 import { isPermanent } from "../requests.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { billingSentence, isAutoscaled } from "../run-cost.ts";
+import type { DaySize } from "../run-shape.ts";
 import { NO_FAILURE, readFailures, type Scenario } from "../sizing/scenarios.ts";
 import { type Staged, stage } from "../sizing/staging.ts";
 import { rejectTimerFlood } from "../timer-flood.ts";
@@ -29,6 +34,7 @@ import { type DayPlan, DEFAULT_RUNS, MIN_BUDGET, planDay } from "./day-plan.ts";
 import type { Probed } from "./day-probe.ts";
 import type { DayRun, DayTask } from "./day-run.ts";
 import { type DayOptions, type DaySetup, setupOf } from "./day-setup.ts";
+import { sizeOfProbe, sizeOfRuns } from "./day-size.ts";
 import type { PieceTally } from "./day-stretch.ts";
 import { dayProbes, dayRuns } from "./day-task.ts";
 import { Layout } from "./day-totals.ts";
@@ -69,9 +75,18 @@ export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
   if (failures.length === 0) rejectIdleSettings([options]);
   const { requests: _, ...scaled } = options;
   const days: DayAnswer[] = [];
-  for (const failure of failures.length === 0 ? [NO_FAILURE] : failures)
-    days.push(await simulateStaged(stageDay(failure, system, load, within ?? 0), scaled));
+  const scenarios = failures.length === 0 ? [NO_FAILURE] : failures;
+  const watch = dayForecast(options, () => scenarios.length - days.length - 1);
+  for (const failure of scenarios)
+    days.push(await simulateStaged(stageDay(failure, system, load, within ?? 0), scaled, watch));
   return days.reduce((worst, day) => (isWorse(day, worst) ? day : worst));
+}
+
+/** Starts one forecast for the probes and runs of one or more days. Each of those opens its own backend. */
+function dayForecast(options: JobOptions, laterDays: () => number = () => 0): Watch {
+  const name = dayRuns.where;
+  const announce = (notice: string): void => runCounter(name, DEFAULT_RUNS, options).announce(notice);
+  return forecast(inThisThread, { name, announce, laterDays }).watch;
 }
 
 /**
@@ -110,6 +125,7 @@ export function stageDay(
 export async function simulateStaged(
   { system, workload, failure }: StagedDay,
   given: Omit<DayOptions, "system" | "workload">,
+  watch: Watch = dayForecast(given),
 ): Promise<DayAnswer> {
   const started = new Date();
   const options = { ...given, system, workload };
@@ -120,18 +136,12 @@ export async function simulateStaged(
     ...settingWarnings(system, workload),
   ];
   const origin = { name: "day", cases: [{ system, workload }], added: failure === null ? [] : [failure] };
-  const probed = await probe(setup, options);
+  const probed = await probe(setup, options, watch);
   const surprises: DayPiece[] = [];
   let simulated = probed.simulated;
   for (let attempt = 1; ; attempt++) {
-    const plan = planDay({
-      ...setup,
-      ...probed,
-      surprises,
-      capacity: setup.bottleneck?.capacity ?? null,
-      isAutoscaled: isAutoscaled(setup.system),
-    });
-    const { values: runs } = await runJob(dayRuns, taskOf(setup, probed, plan), options);
+    const plan = planOf(setup, probed, surprises);
+    const { values: runs } = await runJob(dayRuns, taskOf(setup, probed, plan), options, null, watch);
     simulated += runs.reduce((sum, run) => sum + run.simulated, 0);
     const found = runs.flatMap((run) => run.surprises);
     const isCut = runs.some(({ cuts }) => cuts.length > 0);
@@ -144,7 +154,20 @@ export async function simulateStaged(
   }
 }
 
-async function probe(setup: DaySetup, options: DayOptions): Promise<Probed> {
+const planOf = (
+  setup: DaySetup,
+  probed: Pick<Probed, "safeRate" | "lead">,
+  surprises: readonly DayPiece[],
+): DayPlan =>
+  planDay({
+    ...setup,
+    ...probed,
+    surprises,
+    capacity: setup.bottleneck?.capacity ?? null,
+    isAutoscaled: isAutoscaled(setup.system),
+  });
+
+async function probe(setup: DaySetup, options: DayOptions, watch: Watch): Promise<Probed> {
   const { system, load, pieces, settle, lead, overloadRate, budget, seed } = setup;
   const affordable = options.before === undefined ? Math.max(budget, MIN_BUDGET) / DEFAULT_RUNS : null;
   const task = {
@@ -159,10 +182,11 @@ async function probe(setup: DaySetup, options: DayOptions): Promise<Probed> {
     lead,
     overloadRate,
     affordable,
+    day: sizeOfProbe(setup, planOf(setup, { safeRate: Number.POSITIVE_INFINITY, lead }, [])),
     capacity: setup.bottleneck?.capacity ?? null,
   };
   const { onProgress: _, ...quiet } = options;
-  return (await runJob(dayProbes, task, { ...quiet, progress: false })).values[0];
+  return (await runJob(dayProbes, task, { ...quiet, progress: false }, null, watch)).values[0];
 }
 
 function partIndexes({ pieces, parts }: DaySetup): number[] {
@@ -172,7 +196,11 @@ function partIndexes({ pieces, parts }: DaySetup): number[] {
   return partOf;
 }
 
-function taskOf(setup: DaySetup, { lead, normalBacklog }: Probed, plan: DayPlan): DayTask {
+function taskOf(
+  setup: DaySetup,
+  { lead, normalBacklog }: Probed,
+  plan: DayPlan,
+): DayTask & { readonly day: DaySize } {
   const { system, load, pieces, limit, within, expiry, settle, seed } = setup;
   const random = randomStreams(seed).stream("pieces of the day");
   return {
@@ -188,6 +216,7 @@ function taskOf(setup: DaySetup, { lead, normalBacklog }: Probed, plan: DayPlan)
     limit,
     within,
     seeds: Array.from({ length: plan.runs }, (_, run) => replicationSeed(seed, "day", run)),
+    day: sizeOfRuns(setup, plan, lead),
     partOf: partIndexes(setup),
     offsets: plan.strata.map(() => random.uniform()),
     jitter: Math.max(0, Math.min(expiry, lead - settle - expiry)),

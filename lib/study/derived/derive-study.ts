@@ -16,6 +16,7 @@ import { LATENCY_TOLERANCE, validate } from "../../derive/validation.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import { nextTurn } from "../../runs/turns.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import { forecast, type Watch } from "../forecast.ts";
 import type { IdlePart } from "../idle-machines.ts";
 import { checkListeners, type JobOptions, readWorkers } from "../job-options.ts";
 import type { PointShape } from "../points.ts";
@@ -23,6 +24,7 @@ import { runCounter } from "../progress.ts";
 import { factsSince, withOrigin } from "../results/origin.ts";
 import { Study } from "../study.ts";
 import { Derivation, type OperatingPoint } from "./derivation.ts";
+import { deriveForecast } from "./derive-forecast.ts";
 import { percent, type Validation, validationOf } from "./summary.ts";
 
 /** Options of `Study.derive`. */
@@ -57,20 +59,24 @@ async function simulated(
   workload: WorkloadSpec,
   seed: number,
   options: DeriveOptions,
+  watch: Watch,
 ): Promise<{ readonly latency: Interval | null; readonly warnings: readonly Warning[] }> {
   const { workers = 1, signal, warn } = options;
   const { rows, warnings } = await new Study(
     { system, workload },
     { factors: [], filters: [], compared: [], defaultMachines: ANY_PART },
-  ).run({
-    seed,
-    workers,
-    precision: 0.02,
-    maxRuns: 10,
-    progress: false,
-    ...(signal && { signal }),
-    ...(warn && { warn }),
-  });
+  ).runWith(
+    {
+      seed,
+      workers,
+      precision: 0.02,
+      maxRuns: 10,
+      progress: false,
+      ...(signal && { signal }),
+      ...(warn && { warn }),
+    },
+    watch,
+  );
   signal?.throwIfAborted();
   return {
     latency: rows[0].state === "unstable" ? null : (rows[0].measures.commitLatency ?? null),
@@ -139,6 +145,25 @@ function checkedSeed(options: DeriveOptions): number {
   });
 }
 
+/** Sets up the progress line and the notice of a long derivation. Two forecasts share that one notice. */
+function progressOf(name: string, options: DeriveOptions) {
+  const counter = runCounter(name, 100, options);
+  let [steps, isTold] = [0, false];
+  const announce = (notice: string): void => {
+    if (!isTold) counter.announce(notice);
+    isTold = true;
+  };
+  const ahead = deriveForecast(name, announce);
+  const watch: Watch = (executor) => forecast(executor, { name, announce, isDerivation: true }).executor;
+  const pause = async (): Promise<void> => {
+    ahead.step();
+    counter.finished(1 + Math.floor(98 * Math.tanh(++steps / USUAL_STEPS)));
+    await nextTurn();
+    options.signal?.throwIfAborted();
+  };
+  return { counter, ahead, watch, pause };
+}
+
 /**
  * Derives a model of a system.
  *
@@ -151,19 +176,16 @@ export async function deriveFrom(
 ): Promise<Derivation> {
   const started = new Date();
   const seed = checkedSeed(options);
-  const counter = runCounter(`derive ${system.protocol}`, 100, options);
-  let steps = 0;
-  const pause = async (): Promise<void> => {
-    counter.finished(1 + Math.floor(98 * Math.tanh(++steps / USUAL_STEPS)));
-    await nextTurn();
-    options.signal?.throwIfAborted();
-  };
+  const { counter, ahead, watch, pause } = progressOf(`derive ${system.protocol}`, options);
   try {
     const subject = subjectOf(system, workload, { seed, pause });
     const rate = "rate" in workload.arrivals ? workload.arrivals.rate : null;
     // Simulate the user's system first, so that a mistake in it is reported at once.
-    const own = rate === null ? null : await simulated(system, workload, seed, options);
-    const structure = await structureOf(screen(subject));
+    const own = rate === null ? null : await simulated(system, workload, seed, options, watch);
+    const screened = screen(subject);
+    ahead.idle(screened.behavior);
+    const structure = await structureOf(screened);
+    ahead.loaded();
     const equations = await allEquations(structure, rate ?? 0);
     const validation = validationOf(await validate(structure, equations));
     const definition = definitionOf(structure, equations, validation.text);

@@ -7,6 +7,7 @@ import { QUANTILES } from "../day/day-measures.ts";
 import { type DayOptions, setupOf } from "../day/day-setup.ts";
 import { simulateStaged, stageDay } from "../day/simulate-day.ts";
 import { quantileOfLabel, referenceText } from "../estimation/measures.ts";
+import type { Watch } from "../forecast.ts";
 import type { PointShape } from "../points.ts";
 import { SECONDS_PER_MONTH } from "../run-cost.ts";
 import type { SizingProblem } from "./decide.ts";
@@ -99,9 +100,10 @@ export async function runDayTrial(
   scenario: Scenario,
   requirements: readonly Requirement[],
   { meet, survive, during, price, highest, confidence, onProgress, ...options }: SizingOptions,
+  watch: Watch,
 ): Promise<Trial> {
   const runWith = (sampling: Pick<DayOptions, "piece" | "effort">): Promise<Trial> =>
-    checkDay(from, point, scenario, requirements, { ...options, ...sampling });
+    checkDay(from, point, scenario, requirements, { ...options, ...sampling }, watch);
   if (scenario.load === 1) return runWith({});
   // The headroom check is only advisory, so it first tries shorter samples. Each attempt gets half of the
   // allowed error probability.
@@ -119,6 +121,7 @@ async function checkDay(
   scenario: Scenario,
   requirements: readonly Requirement[],
   options: Omit<DayOptions, "system" | "workload">,
+  watch: Watch,
 ): Promise<Trial> {
   const tail = requirements.find(
     ({ reference, isUpper }) =>
@@ -128,11 +131,15 @@ async function checkDay(
   const known = { point, scenario, added: staged.added };
   const overload = overloaded(staged);
   if (overload !== null) return { ...known, ...overload };
-  const day = await simulateStaged(staged, {
-    ...options,
-    progress: false,
-    ...(tail && { within: tail.limit }),
-  });
+  const day = await simulateStaged(
+    staged,
+    {
+      ...options,
+      progress: false,
+      ...(tail && { within: tail.limit }),
+    },
+    watch,
+  );
   const { answeredShare, inTimeShare, serversInUse, totalCost, machineCost } = day.measures;
   const judgements = requirements.map((requirement): TargetVerdict => {
     const name = referenceText(requirement.reference);

@@ -136,9 +136,12 @@ export async function findSmallest(
   const need = { work: replications, on, workers, isShort: isShortSearch(problems[0]), journal, warn };
   const place = await openPlace(need, portable ? null : inThisThread);
   const counter = runCounter("size", problems.length * points.length, options);
-  let trials = 0;
-  // Besides the result, a search simulates a neighboring candidate and each failure.
-  const later = (): number => Math.max(0, 1 + failures.length - trials);
+  let [trials, simulated] = [0, 0];
+  // A search simulates the result in each scenario, once more with headroom, and usually two other candidates.
+  const usualTrials =
+    (options.highest === true ? 1 : 2) * (1 + failures.length) + Math.min(2, points.length - 1);
+  const later = (): number => Math.max(0, usualTrials - simulated - 1);
+  const { executor, watch } = forecast(place.executor, { name: "size", announce: counter.announce, later });
   try {
     const context: TrialContext = {
       requirements,
@@ -148,14 +151,15 @@ export async function findSmallest(
       error: (1 - confidence) / 2,
       effort: options.effort ?? 1,
       services: new ServiceTimeControl(options.seed),
-      executor: forecast(place.executor, { name: "size", announce: counter.announce, later }).executor,
+      executor,
       codes,
       signal: stopSignal(options.signal),
     };
     const run: RunTrial = async (point, scenario) => {
       const trial = await (options.during === "day" || long?.isSampled
-        ? runDayTrial(from, point, scenario, requirements, options)
+        ? runDayTrial(from, point, scenario, requirements, options, watch)
         : runTrial(from, point, scenario, context));
+      if (trial.operations > 0) simulated++;
       counter.finished(++trials);
       return trial;
     };
