@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DomainError, nearest, refuseUnknown, rejectionOf, show, UsageError, unknownName } from "./errors.ts";
+import { DomainError, nearest, refuseUnknown, show, UsageError, unknownName } from "./errors.ts";
 
 test("nearest tolerates case, a typo, or a transposition, but not an unrelated name", () => {
   assert.equal(nearest("lamda", ["lambda", "mu"]), "lambda");
@@ -43,16 +43,11 @@ test("a name that is not a string is reported like any other unknown name", () =
       );
 });
 
-test("an error's stack reaches a caller that is 30 frames away, except while rejections are expected", () => {
+test("an error's stack reaches a caller that is 30 frames away", () => {
   const deep = (frames: number, make: () => Error): Error => (frames === 0 ? make() : deep(frames - 1, make));
   const outermost = (make: () => Error): string => deep(30, make).stack ?? "";
   const [domain, usage] = [() => new DomainError("no"), () => new UsageError("no")];
   const limit = Error.stackTraceLimit;
-  const message = rejectionOf(() => {
-    assert.doesNotMatch(outermost(domain), / at /);
-    throw domain();
-  });
-  assert.equal(message, "no");
   for (const make of [domain, usage]) assert.match(outermost(make), /outermost/);
   assert.equal(Error.stackTraceLimit, limit);
 });

@@ -17,18 +17,13 @@ const withPlainNumbers = (message: string): string =>
 
 /** Maximum number of stack frames. V8's default of 10 often ends before the user's own call. */
 const MAX_FRAMES = 100;
-let isTracing = true;
 
 /** An error whose stack trace is long enough to reach the code that called the library. */
 class TracedError extends Error {
   constructor(message?: string, options?: ErrorOptions) {
     const limit = Error.stackTraceLimit;
     // Unlike an assignment, `Reflect.set` does not throw if `Error` is frozen.
-    Reflect.set(
-      Error,
-      "stackTraceLimit",
-      !isTracing && new.target === DomainError ? 0 : Math.max(limit, MAX_FRAMES),
-    );
+    Reflect.set(Error, "stackTraceLimit", Math.max(limit, MAX_FRAMES));
     try {
       super(message, options);
     } finally {
@@ -43,24 +38,6 @@ export class DomainError extends TracedError {
 
   constructor(message?: string, options?: ErrorOptions) {
     super(message === undefined ? message : withPlainNumbers(message), options);
-  }
-}
-
-/**
- * Returns the message of the `DomainError` that `attempt` throws, or null if it succeeds. It records no stack
- * trace for that error, because that would take longer than most checks.
- */
-export function rejectionOf(attempt: () => void): string | null {
-  const wasTracing = isTracing;
-  isTracing = false;
-  try {
-    attempt();
-    return null;
-  } catch (error) {
-    if (error instanceof DomainError) return error.message;
-    throw error;
-  } finally {
-    isTracing = wasTracing;
   }
 }
 

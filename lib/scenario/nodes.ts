@@ -1,5 +1,5 @@
 /** Infers the number of nodes from the other settings when `nodes` is not set. */
-import { rejectionOf } from "../core/errors.ts";
+import { DomainError } from "../core/errors.ts";
 import { networks } from "../core/networks.ts";
 import type { Settings } from "../core/setting-texts.ts";
 import { buildSystem } from "../protocols/system.ts";
@@ -30,7 +30,13 @@ const COUNT_SETTINGS = [
  * accepts them.
  */
 function validationError(protocol: AnyProtocol, own: Settings, nodes: number): string | null {
-  return rejectionOf(() => buildSystem(protocol, { network: networks.lan({ nodes, rtt: 0 }), ...own }, true));
+  try {
+    buildSystem(protocol, { network: networks.lan({ nodes, rtt: 0 }), ...own }, true);
+    return null;
+  } catch (error) {
+    if (error instanceof DomainError) return error.message;
+    throw error;
+  }
 }
 
 /**

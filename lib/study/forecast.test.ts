@@ -172,7 +172,7 @@ test("a day is estimated during its probe, and a quiet night raises no false ala
   const slow = await noticesOf(t, { shape: probe, seconds: 10 });
   assert.match(
     slow.notices.join(),
-    /at least 10 min\. .* effort: each day needs 6,000,000 .* lower effort\.$/,
+    /at least 10 min\. .* effort: all runs of a day simulate 6,000,000 .* lower effort\.$/,
   );
   assert.ok(slow.after < 4, `${slow.after}`);
   const night = { ...probe, span: 1e5 };
@@ -209,7 +209,7 @@ test("a day, a search over days, and a derivation announce themselves", async (t
     balancer({ network: networks.lan({ nodes: servers + 1, rtt: 0 }), serviceTime: 0.01 });
   assert.match(
     await firstNotice(t, 5, (options) => simulateDay({ ...options, system: system({}), workload: load })),
-    /^simulateDay: this will probably take .* each day needs/,
+    /^simulateDay: this will probably take .* all runs of a day simulate/,
   );
   const size = { meet: "clientLatency <= 25 ms", during: "day" } as const;
   assert.match(

@@ -147,7 +147,7 @@ const requestTime = (seconds: number): string =>
   `each request takes ${formatQuantity(Number(seconds.toPrecision(2)), "time")} to simulate`;
 
 function slowDay({ shape, seconds, purpose }: SlowJob, { requests, total, decidedBy }: DaySize): string {
-  const each = `each day needs ${roughly(total)} requests, and ${requestTime(seconds / requests)}`;
+  const each = `all runs of a day simulate ${roughly(total)} requests, and ${requestTime(seconds / requests)}`;
   const large = seconds / requests > USUAL.secondsPerRequest ? largeSystem(shape) : null;
   if (purpose === "search") return cause(`during="day": ${each}`, 'set during to "peak"');
   if (large !== null) return cause(`${large[0]}: ${each}`, large[1]);
@@ -215,11 +215,11 @@ function slowRequests({ shape, pulse, purpose }: SlowJob, seconds: number): stri
       `raise rate${orShorter}`,
     );
   const large = largeSystem(shape);
+  if (purpose === "search")
+    return cause(`${large?.[0] ?? "the protocol"}: ${each}`, "search a narrower range or lower effort");
   if (large !== null) return cause(`${large[0]}: ${each}`, large[1] + orShorter);
-  if (purpose === "derivation")
-    return cause(`the protocol: ${each}`, "simulate only the points that you need");
-  return purpose === "search"
-    ? cause(`the protocol: ${each}`, "search a narrower range or lower effort")
+  return purpose === "derivation"
+    ? cause(`the protocol: ${each}`, "simulate only the points that you need")
     : cause(`operations=${shape.operations}: ${each}`, "lower operations and warmUp");
 }
 
