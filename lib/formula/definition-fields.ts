@@ -18,6 +18,8 @@ const FIELDS = [
   "fromSystem",
   "reads",
 ];
+/** A model's own members. They are ignored, so that `{ ...model, equations }` defines a variant of a model. */
+const MODEL_MEMBERS = ["evaluate", "table", "latex", "symbols", "derivative", "sensitivity", "source"];
 const DESCRIPTION_FIELDS = ["tex", "meaning", "source"];
 const INPUT_FIELDS: Readonly<Record<string, readonly string[]>> = {
   number: [...DESCRIPTION_FIELDS, "kind", "dimension", "default", "integer", "min", "above", "max", "below"],
@@ -34,7 +36,8 @@ const INPUT_FIELDS: Readonly<Record<string, readonly string[]>> = {
  */
 export function rejectUnknownFields(definition: AnyDefinition): void {
   const { id, inputs, outputs, between = {}, functions = {} } = definition;
-  refuseUnknown(id, "field", Object.keys(definition), FIELDS);
+  const fields = Object.keys(definition).filter((name) => !MODEL_MEMBERS.includes(name));
+  refuseUnknown(id, "field", fields, FIELDS);
   for (const [name, input] of Object.entries(inputs)) {
     const { kind = "number" } = input ?? {};
     refuseUnknown(id, `kind of inputs.${name}`, [String(kind)], Object.keys(INPUT_FIELDS));

@@ -55,6 +55,15 @@ test("a model evaluates its equations", () => {
   near(mm1({ arrivalRate: "800 1/s", serviceTime: "1 ms" }).responseTime, 0.005);
 });
 
+test("spreading a model into a definition gives a variant of it", () => {
+  const base = variant();
+  const halved = defineModel({ ...base, equations: [base.equations[0], `${base.equations[1]} / 2`] });
+  near(halved(AT).waitingTime, 0.002);
+  assert.notEqual(halved.latex(), base.latex());
+  assert.notEqual(halved.source, base.source);
+  near(base(AT).waitingTime, 0.004);
+});
+
 test("swapping an operator changes the result or fails to load", () => {
   const lines = [...variant().equations];
   const right = variant()(AT).waitingTime;

@@ -136,6 +136,7 @@ test("at least 95% of equation mutants are killed, and each survivor has a liste
   let total = 0;
   const lives: string[] = [];
   for (const model of MODELS) {
+    assert.ok(!killed(model, model.equations), `${model.id} fails without a mutation`);
     for (const [i, text] of model.equations.entries()) {
       const { target, expression } = readEquation(model.id, text);
       for (const mutant of mutantsOf(expression)) {

@@ -118,6 +118,11 @@ const SHARDING: Readonly<Record<string, readonly ReferencePoint[]>> = {
       gives: { capacity: 750, maxOverMean: 1.5, fullShare: 0.25, nodesPassed: 1 / 16 },
       source: "each of the two arcs is uniform between 0 and the whole ring, by hand",
     },
+    {
+      given: { keys: 100, nodes: 10, factor: 1.1 },
+      gives: { capacity: 11, maxOverMean: 1.1 },
+      source: "1.1 · 100 / 10 is 11 by hand, but slightly more in floating point",
+    },
   ],
   hotShard: [
     {
