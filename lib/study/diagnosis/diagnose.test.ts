@@ -120,7 +120,9 @@ const SLOW = services({ api: { workers: 2000, steps: [{ work: "1 s" }] } });
 thorough("M/M/2000 at 90% is steady, with the p99 of its service time", async () => {
   for (const more of [{}, { operations: 20_000, warmUp: { rule: "fixed", operations: 10_000 } } as const]) {
     const { state, warnings, measures } = await rowOf(SLOW, workload.poisson(1800), more);
-    assert.deepEqual([state, warnings], ["steady", []]);
+    // The measured utilization falls on either side of 90%, above which a deployment names its bottleneck.
+    const others = warnings.filter(({ message }) => !/^the bottleneck is .*, 90\.\d% busy/.test(message));
+    assert.deepEqual([state, others], ["steady", []]);
     assert.ok(Math.abs((measures.clientLatency?.quantiles.p99.mean ?? 0) / Math.log(100) - 1) < 0.03);
   }
 });
