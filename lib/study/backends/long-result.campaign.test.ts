@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { setFlagsFromString } from "node:v8";
 import { parquetReadObjects } from "hyparquet";
 import type { Interval } from "../../statistics/interval.ts";
 import { type Estimate, estimateOf } from "../estimation/estimates.ts";
@@ -12,6 +13,10 @@ import { mm1Study } from "../study.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab long "));
 after(() => rmSync(folder, { recursive: true }));
+
+// With memory to spare, V8 lets garbage grow beyond the size of the live data. Limit it, so that the test
+// measures what the export needs.
+setFlagsFromString("--heap-growing-percent=10");
 
 const POINTS = 100_000;
 /** Includes about 190 MB for the TypeScript loader and V8's young generation. */

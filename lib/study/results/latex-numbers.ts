@@ -110,17 +110,23 @@ function numbersOf(
   return numbers;
 }
 
-/** Returns the contents of `numbers.tex`, with a macro for every estimate, prediction, measurement, and error. */
-export function latexNumbers(result: StudyResult): string {
+/**
+ * Yields `numbers.tex` point by point, with a macro for every estimate, prediction, measurement, and error. A
+ * large sweep has hundreds of megabytes of them.
+ */
+export function* latexNumbers(result: StudyResult): Generator<string> {
   const protocols = protocolsOf(result.rows);
-  const macros = linesOf(result).flatMap((line) => {
+  yield `${MACRO}\n`;
+  for (const line of linesOf(result)) {
     const missing = line.row ? missingLatencies(line.row, result.facts.settings.quantiles) : [];
     const numbers = [...numbersOf(line, protocols), ...missing];
-    return pointArguments(line.point).flatMap((point) =>
-      numbers.map(
-        ([name, text]) => `\\expandafter\\def\\csname result:${point}:${argument(name)}\\endcsname{${text}}`,
-      ),
-    );
-  });
-  return [MACRO, ...macros].join("\n");
+    for (const point of pointArguments(line.point)) {
+      yield numbers
+        .map(
+          ([name, text]) =>
+            `\\expandafter\\def\\csname result:${point}:${argument(name)}\\endcsname{${text}}\n`,
+        )
+        .join("");
+    }
+  }
 }

@@ -156,8 +156,8 @@ test("measurements reach the exported files and survive reopening", async () => 
 
 test("\\result boxes its value for math mode, and finds a parameter without its rounding noise", () => {
   const noisy = new StudyResult(result.study, [{ ...result.rows[0], point: { rtt: us(10) } }], result.facts);
-  assert.match(latexNumbers(noisy), /\\mbox\{\\csname result:#1:#2\\endcsname\}/);
-  assert.match(latexNumbers(noisy), /result:rtt=0\.00001:commitLatency\\endcsname/);
+  assert.match([...latexNumbers(noisy)].join(""), /\\mbox\{\\csname result:#1:#2\\endcsname\}/);
+  assert.match([...latexNumbers(noisy)].join(""), /result:rtt=0\.00001:commitLatency\\endcsname/);
 });
 
 test("save chooses the format by the extension, and CSV holds plain numbers", async () => {
@@ -222,7 +222,7 @@ test("the note does not count two unstable results as agreement within the toler
 });
 
 test("\\result writes a rate per second, and says that a latency has no steady state", () => {
-  const text = latexNumbers(short);
+  const text = [...latexNumbers(short)].join("");
   assert.match(text, /rate=100:throughput\\endcsname\{[\d.]+~\$\\pm\$~[\d.]+\/s\}/);
   for (const name of ["commitLatency", "clientLatency.p90", "commitLatency.mm1"])
     assert.ok(text.includes(`rate=2000:${name}\\endcsname{no steady state}`), name);
@@ -251,5 +251,5 @@ test("\\result rounds an asymmetric interval outward, as the table does", () => 
     { server: "Fast", rate: 200, latency_ms: 3.71, low: 3.428, high: 4.892 },
   ]);
   assert.match(skewed.table().markdown(), /3\.71 \[3\.42, 4\.90\]/);
-  assert.match(latexNumbers(skewed), /3\.71 \(3\.42 to 4\.9\)/);
+  assert.match([...latexNumbers(skewed)].join(""), /3\.71 \(3\.42 to 4\.9\)/);
 });

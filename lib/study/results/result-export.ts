@@ -111,8 +111,9 @@ async function writeAll(
   if (wants("json")) await into.write("result.json", () => resultParts(result));
   await into.write(PROVENANCE, () => jsonText(resultProvenance(result.facts, result.rows)));
   if (wants("tex") && result.rows.length > 0) {
-    await into.write("table.tex", () => `${result.table().latex()}\n`);
-    await into.write("numbers.tex", () => `${latexNumbers(result)}\n`);
+    // Any print option skips the table for the screen, which takes much memory in a large sweep.
+    await into.write("table.tex", () => `${result.table({ intervals: true }).latex()}\n`);
+    await into.write("numbers.tex", () => latexNumbers(result));
     // Import lazily, because this module loads every model and would slow down the start of every study.
     const { bibtex, hasSources } = await import("./references.ts");
     await into.write("references.bib", () => `${bibtex(namesIn(result).filter(hasSources))}\n`);

@@ -218,12 +218,11 @@ function measureColumns(
   const models = [...new Set(rows.flatMap((row) => row.comparisons.map((c) => c.model)))];
   const found = (row: StudyRow, model: string): Comparison | undefined =>
     row.comparisons.find((c) => c.model === model && c.measure === text);
+  const protocols = protocolsOf(rows);
   const simulatedColumn: Column = {
     heading: headed(titleOf(reference, rows), unit),
     cells: simulated.map((e, i) =>
-      e === undefined
-        ? missingEstimateText(rows[i], reference)
-        : estimateText(e, reference, unit, protocolsOf(rows)),
+      e === undefined ? missingEstimateText(rows[i], reference) : estimateText(e, reference, unit, protocols),
     ),
   };
   const compared = models.filter((model) => rows.some((row) => found(row, model) !== undefined));
@@ -363,10 +362,9 @@ export function comparisonTable(result: StudyResult): TextTable {
   if (lines.length === 0)
     throw new UsageError("study: comparison needs a model to compare, got none; add one with compareWith");
   const references = lines.map(({ comparison }) => readMeasure("study", comparison.measure));
+  const protocols = protocolsOf(rows);
   const quantity = (value: number | null | undefined, i: number): string =>
-    value == null
-      ? EMPTY
-      : formatQuantity(value, measureInfo(references[i].measure, protocolsOf(rows)).dimension);
+    value == null ? EMPTY : formatQuantity(value, measureInfo(references[i].measure, protocols).dimension);
   const simulated = lines.map(({ row }, i) => simulatedAt(row, references[i]));
   const columns: Column[] = [
     ...parameterColumns(result, lines),
