@@ -132,6 +132,7 @@ export const HINTS: Table<Table<string>> = {
   "llm-serving": {
     prompt: "prompt=100",
     answer: "answer=20",
+    memory: "prompt=100; answer=200; memory=400",
     requests: 'requests=[{"prompt":100,"answer":10}]',
     prefixTokens: "prefixes=2; prefixTokens=500",
     questions: "prefixes=2",
@@ -363,6 +364,7 @@ export const THRESHOLDS: Readonly<Record<string, Table<string>>> = {
     narwhal: "headerSize proposesAgain depth",
     mysticeti: "depth",
     log: "batchSize fetchBytes",
+    "llm-serving": "memory",
     kafka: "max.in.flight.requests.per.connection max.poll.records max.partition.fetch.bytes",
   },
   "an interval that is longer than the run": {
