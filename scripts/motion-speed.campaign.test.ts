@@ -6,7 +6,8 @@ import { chromium } from "playwright-core";
 import { findBrowser } from "../lib/charts/browser.ts";
 import { loadEsbuild } from "../lib/runs/code/esbuild.ts";
 
-const SCENE = fileURLToPath(new URL("../lib/lab/pages/motion-scene.ts", import.meta.url));
+const PAGES = fileURLToPath(new URL("../lib/lab/pages", import.meta.url));
+const ENTRY = `export { Scene } from "./motion-scene.ts"; export { drawScene } from "./motion-drawing.ts";`;
 const found = findBrowser();
 const SECONDS = 4;
 
@@ -26,7 +27,7 @@ const MEASURE = `(async () => {
   const spans = Array.from({ length: 5000 }, (_, i) => ({ process: i % nodes, kind: i % 50 === 0 ? "leads" : "writes", from: i / 1000, to: i / 1000 + 1, label: "" }));
   const processes = Array.from({ length: nodes }, (_, i) => "node " + i);
   const trace = { title: "", processes, from: 0, to, messages, spans, marks: [], cuts: [], quorumEdges: [] };
-  const scene = new motion.Scene(trace);
+  const scene = new motion.Scene({ trace, nodes: [], faults: [], latency: flight });
   const canvas = document.createElement("canvas");
   [canvas.width, canvas.height] = [860, 420];
   document.body.append(canvas);
@@ -46,7 +47,7 @@ test("the animation is fast enough for 60 frames per second", {
   skip: found === undefined ? "no browser found" : false,
 }, async (t) => {
   const { outputFiles } = await loadEsbuild().build({
-    entryPoints: [SCENE],
+    stdin: { contents: ENTRY, resolveDir: PAGES },
     bundle: true,
     format: "iife",
     globalName: "motion",
