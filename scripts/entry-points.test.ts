@@ -117,8 +117,8 @@ test("Explore builds the same system as the equivalent command, and accepts old 
 });
 
 for (const name of few(
-  ["etcd", "paxos", "balancer", ...NAMES].filter((one, i, all) => all.indexOf(one) === i),
-  3,
+  ["etcd", "paxos", "balancer", "clock-sync", ...NAMES].filter((one, i, all) => all.indexOf(one) === i),
+  4,
 ))
   test(`${name}: simulate, sweep, and the library give the same numbers`, async () => {
     const hasClients = study(scenario(name)).workloadAt({}).arrivals.process !== "closed";

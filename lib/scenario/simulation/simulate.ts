@@ -25,6 +25,7 @@ import {
   momentsAmong,
   quantileLabel,
 } from "../../study/estimation/measures.ts";
+import type { IdlePart } from "../../study/idle-machines.ts";
 import { type RunOptions, readRunOptions } from "../../study/options.ts";
 import { horizonOf, runTimeLimit } from "../../study/plan.ts";
 import { pointKey } from "../../study/points.ts";
@@ -32,9 +33,9 @@ import { LONG_SECONDS, longJobNotice } from "../../study/progress.ts";
 import { countRequests, type EndedRequests, lossMessage, type RequestCounts } from "../../study/requests.ts";
 import type { StudyRow } from "../../study/results/row.ts";
 import { slowCause } from "../../study/run-shape.ts";
-import { study } from "../../study/study.ts";
+import { Study } from "../../study/study.ts";
 import { comparisonOf, defaultModels } from "../default-models.ts";
-import { withoutIdleDefaults } from "../idle-defaults.ts";
+import { defaultParts, withoutIdleDefaults } from "../idle-defaults.ts";
 import { runOptionsOf, type SimulateInput } from "../input.ts";
 
 /** A metric with its confidence interval, in SI units. */
@@ -120,6 +121,16 @@ export async function simulateOnce(
 
 const directly = async <Result>(work: () => Result): Promise<Result> => work();
 
+/**
+ * Returns the default bandwidth limits of a system with several nodes. They are kept even if the links are idle
+ * while requests are measured, because earlier messages may matter, such as those that synchronize clocks.
+ */
+function defaultLinks({ system, used }: SimulateInput): IdlePart[] {
+  if (system.network.placement.length === 1) return [];
+  const stated = used.filter((setting) => !setting.default).map(({ key }) => key);
+  return defaultParts(stated).filter((part) => part === "egress" || part === "ingress");
+}
+
 async function runSteady(
   input: SimulateInput,
   { progress, note, blocking = directly, ...given }: SimulateOptions,
@@ -141,7 +152,10 @@ async function runSteady(
   if (flood !== null)
     throw new UsageError(`simulate ${protocol.name}: rate is too high to simulate: ${overloadText(flood)}`);
   const [model] = withClients ? defaultModels([{ point: {}, system, workload }]) : [];
-  const baseStudy = study({ system, ...(withClients ? { workload } : {}), name: protocol.name });
+  const baseStudy = new Study(
+    { system, ...(withClients ? { workload } : {}), name: protocol.name },
+    { factors: [], filters: [], compared: [], defaultMachines: defaultLinks(input) },
+  );
   const result = await (model === undefined
     ? baseStudy
     : baseStudy.compareWith(model.model, comparisonOf(model))
