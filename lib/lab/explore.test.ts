@@ -147,7 +147,9 @@ test("the sketched curve is within 3% of the exact curve", () => {
   }
 });
 
-for (const id of few(["raft", "mmc", "balancer", ...Object.keys(PRESETS).slice(1, -2)], 3))
+const OVER_RATES = Object.keys(PRESETS).filter((id) => systemNamed(id).axis === "rate");
+
+for (const id of few([...new Set(["raft", "mmc", "balancer", ...OVER_RATES])], 3))
   test(`${id}: the model agrees with the simulation at light load`, async () => {
     const explored = new Explored(readState(`system=${id}`));
     const limit = explored.limit();
