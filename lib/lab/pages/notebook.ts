@@ -85,10 +85,17 @@ function handleKernelEvent(event: Extract<NotebookEvent, { readonly kernel: stri
 /** Handles an event from the server. Another browser tab may have caused the event. */
 function handleEvent(event: NotebookEvent): void {
   if ("kernel" in event) handleKernelEvent(event);
-  else if ("files" in event) {
-    freshness.filesChanged(event.files);
-    changed();
-  } else handleCellEvent(event);
+  else if ("files" in event) handleFilesEvent(event);
+  else handleCellEvent(event);
+}
+
+/** A file event changes the notebook only if a cell becomes out of date or up to date. */
+function handleFilesEvent({ files }: Extract<NotebookEvent, { readonly files: unknown }>): void {
+  const before = list.cells.map(({ outOfDate }) => outOfDate);
+  freshness.filesChanged(files);
+  markOutOfDate();
+  if (list.cells.some(({ outOfDate }, i) => outOfDate !== before[i])) changed();
+  else if (isAutomatic.checked) autoRun.schedule();
 }
 
 function handleCellEvent(event: Extract<NotebookEvent, { readonly cell: string }>): void {
