@@ -51,10 +51,7 @@ ${readFileSync(file, "utf8")}`,
   leaving.controller.abort();
   assert.equal(await left, 130);
   const [, job] = /^job (\d+): 6 of 6 parts submitted, seed 7$/m.exec(leaving.written.err) ?? [];
-  assert.match(
-    leaving.written.err,
-    new RegExp(`^job ${job} keeps running: .*"scancel ${job}" ends it$`, "m"),
-  );
+  assert.match(leaving.written.err, new RegExp(`^job ${job} is still running; .*"scancel ${job}"$`, "m"));
 
   const terminal = recordingTerminal();
   assert.equal(await runCli(words, terminal), 0, terminal.written.err);
