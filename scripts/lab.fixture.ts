@@ -1,6 +1,6 @@
 /** Starts the workbench with a real browser, for browser tests. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
@@ -8,6 +8,16 @@ import { findBrowser } from "../lib/charts/browser.ts";
 import { buildPages } from "../lib/lab/build-pages.ts";
 import { type Pages, readyPages } from "../lib/lab/pages.ts";
 import { type Lab, startLab } from "../lib/lab/server.ts";
+
+// The pages are bundled at run time. Naming their scripts here makes the campaigns due when a page changes.
+for (const path of [
+  "../lib/lab/pages/home.ts",
+  "../lib/lab/pages/explore.ts",
+  "../lib/lab/pages/notebook.ts",
+  "../lib/lab/pages/app.ts",
+  "../lib/lab/pages/manual.ts",
+])
+  assert.ok(existsSync(new URL(path, import.meta.url)), path);
 
 const found = findBrowser();
 /** The reason to skip browser tests, or false if they can run. */

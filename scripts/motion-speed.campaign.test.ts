@@ -6,8 +6,9 @@ import { chromium } from "playwright-core";
 import { findBrowser } from "../lib/charts/browser.ts";
 import { loadEsbuild } from "../lib/runs/code/esbuild.ts";
 
-const PAGES = fileURLToPath(new URL("../lib/lab/pages", import.meta.url));
-const ENTRY = `export { Scene } from "./motion-scene.ts"; export { drawScene } from "./motion-drawing.ts";`;
+const HERE = fileURLToPath(new URL(".", import.meta.url));
+const ENTRY = `export { Scene } from "../lib/lab/pages/motion-scene.ts";
+export { drawScene } from "../lib/lab/pages/motion-drawing.ts";`;
 const found = findBrowser();
 const SECONDS = 4;
 
@@ -47,7 +48,7 @@ test("the animation is fast enough for 60 frames per second", {
   skip: found === undefined ? "no browser found" : false,
 }, async (t) => {
   const { outputFiles } = await loadEsbuild().build({
-    stdin: { contents: ENTRY, resolveDir: PAGES },
+    stdin: { contents: ENTRY, resolveDir: HERE },
     bundle: true,
     format: "iife",
     globalName: "motion",
